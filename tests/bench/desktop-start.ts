@@ -1,27 +1,27 @@
 /**
  * The desktop app over a store with many messages, in the stand-in for Electron (with `VIVIM_DESKTOP=electron` in the real
- * one): how long from its first line until a window shows the library, whether the window stays responsive while a large
- * export is imported, what the node uses when no window is left, and how long a click on the tray then takes to show the
- * library. `--import` says how large the export is, in messages: 1,250,000 of them are about 1 GB.
+ * one): how long from its first line until a window shows the library, whether the window stays responsive for a person who
+ * scrolls, reads and searches while a large export is imported, what the node uses when no window is left, and how long a click
+ * on the tray then takes to show the library. `--import` says how large the export is, in messages: 1,250,000 are about 1 GB.
  *
  * There is no system's keychain here, which answers at once: the store's key file is sealed with a random secret that costs nothing
  * to work out. With a typed passphrase, which costs a quarter of a second, starts are measured beside.
  */
 import { cp, mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import type { Page } from 'playwright-core'
 import { systemRandom } from '../../node-core/adapters/clock.ts'
 import { openFileKeychain } from '../../node-core/adapters/keychain-file/keychain.ts'
+import { imports } from '../../node-core/contract/api/imports.ts'
 import { passphraseBytes, randomCost } from '../../node-core/crypto/passphrase.ts'
 import { launchApp } from '../electron/launch-app.ts'
-import { importInto } from '../kit/desktop-store.ts'
+import { goOnUsing } from './kit/busy-window.ts'
 import { generatedExport } from './kit/exports.ts'
 import { mebibytes, median, printFigures, rounded, say } from './kit/figures.ts'
 import { memoryOf } from './kit/served.ts'
-import { processorTime, storedNode } from './kit/stored.ts'
+import { processorTime, stolenTime, storedNode } from './kit/stored.ts'
 
 const targets = { shown: 1500, again: 100, task: 50, idleMemory: 160 * 2 ** 20, idleShare: 0.01 }
 /** How long is waited before the node is looked at without windows, and how long it is looked at; milliseconds. */
@@ -42,22 +42,14 @@ const [size, imported, seed, rounds] = [values.size, values.import, values.seed,
   number,
 ]
 
-/** Notes when the first row of the library was on the screen, and every task that held the page's main thread. */
+/** Notes when the first row of the library was on the screen, in milliseconds since 1970. */
 const watch = `{
-  globalThis.__measured = { shown: undefined, painted: undefined, tasks: [] }
   const look = () => {
     if (!document.querySelector('main a[href^="/c/"]')) return requestAnimationFrame(look)
-    requestAnimationFrame(() => { __measured.shown = performance.timeOrigin + performance.now() })
+    requestAnimationFrame(() => { globalThis.__shown = performance.timeOrigin + performance.now() })
   }
   requestAnimationFrame(look)
-  new PerformanceObserver((list) => __measured.tasks.push(...list.getEntries().map(({ duration }) => duration)))
-    .observe({ type: 'longtask', buffered: true })
 }`
-interface Measured {
-  readonly shown: number
-  readonly tasks: readonly number[]
-}
-const measuredIn = (page: Page): Promise<Measured> => page.evaluate(() => Reflect.get(globalThis, '__measured'))
 
 const stored = await storedNode(await generatedExport(size, seed))
 const file = await generatedExport(imported, seed + 1)
@@ -72,22 +64,10 @@ try {
   for (let round = 0; round < rounds; round++) starts.push(await started())
   say(`shown after ${starts.map(({ shown }) => Math.round(shown)).join(', ')} ms`)
 
-  const app = await launchApp({ headless: true, folder, script: watch })
-  const page = await app.firstWindow()
-  await page.locator('main a[href^="/c/"]').first().waitFor()
-  const before = (await measuredIn(page)).tasks.length
-  await page.evaluate(() => history.pushState(null, '', '/imports'))
-  say(`Importing ${file.messages} messages …`)
-  const from = performance.now()
-  await importInto(app, file.path)
-  const seconds = (performance.now() - from) / 1000
-  const tasks = (await measuredIn(page)).tasks.slice(before)
-
-  await app[Symbol.asyncDispose]()
-
+  const busy = await usedWhileImporting()
   const idle = await idleUse()
   const shown = median(starts.map((one) => one.shown))
-  const longest = Math.max(0, ...tasks)
+  const longest = Math.max(0, ...busy.longTasks.map(({ milliseconds }) => milliseconds))
   const calm =
     idle !== undefined && idle.resident <= targets.idleMemory && idle.share <= targets.idleShare && idle.again <= targets.again
   printFigures({
@@ -105,7 +85,7 @@ try {
       shownMs: starts.map((one) => rounded(one.shown)),
       withTypedPassphraseMs: typed,
       ofThatStandInsBrowserMs: starts.map((one) => rounded(one.browser)),
-      import: { messages: file.messages, seconds: rounded(seconds), longTasksMs: tasks.map(rounded) },
+      import: busy,
       idle: idle
         ? { ofCore: rounded(idle.share), MiB: mebibytes(idle.resident), againMs: rounded(idle.again) }
         : 'not measured: the app ended with its windows',
@@ -134,8 +114,33 @@ async function started(): Promise<{ shown: number; browser: number }> {
   await setTimeout(2000)
   const page = await app.firstWindow()
   await page.locator('main a[href^="/c/"]').first().waitFor()
-  const { shown } = await measuredIn(page)
+  const shown: number = await page.evaluate(() => Reflect.get(globalThis, '__shown'))
   return { shown: shown - begun, browser }
+}
+
+/** Opens the export with the app, and uses the window until all of it is in. */
+async function usedWhileImporting() {
+  await using app = await launchApp({ headless: true, folder })
+  const page = await app.firstWindow()
+  await page.locator('main a[href^="/c/"]').first().waitFor()
+  // The start is over by the time that a person has found their export.
+  await setTimeout(2000)
+  const run = async () => {
+    const answer = await page.evaluate(async () => await (await fetch('/api/v1/imports')).json())
+    const found = imports['imports.list'].output.parse(answer).items.find(({ name }) => name === basename(file.path))
+    if (!found || (found.finished !== null && found.state !== 'done'))
+      throw new Error(`The import is ${found?.state ?? 'missing'}.`)
+    return found
+  }
+  say(`Importing ${file.messages} messages …`)
+  const stolen = stolenTime()
+  const { rounds, tasks } = await goOnUsing(page, {
+    begin: () => app.drive.tellApp('open-file', file.path),
+    ended: async () => (await run()).state === 'done',
+  })
+  const { messages, started, finished } = await run()
+  const seconds = rounded(((finished ?? Number.NaN) - started) / 1000)
+  return { messages, seconds, stolenSeconds: rounded(stolenTime() - stolen), roundsOfUse: rounds, longTasks: tasks }
 }
 
 /**

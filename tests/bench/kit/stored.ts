@@ -73,3 +73,9 @@ export function processorTime(pid: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? []
   return (Number(fields[11]) + Number(fields[12])) / 100
 }
+
+/** Seconds that a virtual machine's host has kept its processors from it, which lengthen whatever ran then; on Linux alone. */
+export function stolenTime(): number {
+  if (process.platform !== 'linux') return 0
+  return Number(readFileSync('/proc/stat', 'utf8').split(/ +/)[8]) / 100
+}
