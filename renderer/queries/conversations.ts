@@ -120,12 +120,11 @@ export const useListWaits = (): boolean =>
   useIsFetching({ queryKey: listKey, predicate: ({ state }) => state.status === 'pending' }) > 0
 
 /** One conversation’s summary, for where it stands in no listing. */
-export function useSummary(id: ConversationId, wanted = true) {
+export function useSummary(id: ConversationId) {
   const { call } = useClient()
   return useQuery({
     queryKey: ['conversations', 'one', id],
     queryFn: ({ signal }) => call(conversations['conversations.get'], { conversation: id }, signal),
-    enabled: wanted,
   })
 }
 

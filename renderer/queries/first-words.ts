@@ -14,7 +14,7 @@ export function useTitle(id: ConversationId, title: string | null | undefined): 
 }
 
 /** How a conversation without a title begins; empty where nothing in it is of words. */
-export function useFirstWords(id: ConversationId, wanted: boolean) {
+function useFirstWords(id: ConversationId, wanted: boolean) {
   const { call } = useClient()
   return useQuery({
     queryKey: ['units', 'first-words', id],

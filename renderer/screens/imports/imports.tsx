@@ -1,5 +1,6 @@
 /** Bringing exports in, and what came of it. */
 import { useText } from '../../app/language.tsx'
+import { Deferred } from '../../components/deferred.tsx'
 import { DropArea } from '../../components/drop-area.tsx'
 import { Page, PageHead } from '../../components/page.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
@@ -21,13 +22,15 @@ export default function Imports() {
         <SampleOffer offer={runs?.length === 0} />
       </div>
       <UnderWay />
-      <WatchedFolders />
-      <PastImports />
-      <section className={css.how}>
-        <h2>{text('imports.how')}</h2>
-        <p>{text('imports.how.lead')}</p>
-        <ServiceSteps />
-      </section>
+      <Deferred>
+        <WatchedFolders />
+        <PastImports />
+        <section className={css.how}>
+          <h2>{text('imports.how')}</h2>
+          <p>{text('imports.how.lead')}</p>
+          <ServiceSteps />
+        </section>
+      </Deferred>
     </Page>
   )
 }

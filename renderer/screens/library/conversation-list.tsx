@@ -1,9 +1,10 @@
-import { type ReactNode, type RefObject, useEffect, useImperativeHandle, useMemo, useRef, useState } from 'react'
+import { Fragment, type ReactNode, type RefObject, useEffect, useImperativeHandle, useMemo, useRef, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { type CacheSnapshot, type CustomItemComponentProps, Virtualizer, type VirtualizerHandle } from 'virtua'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language.tsx'
 import { recentMap } from '../../app/recent-map.ts'
+import { useDeferredRows } from '../../components/deferred.tsx'
 import { useMovingFocus } from '../../components/use-moving-focus.ts'
 import type { Entry } from './entries.ts'
 import { firstDayOf, type Row, rowsOf } from './groups.ts'
@@ -134,6 +135,7 @@ export function ConversationList(props: ListProps) {
 
   const head = grouped ? rows.slice(0, top + 1).findLast((row) => row.kind === 'heading') : undefined
   const place = places.get(name)
+  const room = useDeferredRows()
   return (
     <div className={css.list}>
       {head?.kind === 'heading' && top > 0 && (
@@ -154,11 +156,13 @@ export function ConversationList(props: ListProps) {
           onScroll={onScroll}
           {...(place?.rows === rows.length && shownName.current === undefined && { cache: place.cache })}
         >
-          {(row) =>
+          {(row, at) =>
             row.kind === 'heading' ? (
               <Heading key={`${row.span.of}${row.span.of === 'month' ? row.span.month : ''}`} className={css.group}>
                 {spanName(row.span)}
               </Heading>
+            ) : room ? (
+              <Fragment key={row.item.id}>{room(virtual.current?.getItemSize(at))}</Fragment>
             ) : (
               <ConversationRow
                 key={row.item.id}

@@ -9,6 +9,7 @@ import { usePreference } from '../../app/preferences-context.tsx'
 import { BackLink } from '../../components/back-link.tsx'
 import buttons from '../../components/button.module.css'
 import { beginConfirm } from '../../components/confirm.tsx'
+import { Deferred } from '../../components/deferred.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { beginFilters } from '../../components/filters/filter-button.tsx'
 import { Loading } from '../../components/loading.tsx'
@@ -67,38 +68,43 @@ export function Library({ conversation }: { conversation?: string | undefined })
   return (
     <div className={css.library} data-open={conversation !== undefined || undefined}>
       <div className={css.side}>
-        <ListPane open={open} beside={conversation !== undefined} held={!empty} />
+        <Deferred>
+          {' '}
+          <ListPane open={open} beside={conversation !== undefined} held={!empty} />
+        </Deferred>
       </div>
       <div className={css.reading}>
-        {open ? (
-          <div className={css.reader}>
-            <ScreenBoundary>
-              <reader.Part key={open} conversation={open} leading={back} meanwhile={<Loading />} />
-            </ScreenBoundary>
-          </div>
-        ) : conversation === undefined ? (
-          <Home />
-        ) : (
-          <>
-            {back}
-            <h1 className="visually-hidden">{text('reader')}</h1>
-            <Empty
-              title={text('reader.gone.title')}
-              actions={
-                <>
-                  <Link href="/search" className={[buttons['button'], buttons['plain']].join(' ')}>
-                    {text('library.nothing.search')}
-                  </Link>
-                  <Link href="/import" className={[buttons['button'], buttons['plain']].join(' ')}>
-                    {text('reader.gone.imports')}
-                  </Link>
-                </>
-              }
-            >
-              {text('reader.gone.text')}
-            </Empty>
-          </>
-        )}
+        <Deferred>
+          {open ? (
+            <div className={css.reader}>
+              <ScreenBoundary>
+                <reader.Part key={open} conversation={open} leading={back} meanwhile={<Loading />} />
+              </ScreenBoundary>
+            </div>
+          ) : conversation === undefined ? (
+            <Home />
+          ) : (
+            <>
+              {back}
+              <h1 className="visually-hidden">{text('reader')}</h1>
+              <Empty
+                title={text('reader.gone.title')}
+                actions={
+                  <>
+                    <Link href="/search" className={[buttons['button'], buttons['plain']].join(' ')}>
+                      {text('library.nothing.search')}
+                    </Link>
+                    <Link href="/import" className={[buttons['button'], buttons['plain']].join(' ')}>
+                      {text('reader.gone.imports')}
+                    </Link>
+                  </>
+                }
+              >
+                {text('reader.gone.text')}
+              </Empty>
+            </>
+          )}
+        </Deferred>
       </div>
     </div>
   )

@@ -8,7 +8,7 @@ import { formatWhen } from '../../components/day.ts'
 import { Marked } from '../../components/marked.tsx'
 import { sourceNames } from '../../components/source-name.ts'
 import { useSummary } from '../../queries/conversations.ts'
-import { useFirstWords } from '../../queries/first-words.ts'
+import { useTitle } from '../../queries/first-words.ts'
 import type { Entry } from './entries.ts'
 import css from './library.module.css'
 
@@ -26,13 +26,23 @@ export interface RowProps {
 }
 
 /** One conversation in the list. */
-export const ConversationRow = memo(function ConversationRow({ entry, now, grouped, open, active, onActive, onMenu }: RowProps) {
+export const ConversationRow = memo(function ConversationRow(props: RowProps) {
+  // A query costs as much as the rest of a row, also where it asks nothing: only those have one that lack something.
+  return props.entry.summary ? <Row {...props} /> : <FoundRow {...props} />
+})
+
+/** Of a title that was found, the rest is asked for. */
+function FoundRow(props: RowProps) {
+  const { data: summary } = useSummary(props.entry.id)
+  return <Row {...props} entry={{ ...props.entry, summary }} />
+}
+
+const FirstWords = ({ id }: { id: ConversationId }) => useTitle(id, null)
+
+function Row({ entry, now, grouped, open, active, onActive, onMenu }: RowProps) {
   const text = useText()
   const intl = useIntl()
-  const { data: loaded } = useSummary(entry.id, entry.summary === undefined)
-  const summary = entry.summary ?? loaded
-  const { data: words } = useFirstWords(entry.id, entry.title === null)
-  const title = entry.title ?? words
+  const { title, summary } = entry
   return (
     <>
       <Link
@@ -43,8 +53,8 @@ export const ConversationRow = memo(function ConversationRow({ entry, now, group
         aria-current={open ? 'page' : undefined}
         onFocus={() => onActive(entry.id)}
       >
-        <span className={css.title} data-untitled={entry.title === null || undefined} dir="auto">
-          {title ? <Marked text={title} marks={entry.marks} /> : text('library.untitled')}
+        <span className={css.title} data-untitled={!title || undefined} dir="auto">
+          {title ? <Marked text={title} marks={entry.marks} /> : <FirstWords id={entry.id} />}
         </span>
         {entry.time !== null && (
           <time className={css.when} dateTime={new Date(entry.time).toISOString()}>
@@ -83,10 +93,10 @@ export const ConversationRow = memo(function ConversationRow({ entry, now, group
         tabIndex={-1}
         aria-label={text('library.actions')}
         title={text('library.actions')}
-        onClick={(event) => onMenu(summary ? { ...entry, summary } : entry, event.currentTarget)}
+        onClick={(event) => onMenu(entry, event.currentTarget)}
       >
         <Ellipsis size={16} strokeWidth={1.75} aria-hidden />
       </button>
     </>
   )
-})
+}

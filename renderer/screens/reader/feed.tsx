@@ -10,7 +10,11 @@ import {
 } from 'react'
 import { type CacheSnapshot, type CustomContainerComponentProps, Virtualizer, type VirtualizerHandle } from 'virtua'
 import { useText } from '../../app/language.tsx'
+import { useDeferredRows } from '../../components/deferred.tsx'
 import css from './reader.module.css'
+
+/** Pixels of a unit that was not measured yet. Left to itself the list guesses 40, and draws two screens of them at first. */
+const usualHeight = 96
 
 const Busy = createContext(false)
 
@@ -34,14 +38,19 @@ export function Feed(props: {
   busy: boolean
   cache: CacheSnapshot | undefined
   keep: readonly number[]
+  /** The index of the unit that it opens at; -1 at its head. */
+  opensAt: number
   onScroll: (offset: number) => void
   onKeyDown: ComponentProps<'div'>['onKeyDown']
   children: (index: number) => ReactNode
 }) {
-  const { virtual, scroller, head, total, busy, cache, keep, onScroll, onKeyDown, children } = props
+  const { virtual, scroller, head, total, busy, cache, keep, opensAt, onScroll, onKeyDown, children } = props
   const text = useText()
   const above = useRef<HTMLDivElement>(null)
   const [margin, setMargin] = useState(0)
+  const room = useDeferredRows()
+  // What stands below the place that it opens at cannot move that by coming later.
+  const canWait = (index: number) => index > opensAt && !keep.includes(index)
   useLayoutEffect(() => {
     const element = above.current
     if (!element) return
@@ -72,6 +81,7 @@ export function Feed(props: {
             scrollRef={scroller}
             as={FeedBox}
             data={{ length: total }}
+            itemSize={usualHeight}
             startMargin={margin}
             keepMounted={keep}
             onScroll={onScroll}
@@ -79,7 +89,7 @@ export function Feed(props: {
           >
             {(_: unknown, index: number) => (
               <div key={index} className={css.place}>
-                {children(index)}
+                {room && canWait(index) ? room(virtual.current?.getItemSize(index)) : children(index)}
               </div>
             )}
           </Virtualizer>

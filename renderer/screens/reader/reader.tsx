@@ -4,6 +4,8 @@ import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language.tsx'
 import buttons from '../../components/button.module.css'
+import { warmUpParser } from '../../components/content/markdown/parse.ts'
+import { Deferred } from '../../components/deferred.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { useConversation } from '../../queries/conversation.ts'
@@ -15,6 +17,9 @@ import { Skeleton } from './skeleton.tsx'
 import { Talk } from './talk.tsx'
 import { useAddress } from './use-address.ts'
 import { useStart } from './use-start.ts'
+
+// This code is loaded ahead, while the library rests.
+setTimeout(warmUpParser)
 
 /** One conversation, to be read. `leading` stands at the beginning of its tools: a way back, where there is one. */
 export default function Reader({ conversation, leading }: { conversation: ConversationId; leading?: ReactNode }) {
@@ -74,17 +79,20 @@ function Opened({ conversation, leading }: { conversation: ConversationId; leadi
       </Frame>
     )
   const placed = unit === undefined || left !== undefined || goal !== undefined
-  if (!data || !(placed || opened.current)) return <Skeleton leading={leading} title={data?.title ?? undefined} />
+  const skeleton = <Skeleton leading={leading} title={data?.title ?? undefined} />
+  if (!data || !(placed || opened.current)) return skeleton
   opened.current = true
   return (
-    <Talk
-      conversation={data}
-      leaf={leaf}
-      position={left ?? (unit === undefined ? positionOf(path) : undefined)}
-      goal={goal}
-      setLeaf={setLeaf}
-      leading={leading}
-    />
+    <Deferred meanwhile={skeleton}>
+      <Talk
+        conversation={data}
+        leaf={leaf}
+        position={left ?? (unit === undefined ? positionOf(path) : undefined)}
+        goal={goal}
+        setLeaf={setLeaf}
+        leading={leading}
+      />
+    </Deferred>
   )
 }
 

@@ -160,6 +160,7 @@ export function Talk(props: {
           busy={units.total === undefined}
           cache={position && position.total === total ? position.cache : undefined}
           keep={[current, editor?.index].filter((index) => index !== undefined)}
+          opensAt={goalIndex ?? position?.index ?? -1}
           onScroll={place.onScroll}
           onKeyDown={(event) => onTalkKey(event, keys)}
           head={

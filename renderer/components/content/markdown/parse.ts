@@ -55,3 +55,7 @@ export function missingNotes(text: string, definitions: string): string {
     .map((label) => `[^${label}]:`)
     .join('\n\n')
 }
+
+/** The parser's first run takes some 15 ms, in which its code is compiled: this spends them before a person waits for it. */
+export const warmUpParser = (): void =>
+  void parseMarkdown('# a\n\n- **b** `c` [d](e)\n1. $f$ www.g.example\n\n> h,\ni\n\n| j |\n| - |\n| k |')
