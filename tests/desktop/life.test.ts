@@ -1,10 +1,12 @@
 /** The desktop app's life: started once, its window and its node come back, and it ends with its store closed. */
+import { readdirSync } from 'node:fs'
+import { constants, getPriority } from 'node:os'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { desktopMissing, launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
 import { importInto, storeRuns } from '../kit/desktop-store.ts'
-import { requires } from '../kit/requires.ts'
+import { leaveOut, requires } from '../kit/requires.ts'
 import { writeExport } from '../kit/written-exports.ts'
 
 let app: LaunchedApp
@@ -31,6 +33,14 @@ describe('the desktop app', () => {
     expect(await app.urlOf(page)).toBe('app://vivim/')
     expect(await rows(page).count()).toBeGreaterThan(3)
     expect((await app.drive.windows()).map(({ visible }) => visible)).toEqual([true])
+  })
+
+  it('has every thread of its node give way to the windows', async (test) => {
+    if (process.platform !== 'linux') leaveOut(test, 'the system prefers the window in front by itself')
+    await shown()
+    const threads = `/proc/${await app.nodePid()}/task`
+    const foremost = () => Math.min(...readdirSync(threads).map((thread) => getPriority(Number(thread))))
+    await expect.poll(foremost).toBeGreaterThanOrEqual(constants.priority.PRIORITY_BELOW_NORMAL)
   })
 
   it('is started once: a second start ends, and the first one comes to the front', async () => {

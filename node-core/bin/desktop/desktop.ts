@@ -20,6 +20,7 @@ import { checkBackup } from './check-backup.ts'
 import { type AppKeys, createAppKeys } from './keys.ts'
 import { setNetwork } from './network.ts'
 import { createOrders, type Orders } from './orders.ts'
+import { giveWay } from './priority.ts'
 import { holdsAnything, restoredLibrary, restoreLibrary } from './restore.ts'
 import { keepSession } from './session.ts'
 import { doKeysTask } from './tasks.ts'
@@ -132,6 +133,8 @@ async function run(
   start.keys?.passphrase?.fill(0)
   try {
     orders.serve(node)
+    // Not before: until here a window waits for the node.
+    giveWay()
     using _resting = restWhileIdle()
     await writeAddress(config.dataDirectory, url)
     const { place, name } = keychain
