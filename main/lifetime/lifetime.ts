@@ -105,7 +105,8 @@ export function createLifetime(parts: LifetimeParts): Lifetime {
     void node.stop().then(() => {
       ending = 'closed'
       if (late.length > 0 && !shuttingDown) restart(late)
-      app.quit()
+      // Without a node that runs this is still inside the event, where Electron takes no second quit (electron/electron#33643).
+      setImmediate(() => app.quit())
     })
   })
   // The system waits a while for those who ask it to.

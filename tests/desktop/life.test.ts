@@ -84,6 +84,16 @@ describe('the desktop app', () => {
     await expect.poll(() => alive(node ?? 0)).toBe(false)
     expect(storeRuns(again)).toBe(false)
   })
+
+  it('quits where no node runs', async () => {
+    await using locked = await launchApp({ folder: app.folder })
+    const page = await locked.firstWindow()
+    await rows(page).first().waitFor()
+    await locked.drive.clickTrayMenu(0, ['lock-everything'])
+    await page.getByRole('heading', { level: 1, name: 'Everything is locked' }).waitFor()
+    await expect.poll(() => locked.nodePid()).toBeUndefined()
+    expect(await locked.quit()).toBe(0)
+  })
 })
 
 function alive(pid: number): boolean {

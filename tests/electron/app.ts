@@ -56,7 +56,8 @@ async function quit(): Promise<void> {
   if (!allowed(emitter, 'before-quit')) return
   quitting = true
   for (const window of openWindows()) if (!(await window.tryClose())) return stay()
-  if (!allowed(emitter, 'will-quit')) return stay()
+  // Electron runs what its listeners promised before it knows that it stays.
+  if (!allowed(emitter, 'will-quit')) return void setImmediate(stay)
   exit(0)
 }
 const stay = (): void => {
