@@ -54,7 +54,8 @@ describe('a question to a bus', () => {
     expect(await isOnBattery(address)).toBe(false)
   })
 
-  it('says whether the machine is on battery', async () => {
+  it('says whether the machine is on battery', async (test) => {
+    await requires(test, 'posix')
     await using bus = await startSystemBus({ OnBattery: true })
     expect(await isOnBattery(bus.address)).toBe(true)
     bus.properties['OnBattery'] = false
@@ -62,7 +63,8 @@ describe('a question to a bus', () => {
     expect(await isOnBattery(`unix:path=${join(folder, 'none')}`)).toBe(false)
   })
 
-  it('is undefined where nobody answers, or something else does', async () => {
+  it('is undefined where nobody answers, or something else does', async (test) => {
+    await requires(test, 'posix')
     expect(await askBus(join(folder, 'none'), nameHasOwner('x'), 1000)).toBeUndefined()
     for (const answer of ['HTTP/1.1 400 Bad Request\r\n\r\n', 'REJECTED EXTERNAL\r\n', `OK 1\r\n${'x'.repeat(40)}`, '']) {
       const path = join(folder, 'odd')

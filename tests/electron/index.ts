@@ -9,7 +9,8 @@
  * What it CANNOT show: how native menus, trays, notifications and dialogs look and where a desktop really puts them;
  * fuses, ASAR and signing; Electron's own sandbox, process isolation and command-line switches (the pages' Chromium is
  * another build, and the preload's world is one of DevTools); the isolation of utility processes (they are plain
- * processes of Node's); the app's scheme as Chromium sees it (pages are at `https://HOST.localhost:PORT/`, so origin,
+ * processes of Node's, and outlive an app that is killed until they see it, where Chromium ends its own at once);
+ * the app's scheme as Chromium sees it (pages are at `https://HOST.localhost:PORT/`, so origin,
  * storage and `isSecureContext` are those of such an address); permission prompts; what the system does with links,
  * files, badges, login items and shortcuts; real spell checking; windows as a window manager shows them: a hidden one
  * stays on the screen.
