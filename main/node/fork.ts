@@ -16,6 +16,8 @@ export function forkNode(entry: string): Child {
   })
   outlet ??= createOutlet(process.stderr)
   child.stderr?.setEncoding('utf8').on('data', outlet)
+  // A fatal error of V8's, thrown in the app where nobody listens. The exit follows; its report holds the environment.
+  child.on('error', () => undefined)
   return {
     post: (message) => child.postMessage(message),
     onMessage: (listener) => void child.on('message', listener),

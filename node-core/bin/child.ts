@@ -15,6 +15,10 @@ if (!Number.isInteger(app) || app <= 0) {
   process.stderr.write('The app has to say which process it is.\n')
   process.exit(2)
 }
+// Node ends at these, a utility process only warns: the node would go on with a part of it dead, and nobody start it again.
+process.on('unhandledRejection', (error) => {
+  throw error
+})
 await createDesktop(port, import.meta.dirname, process.env, app)
 
 function isPort(value: unknown): value is Port {

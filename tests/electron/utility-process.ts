@@ -24,7 +24,7 @@ class Utility extends EventEmitter {
     this.#child = fork(path, args, {
       env: env as NodeJS.ProcessEnv,
       ...(cwd !== undefined && { cwd }),
-      execArgv: [...execArgv, '--import', port],
+      execArgv: ['--unhandled-rejections=warn', ...execArgv, '--import', port],
       serialization: 'advanced',
       stdio: ['ignore', one[1] ?? 'inherit', one[2] ?? 'inherit', 'ipc'] as never,
     })
@@ -35,6 +35,7 @@ class Utility extends EventEmitter {
     this.#child.on('error', () => undefined) // a message to a process that has gone
     this.#child.on('exit', (code, signal) => {
       children.delete(known)
+      if (signal === 'SIGABRT') this.emit('error', 'FatalError', '', '{}')
       this.emit('exit', code ?? (signal === null ? 0 : constants.signals[signal]))
       const reason = signal ? 'killed' : code === 0 ? 'clean-exit' : 'abnormal-exit'
       appEvents.emit('child-process-gone', eventWith({}), {
