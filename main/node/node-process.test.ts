@@ -143,7 +143,7 @@ describe('the node’s process', () => {
   })
 
   it('is started again after longer and longer pauses, and those who wait get the new address', async () => {
-    const { node, child, ready, timers } = stage()
+    const { node, child, ready, timers, clock } = stage()
     ready(0, 'one')
     child(0).exit()
     const asked = node.address(never)
@@ -154,7 +154,11 @@ describe('the node’s process', () => {
     expect((await asked).token).toBe('three')
     expect(timers.map((timer) => timer.milliseconds)).toEqual([500, 1000])
     child(2).exit()
-    expect(timers[2]?.milliseconds).toBe(500)
+    expect(timers[2]?.milliseconds).toBe(2000)
+    timers[2]?.work()
+    clock.now += 3_600_000
+    child(3).exit()
+    expect(timers[3]?.milliseconds).toBe(500)
   })
 
   it('is not started again where that cannot help, and says why', async () => {

@@ -10,7 +10,7 @@ export interface Restarts {
   ended(now: number): number | undefined
   /** The pause before it is tried again what did not work, and which nobody broke. */
   failed(): number
-  /** It runs. */
+  /** It runs. Its ends count on until they are old: it may end again at once. */
   ready(): void
   /** A person has it tried again: what was is forgotten. */
   forget(): void
@@ -18,25 +18,22 @@ export interface Restarts {
   readonly ends: number
 }
 
+const pauseAfter = (times: number): number => Math.min(pauses.first * 2 ** (times - 1), pauses.longest)
+
 export function createRestarts(): Restarts {
-  let pause: number = pauses.first
+  let failures = 0
   let ends: number[] = []
-  const next = (): number => {
-    const now = pause
-    pause = Math.min(pause * 2, pauses.longest)
-    return now
-  }
   return {
     ended(now) {
       ends = [...ends.filter((at) => now - at < tooMany.within), now]
-      return ends.length >= tooMany.ends ? undefined : next()
+      return ends.length >= tooMany.ends ? undefined : pauseAfter(ends.length)
     },
-    failed: next,
+    failed: () => pauseAfter(++failures),
     ready() {
-      pause = pauses.first
+      failures = 0
     },
     forget() {
-      pause = pauses.first
+      failures = 0
       ends = []
     },
     get ends() {
