@@ -15,6 +15,8 @@ export function createWindow(session: Session, { mode, path, ...place }: WindowS
     minHeight: 320,
     show: false,
     fullscreen: mode === 'full-screen' && !unseen,
+    // A Mac takes `fullscreen: false` to mean never.
+    fullscreenable: true,
     title: 'VIVIM',
     autoHideMenuBar: true,
     webPreferences: {

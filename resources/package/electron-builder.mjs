@@ -77,7 +77,7 @@ export const configuration = ({ app, output, electronVersion, updatesUrl, notari
     ],
     icon: 'icons/icon.icns',
     category: 'public.app-category.productivity',
-    minimumSystemVersion: '12.0',
+    minimumSystemVersion: '13.0',
     hardenedRuntime: true,
     gatekeeperAssess: false,
     entitlements: 'resources/package/entitlements.mac.plist',

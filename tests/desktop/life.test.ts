@@ -51,6 +51,14 @@ describe('the desktop app', () => {
     await expect.poll(() => app.drive.windows()).toMatchObject([{ mode: 'normal', visible: true, focused: true }])
   })
 
+  it('fills the screen from its menu, and comes back', async (test) => {
+    if (app.kind !== 'stand-in' && process.platform === 'darwin') leaveOut(test, 'the system itself does what that item says')
+    for (const mode of ['fullscreen', 'normal']) {
+      await app.drive.clickMenu(['menu-view', 'togglefullscreen'])
+      await expect.poll(() => app.drive.windows()).toMatchObject([{ mode }])
+    }
+  })
+
   it('starts a node again that was killed, and the page goes on with it', async () => {
     const page = await shown()
     const before = await app.nodePid()

@@ -127,6 +127,8 @@ export class StandInWindow extends EventEmitter {
   }
   unmaximize = (): void => this.#become('normal', '')
   setFullScreen(flag: boolean): void {
+    // As on a Mac.
+    if (!(this.options.fullscreenable ?? this.options.fullscreen ?? true)) return
     if (flag) this.#become('fullscreen', 'enter-full-screen')
     else if (this.#mode === 'fullscreen') this.#become('normal', 'leave-full-screen')
   }
