@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { expect, it } from 'vitest'
 import { createHandover, type Handed } from './lifetime/handed.ts'
 import { argumentsFor, argumentsOf, firstHanded, handedBy, handedOf, optionsOf } from './options.ts'
@@ -47,8 +48,23 @@ it('shows no window where the system started it at sign-in', () => {
   expect(firstHanded(['--capture'], folder, false).show).toBe('capture')
 })
 
+it('takes a file that a launcher names by its URL', () => {
+  const path = resolve(folder, 'my export.zip')
+  expect(handedOf([pathToFileURL(path).href], folder).files).toEqual([path])
+})
+
 it('takes no options, foreign addresses or endless lists for files', () => {
-  const odd = ['--', '--data=/etc', '-x', 'https://example.org/a.zip', 'file:///etc/passwd', '', 'x'.repeat(5000)]
+  const odd = [
+    '--',
+    '--data=/etc',
+    '-x',
+    'https://example.org/a.zip',
+    'file://host/a.zip',
+    'file:///a%2Fb',
+    'data:,a',
+    '',
+    'x'.repeat(5000),
+  ]
   expect(handedOf(odd, folder)).toEqual({ files: [], links: [], show: 'library' })
   expect(
     handedOf(

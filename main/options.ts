@@ -1,5 +1,6 @@
 /** The app's command line: what of it is the node's, and what somebody wants shown. */
 import { resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { z } from 'zod'
 import type { ToNode } from '../node-core/contract/desktop.ts'
@@ -51,17 +52,25 @@ export function handedOf(args: readonly string[], folder: string): Handed {
   const { positionals, values } = parseArgs({ args: [...args], strict: false, options })
   const given = positionals.filter((one) => one !== '' && one.length <= most.signs && !one.startsWith('-'))
   const isLink = (one: string): boolean => /^vivim:/i.test(one)
-  // Another scheme's address is not a file either.
-  const isFile = (one: string): boolean => !/^[a-z][a-z0-9+.-]+:/i.test(one)
   const data = values['data']
   return {
     ...(typeof data === 'string' && data !== '' && { data: resolve(folder, data) }),
     files: given
-      .filter(isFile)
+      .flatMap((one) => pathOf(one) ?? [])
       .slice(0, most.files)
       .map((file) => resolve(folder, file)),
     links: given.filter(isLink).slice(0, most.links),
     show: values['hidden'] === true ? 'nothing' : values['capture'] === true ? 'capture' : 'library',
+  }
+}
+
+/** A path, which launchers may write as a URL (`%U`, Desktop Entry Specification); none of another scheme or another machine. */
+function pathOf(argument: string): string | undefined {
+  if (!/^[a-z][a-z0-9+.-]+:/i.test(argument)) return argument
+  try {
+    return new URL(argument).host === '' ? fileURLToPath(argument) : undefined
+  } catch {
+    return undefined
   }
 }
 
