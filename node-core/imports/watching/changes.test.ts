@@ -1,6 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
+import { leaveOut } from '../../../tests/kit/requires.ts'
 import { temporaryFolder } from '../../../tests/kit/sqlite.ts'
 import { type Changes, listenTo } from './changes.ts'
 
@@ -33,6 +34,20 @@ it('hears of files that come and grow, in the folders that are covered', async (
   change = next()
   writeFileSync(join(folder.path, 'new.zip'), '3')
   await change
+})
+
+it('hears of a folder again that was removed and made anew between two looks', async (test) => {
+  if (process.platform !== 'linux') leaveOut(test, 'folders are listened at one by one on Linux alone')
+  let heard = 0
+  changes = listenTo(false)(() => heard++)
+  changes.cover([folder.path])
+  rmSync(folder.path, { recursive: true })
+  mkdirSync(folder.path)
+  await expect.poll(() => heard).toBeGreaterThan(0)
+  expect(changes.cover([folder.path])).toBe(true)
+  heard = 0
+  writeFileSync(join(folder.path, 'new.zip'), '1')
+  await expect.poll(() => heard).toBeGreaterThan(0)
 })
 
 it('says where it cannot listen, and goes on', () => {

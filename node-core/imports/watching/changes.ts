@@ -1,5 +1,6 @@
 /** The operating system's word that something in a folder has changed. A hint: what it misses, the next look finds. */
 import { type FSWatcher, watch } from 'node:fs'
+import { basename } from 'node:path'
 
 export interface Changes {
   /** Which folders to listen at, the most important first. Answers whether all of them are covered. */
@@ -27,7 +28,11 @@ export const listenTo =
         for (const folder of wanted) {
           if (watchers.has(folder)) continue
           try {
-            const watcher = watch(folder, { persistent: false, recursive: whole }, () => onChange())
+            const watcher = watch(folder, { persistent: false, recursive: whole }, (event, name) => {
+              // the folder itself may be gone, and its watcher hears nothing of one that is made in its place
+              if (event === 'rename' && name === basename(folder)) drop(folder)
+              onChange()
+            })
             watcher.on('error', () => {
               drop(folder)
               onChange()
