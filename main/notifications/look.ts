@@ -43,7 +43,7 @@ export function createEyes(node: Pick<NodeProcess, 'address'>, send: typeof fetc
         ask(backups['backups.schedule'], {}, signal),
       ])
       return {
-        imports: runs.items.map(({ id, name, state, conversations }) => ({ id, name, state, conversations })),
+        imports: runs.items,
         waiting: open.items.flatMap(({ pairing, device }) => (device ? [{ pairing, name: device.name }] : [])),
         pairing: open.items.length > 0,
         nodes: others.items.map(({ id, url, state }) => ({ id, url, trouble: state === 'trouble' })),

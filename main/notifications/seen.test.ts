@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { isBusy, type Look, noticesOf, waitingIn } from './seen.ts'
 
 const nothing: Look = { imports: [], waiting: [], pairing: false, nodes: [], backupFailed: null }
-const run = (id: string, state: string, conversations = 2) => ({ id, name: `${id}.zip`, state, conversations })
+const run = (id: string, state: string, conversations = 2) => ({ id, name: `${id}.zip`, state, conversations, format: 'chatgpt' })
 
 it('tells of an import once, when it has ended, and of several as one', () => {
   const before: Look = { ...nothing, imports: [run('a', 'importing'), run('b', 'waiting'), run('old', 'done')] }
@@ -17,6 +17,15 @@ it('tells of an import once, when it has ended, and of several as one', () => {
   expect(noticesOf(after, after)).toEqual([])
   const quick: Look = { ...nothing, imports: [run('c', 'done'), run('d', 'done')] }
   expect(noticesOf(nothing, quick)).toMatchObject([{ kind: 'import-done', count: 2, conversations: 4, path: '/import' }])
+})
+
+it('says nothing of a watched session that has grown', () => {
+  const session = { ...run('a', 'done'), format: 'claude-code' }
+  const kindsOf = (one: Look['imports'][number]) => noticesOf(nothing, { ...nothing, imports: [one] }).map(({ kind }) => kind)
+  expect(kindsOf({ ...session, watched: true })).toEqual([])
+  expect(kindsOf({ ...session, watched: true, state: 'failed' })).toEqual(['import-failed'])
+  expect(kindsOf(session)).toEqual(['import-done'])
+  expect(kindsOf({ ...run('download', 'done'), watched: true })).toEqual(['import-done'])
 })
 
 it('tells at once, at the first look too, that a device waits to be let in', () => {

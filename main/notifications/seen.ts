@@ -7,6 +7,8 @@ export interface Look {
     readonly name: string
     readonly state: string
     readonly conversations: number
+    readonly format: string | null
+    readonly watched?: true | undefined
   }[]
   /** Devices that claimed a pairing and wait for a confirmation. */
   readonly waiting: readonly { readonly pairing: string; readonly name: string }[]
@@ -30,6 +32,8 @@ export interface Notice {
 }
 
 const underWay: readonly string[] = ['receiving', 'waiting', 'checking', 'importing']
+/** Formats of sessions, which a watched folder brings again each minute while somebody works in one: that is no news. */
+const growing: readonly (string | null)[] = ['claude-code', 'codex']
 
 /** News since `before`; of a first look only what waits for the person. Things of a kind come as one. */
 export function noticesOf(before: Look | undefined, now: Look): Notice[] {
@@ -38,7 +42,7 @@ export function noticesOf(before: Look | undefined, now: Look): Notice[] {
     before === undefined
       ? []
       : now.imports.filter(({ id, state }) => state === wanted && (!known.has(id) || underWay.includes(known.get(id) ?? '')))
-  const done = ended('done')
+  const done = ended('done').filter(({ watched, format }) => !(watched && growing.includes(format)))
   const failed = ended('failed')
   const waited = new Set(before?.waiting.map(({ pairing }) => pairing))
   const waiting = now.waiting.filter(({ pairing }) => !waited.has(pairing))
