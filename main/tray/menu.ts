@@ -17,7 +17,7 @@ export interface TrayMenuParts {
   readonly paused: boolean
   /** Whether there are other nodes to sync with: nothing is offered that changes nothing. */
   readonly syncs: boolean
-  /** Whether there is something to lock now. */
+  /** Whether the node runs with its keys, behind windows that are open or locked. */
   readonly lockable: boolean
 }
 
@@ -48,11 +48,9 @@ export function trayMenu(say: Words, { line, recent }: TrayState, { paused, sync
             : { id: 'pause', label: say('tray.pause'), action: { do: 'pause' } as const },
         ]
       : []),
+    ...(lockable && open ? [{ id: 'lock', label: say('tray.lock'), action: { do: 'lock' } as const }] : []),
     ...(lockable
-      ? [
-          { id: 'lock', label: say('tray.lock'), action: { do: 'lock' } as const },
-          { id: 'lock-everything', label: say('tray.lock-everything'), action: { do: 'lock-everything' } as const },
-        ]
+      ? [{ id: 'lock-everything', label: say('tray.lock-everything'), action: { do: 'lock-everything' } as const }]
       : []),
     ...(open
       ? [{ id: 'settings', label: say('tray.settings'), action: { do: 'show', path: '/settings/computer' } as const }]

@@ -51,8 +51,8 @@ function lineOf(node: NodeState, locked: boolean, paused: boolean, view: NodeVie
   if (view.trouble) return 'trouble'
   if (view.importing) return 'importing'
   if (paused) return 'paused'
-  if (view.nodes.some(({ behind }) => behind)) return 'syncing'
   if (view.nodes.some(({ trouble }) => trouble)) return 'unreached'
+  if (view.nodes.some(({ behind }) => behind)) return 'syncing'
   return view.network ? 'network' : 'local'
 }
 

@@ -20,6 +20,7 @@ describe('the tray at a glance', () => {
     [{ view: { ...calm, importing: true } }, 'importing', 'syncing'],
     [{ view: { ...calm, nodes: [{ behind: true, trouble: false }] } }, 'syncing', 'syncing'],
     [{ view: { ...calm, nodes: [{ behind: false, trouble: true }] } }, 'unreached', 'trouble'],
+    [{ view: { ...calm, nodes: [{ behind: true, trouble: true }] } }, 'unreached', 'trouble'],
     [{ view: { ...calm, trouble: true, importing: true } }, 'trouble', 'trouble'],
     [{ paused: true, view: { ...calm, nodes: [{ behind: true, trouble: false }] } }, 'paused', 'paused'],
     [{ locked: true, paused: true }, 'locked', 'locked'],
@@ -74,6 +75,7 @@ describe('the tray’s menu', () => {
     expect(ids(menu({ locked: true }, { paused: false, syncs: true, lockable: false }))).toEqual([
       ...['status', '—', 'show', '—', '—', 'quit'],
     ])
+    expect(ids(menu({ locked: true }))).toEqual(['status', '—', 'show', '—', 'lock-everything', '—', 'quit'])
     expect(ids(menu({ node: failed }))).toContain('again')
     expect(ids(menu({}, { paused: false, syncs: false, lockable: true }))).not.toContain('pause')
   })

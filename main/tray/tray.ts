@@ -74,7 +74,7 @@ export function createTray(parts: TrayParts): AppTray {
     const items = trayMenu(say, state, {
       paused: pacing.paused,
       syncs: (view?.nodes.length ?? 0) > 0,
-      lockable: !locked && node.state.state === 'ready',
+      lockable: locks.state.is !== 'closed' && node.state.state === 'ready',
     })
     const picture = `${state.picture}-${variant()}`
     const line = `VIVIM · ${say(`tray.line.${state.line}`)}`
