@@ -41,7 +41,7 @@ describe('the tray at a glance', () => {
 
   it('has a picture for each state and panel', () => {
     for (const picture of trayPictures)
-      for (const variant of ['light', 'dark', 'template'])
+      for (const variant of ['outlined', 'template'])
         expect(existsSync(join(import.meta.dirname, `../../resources/tray/${picture}-${variant}.png`))).toBe(true)
   })
 })

@@ -1,7 +1,7 @@
 /** The tray: a picture and a line at a glance, and what is reached by its menu. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Menu, type MenuItemConstructorOptions, nativeImage, nativeTheme, Tray } from 'electron'
+import { Menu, type MenuItemConstructorOptions, nativeImage, Tray } from 'electron'
 import type { Locks } from '../keys/locks.ts'
 import type { Pacing } from '../lifetime/pace.ts'
 import type { Words } from '../messages/index.ts'
@@ -34,6 +34,9 @@ export interface AppTray {
   /** Makes it anew, as when the language or a choice has changed. */
   refresh(): void
 }
+
+/** A Mac colours the picture itself. Elsewhere nobody tells the panel's colour: GNOME's is black above light windows. */
+const variant = process.platform === 'darwin' ? 'template' : 'outlined'
 
 export function createTray(parts: TrayParts): AppTray {
   const { node, pacing, words, send, later, pictures, titles, locks, show, search, approached, quit } = parts
@@ -76,7 +79,7 @@ export function createTray(parts: TrayParts): AppTray {
       syncs: (view?.nodes.length ?? 0) > 0,
       lockable: locks.state.is !== 'closed' && node.state.state === 'ready',
     })
-    const picture = `${state.picture}-${variant()}`
+    const picture = `${state.picture}-${variant}`
     const line = `VIVIM · ${say(`tray.line.${state.line}`)}`
     // A menu that is being looked at is not to be replaced for nothing.
     const next = JSON.stringify([picture, line, items])
@@ -101,15 +104,8 @@ export function createTray(parts: TrayParts): AppTray {
 
   node.on(refresh)
   pacing.on(refresh)
-  nativeTheme.on('updated', refresh)
   refresh()
   return { refresh }
-}
-
-/** Panels have a colour of their own: the picture is drawn in the other one; a Mac does that by itself. */
-function variant(): 'template' | 'light' | 'dark' {
-  if (process.platform === 'darwin') return 'template'
-  return nativeTheme.shouldUseDarkColorsForSystemIntegratedUI ? 'light' : 'dark'
 }
 
 function pictureAt(path: string): Electron.NativeImage {

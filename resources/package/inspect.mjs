@@ -10,7 +10,7 @@ import { filesIn } from './stage.mjs'
 /** Programs, pages and pictures that are found by their path, so that no import leads to them. */
 const entries = [
   'main/main.js',
-  'main/tray/on-dark.png',
+  'main/tray/on-outlined.png',
   'main/tray/on-template.png',
   'preload/preload.cjs',
   'renderer/index.html',

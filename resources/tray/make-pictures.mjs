@@ -1,6 +1,6 @@
 // @ts-check
-// Draws the tray's pictures from the product's sign, the stroke of renderer/public/icon.svg: one for each state, in white for
-// dark panels, in black for light ones, and as a Mac's template. What it writes is committed. Usage: node make-pictures.mjs
+// Draws the tray's pictures from the product's sign, the stroke of renderer/public/icon.svg: one for each state, in white with
+// an outline for panels of any colour, and as a Mac's template. What it writes is committed. Usage: node make-pictures.mjs
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { launchChromium } from '../../tests/kit/chromium.ts'
@@ -19,20 +19,24 @@ const marks = {
     '<rect x="38" y="46" width="23" height="16" rx="3" stroke="none"/><path d="M42.500 46v-4.500a7 7 0 0 1 14 0v4.500" fill="none" stroke-width="4.500"/>',
   paused: '<path d="M43 38v22M55 38v22" stroke-width="7" stroke-linecap="round"/>',
 }
-/** @param {string} mark @param {string} colour */
-const drawn = (mark, colour) => `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 64 64">
+const outline = `<filter id="o" filterUnits="userSpaceOnUse"><feGaussianBlur in="SourceAlpha" stdDeviation="2.2"/>
+<feComponentTransfer result="wider"><feFuncA type="linear" slope="9"/></feComponentTransfer>
+<feMerge><feMergeNode in="wider"/><feMergeNode in="SourceGraphic"/></feMerge></filter>`
+/** @param {string} mark @param {{ box: string, paint: string }} variant */
+const drawn = (mark, { box, paint }) => `<svg xmlns="http://www.w3.org/2000/svg" viewBox="${box}">${outline}
 <mask id="m"><rect width="64" height="64" fill="#fff"/>${mark && '<circle cx="50" cy="50" r="19" fill="#000"/>'}</mask>
-<g fill="${colour}" stroke="${colour}"><g mask="url(#m)"><path transform="translate(-23 -20) scale(1.7)" d="${sign}" fill="none" stroke-width="6" stroke-linecap="round" stroke-linejoin="round"/></g>${mark}</g></svg>`
+<g ${paint}><g mask="url(#m)"><path transform="translate(-23 -20) scale(1.7)" d="${sign}" fill="none" stroke-width="6" stroke-linecap="round" stroke-linejoin="round"/></g>${mark}</g></svg>`
 
-const variants = { light: ['#fff', 32], dark: ['#222', 32], template: ['#000', 36] }
+const variants = {
+  outlined: { size: 32, box: '-2 -1 68 68', paint: 'fill="#fff" stroke="#fff" filter="url(#o)"' },
+  template: { size: 36, box: '0 0 64 64', paint: 'fill="#000" stroke="#000"' },
+}
 const browser = await launchChromium()
 const page = await browser.newPage()
 for (const [state, mark] of Object.entries(marks))
-  for (const [variant, [colour, size]] of Object.entries(variants)) {
-    await page.setViewportSize({ width: Number(size), height: Number(size) })
-    await page.setContent(
-      `<style>*{margin:0}svg{display:block;width:${size}px;height:${size}px}</style>${drawn(mark, String(colour))}`,
-    )
+  for (const [variant, { size, ...look }] of Object.entries(variants)) {
+    await page.setViewportSize({ width: size, height: size })
+    await page.setContent(`<style>*{margin:0}svg{display:block;width:${size}px;height:${size}px}</style>${drawn(mark, look)}`)
     writeFileSync(join(folder, `${state}-${variant}.png`), await page.screenshot({ omitBackground: true }))
   }
 await browser.close()
