@@ -42,6 +42,7 @@ import { createDrafts } from './windows/drafts.ts'
 import { guardSession } from './windows/guards.ts'
 import { scheme } from './windows/policy.ts'
 import { recover } from './windows/recovery.ts'
+import { guardUnfinished } from './windows/unfinished.ts'
 import { createWindow } from './windows/window.ts'
 import { createWindows } from './windows/windows.ts'
 
@@ -112,11 +113,14 @@ export function createApp(options: Omit<Start, 'type'>, first: Handed, handover:
     windows.stayed()
     updates.stayed()
   }
-  const leaving = () => keyring.locks.state.is !== 'open' || lifetime.shuttingDown
+  const locked = () => keyring.locks.state.is !== 'open'
+  // A node that was given up may never have had its passphrase.
+  const drafts = createDrafts(() => !locked() && node.state.state === 'ready')
   const contextMenu = createContextMenus({ windows, words })
   /** What every window of the app gets, whatever it shows. */
   const care = (window: BrowserWindow) => {
-    recover(window, { words, now, leaving, stayed })
+    recover(window, { words, now })
+    guardUnfinished(window, { words, locked, stayed, withheld: drafts.withheld, shuttingDown: () => lifetime.shuttingDown })
     contextMenu(window)
   }
   windows.onOpened(care)
@@ -204,8 +208,7 @@ export function createApp(options: Omit<Start, 'type'>, first: Handed, handover:
 
   const handlers: ShellHandlers<IpcMainInvokeEvent> = {
     ...preferences.handlers,
-    // A node that was given up may never have had its passphrase.
-    ...createDrafts(() => keyring.locks.state.is === 'open' && node.state.state === 'ready'),
+    ...drafts.handlers,
     ...menus.handlers,
     ...files.handlers,
     ...capture.handlers,

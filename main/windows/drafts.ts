@@ -8,11 +8,17 @@ import type { ShellHandlers } from '../shell/answer.ts'
 /** Of one window; the one that was written in longest ago is forgotten first. */
 const most = 50
 
+export interface Drafts {
+  readonly handlers: Pick<ShellHandlers<{ sender: object }>, 'drafts.load' | 'drafts.keep'>
+  /** Whether text waits here that a window's page cannot have now, and so cannot ask about as it is closed. */
+  withheld(contents: object): boolean
+}
+
 /** @param open whether windows show the library */
-export function createDrafts(open: () => boolean): Pick<ShellHandlers<{ sender: object }>, 'drafts.load' | 'drafts.keep'> {
+export function createDrafts(open: () => boolean): Drafts {
   // By each window's contents, which outlive its pages and end with it.
   const windows = new WeakMap<object, Map<string, string>>()
-  return {
+  const handlers: Drafts['handlers'] = {
     'drafts.load': (_, { sender }) => {
       if (!open()) throw new VivimError('locked')
       return Object.fromEntries(windows.get(sender) ?? [])
@@ -27,5 +33,9 @@ export function createDrafts(open: () => boolean): Pick<ShellHandlers<{ sender: 
       const [oldest] = drafts.keys()
       if (drafts.size > most && oldest !== undefined) drafts.delete(oldest)
     },
+  }
+  return {
+    handlers,
+    withheld: (contents) => !open() && [...(windows.get(contents)?.values() ?? [])].some((text) => text.trim() !== ''),
   }
 }

@@ -1,4 +1,4 @@
-/** When a window's page ends, hangs, or holds something unfinished as it is closed. */
+/** When a window's page ends or hangs. */
 import { type BrowserWindow, dialog } from 'electron'
 import type { Words } from '../messages/index.ts'
 import { createCrashes } from './crashes.ts'
@@ -8,14 +8,10 @@ export interface RecoveryParts {
   readonly words: () => Words
   /** Milliseconds since 1970. */
   readonly now: () => number
-  /** Whether pages go without being asked: nobody may be there to answer. */
-  readonly leaving: () => boolean
-  /** Told when a person stays with what is unfinished: who wanted to quit does not. */
-  readonly stayed: () => void
 }
 
 /** Loads the page again where it ended; after the third time it explains, and the person decides. */
-export function recover(window: BrowserWindow, { words, now, leaving, stayed }: RecoveryParts): void {
+export function recover(window: BrowserWindow, { words, now }: RecoveryParts): void {
   const { webContents: contents } = window
   const crashes = createCrashes(now)
   const explain = async () => {
@@ -60,21 +56,4 @@ export function recover(window: BrowserWindow, { words, now, leaving, stayed }: 
     void ask(hanging.signal)
   })
   window.on('responsive', () => hanging?.abort())
-
-  contents.on('will-prevent-unload', (event) => {
-    // A question would hold up the whole app, with the library on the screen or the system waiting.
-    if (leaving()) return event.preventDefault()
-    const say = words()
-    const answer = dialog.showMessageBoxSync(window, {
-      type: 'question',
-      message: say('unload.title'),
-      detail: say('unload.text'),
-      buttons: [say('unload.stay'), say('unload.leave')],
-      defaultId: 0,
-      cancelId: 0,
-    })
-    // To prevent the page's prevention is to let it go.
-    if (answer === 1) event.preventDefault()
-    else stayed()
-  })
 }

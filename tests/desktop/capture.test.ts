@@ -150,3 +150,23 @@ it('asks nobody when the windows lock, and has what was typed on the screen agai
   await expect.poll(() => note.inputValue()).toBe('half a note')
   await expect.poll(() => capture.getByRole('textbox', { name: 'Write or paste something' }).inputValue()).toBe('half a thought')
 })
+
+it('asks before a locked window is closed for which text waits', async () => {
+  const capture = await small()
+  await capture.evaluate(() => Reflect.set(globalThis, 'planted', true))
+  await app.drive.power('lock-screen')
+  await capture.waitForFunction(() => !Reflect.has(globalThis, 'planted'))
+  const id = Number((await app.drive.windows()).at(-1)?.id)
+  await app.drive.forgetRecords()
+  const [stay, leave] = [0, 1]
+  for (const answer of [stay, leave]) {
+    expect(await app.drive.windows()).toHaveLength(2)
+    await app.drive.answerNextDialog(answer)
+    await app.drive.closeWindow(id)
+  }
+  await expect.poll(() => app.drive.windows()).toHaveLength(1)
+  expect((await app.drive.records()).filter(({ what }) => what === 'dialog.showMessageBoxSync')).toHaveLength(2)
+  // The other window has half a note.
+  await app.drive.answerNextDialog(leave)
+  expect(await app.quit()).toBe(0)
+})
