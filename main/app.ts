@@ -144,6 +144,7 @@ export function createApp(options: Omit<Start, 'type'>, first: Handed, handover:
     restart(late) {
       if (!updates.startLate(late)) restart(late)
     },
+    end: () => updates.end(),
     unseen: first.show === 'nothing',
     tray: trayHost,
     quiet: () => notices.current.quiet,

@@ -29,6 +29,8 @@ export interface LifetimeParts {
   readonly handover: Handover
   /** Has the app started again once it has ended, with what came too late for this run. */
   restart(late: readonly Handed[]): void
+  /** Has the app quit once more, now that its store is closed. */
+  end(): void
 }
 
 export interface Lifetime {
@@ -37,7 +39,7 @@ export interface Lifetime {
 }
 
 export function createLifetime(parts: LifetimeParts): Lifetime {
-  const { unseen, node, choices, words, tray, quiet, onShown, show, stays, handover, restart, mayStop, stayed } = parts
+  const { unseen, node, choices, words, tray, quiet, onShown, show, stays, handover, restart, end, mayStop, stayed } = parts
   app.on('activate', () => handover.give({ files: [], links: [], show: 'library' }))
   /** Whether there was one since the last time that none was left; who starts the app by quick capture had nothing running. */
   let ordinary = !unseen
@@ -106,7 +108,7 @@ export function createLifetime(parts: LifetimeParts): Lifetime {
       ending = 'closed'
       if (late.length > 0 && !shuttingDown) restart(late)
       // Without a node that runs this is still inside the event, where Electron takes no second quit (electron/electron#33643).
-      setImmediate(() => app.quit())
+      setImmediate(end)
     })
   })
   // The system waits a while for those who ask it to.

@@ -115,12 +115,23 @@ it('has the installer start the app again for who started it too late', async ()
   expect(final.updates.startLate(late)).toBe(false)
 })
 
-it('leaves the restart to the system where that does all of it, also when nobody would notice', async () => {
-  const { done, pass, world } = stage({ restart: () => void done.push('restart') })
+it('leaves the restart to the system where that does all of it, once the app has closed as at any quit', async () => {
+  const { updates, done, pass, world } = stage({ restart: () => void done.push('restart') })
   await pass(day / 4)
   world.idle = true
   await pass(day / 24)
-  expect(done.slice(-2)).toEqual(['load', 'restart'])
+  expect(done.slice(-2)).toEqual(['load', 'quit'])
+  updates.end()
+  expect(done.at(-1)).toBe('restart')
+  await pass(60_000)
+  expect(done.at(-1)).toBe('quit')
+})
+
+it('has the system start nothing again after a person’s own quit', async () => {
+  const { updates, done, pass } = stage({ restart: () => void done.push('restart') })
+  await pass(day / 4)
+  updates.end()
+  expect(done.slice(-2)).toEqual(['load', 'quit'])
 })
 
 it('does not restart by itself where somebody would have to type a passphrase', async () => {

@@ -54,6 +54,8 @@ export interface Updates {
    * installer ends what runs before.
    */
   startLate(handed: readonly Handed[]): boolean
+  /** Ends the app, whose windows and store are closed: by the system's updater, where that is to start it again. */
+  end(): void
   /** As the app ends: installs what is ready. */
   ending(): void
 }
@@ -65,6 +67,8 @@ const round = 60 * 60_000
 const settled = 60_000
 /** How often it is seen whether a restart would be noticed. */
 const patience = 10 * 60_000
+/** A system's updater that has not ended the app by then has failed. */
+const handingOver = 30_000
 
 export function createUpdates(parts: UpdateParts): Updates {
   const { by, version, engine, choices, later, now, unattended, idle, quit, restarting, tell } = parts
@@ -113,8 +117,7 @@ export function createUpdates(parts: UpdateParts): Updates {
 
   function restart(show: Handed['show']): void {
     start = [{ files: [], links: [], show }]
-    if (engine?.restart) engine.restart()
-    else quit()
+    quit()
   }
 
   function rounds(wait: number): void {
@@ -152,6 +155,11 @@ export function createUpdates(parts: UpdateParts): Updates {
       if (phase.is !== 'ready' || engine?.final) return false
       start = [...(start ?? []), ...handed]
       return true
+    },
+    end() {
+      if (!start || !engine?.restart) return quit()
+      later(handingOver, quit)
+      engine.restart()
     },
     ending: () => {
       if (phase.is !== 'ready') return
