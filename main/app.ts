@@ -189,7 +189,7 @@ export function createApp(options: Omit<Start, 'type'>, first: Handed, handover:
     options,
     node,
     unattended: () => !keyring.typed(),
-    ask: fetch,
+    windowOpen: () => BrowserWindow.getAllWindows().some((window) => !windows.isSpare(window)),
     later,
     now,
     tell: (state) => {

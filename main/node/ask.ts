@@ -12,7 +12,16 @@ export type AskedNode = Pick<NodeProcess, 'address' | 'hear' | 'on' | 'post'>
  */
 export async function askNode<T>(node: AskedNode, question: ToNode, answerIn: (message: FromNode) => T | undefined): Promise<T> {
   await node.address(new AbortController().signal)
-  return await new Promise((resolve, reject) => {
+  return await askRunningNode(node, question, answerIn)
+}
+
+/** The same of a node that is known to be ready, whether its windows are locked or not. */
+export function askRunningNode<T>(
+  node: Omit<AskedNode, 'address'>,
+  question: ToNode,
+  answerIn: (message: FromNode) => T | undefined,
+): Promise<T> {
+  return new Promise((resolve, reject) => {
     const end = (settle: () => void) => {
       endHear()
       endState()

@@ -1,21 +1,20 @@
 /** The app's updates over Electron: who brings this installation up to date, and when a restart would not be noticed. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { app, BrowserWindow, net, powerMonitor } from 'electron'
-import { z } from 'zod'
+import { app, net, powerMonitor } from 'electron'
 import type { Start } from '../../node-core/contract/desktop.ts'
 import type { UpdatesState } from '../../node-core/contract/updates.ts'
 import type { Later } from '../node/node-process.ts'
-import type { NodeAddress } from '../node/node-state.ts'
 import { argumentsFor, argumentsOf } from '../options.ts'
 import { createChoices } from './choices.ts'
+import { type IdleParts, isIdle } from './idle.ts'
 import { type UpdatePlace, updatedByOf, updatePlaceOf } from './installation.ts'
 import { releaseKey, releaseText, updateSystems } from './release.ts'
 import { leaveArguments } from './restart.ts'
 import type { SystemNeeds } from './systems.ts'
 import { createUpdates, type Engine, type Updates } from './updates.ts'
 
-export interface UpdateNeeds {
+export interface UpdateNeeds extends Pick<IdleParts, 'node' | 'windowOpen'> {
   /** Where the choices are kept. */
   readonly file: string
   /** Where the next start finds its arguments. */
@@ -23,23 +22,18 @@ export interface UpdateNeeds {
   readonly environment: Readonly<Record<string, string | undefined>>
   /** What the node was started with, for the next start of the app. */
   readonly options: Omit<Start, 'type'>
-  readonly node: { address(signal: AbortSignal): Promise<NodeAddress> }
   /** Whether the node would open its store again without a person. */
   unattended(): boolean
-  /** Asks the node. */
-  readonly ask: typeof fetch
   readonly later: Later
   now(): number
   tell(state: UpdatesState): void
 }
 
-/** Seconds without keyboard and mouse after which nobody is at the machine. */
-const away = 300
 /** What has not come by then does not come, in milliseconds. */
 const patience = 30_000
 
 export function createAppUpdates(needs: UpdateNeeds): Updates {
-  const { file, restart, environment, options, node, unattended, ask, later, now, tell } = needs
+  const { file, restart, environment, options, node, unattended, windowOpen, later, now, tell } = needs
   const place = app.isPackaged ? updatePlaceOf(readFileSync(join(app.getAppPath(), 'package.json'), 'utf8')) : undefined
   const system = updateSystems.find((one) => one === process.platform)
   const by = updatedByOf({
@@ -49,17 +43,6 @@ export function createAppUpdates(needs: UpdateNeeds): Updates {
     store: process.mas === true || process.windowsStore === true,
     keyed: place !== undefined,
   })
-  const importsRest = async () => {
-    try {
-      const { origin, token } = await node.address(AbortSignal.timeout(patience))
-      const answer = await ask(`${origin}/api/v1/status`, { headers: { authorization: `Bearer ${token}` } })
-      const { imports } = z.object({ imports: z.object({ running: z.number(), waiting: z.number() }) }).parse(await answer.json())
-      return imports.running + imports.waiting === 0
-    } catch {
-      // A node that does not answer is not at rest.
-      return false
-    }
-  }
   const updates = createUpdates({
     by,
     version: app.getVersion(),
@@ -74,10 +57,7 @@ export function createAppUpdates(needs: UpdateNeeds): Updates {
     later,
     now,
     unattended,
-    idle: async () =>
-      BrowserWindow.getAllWindows().every((window) => !window.isVisible()) &&
-      powerMonitor.getSystemIdleTime() >= away &&
-      (await importsRest()),
+    idle: () => isIdle({ node, windowOpen, untouched: () => powerMonitor.getSystemIdleTime() }),
     quit: () => app.quit(),
     restarting: (handed) => leaveArguments(restart, argumentsFor(argumentsOf(options), handed), now()),
     tell,

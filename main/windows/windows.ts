@@ -16,6 +16,8 @@ export interface Windows {
   all(): readonly BrowserWindow[]
   /** Has a window load unseen, for a while: the next that is wanted is there at once. */
   prepare(): void
+  /** Whether it is the one that was prepared, which nobody has seen. */
+  isSpare(window: BrowserWindow): boolean
   /** Tells a window's page, as soon as it listens. */
   tell(window: BrowserWindow, event: ShellEvent): void
   /** The page of a window listens from now on, until it is loaded anew. */
@@ -140,6 +142,7 @@ export function createWindows({ file, create, later }: WindowParts): Windows {
       const window = add(onScreen(kept.windows.at(-1) ?? usual, areas()), true)
       later(waits, () => spare?.window === window && window.destroy())
     },
+    isSpare: (window) => spare?.window === window,
     tell,
     listening(window) {
       const queue = waiting.get(window)

@@ -31,6 +31,8 @@ export const toNode = z.discriminatedUnion('type', [
   z.object({ type: z.literal('refused') }),
   /** Let the devices in this machine's networks reach the node, or no longer; it takes that at its next start. */
   z.object({ type: z.literal('network'), open: z.boolean() }),
+  /** Say whether imports run or wait. By the port: while the windows are locked there is no session to ask with. */
+  z.object({ type: z.literal('busy') }),
   ...keysToNode,
 ])
 export type ToNode = z.output<typeof toNode>
@@ -61,6 +63,8 @@ export const fromNode = z.discriminatedUnion('type', [
   z.object({ type: z.literal('network'), open: z.boolean(), failed: failedAnswer.optional() }),
   /** It cannot start, for a reason that a person can do something about; it exits then. */
   z.object({ type: z.literal('failed'), code: z.string(), text: z.string() }),
+  /** The answer to `busy`. */
+  z.object({ type: z.literal('busy'), busy: z.boolean() }),
   ...keysFromNode,
 ])
 export type FromNode = z.output<typeof fromNode>

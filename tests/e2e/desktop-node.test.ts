@@ -96,6 +96,17 @@ describe('the desktop app’s node', () => {
     await node.ended
   })
 
+  it('says that it rests while the windows are locked too', async () => {
+    const node = app({ port: 0 })
+    await node.next('session')
+    node.say({ type: 'lock' })
+    await node.next('locked')
+    node.say({ type: 'busy' })
+    expect(await node.next('busy')).toMatchObject({ busy: false })
+    node.say({ type: 'stop' })
+    await node.ended
+  })
+
   it('gives the windows another session where theirs was ended from elsewhere', async () => {
     const node = app({ port: 0 })
     const { origin } = await node.next('ready')

@@ -150,6 +150,7 @@ async function run(
       const answer = (said: FromNode) => port.postMessage(said)
       if (message?.type === 'open') void openPaths(client, message).then(answer)
       else if (message?.type === 'check-backup') void checkBackup(message, signal).then(answer)
+      else if (message?.type === 'busy') void isBusy(client).then((busy) => answer({ type: 'busy', busy }))
       else if (message?.type === 'restored-seen') void forgetNews(config.dataDirectory)
       else if (message?.type === 'network')
         void setNetwork(message.open, context, start.port === undefined ? listens : undefined).then(answer)
@@ -192,6 +193,13 @@ async function openPaths(
     return { type: 'opened', request, answer: { code, text: detail ?? title } }
   }
 }
+
+/** A node that cannot say how it stands is not at rest. */
+const isBusy = (client: Pick<NodeClient, 'call'>): Promise<boolean> =>
+  client.call('status.get', {}).then(
+    ({ imports }) => imports.running + imports.waiting > 0,
+    () => true,
+  )
 
 /** A node that listens where it was asked to, or, where only the usual port is taken, on any that is free. */
 async function listening(

@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest'
+import type { FromNode } from '../../node-core/contract/desktop.ts'
+import { type IdleParts, isIdle } from './idle.ts'
+
+/** A node without a session, as behind locked windows. */
+function nodeThat({ busy }: { busy: boolean }): IdleParts['node'] {
+  const hearers = new Set<(message: FromNode) => void>()
+  return {
+    state: { state: 'ready' },
+    on: () => () => undefined,
+    hear(hearer) {
+      hearers.add(hearer)
+      return () => void hearers.delete(hearer)
+    },
+    post() {
+      for (const hearer of hearers) hearer({ type: 'busy', busy })
+    },
+  }
+}
+
+it('is idle without a window, a person and an import, and only then', async () => {
+  const alone: IdleParts = { node: nodeThat({ busy: false }), windowOpen: () => false, untouched: () => 3600 }
+  expect(await isIdle(alone)).toBe(true)
+  expect(await isIdle({ ...alone, windowOpen: () => true })).toBe(false)
+  expect(await isIdle({ ...alone, untouched: () => 10 })).toBe(false)
+  expect(await isIdle({ ...alone, node: nodeThat({ busy: true }) })).toBe(false)
+  // A new start would undo “Lock everything”.
+  expect(await isIdle({ ...alone, node: { ...alone.node, state: { state: 'stopped' } } })).toBe(false)
+})
