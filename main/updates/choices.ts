@@ -1,9 +1,16 @@
-/** What a person chose about updates, and when the app last looked, as a small file. */
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+/** What a person chose about updates, when the app last looked and what it installed, as a small file. */
+import { readFileSync } from 'node:fs'
 import { z } from 'zod'
 import { updateChannels } from '../../node-core/contract/updates.ts'
+import { writeSmallFile } from '../small-file.ts'
 
-const shape = z.object({ on: z.boolean(), channel: z.enum(updateChannels), looked: z.number().nullable() })
+const shape = z.object({
+  on: z.boolean(),
+  channel: z.enum(updateChannels),
+  looked: z.number().nullable(),
+  /** The update that was installed last, perhaps while nobody looked. */
+  installed: z.object({ version: z.string(), notes: z.string() }).optional(),
+})
 type Kept = z.output<typeof shape>
 
 export interface Choices {
@@ -23,8 +30,7 @@ export function createChoices(path: string): Choices {
     kept: () => kept,
     keep(change) {
       kept = { ...kept, ...change }
-      writeFileSync(`${path}.new`, JSON.stringify(kept))
-      renameSync(`${path}.new`, path)
+      writeSmallFile(path, JSON.stringify(kept))
     },
   }
 }

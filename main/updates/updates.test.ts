@@ -15,16 +15,16 @@ const from = { sender: {} } as never
 
 let files = 0
 /** Updates whose time, network and idleness the test moves by hand. */
-function stage(change: Partial<Engine> = {}, { on = true, engine = true } = {}) {
+function stage(change: Partial<Engine> = {}, { on = true, engine = true, version = '1.0.0', kept = {} } = {}) {
   const file = join(folder, `${files++}.json`)
-  writeFileSync(file, JSON.stringify({ on, channel: 'stable', looked: null }))
+  writeFileSync(file, JSON.stringify({ on, channel: 'stable', looked: null, ...kept }))
   const done: string[] = []
   const told: UpdatesState[] = []
   const timers: { at: number; work: () => void }[] = []
   const world = { now: 1000 * day, idle: false, unattended: true }
   const updates = createUpdates({
     by: 'app',
-    version: '1.0.0',
+    version,
     engine: engine
       ? {
           final: false,
@@ -89,6 +89,15 @@ it('loads what is offered, tells how far it is, and installs it when the app end
   expect(updates.state().phase).toEqual({ is: 'ready', version: '2.0.0', notes: 'new' })
   updates.ending()
   expect(done).toEqual(['find stable', 'load', 'install'])
+})
+
+it('says what is new once the version runs that it installed', async () => {
+  const { updates, pass, file } = stage()
+  await pass(day / 4)
+  updates.ending()
+  const kept = JSON.parse(readFileSync(file, 'utf8'))
+  expect(stage({}, { kept, version: '2.0.0' }).updates.state().notes).toBe('new')
+  expect(stage({}, { kept }).updates.state()).not.toHaveProperty('notes')
 })
 
 it('restarts by itself only once nobody would notice, and then without a window', async () => {

@@ -77,7 +77,10 @@ export function createUpdates(parts: UpdateParts): Updates {
   let start: readonly Handed[] | undefined
   /** Aborted when the person decides anew: what an older look brings counts no more. */
   let current = new AbortController()
-  const state = (): UpdatesState => ({ by, version, ...choices.kept(), phase })
+  const state = (): UpdatesState => {
+    const { installed, ...chosen } = choices.kept()
+    return { by, version, ...chosen, ...(installed?.version === version && { notes: installed.notes }), phase }
+  }
   const become = (next: UpdatesState['phase']) => {
     phase = next
     tell(state())
@@ -163,6 +166,7 @@ export function createUpdates(parts: UpdateParts): Updates {
     },
     ending: () => {
       if (phase.is !== 'ready') return
+      choices.keep({ installed: { version: phase.version, notes: phase.notes } })
       if (start) restarting(start)
       engine?.install({ start: start !== undefined })
     },

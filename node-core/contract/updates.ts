@@ -23,13 +23,15 @@ export const updateFailure = z.enum(['unreachable', 'untrusted', 'damaged', 'ref
 export type UpdateFailure = z.output<typeof updateFailure>
 
 const version = z.string().max(64)
+/** What is new in a version, as Markdown. */
+const notes = z.string().max(20_000)
 const phase = z.discriminatedUnion('is', [
   z.strictObject({ is: z.literal('idle') }),
   z.strictObject({ is: z.literal('looking') }),
   /** `share`: 0 to 1 of it is here. */
   z.strictObject({ is: z.literal('loading'), version, share: z.number().min(0).max(1) }),
-  /** Installed when the app quits; `notes` is Markdown, what is new in it. */
-  z.strictObject({ is: z.literal('ready'), version, notes: z.string().max(20_000) }),
+  /** Installed when the app quits. */
+  z.strictObject({ is: z.literal('ready'), version, notes }),
   z.strictObject({ is: z.literal('failed'), why: updateFailure }),
 ])
 
@@ -37,6 +39,8 @@ export const updatesState = z.strictObject({
   by: updatedBy,
   /** The version that runs. */
   version,
+  /** What is new in it, where it came as an update. */
+  notes: notes.exactOptional(),
   on: z.boolean(),
   channel: z.enum(updateChannels),
   /** Milliseconds since 1970 of the last look; null before the first. */

@@ -34,6 +34,7 @@ const scene = (name: string, state: Partial<UpdatesState>, language = 'en'): Sce
 export const updateScenes: readonly Scene[] = [
   scene('off', { on: false }),
   scene('none', { looked: Date.UTC(2026, 10, 23, 9) }),
+  scene('installed', { looked: Date.UTC(2026, 10, 23, 9), notes: news }),
   scene('loading', { phase: { is: 'loading', version: '1.5.0', share: 0.4 } }),
   scene('ready', { phase: { is: 'ready', version: '1.5.0', notes: news } }),
   scene('ready-german', { phase: { is: 'ready', version: '1.5.0', notes: news } }, 'de'),

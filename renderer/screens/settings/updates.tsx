@@ -1,4 +1,4 @@
-import { Suspense, useEffect, useState } from 'react'
+import { useEffect, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { type UpdatesState, updateChannels } from '../../../node-core/contract/updates.ts'
 import { chunk } from '../../app/chunk.tsx'
@@ -63,9 +63,20 @@ export function UpdatesPart() {
             }))}
           />
           <Standing state={state} />
+          {state.notes && state.phase.is === 'idle' && <News markdown={state.notes} />}
         </>
       )}
     </Part>
+  )
+}
+
+function News({ markdown }: { markdown: string }) {
+  const text = useText()
+  return (
+    <section className={css.new} aria-label={text('settings.updates.new')}>
+      <h3>{text('settings.updates.new')}</h3>
+      <notes.Part text={markdown} id="update" under={3} />
+    </section>
   )
 }
 
@@ -79,14 +90,7 @@ function Standing({ state: { phase, looked } }: { state: UpdatesState }) {
     return (
       <Notice>
         <p role="status">{text('settings.updates.ready', { version: phase.version })}</p>
-        {phase.notes && (
-          <section className={css.new} aria-label={text('settings.updates.new')}>
-            <h3>{text('settings.updates.new')}</h3>
-            <Suspense>
-              <notes.Part text={phase.notes} id="update" under={3} />
-            </Suspense>
-          </section>
-        )}
+        {phase.notes && <News markdown={phase.notes} />}
         <Actions>
           <Button kind="primary" onClick={() => void host.call('updates.restart', undefined).catch(() => undefined)}>
             {text('settings.updates.restart')}
