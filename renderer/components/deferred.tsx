@@ -1,4 +1,4 @@
-import { type ReactNode, startTransition, useDeferredValue, useEffect, useState } from 'react'
+import { type ReactNode, startTransition, useDeferredValue, useEffect, useReducer } from 'react'
 
 /**
  * A costly part that comes a moment after what is around it; `meanwhile` holds its place.
@@ -10,16 +10,20 @@ export function Deferred({ children, meanwhile }: { children: ReactNode; meanwhi
   return useDeferredValue(true, false) ? children : meanwhile
 }
 
-/**
- * The same for the first screen of a virtual list, which draws all those rows in the task that measures it. Answers what stands
- * for a row of `height` pixels until then, and undefined afterwards: rows that scrolling brings come at once.
- */
-export function useDeferredRows(): ((height: number | undefined) => ReactNode) | undefined {
-  const [filled, setFilled] = useState(false)
-  return filled ? undefined : (height) => <Room height={height} setFilled={setFilled} />
+interface DeferredRows {
+  /** What stands for a row of `height` pixels meanwhile; undefined afterwards: rows that scrolling brings come at once. */
+  readonly room: ((height: number | undefined) => ReactNode) | undefined
+  /** Has the rows drawn now. */
+  readonly fill: () => void
 }
 
-function Room({ height, setFilled }: { height: number | undefined; setFilled: (filled: true) => void }) {
-  useEffect(() => startTransition(() => setFilled(true)), [setFilled])
+/** The same for the first screen of a virtual list, which draws all those rows in the task that measures it. */
+export function useDeferredRows(): DeferredRows {
+  const [filled, fill] = useReducer(() => true, false)
+  return { room: filled ? undefined : (height) => <Room height={height} fill={fill} />, fill }
+}
+
+function Room({ height, fill }: { height: number | undefined; fill: () => void }) {
+  useEffect(() => startTransition(fill), [fill])
   return <div style={{ blockSize: height }} />
 }

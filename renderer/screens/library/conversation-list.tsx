@@ -87,8 +87,11 @@ export function ConversationList(props: ListProps) {
     if (handle.findItemIndex(offset + handle.viewportSize) > rows.length - ahead) void loadMore()
   }
   const { moveTo, openEarly } = useMovingFocus(scroller)
+  const { room, fill } = useDeferredRows()
   const goTo = (entry: Entry | undefined) => {
     if (!entry) return
+    // The next key may be for its row.
+    fill()
     setActive(entry.id)
     const at = rowOf.get(entry.id)
     // The first of all comes with its heading.
@@ -135,7 +138,6 @@ export function ConversationList(props: ListProps) {
 
   const head = grouped ? rows.slice(0, top + 1).findLast((row) => row.kind === 'heading') : undefined
   const place = places.get(name)
-  const room = useDeferredRows()
   return (
     <div className={css.list}>
       {head?.kind === 'heading' && top > 0 && (

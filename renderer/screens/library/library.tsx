@@ -69,7 +69,6 @@ export function Library({ conversation }: { conversation?: string | undefined })
     <div className={css.library} data-open={conversation !== undefined || undefined}>
       <div className={css.side}>
         <Deferred>
-          {' '}
           <ListPane open={open} beside={conversation !== undefined} held={!empty} />
         </Deferred>
       </div>

@@ -48,9 +48,10 @@ export function Feed(props: {
   const text = useText()
   const above = useRef<HTMLDivElement>(null)
   const [margin, setMargin] = useState(0)
-  const room = useDeferredRows()
-  // What stands below the place that it opens at cannot move that by coming later.
-  const canWait = (index: number) => index > opensAt && !keep.includes(index)
+  const { room } = useDeferredRows()
+  // What stands below the place that it opens at cannot move that by coming later, unless there is too little of it to scroll.
+  const nearEnd = opensAt >= 0 && (total - opensAt) * usualHeight < innerHeight
+  const canWait = (index: number) => !nearEnd && index > opensAt && !keep.includes(index)
   useLayoutEffect(() => {
     const element = above.current
     if (!element) return

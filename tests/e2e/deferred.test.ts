@@ -1,0 +1,64 @@
+/** What is drawn a moment later, on a machine where that moment is long: no key and no place is lost. */
+import type { Page } from 'playwright-core'
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import type { Message } from '../../node-core/contract/content.ts'
+import { type Browsed, browseNode } from '../kit/browsed.ts'
+import { chromiumMissing } from '../kit/chromium.ts'
+import { writeOwnExport } from '../kit/own-export.ts'
+import { requires } from '../kit/requires.ts'
+
+const texts = [...Array.from({ length: 20 }, (_, n) => `Turn ${n}`), 'And the quince?', 'A long answer. '.repeat(400)]
+const messages = texts.map(
+  (text, n): Message => ({
+    id: `m${n}`,
+    parent: n === 0 ? null : `m${n - 1}`,
+    role: n % 2 === 0 ? 'user' : 'assistant',
+    time: n * 60_000,
+    parts: [{ type: 'text', text }],
+  }),
+)
+
+let here: Browsed
+beforeAll(async () => {
+  if (await chromiumMissing()) return
+  here = await browseNode(async (machine) => {
+    await machine.done(['import', await writeOwnExport(machine.folder, { key: 'a', title: 'Pruning', created: 1000, messages })])
+  })
+})
+afterAll(() => here?.[Symbol.asyncDispose]())
+beforeEach((test) => requires(test, 'chromium'))
+
+/** React goes from one slice to the next by a message to itself: each of these takes so long from now on. */
+const delaySlices = (page: Page, milliseconds: number) =>
+  page.evaluate((delay) => {
+    const { postMessage } = MessagePort.prototype
+    MessagePort.prototype.postMessage = function (message: unknown) {
+      setTimeout(() => postMessage.call(this, message), delay)
+    }
+  }, milliseconds)
+
+it('opens a conversation at its last question, above a long answer', async () => {
+  const { page, node } = here
+  await page.goto(`${node.origin}/search`)
+  await page.getByRole('main').getByRole('searchbox').fill('quince')
+  const hit = page.getByRole('link', { name: /quince/ })
+  await hit.waitFor()
+  await delaySlices(page, 300)
+  await hit.click()
+  await page.getByText('A long answer.').waitFor()
+  await expect.poll(async () => (await page.getByText('And the quince?').boundingBox())?.y).toBeLessThan(220)
+})
+
+it('opens by keys a title that was found before its row is drawn', async () => {
+  const { page, node } = here
+  await page.goto(node.origin)
+  const rows = page.locator('[data-conversation]')
+  await rows.waitFor()
+  await delaySlices(page, 1000)
+  await page.getByRole('searchbox', { name: 'Filter by title' }).fill('prun')
+  // Without the heading of its month.
+  await expect.poll(() => page.getByRole('region', { name: 'Conversations' }).locator('li').count()).toBe(1)
+  await page.keyboard.press('Enter')
+  await page.keyboard.press('Enter')
+  await expect.poll(() => page.url()).toContain('/c/')
+})
