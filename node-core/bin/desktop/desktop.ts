@@ -141,10 +141,7 @@ async function run(
     port.postMessage({ type: 'keys-place', place: { backend: place, name } })
     const listens = Number(new URL(url).port || 80)
     port.postMessage({ type: 'folder', path: config.dataDirectory })
-    port.postMessage({ type: 'ready', origin: `http://127.0.0.1:${listens}` })
     const client = insideClient(node, node.accounts[0])
-    const aside = await settledNews(config.dataDirectory)
-    if (aside !== undefined) port.postMessage({ type: 'restored', aside, ...(await restoredLibrary(client)) })
     port.on('message', ({ data }) => {
       const { data: message } = toNode.safeParse(data)
       const answer = (said: FromNode) => port.postMessage(said)
@@ -155,6 +152,10 @@ async function run(
       else if (message?.type === 'network')
         void setNetwork(message.open, context, start.port === undefined ? listens : undefined).then(answer)
     })
+    // Only now: a question that came at once would find nobody who listens.
+    port.postMessage({ type: 'ready', origin: `http://127.0.0.1:${listens}` })
+    const aside = await settledNews(config.dataDirectory)
+    if (aside !== undefined) port.postMessage({ type: 'restored', aside, ...(await restoredLibrary(client)) })
     const give = ({ accessToken: token, expiresAt }: AccessToken) => port.postMessage({ type: 'session', token, expiresAt })
     // What cannot be deleted now is deleted at the next start.
     void keychain.dropCopies(held).catch(() => undefined)
