@@ -127,26 +127,6 @@ describe('a window', () => {
     await expect.poll(() => heard('aborted')).toHaveLength(1)
   })
 
-  it('goes nowhere that the app prevents, and what it opens is the app’s to decide', async () => {
-    await page.evaluate(() => location.assign('https://example.org/away'))
-    await expect.poll(() => heard('will-navigate')).toContain('https://example.org/away')
-    await page.evaluate(() => location.assign('try://host/elsewhere'))
-    await expect.poll(() => heard('will-navigate')).toContain('try://host/elsewhere')
-    await page.click('#out')
-    await page.evaluate(() => void window.open('https://example.org/open'))
-    const opened = async () => (await app.drive.records()).filter(({ what }) => what === 'shell.openExternal')
-    await expect
-      .poll(async () => (await opened()).map(({ details }) => details))
-      .toEqual(['https://example.org/x', 'https://example.org/open'])
-    expect(await page.evaluate(() => location.pathname)).toBe('/start')
-    expect(
-      page
-        .context()
-        .pages()
-        .filter((one) => one.url().includes('example')),
-    ).toEqual([])
-  })
-
   it('asks before it is granted anything', async () => {
     expect(await app.drive.askPermission(1, 'notifications')).toEqual({ request: true, check: false })
     expect(await app.drive.askPermission(1, 'geolocation')).toEqual({ request: false, check: false })
@@ -186,6 +166,28 @@ describe('a window', () => {
     await page.evaluate(() => undefined) // it listens now
     await app.drive.dropFiles(1, { x: 50, y: 50 }, [path])
     expect(await dropped).toBe(path)
+  })
+
+  // The last on this page: soon after an address of a scheme that it does not know, Chromium lets no input reach it.
+  it('goes nowhere that the app prevents, and what it opens is the app’s to decide', async () => {
+    await page.evaluate(() => location.assign('https://example.org/away'))
+    await expect.poll(() => heard('will-navigate')).toContain('https://example.org/away')
+    await page.click('#out')
+    // In a process of its own: DevTools hold a new page's process, and the stand-in may close it before they let go.
+    await page.evaluate(() => void window.open('https://example.org/open', '_blank', 'noopener'))
+    const opened = async () => (await app.drive.records()).filter(({ what }) => what === 'shell.openExternal')
+    await expect
+      .poll(async () => (await opened()).map(({ details }) => details))
+      .toEqual(['https://example.org/x', 'https://example.org/open'])
+    await page.evaluate(() => location.assign('try://host/elsewhere'))
+    await expect.poll(() => heard('will-navigate')).toContain('try://host/elsewhere')
+    expect(await page.evaluate(() => location.pathname)).toBe('/start')
+    expect(
+      page
+        .context()
+        .pages()
+        .filter((one) => one.url().includes('example')),
+    ).toEqual([])
   })
 
   it('comes back as another page after its process has gone', async () => {
