@@ -22,15 +22,8 @@ export async function newNetworkPhone(network: Network): Promise<NetworkPhone> {
   return {
     async open(url) {
       const page = await (await browser.newContext({ locale: 'en', viewport: { width: 390, height: 844 } })).newPage()
-      for (;;) {
-        try {
-          await page.goto(url)
-          return page
-        } catch (error) {
-          // a browser that sees its machine's network for the first time drops what it was loading: a person loads it again
-          if (!String(error).includes('ERR_NETWORK_CHANGED')) throw error
-        }
-      }
+      await page.goto(url)
+      return page
     },
     async trust(page) {
       const [download] = await Promise.all([

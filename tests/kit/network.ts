@@ -43,7 +43,12 @@ export function newNetwork(): Network {
   must('link', 'add', 'home', 'netns', names.node, 'type', 'veth', 'peer', 'name', 'home', 'netns', names.phone)
   for (const place of ['node', 'phone'] as const) {
     must('-n', names[place], 'addr', 'add', `${addresses[place]}/24`, 'dev', 'home')
+    // An IPv6 address of its own would come a second or two later, and a browser drops what it loads when the network changes.
+    must('-n', names[place], 'link', 'set', 'home', 'addrgenmode', 'none')
     for (const link of ['lo', 'home']) must('-n', names[place], 'link', 'set', link, 'up')
   }
+  // So does the kernel's word that the cable is in, which takes it up to a second.
+  const settled = (name: string) => run('ip', '-n', name, 'link', 'show', 'home').stdout.includes('state UP')
+  for (let look = 0; look < 200 && !Object.values(names).every(settled); look++) run('sleep', '0.05')
   return { at: (place, line) => ['ip', 'netns', 'exec', names[place], ...line], [Symbol.dispose]: remove }
 }
