@@ -47,7 +47,7 @@ it('goes nowhere else and opens no window', async (test) => {
   const address = await app.urlOf(page)
   await page.evaluate(() => {
     location.href = 'https://example.org/'
-    window.open('app://vivim/')
+    window.open('app://vivim/', '_blank', 'noopener')
   })
   // What comes after it is answered by the page that stayed.
   expect(await page.evaluate(() => document.title)).toBe('VIVIM')

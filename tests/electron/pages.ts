@@ -23,7 +23,9 @@ const patience = 60_000
 export function pagesAt({ endpoint, output, bare = false }: PagesOptions): Pages {
   let browser: Browser | undefined
   const connect = async () => {
-    browser ??= await chromium.connectOverCDP(await endpoint(), { timeout: patience, noDefaults: bare })
+    browser ??= await chromium.connectOverCDP(await endpoint(), { timeout: patience, noDefaults: bare }).catch((cause) => {
+      throw new Error(`The app’s browser does not answer:\n${output()}`, { cause })
+    })
     browser.contexts()[0]?.setDefaultTimeout(patience)
     return browser
   }

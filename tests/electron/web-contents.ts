@@ -167,7 +167,13 @@ export class StandInContents extends EventEmitter {
     void this.editing.insertText(word).catch(() => undefined)
   }
 
-  async loadURL(url: string): Promise<void> {
+  loadURL(url: string): Promise<void> {
+    const loading = this.#load(url)
+    // As Electron does: a page that fails to load does not end an app that is not waiting for it.
+    loading.catch(() => undefined)
+    return loading
+  }
+  async #load(url: string): Promise<void> {
     this.#crashed = false
     this.#asked = url
     const page = await this.page()
@@ -191,7 +197,7 @@ export class StandInContents extends EventEmitter {
     // One that ended on its way is led there again.
     const address = this.#url || this.#asked
     // A page that has crashed is opened anew: who drives the old one has lost it.
-    if (this.#crashed) void this.loadURL(address).catch(() => undefined)
+    if (this.#crashed) void this.loadURL(address)
     else void this.#reloaded().catch(() => undefined)
   }
   async #reloaded(): Promise<void> {
