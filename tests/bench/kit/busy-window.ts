@@ -53,19 +53,21 @@ export async function goOnUsing(
   page: Page,
   work: { begin(): Promise<unknown>; ended(): Promise<boolean> },
 ): Promise<{ rounds: number; tasks: LongTask[] }> {
-  const seen = await page.evaluateHandle(() => {
+  // Not by a handle: to describe one, Playwright loads a script into the page, in a long task of its own.
+  await page.evaluate(() => {
     const durations: number[] = []
     new PerformanceObserver((list) => durations.push(...list.getEntries().map(({ duration }) => duration))).observe({
       type: 'longtask',
     })
-    return durations
+    Reflect.set(globalThis, '__longTasks', durations)
   })
+  const seen = () => page.evaluate((): number[] => Reflect.get(globalThis, '__longTasks').splice(0))
   const tasks: LongTask[] = []
   await work.begin()
   for (let round = 0; ; round++) {
     for (const [doing, act] of Object.entries(doings)) {
       await act(page, round)
-      for (const milliseconds of await seen.evaluate((durations) => durations.splice(0))) tasks.push({ doing, milliseconds })
+      for (const milliseconds of await seen()) tasks.push({ doing, milliseconds })
     }
     if (await work.ended()) return { rounds: round + 1, tasks }
   }
