@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { ToNode } from '../../node-core/contract/desktop.ts'
-import type { NodeState } from '../node/node-state.ts'
 import { createChoices } from './choices.ts'
 import { createPacing, type PaceSource, paceOf } from './pace.ts'
 
@@ -30,18 +29,10 @@ function stage() {
   const told: ToNode[] = []
   const machine = { battery: false, network: 'home', metered: undefined as boolean | undefined }
   let change: Parameters<PaceSource['on']>[0] = () => {}
-  let ready: (state: NodeState) => void = () => {}
   const timers: (() => void)[] = []
   const choices = createChoices(join(folder, `${Math.random()}.json`))
   const pacing = createPacing(
-    {
-      state: { state: 'ready' },
-      post: (message) => void told.push(message),
-      on: (listener) => {
-        ready = listener
-        return () => {}
-      },
-    },
+    { post: (message) => void told.push(message) },
     choices,
     {
       on: (listener) => {
@@ -59,7 +50,6 @@ function stage() {
   return {
     ...{ told, machine, choices, pacing },
     change: (one: Parameters<typeof change>[0]) => change(one),
-    ready: () => ready({ state: 'ready' }),
     async tick() {
       timers.shift()?.()
       await settled()
@@ -123,13 +113,11 @@ describe('the node is told', () => {
     expect(said()).toEqual([pace('saving')])
   })
 
-  it('of a pause, which a node that starts anew keeps', async () => {
-    const { said, pacing, ready } = stage()
+  it('of a pause', async () => {
+    const { said, pacing } = stage()
     await settled()
     said()
     pacing.pause(true)
-    expect(said()).toEqual([pace('normal', false)])
-    ready()
     expect(said()).toEqual([pace('normal', false)])
     pacing.pause(false)
     expect(said()).toEqual([pace('normal')])

@@ -43,22 +43,17 @@ export interface Pacing {
 /** Between two looks at what the system does not tell of, in milliseconds. */
 const look = 15_000
 
-export function createPacing(
-  node: Pick<NodeProcess, 'on' | 'post' | 'state'>,
-  choices: Choices,
-  source: PaceSource,
-  later: Later,
-): Pacing {
+export function createPacing(node: Pick<NodeProcess, 'post'>, choices: Choices, source: PaceSource, later: Later): Pacing {
   let facts: MachineFacts = { asleep: false, battery: false, metered: false }
   let said: boolean | undefined
   let paused = false
   let network = source.network()
   let told = ''
   const listeners: (() => void)[] = []
-  const tell = (anew = false) => {
+  const tell = () => {
     const pace = paceOf(facts, { anyNetwork: choices.now.anyNetwork, paused })
     const text = JSON.stringify(pace)
-    if (text === told && !anew) return
+    if (text === told) return
     told = text
     node.post(pace)
     for (const listener of listeners) listener()
@@ -101,10 +96,6 @@ export function createPacing(
     tell()
   })
   choices.on(() => void ask())
-  // a node that was just started knows nothing
-  node.on(({ state }) => {
-    if (state === 'ready') tell(true)
-  })
   void ask()
   watch()
   return {

@@ -64,6 +64,8 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
   let address: NodeAddress | undefined
   let failure: VivimError | undefined
   let askedAgain = false
+  /** The pace that was told last: each node hears it before it begins anything. */
+  let pace: ToNode | undefined
   let cancelRestart: (() => void) | undefined
   let stopping: Promise<void> | undefined
   /** A node that was told to end, until it has. */
@@ -156,7 +158,9 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
     })
     options().then(
       (given) => {
-        if (child === started && !stopping) started.post({ type: 'start', ...given })
+        if (child !== started || stopping) return
+        if (pace) started.post(pace)
+        started.post({ type: 'start', ...given })
       },
       (error: unknown) => {
         if (child !== started || stopping) return
@@ -197,6 +201,7 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
     post(message) {
       // From here on nobody is let in by the session that is being ended.
       if (message.type === 'lock') address = undefined
+      if (message.type === 'pace') pace = message
       child?.post(message)
     },
     start() {

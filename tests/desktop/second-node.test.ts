@@ -1,9 +1,11 @@
-/** The app as a second node, which was paired without the right to let devices in: the 24 words give it that. */
-import { expect, it } from 'vitest'
+/** The app as a second node, which was paired without the right to let devices in, and follows the first. */
+import { once } from 'node:events'
+import { createServer } from 'node:net'
+import { expect, it, vi } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { launchApp } from '../electron/launch-app.ts'
 import { axeFindings } from '../kit/axe.ts'
-import { followNode } from '../kit/paired-nodes.ts'
+import { followNode, patient } from '../kit/paired-nodes.ts'
 import { newMachine } from '../kit/product.ts'
 import { requires } from '../kit/requires.ts'
 import { socketOf } from '../kit/socket-of.ts'
@@ -39,3 +41,36 @@ it('lets devices in once it was given the words', async (test) => {
     .waitFor()
   expect(app.output()).not.toContain(phrase)
 }, 120_000)
+
+it('calls no other node while sync is paused, also where its own starts again behind locked windows', async (test) => {
+  await requires(test, 'desktop')
+  await using first = await newMachine()
+  await using second = await newMachine({ bare: true })
+  await using there = await first.serve()
+  await followNode(second, first, there.origin)
+  await using app = await launchApp({ folder: second.folder, languages: ['en-GB'] })
+  await (await app.firstWindow()).getByRole('navigation').first().waitFor()
+  const state = async () => (await socketClient(socketOf(second), undefined).call('nodes.list', {})).items[0]?.state
+  const choose = (id: string) => vi.waitFor(() => app.drive.clickTrayMenu(0, [id]), patient)
+  await choose('pause')
+  await expect.poll(state).toBe('paused')
+
+  await there.stop()
+  let calls = 0
+  await using instead = createServer((socket) => {
+    calls++
+    socket.destroy()
+  })
+  await once(instead.listen(Number(new URL(there.origin).port), '127.0.0.1'), 'listening')
+  await app.drive.power('lock-screen')
+  const before = await app.nodePid()
+  if (before === undefined) throw new Error('No node runs.')
+  process.kill(before, 'SIGKILL')
+  await expect.poll(async () => (await app.nodePid()) ?? before).not.toBe(before)
+  await expect.poll(state).toBe('paused')
+  expect(calls).toBe(0)
+
+  await app.drive.power('unlock-screen')
+  await choose('go-on')
+  await expect.poll(() => calls).toBeGreaterThan(0)
+})

@@ -172,7 +172,8 @@ export async function newMachine({ place = (line) => [...line], bare = false }: 
     },
     async [Symbol.asyncDispose]() {
       await Promise.all([...children].map((child) => ended(child, 'SIGTERM')))
-      await rm(folder, { recursive: true, force: true })
+      // The browser of an app that ran there may still be writing.
+      await rm(folder, { recursive: true, force: true, maxRetries: 5 })
     },
   }
 }

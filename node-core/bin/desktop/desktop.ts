@@ -129,10 +129,9 @@ async function run(
     await restoreLibrary(start.keys.restore, { context, wishes, post, signal: AbortSignal.any([signal, calledOff.signal]) })
     if (signal.aborted) return
   }
-  const { node, keychain, config, url } = await listening(context, start.port, wishes)
+  const { node, keychain, config, url } = await listening(context, start.port, wishes, orders)
   start.keys?.passphrase?.fill(0)
   try {
-    orders.serve(node)
     // Not before: until here a window waits for the node.
     giveWay()
     using _resting = restWhileIdle()
@@ -207,6 +206,7 @@ async function listening(
   context: Context,
   port: number | undefined,
   wishes: KeychainWishes,
+  orders: Orders,
 ): Promise<{ node: VivimNode; keychain: StoreKeychain; config: Config; url: string }> {
   const own = context.config({ port })
   // The window comes over loopback; a wider address has that too.
@@ -215,6 +215,8 @@ async function listening(
     const config = context.config({ port: chosen, host })
     const { node, keychain } = await context.openWith(config, wishes)
     try {
+      // First: a node that listens calls the others at once, unless that is paused.
+      orders.serve(node)
       return { node, keychain, config, url: (await node.listen()).url }
     } catch (error) {
       await node.close()
