@@ -15,12 +15,19 @@ export function createPrinting({
     'page.pdf': async ({ name }, { sender }) => {
       const window = BrowserWindow.fromWebContents(sender)
       if (!window) throw new VivimError('forbidden')
+      // A lock loads the page anew, and what was laid out goes with it.
+      let gone = false
+      const left = () => {
+        gone = true
+      }
+      sender.once('did-navigate', left)
       const { canceled, filePath } = await dialog.showSaveDialog(window, {
         title: words()('pdf.title'),
         defaultPath: `${fileNameOf(name)}.pdf`,
         filters: [{ name: 'PDF', extensions: ['pdf'] }],
       })
-      if (canceled || filePath === '') return { saved: false }
+      sender.off('did-navigate', left)
+      if (gone || canceled || filePath === '') return { saved: false }
       await put(filePath, await sender.printToPDF({ printBackground: true, preferCSSPageSize: true }))
       return { saved: true }
     },

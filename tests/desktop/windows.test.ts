@@ -192,6 +192,23 @@ it('saves a conversation as a PDF where the person wants it', async (test) => {
   expect((await readdir(app.home)).filter((name) => name.endsWith('.part'))).toEqual([])
 })
 
+it('saves no PDF of a page that was loaded anew, as a lock does it, while the person was asked where to', async (test) => {
+  await requires(test, 'desktop')
+  const [stale, fresh] = [join(app.home, 'stale.pdf'), join(app.home, 'fresh.pdf')]
+  await page.getByRole('button', { name: 'Cancel' }).waitFor({ state: 'detached' })
+  await app.drive.clickMenu(['menu-file', 'pdf'])
+  await expect.poll(() => app.drive.dialogs()).toHaveLength(1)
+  await page.reload()
+  await page.locator('[data-unit]').first().waitFor()
+  await app.drive.answerDialog({ canceled: false, filePath: stale })
+  // One that is asked for later is written later.
+  await expect.poll(enabled).toContain('pdf')
+  await app.drive.answerNextDialog({ canceled: false, filePath: fresh })
+  await app.drive.clickMenu(['menu-file', 'pdf'])
+  await expect.poll(() => readdir(app.home)).toContain('fresh.pdf')
+  expect(await readdir(app.home)).not.toContain('stale.pdf')
+})
+
 it('keeps what is chosen while a page loads, and offers only what that will do', async (test) => {
   await requires(test, 'desktop')
   await expect.poll(enabled).toContain('find')
