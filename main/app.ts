@@ -37,6 +37,7 @@ import { answerShell, type ShellHandlers } from './shell/answer.ts'
 import { createSpelling } from './spelling/spelling.ts'
 import { createTray } from './tray/tray.ts'
 import { createAppUpdates } from './updates/create.ts'
+import { comesBackAsItIs } from './updates/idle.ts'
 import { restartFile } from './updates/restart.ts'
 import { createDrafts } from './windows/drafts.ts'
 import { guardSession } from './windows/guards.ts'
@@ -188,7 +189,7 @@ export function createApp(options: Omit<Start, 'type'>, first: Handed, handover:
     environment,
     options,
     node,
-    unattended: () => !keyring.typed(),
+    unattended: () => comesBackAsItIs({ typed: keyring.typed(), paused: pacing.paused, lock: keyring.locks.state }),
     windowOpen: () => BrowserWindow.getAllWindows().some((window) => !windows.isSpare(window)),
     later,
     now,

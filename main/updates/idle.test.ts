@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { FromNode } from '../../node-core/contract/desktop.ts'
-import { type IdleParts, isIdle } from './idle.ts'
+import { comesBackAsItIs, type IdleParts, isIdle } from './idle.ts'
 
 /** A node without a session, as behind locked windows. */
 function nodeThat({ busy }: { busy: boolean }): IdleParts['node'] {
@@ -26,4 +26,16 @@ it('is idle without a window, a person and an import, and only then', async () =
   expect(await isIdle({ ...alone, node: nodeThat({ busy: true }) })).toBe(false)
   // A new start would undo “Lock everything”.
   expect(await isIdle({ ...alone, node: { ...alone.node, state: { state: 'stopped' } } })).toBe(false)
+})
+
+it.each([
+  [{}, true],
+  [{ lock: { is: 'windows', by: 'system' } }, true],
+  [{ lock: { is: 'windows', by: 'idle' } }, true],
+  [{ lock: { is: 'windows', by: 'person' } }, false],
+  [{ lock: { is: 'closed' } }, false],
+  [{ paused: true }, false],
+  [{ typed: true }, false],
+] as const)('comes back as it is with %o: %s', (change, expected) => {
+  expect(comesBackAsItIs({ typed: false, paused: false, lock: { is: 'open' }, ...change })).toBe(expected)
 })

@@ -1,4 +1,5 @@
 /** Whether the app can be started again without anybody noticing. Knows no Electron. */
+import type { LockState } from '../keys/locks.ts'
 import { askRunningNode } from '../node/ask.ts'
 import type { NodeProcess } from '../node/node-process.ts'
 
@@ -20,3 +21,7 @@ export async function isIdle({ node, windowOpen, untouched }: IdleParts): Promis
   const busy = await asked.catch(() => true)
   return !busy && !windowOpen() && untouched() >= away
 }
+
+/** Whether a restart undoes nothing that a person did for this run: a passphrase `typed`, sync `paused`, a lock by their hand. */
+export const comesBackAsItIs = ({ typed, paused, lock }: { typed: boolean; paused: boolean; lock: LockState }): boolean =>
+  !typed && !paused && (lock.is === 'open' || (lock.is === 'windows' && lock.by !== 'person'))
