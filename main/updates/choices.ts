@@ -3,13 +3,14 @@ import { readFileSync } from 'node:fs'
 import { z } from 'zod'
 import { updateChannels } from '../../node-core/contract/updates.ts'
 import { writeSmallFile } from '../small-file.ts'
+import { versionPattern } from './release.ts'
 
 const shape = z.object({
   on: z.boolean(),
   channel: z.enum(updateChannels),
   looked: z.number().nullable(),
   /** The update that was installed last, perhaps while nobody looked. */
-  installed: z.object({ version: z.string(), notes: z.string() }).optional(),
+  installed: z.object({ version: z.string().regex(versionPattern), notes: z.string() }).optional(),
 })
 type Kept = z.output<typeof shape>
 

@@ -21,7 +21,8 @@ export const updateSystems = ['linux', 'darwin', 'win32'] as const
 export type UpdateSystem = (typeof updateSystems)[number]
 
 /** As semantic versioning writes it, without build metadata. */
-const versionPattern = /^(0|[1-9]\d{0,8})\.(0|[1-9]\d{0,8})\.(0|[1-9]\d{0,8})(?:-([0-9a-z-]{1,20}(?:\.[0-9a-z-]{1,20}){0,4}))?$/
+export const versionPattern =
+  /^(0|[1-9]\d{0,8})\.(0|[1-9]\d{0,8})\.(0|[1-9]\d{0,8})(?:-([0-9a-z-]{1,20}(?:\.[0-9a-z-]{1,20}){0,4}))?$/
 /** Signed along, so that a signature for something else of the same key is none for a release. */
 export const signedPrefix = 'vivim-release-1\n'
 const longestEnvelope = 200_000

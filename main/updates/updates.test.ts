@@ -100,6 +100,19 @@ it('says what is new once the version runs that it installed', async () => {
   expect(stage({}, { kept }).updates.state()).not.toHaveProperty('notes')
 })
 
+it('says that an update could not be installed, and does not restart for it day after day', async () => {
+  const kept = { installed: { version: '2.0.0', notes: 'new' } }
+  for (const version of ['2.0.0', '2.1.0']) expect(stage({}, { kept, version }).updates.state().phase).toEqual({ is: 'idle' })
+  expect(stage({}, { kept: { installed: { version: 'damaged', notes: '' } } }).updates.state().phase).toEqual({ is: 'idle' })
+  const { updates, done, pass, world, file } = stage({}, { kept })
+  expect(updates.state().phase).toEqual({ is: 'failed', why: 'refused' })
+  expect(JSON.parse(readFileSync(file, 'utf8'))).not.toHaveProperty('installed')
+  world.idle = true
+  await pass(3 * day)
+  updates.ending()
+  expect(done).toEqual(['find stable', 'load', 'install'])
+})
+
 it('restarts by itself only once nobody would notice, and then without a window', async () => {
   const { updates, done, pass, world } = stage()
   await pass(day / 4)

@@ -7,7 +7,7 @@ import type { Handed } from '../lifetime/handed.ts'
 import type { Later } from '../node/node-process.ts'
 import type { ShellHandlers } from '../shell/answer.ts'
 import type { Choices } from './choices.ts'
-import { type Offer, UpdateRefused } from './release.ts'
+import { compareVersions, type Offer, UpdateRefused } from './release.ts'
 
 /** What loads and installs an update. */
 export interface Engine {
@@ -32,7 +32,7 @@ export interface UpdateParts {
   readonly later: Later
   /** Milliseconds since 1970. */
   now(): number
-  /** Whether the app comes back from a restart without a person: nobody has to type a passphrase. */
+  /** Whether the app comes back from a restart as it is, without a person. */
   unattended(): boolean
   /** Whether nobody would notice a restart: no window, no import, nobody at the machine. */
   idle(): Promise<boolean>
@@ -72,7 +72,11 @@ const handingOver = 30_000
 
 export function createUpdates(parts: UpdateParts): Updates {
   const { by, version, engine, choices, later, now, unattended, idle, quit, restarting, tell } = parts
-  let phase: UpdatesState['phase'] = { is: 'idle' }
+  // An installer runs when the app has ended: that it failed shows only by the version that runs next.
+  const tried = choices.kept().installed?.version
+  const refused = engine && tried !== undefined && compareVersions(tried, version) > 0 ? tried : undefined
+  if (refused) choices.keep({ installed: undefined })
+  let phase: UpdatesState['phase'] = refused ? { is: 'failed', why: 'refused' } : { is: 'idle' }
   /** What the app is handed when it is started again after its end, if it is. */
   let start: readonly Handed[] | undefined
   /** Aborted when the person decides anew: what an older look brings counts no more. */
@@ -103,7 +107,7 @@ export function createUpdates(parts: UpdateParts): Updates {
       await engine.load(offer, loading, signal)
       if (signal.aborted && !engine.final) return
       become({ is: 'ready', version: offer.version, notes: offer.notes })
-      restartUnnoticed(signal)
+      if (offer.version !== refused) restartUnnoticed(signal)
     } catch (error) {
       if (!signal.aborted) become({ is: 'failed', why: whyOf(error) })
     }
