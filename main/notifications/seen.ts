@@ -1,4 +1,5 @@
 /** What of the node's is worth a word to a person who looks elsewhere. Pure: two looks are compared. */
+import { isGrownSession } from '../../node-core/contract/import-news.ts'
 
 /** As much of what the node answers as is compared. */
 export interface Look {
@@ -32,8 +33,6 @@ export interface Notice {
 }
 
 const underWay: readonly string[] = ['receiving', 'waiting', 'checking', 'importing']
-/** Formats of sessions, which a watched folder brings again each minute while somebody works in one: that is no news. */
-const growing: readonly (string | null)[] = ['claude-code', 'codex']
 
 /** News since `before`; of a first look only what waits for the person. Things of a kind come as one. */
 export function noticesOf(before: Look | undefined, now: Look): Notice[] {
@@ -42,7 +41,7 @@ export function noticesOf(before: Look | undefined, now: Look): Notice[] {
     before === undefined
       ? []
       : now.imports.filter(({ id, state }) => state === wanted && (!known.has(id) || underWay.includes(known.get(id) ?? '')))
-  const done = ended('done').filter(({ watched, format }) => !(watched && growing.includes(format)))
+  const done = ended('done').filter((run) => !isGrownSession(run))
   const failed = ended('failed')
   const waited = new Set(before?.waiting.map(({ pairing }) => pairing))
   const waiting = now.waiting.filter(({ pairing }) => !waited.has(pairing))

@@ -1,6 +1,7 @@
 import { type ReactNode, useEffect, useRef, useState } from 'react'
 import { useLocation } from 'wouter'
 import type { ImportId } from '../../node-core/contract/ids.ts'
+import { isGrownSession } from '../../node-core/contract/import-news.ts'
 import { useToast } from '../components/toasts.tsx'
 import { type ImportRun, isUnderWay, useImports, useImportsChanged } from '../queries/imports.ts'
 import { useClient } from './client-context.tsx'
@@ -59,8 +60,10 @@ function SayEnds({ expected }: { expected: Set<ImportId> }) {
   where.current = path
   const [said, setSaid] = useState('')
   useEffect(() => {
-    const say = ({ id, name, state, conversations }: ImportRun) => {
+    const say = (run: ImportRun) => {
+      const { id, name, state, conversations } = run
       if (state !== 'done' && state !== 'failed') return
+      if (state === 'done' && isGrownSession(run)) return
       const words = text(`imports.toast.${state}`, { name, conversations })
       if (shows(where.current, id)) setSaid(words)
       else toast({ words, link: { to: `/import/${id}`, words: text('imports.toast.report') } })

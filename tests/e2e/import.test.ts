@@ -136,6 +136,27 @@ describe('an import', () => {
     expect(await axeFindings(page)).toEqual([])
   })
 
+  it('says nothing of a watched session that has grown', async () => {
+    // Two imports end at one moment, in a page of its own that saw both under way.
+    await using other = await page.context().newPage()
+    let state = 'importing'
+    let items: object[] = []
+    await other.route('**/api/v1/imports', async (route) => {
+      if (items.length === 0) items = (await (await route.fetch()).json()).items
+      const runs = [
+        { ...items[0], state, watched: true, name: 'download', format: 'chatgpt' },
+        { ...items[1], state, watched: true, name: 'session', format: 'claude-code' },
+      ]
+      await route.fulfill({ json: { items: runs, next: null } })
+    })
+    await other.goto(`${here.node.origin}/import`)
+    await other.getByText('session', { exact: true }).waitFor()
+    state = 'done'
+    await here.machine.done(['import', writeExport(here.machine.folder, 'openwebui', { seed: 77, conversations: 1 }).path])
+    await other.getByText('“download” is in').waitFor()
+    expect(await other.getByText('“session” is in').count()).toBe(0)
+  })
+
   it('goes on while the person is elsewhere, who is told when it is in', async () => {
     const { path, truth } = writeExport(here.machine.folder, 'claude', { seed: 3, conversations: 300 })
     await go('/import')
