@@ -29,8 +29,8 @@ export async function matchPhrase(segment: OpenSegment, parts: (Wanted & { kind:
       const positions = await segment.range('positions', entry.positions, entry.positionsEnd)
       collectPlaces(postings, positions, wanted, part.offset - parts[0]!.offset, keys)
     }
-    if (entries[i]!.length > 1) keys.sort((a, b) => a - b)
-    starts = inBoth(starts ?? keys, keys)
+    const places = entries[i]!.length > 1 ? new Float64Array(keys).sort() : keys
+    starts = inBoth(starts ?? places, places)
     if (starts.length === 0) return none
   }
   return countPlaces(starts ?? [], wanted)
@@ -62,7 +62,7 @@ async function documentsWithAll(
       documents = postings.documents
     } else {
       const times = new Uint16Array(segment.facts.documents)
-      for (const entry of group) await addEntries(segment, [entry], times)
+      await addEntries(segment, group, times)
       const matches = gather(times, undefined, undefined, times.length)
       documents = matches.documents.subarray(0, matches.count)
     }
@@ -86,7 +86,7 @@ function intersect(a: Uint32Array, b: Uint32Array): Uint32Array {
   return both.subarray(0, count)
 }
 
-function inBoth(a: readonly number[], b: readonly number[]): number[] {
+function inBoth(a: ArrayLike<number>, b: ArrayLike<number>): number[] {
   const both: number[] = []
   let j = 0
   for (let i = 0; i < a.length; i++) {

@@ -88,7 +88,12 @@ export function collectPlaces(
     // A varint ends with the byte whose top bit is clear.
     while (passed > 0) passed -= (positions[at++]! >>> 7) ^ 1
     if (i === count) return
-    if (documents[i] !== target) continue
+    const next = documents[i]!
+    if (next !== target) {
+      // Galloping: a prefix stands for thousands of rare words, and none of them may cost a walk through all that is wanted.
+      for (let step = 1; w + step < wanted.length && wanted[w + step]! < next; step *= 2) w += step
+      continue
+    }
     let place = 0
     for (let t = times[i++]!; t > 0; t--) {
       let byte = positions[at++]!
