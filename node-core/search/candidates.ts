@@ -4,6 +4,7 @@ import { type DocumentBlock, documentsPerBlock } from './columns.ts'
 import { isDeleted } from './deletions.ts'
 import type { Matches } from './matches.ts'
 import type { OpenSegment } from './open-segment.ts'
+import { seek } from './postings.ts'
 
 /** Roles from here on are no messages': see `documentRoles`. */
 const firstOtherRole = 4
@@ -64,25 +65,6 @@ function keepCommon(kept: Uint32Array, count: number, other: Matches): number {
     if (j < other.count && other.documents[j] === document) kept[common++] = document
   }
   return common
-}
-
-/** The first index from `at` on whose document is not before `document`: steps that double, then halves. */
-function seek(documents: Uint32Array, at: number, count: number, document: number): number {
-  if (at >= count || documents[at]! >= document) return at
-  let step = 1
-  let low = at
-  while (low + step < count && documents[low + step]! < document) {
-    low += step
-    step *= 2
-  }
-  let high = Math.min(count, low + step)
-  low++
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (documents[middle]! < document) low = middle + 1
-    else high = middle
-  }
-  return low
 }
 
 /** Keeps the candidates whose number `keep` accepts, in place. */

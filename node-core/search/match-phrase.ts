@@ -23,27 +23,40 @@ export async function matchPhrase(segment: OpenSegment, parts: (Wanted & { kind:
   if (wanted.length === 0) return none
   let starts: number[] | undefined
   for (const [i, part] of parts.entries()) {
-    const keys: number[] = []
-    for (const entry of entries[i]!) {
-      const postings = decoded.get(entry) ?? (await decode(segment, entry))
-      const positions = await segment.range('positions', entry.positions, entry.positionsEnd)
-      collectPlaces(postings, positions, wanted, part.offset - parts[0]!.offset, keys)
-    }
-    const places = entries[i]!.length > 1 ? new Float64Array(keys).sort() : keys
+    const places = await placesOf(segment, entries[i]!, decoded, wanted, part.offset - parts[0]!.offset)
     starts = inBoth(starts ?? places, places)
     if (starts.length === 0) return none
   }
   return countPlaces(starts ?? [], wanted)
 }
 
-async function decode(segment: OpenSegment, entry: TermEntry): Promise<Postings> {
-  const postings = { documents: new Uint32Array(entry.documents), times: new Uint32Array(entry.documents) }
-  decodePostings(
-    await segment.range('postings', entry.postings, entry.postingsEnd),
-    entry.documents,
-    postings.documents,
-    postings.times,
-  )
+/** The keys of {@link collectPlaces} in order, for entries that follow one another: their bytes are read in one piece. */
+async function placesOf(
+  segment: OpenSegment,
+  group: readonly TermEntry[],
+  decoded: ReadonlyMap<TermEntry, Postings>,
+  wanted: Uint32Array,
+  offset: number,
+): Promise<ArrayLike<number>> {
+  const [first, last] = [group[0]!, group.at(-1)!]
+  const positions = await segment.range('positions', first.positions, last.positionsEnd)
+  const keys: number[] = []
+  const alone = decoded.get(first)
+  if (alone) {
+    collectPlaces(alone, positions, wanted, offset, keys)
+    return keys
+  }
+  const bytes = await segment.range('postings', first.postings, last.postingsEnd)
+  for (const entry of group) {
+    const postings = decode(bytes.subarray(entry.postings - first.postings), entry.documents)
+    collectPlaces(postings, positions.subarray(entry.positions - first.positions), wanted, offset, keys)
+  }
+  return new Float64Array(keys).sort()
+}
+
+function decode(bytes: Uint8Array, count: number): Postings {
+  const postings = { documents: new Uint32Array(count), times: new Uint32Array(count) }
+  decodePostings(bytes, count, postings.documents, postings.times)
   return postings
 }
 
@@ -57,8 +70,9 @@ async function documentsWithAll(
   for (const group of [...entries].sort((a, b) => total(a) - total(b))) {
     let documents: Uint32Array
     if (group.length === 1) {
-      const postings = await decode(segment, group[0]!)
-      decoded.set(group[0]!, postings)
+      const entry = group[0]!
+      const postings = decode(await segment.range('postings', entry.postings, entry.postingsEnd), entry.documents)
+      decoded.set(entry, postings)
       documents = postings.documents
     } else {
       const times = new Uint16Array(segment.facts.documents)

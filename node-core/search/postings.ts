@@ -58,6 +58,25 @@ export function addPostings(bytes: Uint8Array, from: number, count: number, time
   }
 }
 
+/** The first index from `at` on whose document is not before `document`: steps that double, then halves. */
+export function seek(documents: Uint32Array, at: number, count: number, document: number): number {
+  if (at >= count || documents[at]! >= document) return at
+  let step = 1
+  let low = at
+  while (low + step < count && documents[low + step]! < document) {
+    low += step
+    step *= 2
+  }
+  let high = Math.min(count, low + step)
+  low++
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (documents[middle]! < document) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
 /** Positions are told apart below this; so a (document, position) pair is one exact number. */
 export const positionSpan = 2 ** 24
 
@@ -90,8 +109,8 @@ export function collectPlaces(
     if (i === count) return
     const next = documents[i]!
     if (next !== target) {
-      // Galloping: a prefix stands for thousands of rare words, and none of them may cost a walk through all that is wanted.
-      for (let step = 1; w + step < wanted.length && wanted[w + step]! < next; step *= 2) w += step
+      // A prefix stands for thousands of rare words, and none of them may cost a walk through all that is wanted.
+      w = seek(wanted, w, wanted.length, next) - 1
       continue
     }
     let place = 0
