@@ -57,11 +57,19 @@ export async function loads(
   return out
 }
 
-/** What is typed: frequent, rarer and two words, a phrase, and one that is in no message. */
-const queries = ['the weather', 'project plan', 'how to', '"of the"', 'garden', 'wxqzv']
+const missing = 'wxqzv'
+/** What is typed: one and two words that generated exports have, a phrase, and one that is in no message. */
+const queries = ['the world', 'school number', 'what to', '"of the"', 'house', missing]
 
 /** From each keystroke in the search field until what it found is on the screen. */
 export async function keystrokes(context: BrowserContext, origin: string, rounds: number): Promise<number[]> {
+  const times: number[] = []
+  // A page keeps what it has found, and would not ask the node a second time.
+  for (let round = 0; round < rounds; round++) times.push(...(await typeInNewPage(context, origin)))
+  return times
+}
+
+async function typeInNewPage(context: BrowserContext, origin: string): Promise<number[]> {
   const page = await context.newPage()
   await page.goto(`${origin}/search`)
   const field = page.getByRole('main').getByRole('combobox').or(page.getByRole('main').getByRole('searchbox')).first()
@@ -74,6 +82,7 @@ export async function keystrokes(context: BrowserContext, origin: string, rounds
       (event) => {
         const from = event.timeStamp
         const { value } = event.target as HTMLInputElement
+        if (value.endsWith(' ')) return
         const look = () => {
           if ((event.target as HTMLInputElement).value !== value) return
           const results = document.querySelector('[data-results-for]')
@@ -85,22 +94,24 @@ export async function keystrokes(context: BrowserContext, origin: string, rounds
       true,
     )
   })
-  for (let round = 0; round < rounds; round++) {
-    for (const query of queries) {
-      await field.fill('')
-      await page.waitForFunction(() => !document.querySelector('[data-results-for]'))
-      await field.focus()
-      for (let length = 1; length <= query.length; length++) {
-        // A space alone changes nothing that is found.
-        await page.keyboard.type(query.slice(length - 1, length))
-        if (query[length - 1] === ' ') continue
-        await page.waitForFunction(
-          (text) => document.querySelector('[data-results-for]')?.getAttribute('data-results-for') === text,
-          query.slice(0, length).trim(),
-        )
-        await page.waitForTimeout(30)
-      }
+  for (const query of queries) {
+    await field.fill('')
+    await page.waitForFunction(() => !document.querySelector('[data-results-for]'))
+    await field.focus()
+    // No hand is at the next letter sooner; a script is, and waits for the page's pace instead.
+    await page.waitForTimeout(60)
+    for (let length = 1; length <= query.length; length++) {
+      // A space alone changes nothing that is found.
+      await page.keyboard.type(query.slice(length - 1, length))
+      if (query[length - 1] === ' ') continue
+      await page.waitForFunction(
+        (text) => document.querySelector('[data-results-for]')?.getAttribute('data-results-for') === text,
+        query.slice(0, length).trim(),
+      )
+      await page.waitForTimeout(30)
     }
+    // To find nothing is quick.
+    if (query !== missing) await page.locator('[data-results-for] a').first().waitFor()
   }
   const times = await page.evaluate(() => Reflect.get(window, '__times') as number[])
   await page.close()
