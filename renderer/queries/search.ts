@@ -1,4 +1,4 @@
-import { keepPreviousData, useInfiniteQuery, useQuery } from '@tanstack/react-query'
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query'
 import type { z } from 'zod'
 import { search } from '../../node-core/contract/api/search.ts'
 import type { Cursor } from '../../node-core/contract/ids.ts'
@@ -20,13 +20,16 @@ export const longestQuery = 1000
  */
 export function useHits(input: SearchInput, limit: number) {
   const { call } = useClient()
+  const asking = input.q.trim() !== ''
   return useInfiniteQuery({
     queryKey: ['search', 'hits', limit, input],
     queryFn: ({ pageParam, signal }) => call(find, { ...input, limit, ...(pageParam && { cursor: pageParam }) }, signal),
     initialPageParam: undefined as Cursor | undefined,
     getNextPageParam: (page) => page.next ?? undefined,
-    placeholderData: keepPreviousData,
-    enabled: input.q.trim() !== '',
+    // An empty field is an answer too, without pages: else the next letter brings back the hits of what was cleared.
+    initialData: () => (asking ? undefined : { pages: [], pageParams: [] }),
+    placeholderData: (last) => (last?.pages.length ? last : undefined),
+    enabled: asking,
   })
 }
 

@@ -49,6 +49,22 @@ it('opens a conversation at its last question, above a long answer', async () =>
   await expect.poll(async () => (await page.getByText('And the quince?').boundingBox())?.y).toBeLessThan(220)
 })
 
+it('shows nothing of a search that was cleared while the next one is on its way', async () => {
+  const { page, node } = here
+  await page.goto(`${node.origin}/search`)
+  const field = page.getByRole('main').getByRole('searchbox')
+  await field.fill('quince')
+  await page.getByRole('link', { name: /quince/ }).waitFor()
+  await field.fill('')
+  // Longer than the pace at which typing is passed on.
+  await page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 300)))
+  const next = /search\?q=turn/
+  await page.route(next, () => {})
+  await Promise.all([page.waitForRequest(next), field.fill('turn')])
+  expect(await page.locator('[data-line]').count()).toBe(0)
+  await page.unroute(next)
+})
+
 it('opens by keys a title that was found before its row is drawn', async () => {
   const { page, node } = here
   await page.goto(node.origin)
