@@ -5,7 +5,7 @@
 import { z } from 'zod'
 import { longestTag, sources } from './content.ts'
 import { didPattern } from './ids.ts'
-import { isTextUpdate } from './text-update.ts'
+import { isTextUpdate } from '../text/update.ts'
 
 /** The longest text of a unit that may be edited, in UTF-16 code units: it is said in every part of its document. */
 export const longestEdited = 20_000

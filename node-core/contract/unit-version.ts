@@ -1,5 +1,5 @@
 /** A person's own version of a unit's text, out of the notes that stand in its place. Pure. */
-import { carried } from './text-carry.ts'
+import { carried } from '../text/carry.ts'
 
 interface Edit {
   readonly text: string

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { testStore } from '../../tests/kit/store.ts'
 import { openMemoryStorage } from '../adapters/storage-memory/storage.ts'
-import { migrations } from '../threads/migrations.ts'
+import { migrations } from '../app/migrations.ts'
 import type { Projection } from './projection.ts'
 import { markCurrent, outdated, rebuild } from './rebuild.ts'
 

@@ -2,7 +2,7 @@
 import { type liveNotes, nobody } from '../../node-core/contract/api/live-notes.ts'
 import type { NoteId } from '../../node-core/contract/ids.ts'
 import type { Output } from '../../node-core/contract/method.ts'
-import { cutUpdate } from '../../node-core/contract/text-cut.ts'
+import { cutUpdate } from '../../node-core/text/split.ts'
 import { fromBase64url, toBase64url } from '../base64url.ts'
 import { notHeld } from './answers.ts'
 import { alone, type Held, type Holder, type Note } from './held.ts'

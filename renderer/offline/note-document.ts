@@ -1,6 +1,6 @@
 /** A note as a Yjs document whose text `note` is what was written (PROTOCOL.md, Events): pure over bytes. */
 import * as Y from 'yjs'
-import { textName } from '../../node-core/contract/text-update.ts'
+import { textName } from '../../node-core/text/update.ts'
 
 /** What several updates say, as one. */
 export const merged = (updates: readonly Uint8Array[]): Uint8Array => Y.mergeUpdates([...updates])

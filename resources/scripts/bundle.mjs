@@ -12,7 +12,7 @@ const root = resolve(import.meta.dirname, '../..')
 const out = resolve(process.argv[2] ?? join(root, 'out'))
 
 /** Programs of the node: what people and Electron start, and the threads that those start. */
-const programs = ['bin/*.ts', 'threads/{writer,importer,recogniser}.ts', '**/*-thread.ts'].map(
+const programs = ['bin/*.ts', 'app/workers/{writer,importer,recogniser}.ts', '**/*-thread.ts'].map(
   (pattern) => `node-core/${pattern}`,
 )
 const input = Object.fromEntries(

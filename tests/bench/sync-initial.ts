@@ -6,7 +6,7 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Incoming } from '../../node-core/log/accept-check.ts'
-import { type OutboundParts, syncOnce, unknownPeer } from '../../node-core/sync/outbound.ts'
+import { type OutboundParts, syncOnce, unknownPeer } from '../../node-core/features/sync/outbound.ts'
 import { runFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'

@@ -4,7 +4,7 @@ import { request } from 'node:https'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { makeLeaf, makeRoot } from '../../node-core/adapters/x509/certificates.ts'
-import { openRecord } from '../../node-core/identity/account-record.ts'
+import { openRecord } from '../../node-core/features/identity/account-record.ts'
 import { seededRandom } from '../kit/clock.ts'
 import { newMachine } from '../kit/product.ts'
 

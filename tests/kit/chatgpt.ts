@@ -1,7 +1,7 @@
 /** Messages and conversations as ChatGPT exports them, and what the format reads of them. */
 
 import type { Message } from '../../node-core/contract/content.ts'
-import { chatgpt } from '../../node-core/imports/formats/chatgpt.ts'
+import { chatgpt } from '../../node-core/features/imports/formats/chatgpt/chatgpt.ts'
 import { readAll, sourceOf } from './exports.ts'
 
 export type Raw = Record<string, unknown>

@@ -16,8 +16,8 @@ import { localAddress } from '../../node-core/http/local.ts'
 import { createHttp, type HttpConfig } from '../../node-core/http/server.ts'
 import type { LiveChannel } from '../../node-core/ports/live.ts'
 import type { Tls } from '../../node-core/ports/tls.ts'
-import { deviceProofBytes } from '../../node-core/sessions/device-proofs.ts'
-import { createSessions, type SessionStore } from '../../node-core/sessions/index.ts'
+import { deviceProofBytes } from '../../node-core/features/sessions/device-proofs.ts'
+import { createSessions, type SessionStore } from '../../node-core/features/sessions/index.ts'
 import { fakeClock, seededRandom } from './clock.ts'
 
 export const newDid = (): Did => didOf(generateKeyPairSync('ed25519').publicKey)

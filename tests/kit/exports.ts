@@ -7,11 +7,11 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Conversation } from '../../node-core/contract/content.ts'
 import { wordsOf } from '../../node-core/contract/import-reasons.ts'
-import type { ExportFile, ExportSource, Format, FormatContext } from '../../node-core/imports/formats/format.ts'
-import { memoryAccess } from '../../node-core/imports/reading/access.ts'
-import { memoryFile } from '../../node-core/imports/reading/export-file.ts'
-import { looksZipped, openZip } from '../../node-core/imports/reading/zip.ts'
-import { countConversation } from '../../node-core/imports/rules.ts'
+import type { ExportFile, ExportSource, Format, FormatContext } from '../../node-core/features/imports/formats/format.ts'
+import { memoryAccess } from '../../node-core/features/imports/reading/access.ts'
+import { memoryFile } from '../../node-core/features/imports/reading/export-file.ts'
+import { looksZipped, openZip } from '../../node-core/features/imports/reading/zip.ts'
+import { countConversation } from '../../node-core/features/imports/rules.ts'
 
 /** What the generator says that a lossless import counts. */
 export interface Truth {

@@ -4,10 +4,10 @@
  */
 import type { ConversationId, Cursor } from '../../node-core/contract/ids.ts'
 import { toBase32 } from '../../node-core/contract/ids.ts'
-import { usedIn } from '../../node-core/library/blob-uses.ts'
-import { openNames } from '../../node-core/library/facets.ts'
-import { openHead, openTree } from '../../node-core/library/rows.ts'
-import { states } from '../../node-core/library/tables.ts'
+import { usedIn } from '../../node-core/features/library/files/blob-uses.ts'
+import { openNames } from '../../node-core/features/library/facets/facets.ts'
+import { openHead, openTree } from '../../node-core/features/library/store/rows.ts'
+import { states } from '../../node-core/features/library/store/tables.ts'
 import type { TestStore } from './store.ts'
 
 const hex = (bytes: Uint8Array | null | undefined): string | null => (bytes ? Buffer.from(bytes).toString('hex') : null)

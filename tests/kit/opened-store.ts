@@ -11,8 +11,8 @@ import { systemRandom } from '../../node-core/adapters/clock.ts'
 import { openFileKeychain } from '../../node-core/adapters/keychain-file/keychain.ts'
 import { did as didType } from '../../node-core/contract/api/fields.ts'
 import { passphraseBytes } from '../../node-core/crypto/passphrase.ts'
-import { decodeBundle, entryOf } from '../../node-core/identity/bundle.ts'
-import { type DataKeyRow, openDataKeys } from '../../node-core/identity/data-keys.ts'
+import { decodeBundle, entryOf } from '../../node-core/features/identity/bundle.ts'
+import { type DataKeyRow, openDataKeys } from '../../node-core/features/identity/data-keys.ts'
 
 export interface OpenedCell {
   readonly table: string

@@ -10,7 +10,7 @@ import { chunkOf, encodeValue } from '../../node-core/log/chunk.ts'
 import { digestOf } from '../../node-core/log/cid.ts'
 import { decode } from '../../node-core/log/dag-cbor-read.ts'
 import { parseEnvelope, type SignedEnvelope, signEnvelope } from '../../node-core/log/envelope.ts'
-import { deviceProofBytes } from '../../node-core/sessions/device-proofs.ts'
+import { deviceProofBytes } from '../../node-core/features/sessions/device-proofs.ts'
 import type { PlainHttp } from './plain-http.ts'
 
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64url')

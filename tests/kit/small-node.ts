@@ -1,17 +1,17 @@
 /** A node without threads and doors, for tests of what it keeps: store, account, blobs, library and intake. */
 
 import type { Did } from '../../node-core/contract/ids.ts'
-import { type AccountParts, createAccount, openAccounts } from '../../node-core/identity/accounts.ts'
-import { createKeyring, type OpenAccount } from '../../node-core/identity/keyring.ts'
-import { createLibrary } from '../../node-core/library/read.ts'
+import { type AccountParts, createAccount, openAccounts } from '../../node-core/features/identity/accounts.ts'
+import { createKeyring, type OpenAccount } from '../../node-core/features/identity/keyring.ts'
+import { createLibrary } from '../../node-core/features/library/reading/read.ts'
 import type { Blobs } from '../../node-core/ports/blobs.ts'
 import type { RandomBytes } from '../../node-core/ports/clock.ts'
 import type { Intake } from '../../node-core/ports/intake.ts'
 import type { Keychain } from '../../node-core/ports/keychain.ts'
 import type { Storage } from '../../node-core/ports/storage.ts'
-import { readWhole } from '../../node-core/threads/files.ts'
-import { createIntake } from '../../node-core/threads/intake.ts'
-import { createWriter } from '../../node-core/threads/writer-core.ts'
+import { readWhole } from '../../node-core/app/files.ts'
+import { createIntake } from '../../node-core/features/imports/intake/intake.ts'
+import { createWriter } from '../../node-core/app/workers/writer-core.ts'
 import { fakeClock } from './clock.ts'
 
 export interface SmallNodeParts {

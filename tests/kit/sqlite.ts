@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { openSqliteStorage, type SqliteStorage } from '../../node-core/adapters/storage-sqlite/storage.ts'
-import { migrations } from '../../node-core/threads/migrations.ts'
+import { migrations } from '../../node-core/app/migrations.ts'
 
 /** A folder that `remove` deletes with all in it. */
 export function temporaryFolder(): { path: string; remove(): void } {

@@ -10,7 +10,7 @@ import { addressOf, type Capability, capabilities, type Method } from '../../nod
 import { openRoutes } from '../../node-core/contract/open-routes.ts'
 import { toRequest } from '../../node-core/contract/request.ts'
 import type { LiveChannel } from '../../node-core/ports/live.ts'
-import { tokenLifetime } from '../../node-core/sessions/tokens.ts'
+import { tokenLifetime } from '../../node-core/features/sessions/tokens.ts'
 import { type Door, openDoor } from '../kit/door.ts'
 import { openLive } from '../kit/live.ts'
 

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { connect, type DetailedPeerCertificate } from 'node:tls'
 import { VivimError } from '../../contract/errors.ts'
-import type { PeerAuthority } from '../../ports/peer-door.ts'
+import type { PeerAuthority } from '../../ports/peer-transport.ts'
 
 /** Milliseconds for the handshake. */
 const TIME = 15_000

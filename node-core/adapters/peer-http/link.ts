@@ -1,7 +1,7 @@
 /** A live connection with another node, as its caller. */
 import WebSocket from 'ws'
 import { VivimError } from '../../contract/errors.ts'
-import type { PeerLink } from '../../ports/peer-door.ts'
+import type { PeerLink } from '../../ports/peer-transport.ts'
 import { unreached } from './authority.ts'
 
 /** As the other node has them (PROTOCOL.md, Live). */

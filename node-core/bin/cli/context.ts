@@ -3,7 +3,7 @@
 import { type Config, dataDirectoryOf, type Environment, readConfig, type Settings } from '../../config.ts'
 import { did as didType } from '../../contract/api/fields.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { VivimNode } from '../../node.ts'
+import type { VivimNode } from '../../app/node.ts'
 import type { Keychain, MovableKeychain } from '../../ports/keychain.ts'
 import type { NodeClient } from '../client/client.ts'
 import { connect } from '../client/connect.ts'
@@ -108,10 +108,10 @@ export function createContext(needs: {
     },
     open: async (config, wishes) => (await context.openWith(config, wishes)).node,
     async openWith(config, wishes) {
-      const { createNode } = await import('../../node.ts')
+      const { createNode } = await import('../../app/node.ts')
       const { openLog } = await import('./log.ts')
       const { refuseLostStore } = await import('../secrets/lost-store.ts')
-      const { settleArrival } = await import('../../backup/arrival.ts')
+      const { settleArrival } = await import('../../features/backup/arrival.ts')
       const { copyGenerated } = await import('../secrets/generated.ts')
       const { dataDirectory, configDirectory } = config
       const aside = await settleArrival(dataDirectory, (kept) => copyGenerated(configDirectory, dataDirectory, kept))

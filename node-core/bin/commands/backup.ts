@@ -47,7 +47,7 @@ const backup = command({
 /** Needs no node: the words open a backup. */
 async function verify(path: string, phraseFile: string | undefined, { terminal, signal }: Context): Promise<ExitCode> {
   const phrase = await takePhrase(terminal, phraseFile, signal)
-  const { verifyBackup } = await import('../../backup/chain.ts')
+  const { verifyBackup } = await import('../../features/backup/chain.ts')
   const progress = terminal.progress()
   try {
     const show = (done: number, total: number) => progress.show({ stage: 'Checking', done, total, detail: bytes(done) })

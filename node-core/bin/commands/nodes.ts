@@ -119,7 +119,7 @@ async function join(context: Context, request: Request, generate: boolean) {
   // one that a node has opened is whole
   const whole = (await storeState(config.dataDirectory)) === 'there' && (await readMarker(config.dataDirectory)) !== undefined
   if (whole || (await runningNode(config))) return undefined
-  const { joinStore } = await import('../../node/join.ts')
+  const { joinStore } = await import('../../app/join.ts')
   const { systemClock: clock, systemRandom: random } = await import('../../adapters/clock.ts')
   const { setTimeout: later } = await import('node:timers/promises')
   await refuseLostStore(config.dataDirectory)

@@ -25,7 +25,7 @@ export const restoreCommand = command({
       throw new VivimError('store-locked', 'A node runs on that data directory; a backup goes into an empty one (--data DIR).')
     const phrase = await takePhrase(terminal, values['phrase-file'], signal)
     const { keychain, remember } = await context.keychain(config, { anew: true })
-    const { restoreBackup } = await import('../../backup/restore.ts')
+    const { restoreBackup } = await import('../../app/restore/restore.ts')
     const { systemClock: clock, systemRandom: random } = await import('../../adapters/clock.ts')
     const progress = terminal.progress()
     try {

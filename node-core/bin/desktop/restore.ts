@@ -30,7 +30,7 @@ export async function restoreLibrary(
     post({ type: 'restoring', done, total })
   }
   try {
-    const { bringBack } = await import('../../backup/bring-back.ts')
+    const { bringBack } = await import('../../app/restore/restore-in-place.ts')
     const config = context.config()
     const { dataDirectory, deviceName: name, deviceKind: kind } = config
     const { keychain } = await context.keychain(config, wishes)

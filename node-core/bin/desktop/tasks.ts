@@ -4,7 +4,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { passphraseBytes } from '../../crypto/passphrase.ts'
 import { parsePhrase } from '../../crypto/phrase.ts'
-import { growsFrom } from '../../identity/roots.ts'
+import { growsFrom } from '../../features/identity/roots.ts'
 import type { MovableKeychain } from '../../ports/keychain.ts'
 
 export interface KeysTaskParts {

@@ -1,5 +1,5 @@
 /** Bringing a store's keys back with the 24 words, while no node runs. */
-import { type Recovered, type RecoverParts, recoverStore } from '../../backup/recover.ts'
+import { type Recovered, type RecoverParts, recoverStore } from '../../app/restore/recover.ts'
 import type { Context, KeychainWishes } from '../cli/context.ts'
 import { refuseLostStore } from './lost-store.ts'
 

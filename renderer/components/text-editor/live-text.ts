@@ -4,8 +4,8 @@ import { liveNotes, nobody } from '../../../node-core/contract/api/live-notes.ts
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { NoteId } from '../../../node-core/contract/ids.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
-import { cutUpdate } from '../../../node-core/contract/text-cut.ts'
-import { textName } from '../../../node-core/contract/text-update.ts'
+import { cutUpdate } from '../../../node-core/text/split.ts'
+import { textName } from '../../../node-core/text/update.ts'
 import { fromBase64url, toBase64url } from '../../base64url.ts'
 import type { Client } from '../../client.ts'
 

@@ -1,7 +1,7 @@
 /** What a person's log is made of as nodes sync it: tags, notes and messages, one event each. */
 import type { Did } from '../../../node-core/contract/ids.ts'
-import { conversationIdFor } from '../../../node-core/library/ids.ts'
-import { rewrite } from '../../../node-core/library/notes.ts'
+import { conversationIdFor } from '../../../node-core/features/library/ids.ts'
+import { rewrite } from '../../../node-core/features/library/store/notes.ts'
 import type { Change } from '../../../node-core/log/append.ts'
 import { chanceOf, zipfOf } from './chance.ts'
 

@@ -2,11 +2,11 @@
 import { systemClock, systemRandom } from '../../../node-core/adapters/clock.ts'
 import { MemoryKeychain } from '../../../node-core/adapters/keychain-memory/keychain.ts'
 import { openSqliteReader } from '../../../node-core/adapters/storage-sqlite/reader.ts'
-import { type AccountParts, createAccount } from '../../../node-core/identity/accounts.ts'
-import type { OpenAccount } from '../../../node-core/identity/keyring.ts'
-import { startWriter } from '../../../node-core/node/threads.ts'
+import { type AccountParts, createAccount } from '../../../node-core/features/identity/accounts.ts'
+import type { OpenAccount } from '../../../node-core/features/identity/keyring.ts'
+import { startWriter } from '../../../node-core/app/workers/spawn.ts'
 import type { Reader } from '../../../node-core/ports/storage.ts'
-import type { WriterNews, WriterThread } from '../../../node-core/threads/writer.ts'
+import type { WriterNews, WriterThread } from '../../../node-core/app/workers/writer.ts'
 
 const built = new URL('../../../out/node/writer.js', import.meta.url)
 

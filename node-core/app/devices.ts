@@ -1,0 +1,91 @@
+/** Who may do what: the devices of each account, their sessions, pairing, the certificate, the accounts' records. */
+
+import { createGrants, type GrantParts } from '../features/devices/grants.ts'
+import { deviceHandlers } from '../features/devices/handlers.ts'
+import { introduction } from '../features/devices/introduction.ts'
+import { pairingHandlers } from '../features/devices/pairing-handlers.ts'
+import { createPairings } from '../features/devices/pairings.ts'
+import { createStanding } from '../features/devices/authorization.ts'
+import { rootKeyOf } from '../features/identity/accounts.ts'
+import { openNodeKey } from '../features/sessions/node-key.ts'
+import { reachedAt } from './reachable-addresses.ts'
+import { createRecords } from '../features/devices/account-records.ts'
+import { openTls } from './tls.ts'
+import { createSessionStore, createSessions, sessionHandlers } from '../features/sessions/index.ts'
+import type { Closing } from './closing.ts'
+import type { Content } from './content.ts'
+import type { Nodes } from './nodes.ts'
+import type { OpenedStore } from './store.ts'
+
+/** Sessions that have run out are ended so often, in milliseconds. */
+const SWEEP = 30_000
+
+export type Devices = Awaited<ReturnType<typeof createDevices>>
+
+/** @param address where it listens, once it does */
+export async function createDevices(
+  store: OpenedStore,
+  { remake }: Content,
+  { acknowledged, following }: Nodes,
+  address: () => string | null,
+  closing: Closing,
+) {
+  const { config, keychain, reader, keysOf, accountOf, random, clock, after, append, accept } = store
+  const standing = createStanding({
+    ...{ reader, keysOf, clock, after },
+    async onGone(account, device) {
+      await sessions.endDevice(account, device)
+      await following.leave(accountOf(account), device)
+    },
+    onChange: ({ id }) => remake(id),
+    onError: store.failed('devices'),
+  })
+  closing.push(() => standing.close())
+  store.onCommit((account) => {
+    const open = store.keyring.accounts.find(({ id }) => id === account)
+    if (open) standing.touched(open)
+  })
+  const owner = store.first.device
+  const tls = await openTls(config, {
+    ...{ keychain, owner, clock, random, after },
+    name: config.deviceName,
+    onError: store.failed('certificate'),
+  })
+  closing.push(() => tls?.close())
+  const nodeKey = await openNodeKey(keychain, owner, random)
+  const sessions = await createSessions({
+    ...{ clock, random, nodeKey },
+    devices: { ...standing, introduce: introduction({ reader, keysOf, accountOf, accept, refresh: standing.refresh }) },
+    store: createSessionStore({ storage: store.transactor, sealerOf: (did) => keysOf(accountOf(did).id).sealer }),
+  })
+  const sweep = (): (() => void) =>
+    after(SWEEP, () => {
+      callOff = sweep()
+      sessions.sweep().catch(store.failed('ending sessions'))
+    })
+  let callOff = sweep()
+  closing.push(() => callOff())
+  for (const account of store.opened) await standing.refresh(account)
+
+  const grantParts: GrantParts = {
+    ...{ reader, keysOf, clock, standing, accountOf, append },
+    signedIn: (account) => sessions.signedInDevices(account),
+    synced: acknowledged.synced,
+  }
+  const records = await createRecords({
+    ...{ reader, keysOf, clock, accountOf, dataDirectory: config.dataDirectory },
+    urls: () => (config.publicUrl === undefined ? [] : [config.publicUrl]),
+  })
+  const reached = () => reachedAt(config, address(), tls)
+  const instance = nodeKey.did
+  const handlers = {
+    ...sessionHandlers({ sessions, instance, hostOf: accountOf }),
+    ...deviceHandlers({ ...grantParts, rootOf: (account) => rootKeyOf({ keychain }, account) }),
+    ...pairingHandlers({
+      ...{ instance, reached, pairings: createPairings({ clock, random, ...standing }) },
+      letIn: createGrants(grantParts).letIn,
+    }),
+    ...records.handlers,
+  }
+  return { instance, standing, sessions, tls, reached, recordOf: records.recordOf, handlers }
+}

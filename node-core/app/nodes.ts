@@ -1,0 +1,99 @@
+/** A person's other nodes and devices: what is exchanged with them, and who has what. */
+
+import { httpPeers } from '../adapters/peer-http/transport.ts'
+import { VivimError } from '../contract/errors.ts'
+import type { Did } from '../contract/ids.ts'
+import { listDevices } from '../features/devices/listing.ts'
+import { repeatRevocations } from '../features/devices/repeat-revocations.ts'
+import { rootKeyOf } from '../features/identity/accounts.ts'
+import { awaitedFiles } from '../features/library/files/awaited-files.ts'
+import { createScopes } from '../features/library/scopes.ts'
+import { saidOf } from '../log/stored-authority.ts'
+import { type NodeParts, nodeHandlers } from '../features/sync/nodes/handlers.ts'
+import type { FollowedChannel } from '../ports/live.ts'
+import { createAcknowledged } from '../features/sync/acknowledged.ts'
+import { createClocks } from '../features/sync/clocks.ts'
+import { createFiller } from '../features/sync/fill.ts'
+import { createFollowing } from '../features/sync/replication.ts'
+import { syncHandlers } from '../features/sync/handlers.ts'
+import type { HostStanding } from '../features/sync/host.ts'
+import { syncChannel } from '../features/sync/live.ts'
+import { streamHandlers } from '../features/sync/stream.ts'
+import type { Closing } from './closing.ts'
+import type { Content } from './content.ts'
+import type { OpenedStore } from './store.ts'
+
+export type Nodes = ReturnType<typeof createNodes>
+
+export function createNodes(store: OpenedStore, { blobs, remake }: Content, closing: Closing) {
+  const { reader, writer, keysOf, accountOf, random, clock, write, accept, after, wakeups } = store
+  const files = awaitedFiles({ reader, keysOf, writer })
+  const filler = createFiller({ reader, keysOf, blobs, files, random, writer })
+  const acknowledged = createAcknowledged({ reader, clock, write })
+  closing.push(() => acknowledged.close())
+  const clocks = createClocks({
+    ...{ reader, clock },
+    async redate(account, latest) {
+      const count = await writer.redate(account, latest)
+      if (count === 0) return 0
+      store.logger.info({ account, count }, 'a clock was ahead: what it dated is said anew')
+      remake(account).catch(store.failed('what was dated anew'))
+      return count
+    },
+    async onAhead(account, now) {
+      const root = await rootKeyOf(store, store.accountAt(account))
+      if (root) await repeatRevocations(store, store.accountAt(account), root, now)
+    },
+  })
+  const ofForks: ((account: number, by: Did) => void)[] = []
+  const channels: FollowedChannel[] = []
+  let letInAnew: NodeParts['letInAnew'] = () => Promise.reject(new VivimError('unavailable'))
+  const standingOf = async (account: number, device: Did): Promise<HostStanding> => {
+    const said = await saidOf(reader, account, keysOf(account).sealer)
+    const found = listDevices(store.accountAt(account).did, said).devices.get(device)
+    return found && (found.revoked ? 'revoked' : 'stands')
+  }
+  const following = createFollowing({
+    ...{ reader, keysOf, clock, clocks, random, write, accept, filler, after },
+    changed: wakeups.next,
+    pace: store.pace,
+    ...{ peers: httpPeers, channels },
+    onForked: (account, by) => {
+      for (const listener of ofForks) listener(account, by)
+    },
+    standingOf,
+    onError: store.failed('another node'),
+  })
+  closing.push(() => following.close())
+  const scopes = createScopes({ reader, keysOf })
+  const syncing = syncHandlers({ reader, keysOf, accountOf, filler, scopes, acknowledged, clocks, accept })
+  const news = { reader, keysOf, accountOf, scopes, changed: wakeups.next, lacking: filler.count }
+  const { keychain, accountParts } = store
+  return {
+    acknowledged,
+    clocks,
+    following,
+    /** Calls `listener` when another node says that this one's device has its key in use twice. */
+    onForked: (listener: (account: number, by: Did) => void): void => void ofForks.push(listener),
+    /** Has a channel speak over the connections to the nodes that this one follows, from the next one on. */
+    speak: (channel: FollowedChannel): void => void channels.push(channel),
+    /** Says how this node goes on under the key that another node let in. */
+    onLetInAnew: (how: NodeParts['letInAnew']): void => {
+      letInAnew = how
+    },
+    channel: syncChannel({
+      ...news,
+      exchange: (request, { caller, signal }) => syncing['sync.exchange'](request, { caller: 'session', ...caller, signal }),
+      onError: store.failed('live sync'),
+    }),
+    handlers: {
+      ...syncing,
+      ...streamHandlers(news),
+      ...nodeHandlers({
+        ...{ reader, keysOf, following, accountOf, keychain, clock, random, accept, standingOf, peers: httpPeers, after },
+        device: accountParts.device,
+        letInAnew: (...asked) => letInAnew(...asked),
+      }),
+    },
+  }
+}

@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest'
+import { reachedAt } from './reachable-addresses.ts'
+
+const own = 'http://127.0.0.1:4747'
+const root = { bytes: new Uint8Array(0), fingerprint: 'AA' }
+/** What the certificate by the node's own authority is for. */
+const names = ['localhost', 'shelf.local', '127.0.0.1', 'fd00::1', '10.0.0.5', '192.168.1.5']
+const local = { root, names }
+const at = (
+  config: { host: string; publicUrl?: string },
+  tls?: { root?: typeof root; names: string[] },
+  url: string | null = own,
+) => reachedAt({ publicUrl: undefined, ...config }, url, tls)
+
+it('says where phones reach the node, and where they get its root', () => {
+  const lan = ['https://10.0.0.5:4747', 'https://192.168.1.5:4747', 'https://shelf.local:4747']
+  const certificate = { page: 'http://10.0.0.5:4747', fingerprint: 'AA' }
+  expect(at({ host: '0.0.0.0' }, local)).toEqual({ addresses: lan, certificate })
+  const publicUrl = 'https://vivim.example.org'
+  expect(at({ host: '0.0.0.0', publicUrl }, local)).toEqual({ addresses: [publicUrl, ...lan], certificate })
+  expect(at({ host: '127.0.0.1', publicUrl })).toEqual({ addresses: [publicUrl], certificate: null })
+})
+
+it('takes the names out of a certificate that somebody gave it', () => {
+  const given = { names: ['192.168.1.5', 'vivim.example.org', '*.example.org'] }
+  const addresses = ['https://vivim.example.org:4747', 'https://192.168.1.5:4747']
+  expect(at({ host: '0.0.0.0' }, given)).toEqual({ addresses, certificate: null })
+  expect(at({ host: '192.168.1.6' }, given, 'https://192.168.1.6:4747').addresses).toEqual(['https://vivim.example.org:4747'])
+  const publicUrl = 'https://vivim.example.org'
+  expect(at({ host: '0.0.0.0', publicUrl }, given).addresses).toEqual([publicUrl, 'https://192.168.1.5:4747'])
+})
+
+it('offers no address that a phone could not be paired at', () => {
+  const alone = { addresses: [own], certificate: null }
+  expect(at({ host: '127.0.0.1' })).toEqual(alone)
+  expect(at({ host: '0.0.0.0' })).toEqual(alone)
+  expect(at({ host: '127.0.0.1' }, local)).toEqual(alone)
+  expect(at({ host: '0.0.0.0' }, { names: ['*.example.org'] })).toEqual(alone)
+  const given = 'https://192.168.1.5:4747'
+  expect(at({ host: '192.168.1.5' }, { names: [] }, given)).toEqual({ addresses: [given], certificate: null })
+  expect(at({ host: '0.0.0.0' }, local, null)).toEqual({ addresses: [], certificate: null })
+})

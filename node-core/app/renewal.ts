@@ -1,0 +1,110 @@
+/**
+ * When this node's own device takes another key. By the root's, where that is here: where its own turns out to be in use twice,
+ * and where it may let no devices in. Else when another node of the account lets it in anew, as it does a device that was revoked.
+ */
+import type { Did } from '../contract/ids.ts'
+import { type AccountParts, rootKeyOf } from '../features/identity/accounts.ts'
+import type { OpenAccount } from '../features/identity/keyring.ts'
+import { type RenewedDevice, renewByGrant, renewDevice } from '../features/identity/renew-device.ts'
+import { isForked } from '../log/forks.ts'
+import type { Closing } from './closing.ts'
+import type { Devices } from './devices.ts'
+import type { Nodes } from './nodes.ts'
+import type { OpenedStore } from './store.ts'
+
+/** What the keychain keeps under the name of the first account's device: the node's own key, its certificate authority. */
+const ofTheNode = ['node', 'tls'] as const
+
+export type RenewedStore = Pick<OpenedStore, 'keychain' | 'keyring' | 'keysOf' | 'clock' | 'random'> &
+  Pick<OpenedStore, 'first' | 'opened' | 'accountAt' | 'onFork' | 'failed'> & {
+    reader: AccountParts['reader']
+    writer: AccountParts['writer']
+    logger: Pick<OpenedStore['logger'], 'info'>
+  }
+export interface RenewedNodes extends Pick<Nodes, 'onForked' | 'onLetInAnew'> {
+  following: Pick<Nodes['following'], 'restart' | 'hearAll'>
+}
+
+export interface Renewal {
+  /** Has the device take another key where it needs one and the root's key is here. Errors: the keychain's, the store's. */
+  renew(account: number): Promise<void>
+  /** The same for all accounts, now that other nodes are asked. */
+  begin(): void
+}
+
+export function createRenewal(
+  store: RenewedStore,
+  nodes: RenewedNodes,
+  { standing }: { standing: Pick<Devices['standing'], 'refresh' | 'grantOf'> },
+  closing: Closing,
+): Renewal {
+  const { reader, writer, keychain, keyring, keysOf, clock, random, logger } = store
+  /** Whose word was taken without the proof: once each, so that nobody makes this node take key after key. */
+  const believed = new Set<Did>()
+  let turn: Promise<void> = Promise.resolve()
+  const stopping = new AbortController()
+
+  async function renew(id: number, told: Did | undefined): Promise<void> {
+    const account = keyring.accounts.find((one) => one.id === id)
+    if (!account) return
+    await standing.refresh(account)
+    const forked = await isForked(reader, id, account.device)
+    if (told !== undefined && !forked) {
+      if (believed.has(told)) return
+      believed.add(told)
+    } else if (!forked && !(await isWanting(account))) return
+    const ends = told === undefined && !forked
+    const renewed = await renewDevice(partsFor(id), account, keysOf(id).sealer, { ends })
+    if (renewed) await goOn(renewed)
+  }
+  /** Whether this node may let nobody in, and the root's key, as others know it, can give it that. */
+  async function isWanting(account: OpenAccount): Promise<boolean> {
+    if (standing.grantOf(account.did, account.device)?.capabilities.includes('grant') !== false) return false
+    if (!(await rootKeyOf({ keychain }, account))) return false
+    // what the root lets in is void where that was replaced, and another node may be the first to say so
+    if (!(await nodes.following.hearAll(account.id, stopping.signal))) return false
+    await standing.refresh(account)
+    return !stopping.signal.aborted
+  }
+  const partsFor = (id: number) => {
+    const alongside = store.first.id === id ? ofTheNode : []
+    return { reader, writer, keychain, clock, random, alongside }
+  }
+  async function goOn({ account }: RenewedDevice): Promise<void> {
+    keyring.open(account)
+    logger.info({ account: account.id }, 'this node’s device has a new key')
+    await standing.refresh(account)
+    await nodes.following.restart(account)
+  }
+  /** One after the other. */
+  function inTurn<T>(run: () => Promise<T>): Promise<T> {
+    const done = turn.then(run)
+    turn = done.then(
+      () => {},
+      () => {},
+    )
+    return done
+  }
+  const later = (id: number, told?: Did): void => {
+    inTurn(() => renew(id, told)).catch(store.failed('a new key for this device'))
+  }
+  closing.push(() => {
+    stopping.abort()
+    return turn
+  })
+  store.onFork((account) => later(account))
+  nodes.onForked((account, by) => later(account, by))
+  nodes.onLetInAnew((id, letIn) =>
+    inTurn(async () => {
+      const renewed = await renewByGrant(partsFor(id), store.accountAt(id), keysOf(id).sealer, letIn)
+      await goOn(renewed)
+      return renewed.account
+    }),
+  )
+  const begin = (): void => {
+    for (const { id } of store.opened) later(id)
+  }
+  // a crash may have come between
+  begin()
+  return { renew: (id) => inTurn(() => renew(id, undefined)), begin }
+}

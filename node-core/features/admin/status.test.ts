@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest'
+import { testStore } from '../../../tests/kit/store.ts'
+import { accounts } from '../../contract/api/account.ts'
+import { statusHandlers } from './status.ts'
+
+it('the status says how long the node has been running, though its clock was set back', async () => {
+  await using store = await testStore()
+  const { account, clock } = store
+  const handlers = statusHandlers({
+    ...{ clock, reader: store.reader, writer: store.writer, keysOf: store.keyring.keysOf, keychain: store.keychain },
+    ...{ blobs: store.blobs, accountParts: store.accountParts, find: store.accountOf, missing: [], version: '1' },
+    ...{ instance: account.device, reach: 'machine', started: clock.now() },
+    address: () => null,
+    jobs: { counts: () => ({ running: 0, waiting: 0 }) },
+    integrity: () => ({ state: 'sound', checked: null, problems: [] }),
+    stagingBytes: async () => 0,
+    nodes: async () => [],
+    clockTrouble: async () => undefined,
+    admit: async () => {},
+  })
+  clock.advance(5000)
+  clock.advance(-3_600_000)
+  const call = { caller: 'local', capabilities: [], account: account.did, signal: new AbortController().signal } as const
+  expect(accounts['status.get'].output.parse(await handlers['status.get']({}, call))).toMatchObject({ uptime: 5 })
+})

@@ -1,0 +1,42 @@
+/** Revocations that no other node takes yet, because the clock that dated them is ahead. */
+import type { KeyObject } from 'node:crypto'
+import { type Revocation, revocationSchema } from '../../contract/events.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Change } from '../../log/append.ts'
+import { rootsOf } from '../../log/authority.ts'
+import { authorityFrom, saidOf } from '../../log/stored-authority.ts'
+import type { KeysOf } from '../../ports/sealer.ts'
+import type { Reader } from '../../ports/storage.ts'
+
+export interface RepeatParts {
+  reader: Reader
+  keysOf: KeysOf
+  append(account: number, changes: readonly Change[], root: { did: Did; key: KeyObject }): Promise<unknown>
+}
+
+/**
+ * Says them again as the root, whose word goes by no clock: who was thrown out must not read on elsewhere until a clock is set
+ * right. `now`: the other node's time. Errors: the store's.
+ */
+export async function repeatRevocations(
+  { reader, keysOf, append }: RepeatParts,
+  account: { id: number; did: Did },
+  root: { did: Did; key: KeyObject },
+  now: number,
+): Promise<void> {
+  const said = await saidOf(reader, account.id, keysOf(account.id).sealer)
+  if (rootsOf(authorityFrom(account.did, said)).at(-1)?.did !== root.did) return
+  const late = new Map<string, Revocation>()
+  const taken = new Set<string>()
+  for (const { envelope, value } of said) {
+    const { data } = envelope.type === 'device.revoked' ? revocationSchema.safeParse(value) : {}
+    if (data && envelope.time[0] > now) late.set(data.device, data)
+    else if (data) taken.add(data.device)
+  }
+  const parts = [...late.values()].filter(({ device }) => !taken.has(device))
+  await append(
+    account.id,
+    parts.map((part) => ({ type: 'device.revoked', parts: [part] })),
+    root,
+  )
+}

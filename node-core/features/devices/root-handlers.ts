@@ -1,0 +1,112 @@
+/** One function per method of `contract/api/roots.ts`: what the person does with the 24 words. */
+import type { roots } from '../../contract/api/roots.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import { type Device, type Listing, listDevices } from './listing.ts'
+import { type AccountParts, keepRoot } from '../identity/accounts.ts'
+import type { OpenAccount } from '../identity/keyring.ts'
+import { phraseKeys, presentRoot, successionBy } from '../identity/roots.ts'
+import type { Change } from '../../log/append.ts'
+import { type Cut, cutOf, cutUnder, rootsOf } from '../../log/authority.ts'
+import { digestOf } from '../../log/cid.ts'
+import { encode } from '../../log/dag-cbor.ts'
+import { endOfChain } from '../../log/forks.ts'
+import { saidOf } from '../../log/stored-authority.ts'
+import type { KeysOf } from '../../ports/sealer.ts'
+
+export interface RootParts {
+  accountParts: Pick<AccountParts, 'reader' | 'writer' | 'keychain'>
+  keysOf: KeysOf
+  accountOf(did: Did): OpenAccount
+  standing: { refresh(account: { id: number; did: Did }): Promise<void> }
+  /** Has the device take another key where it needs one and the root's key is here. */
+  renew(account: number): Promise<void>
+}
+
+export function rootHandlers({ accountParts, keysOf, accountOf, standing, renew }: RootParts): Handlers<typeof roots> {
+  const { reader, writer } = accountParts
+  const listingOf = async ({ id, did }: OpenAccount): Promise<Listing> =>
+    listDevices(did, await saidOf(reader, id, keysOf(id).sealer))
+  /** A root's first event; where two nodes put the same root in, each by a word of its own, the one that holds. */
+  const firstOf = async ({ id, did }: OpenAccount, root: Did): Promise<Uint8Array> => {
+    const said = await saidOf(reader, id, keysOf(id).sealer)
+    const firsts = said.filter(({ envelope }) => envelope.device === root && envelope.seq === 1)
+    const word = (one: (typeof said)[number]) => digestOf(encode(one.value))
+    const [first] = root === did ? firsts : firsts.sort((a, b) => Buffer.compare(word(a), word(b)))
+    if (!first) throw new VivimError('storage-corrupt', 'The root’s chain is not here.')
+    return first.id
+  }
+
+  /** Where a device ends that shall write no more: where it was revoked, else at its newest event. */
+  const endOf = async (account: OpenAccount, { authority }: Listing, { did, grant, revoked }: Device): Promise<Cut> => {
+    if (revoked) return cutOf(authority, did) ?? cutUnder(authority, grant) ?? nothing
+    return await endOfChain(reader, account.id, did)
+  }
+
+  return {
+    async 'account.set-root'({ cold, phrase }, { account: did }) {
+      const account = accountOf(did)
+      // asked for either way: who has not got the words at hand would lock themselves out
+      const root = presentRoot(phraseKeys(phrase, did), rootsOf((await listingOf(account)).authority))
+      await keepRoot(accountParts, account, cold ? undefined : root)
+      if (!cold) await renew(account.id)
+      return {}
+    },
+
+    async 'account.revoke-device'({ device, phrase }, { account: did }) {
+      const account = accountOf(did)
+      if (device === account.device) throw new VivimError('conflict', 'That is this node’s own device: revoke it from another.')
+      const { authority, devices } = await listingOf(account)
+      const found = devices.get(device)
+      if (!found) throw new VivimError('not-found', 'The account has no such device.')
+      const root = presentRoot(phraseKeys(phrase, did), rootsOf(authority))
+      if (found.revoked) return {}
+      const revocation = { device, ...(await endOfChain(reader, account.id, device)) }
+      await writer.append(account.id, [{ type: 'device.revoked', parts: [revocation] }], root)
+      await standing.refresh(account)
+      return {}
+    },
+
+    async 'account.succeed'({ phrase, keep, drop }, { account: did }) {
+      const account = accountOf(did)
+      const before = await listingOf(account)
+      for (const one of [...keep, ...drop])
+        if (!before.devices.has(one)) throw new VivimError('not-found', `There is no device ${one}.`)
+      const staying = new Set([account.device, ...keep])
+      if (drop.some((one) => staying.has(one))) throw new VivimError('bad-request', 'A device stays or goes, not both.')
+      const known = rootsOf(before.authority)
+      const first = await firstOf(account, known.at(-1)?.did ?? did)
+      const ended: (Cut & { device: Did })[] = []
+      for (const one of before.devices.values()) {
+        if (staying.has(one.did)) continue
+        // nobody takes anything more under its key, and what it wrote stays
+        if (one.forked !== undefined && !one.revoked && !drop.includes(one.did)) {
+          staying.add(one.did)
+          continue
+        }
+        ended.push({ device: one.did, ...(drop.includes(one.did) ? nothing : await endOf(account, before, one)) })
+      }
+      const devices = [...staying, ...ended.filter(({ seq }) => seq > 0).map(({ device }) => device)]
+      // nobody can tell which of the old root's words were the thief's: it keeps its beginning alone
+      const last = { seq: 1, id: first }
+      const { statement, root } = successionBy(phraseKeys(phrase, did), known, { account: did, last, devices })
+      await writer.append(
+        account.id,
+        [
+          { type: 'account.succeeded', parts: [statement] },
+          // what the old root had revoked would stand again with its word void
+          ...ended.map((cut): Change => ({ type: 'device.revoked', parts: [cut] })),
+        ],
+        root,
+      )
+      await keepRoot(accountParts, account, root, { unlessCold: true })
+      await standing.refresh(account)
+      const after = await listingOf(account)
+      const gone = [...after.devices.values()].filter((one) => one.revoked && !before.devices.get(one.did)?.revoked)
+      return { root: root.did, gone: gone.map((one) => one.did) }
+    },
+  }
+}
+
+const nothing: Cut = { seq: 0, id: null }

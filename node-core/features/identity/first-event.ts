@@ -1,0 +1,21 @@
+/** The first event of a device that a root let in. */
+import type { KeyObject } from 'node:crypto'
+import type { Grant } from '../../contract/events.ts'
+import { grantSchema } from '../../contract/events.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Incoming } from '../../log/accept-check.ts'
+import { chunkOf, encodeValue } from '../../log/chunk.ts'
+import { digestOf } from '../../log/cid.ts'
+import { signEnvelope } from '../../log/envelope.ts'
+import type { RandomBytes } from '../../ports/clock.ts'
+
+/** A chain's first event. It names no causes, so that a node that lacks some can take it in and let the device sign in. */
+export function beginning(grant: Grant, key: KeyObject, random: RandomBytes): Incoming {
+  const chunk = chunkOf(encodeValue(grantSchema.parse(grant)), random)
+  const { account: owner, device, notBefore } = grant as Grant & { account: Did; device: Did }
+  const { bytes } = signEnvelope(
+    { owner, device, seq: 1, prev: null, deps: [], time: [notBefore, 0], type: 'device.granted', chunks: [digestOf(chunk)] },
+    key,
+  )
+  return { envelope: bytes, chunks: [chunk] }
+}

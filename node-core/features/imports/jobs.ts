@@ -1,0 +1,256 @@
+/**
+ * Import runs, one after the other: receiving, running, cancelling, going on after a break, undoing.
+ *
+ * Invariants: a run's row says at all times how far it is; a run that a kill cut off goes on at the next start; what
+ * failed has left nothing that is shown; a run whose end could not be stored is interrupted, and can go on.
+ */
+import { VivimError } from '../../contract/errors.ts'
+import { ended } from './finished.ts'
+import { type ImportJobsParts, type Job, type LiveProgress, saveJob, tell } from './job.ts'
+import { createJobRun } from './job-run.ts'
+import { findImport, type ImportOwner, type ImportRecord, importsIn, putQuery } from './records.ts'
+
+export interface ImportJobs {
+  /** Takes a file; resolves when it is staged and queued. */
+  receive(account: ImportOwner, name: string, bytes: AsyncIterable<Uint8Array>): Promise<ImportRecord>
+  /** Queues files and folders of this machine. */
+  openPaths(
+    account: ImportOwner,
+    name: string,
+    paths: string[],
+    /** Files of a watched folder: it gives way to what a person starts. */
+    watched?: { within: string; watched: true },
+  ): Promise<ImportRecord>
+  cancel(account: ImportOwner, id: Uint8Array): Promise<ImportRecord>
+  resume(account: ImportOwner, id: Uint8Array): Promise<ImportRecord>
+  undo(account: ImportOwner, id: Uint8Array): Promise<ImportRecord>
+  /** The record and, while it lives, its progress. Error: `not-found`. */
+  get(account: ImportOwner, id: Uint8Array): Promise<{ record: ImportRecord; progress: LiveProgress | null }>
+  /** Resolves at the next change of a live run; at once where it is not alive. */
+  changed(id: Uint8Array, signal: AbortSignal): Promise<boolean>
+  counts(account: ImportOwner): { running: number; waiting: number }
+  /** Goes on with what a break cut off. */
+  goOn(account: ImportOwner): Promise<void>
+  /** Interrupts what runs; it goes on at the next start. */
+  close(): Promise<void>
+}
+
+const alive: readonly ImportRecord['state'][] = ['receiving', 'waiting', 'checking', 'importing']
+const hex = (id: Uint8Array): string => Buffer.from(id).toString('hex')
+
+export function createImportJobs(parts: ImportJobsParts): ImportJobs {
+  const { reader, keysOf, write, append, clock, random } = parts
+  const live = new Map<string, Job>()
+  /** Runs whose end could not be stored, as they stand: their rows say that they are under way. */
+  const loose = new Map<string, { account: number; record: ImportRecord }>()
+  const queue: Job[] = []
+  let current: Job | undefined
+  let closing = false
+  let idle = Promise.resolve()
+
+  const { runOne, isTakenBack, settleFailed } = createJobRun(parts, () => closing)
+  const save = (job: Job): Promise<void> => saveJob(parts, job)
+
+  function begin(account: ImportOwner, record: ImportRecord): Job {
+    const job: Job = {
+      account,
+      record,
+      running: undefined,
+      cancelled: false,
+      givesWay: false,
+      listeners: new Set(),
+      progress: { phase: record.state, bytes: 0, totalBytes: null, conversations: 0, messages: 0, since: clock.monotonic() },
+    }
+    live.set(hex(record.id), job)
+    return job
+  }
+  const newRecord = (name: string, state: ImportRecord['state']): ImportRecord => ({
+    id: random(16),
+    state,
+    started: clock.now(),
+    finished: null,
+    conversations: 0,
+    messages: 0,
+    staged: '',
+    name,
+    paths: [],
+    format: null,
+    report: null,
+    error: null,
+  })
+
+  async function enqueue(job: Job): Promise<void> {
+    job.record = { ...job.record, state: 'waiting', finished: null, error: null }
+    job.progress = { ...job.progress, phase: 'waiting' }
+    try {
+      await save(job)
+    } catch (error) {
+      release(job)
+      throw error
+    }
+    loose.delete(hex(job.record.id))
+    const behind = job.record.watched ? -1 : queue.findIndex(({ record }) => record.watched)
+    queue.splice(behind === -1 ? queue.length : behind, 0, job)
+    if (!job.record.watched && current?.record.watched) giveWay(current)
+    if (!current) idle = work()
+  }
+
+  function giveWay(job: Job): void {
+    job.givesWay = true
+    job.running?.cancel()
+  }
+  /** Puts a run back that gave way: it goes on behind the others, and doubles nothing. */
+  async function putBack(job: Job): Promise<void> {
+    job.givesWay = false
+    job.running = undefined
+    job.record = { ...job.record, state: 'waiting' }
+    job.progress = { ...job.progress, phase: 'waiting' }
+    // a row that says otherwise makes it go on all the same
+    await save(job).catch(() => {})
+    queue.push(job)
+    tell(job)
+  }
+
+  /** A run that is over: whoever waits for it learns that. */
+  function release(job: Job): void {
+    live.delete(hex(job.record.id))
+    tell(job)
+  }
+
+  async function work(): Promise<void> {
+    for (let job = queue.shift(); job; job = queue.shift()) {
+      // what waits when the node stops goes on at its next start
+      if (closing) release(job)
+      else {
+        current = job
+        const left = await runOne(job)
+        if (left === 'gave-way') await putBack(job)
+        else {
+          if (left === 'loose') loose.set(hex(job.record.id), { account: job.account.id, record: job.record })
+          release(job)
+          if (!closing) parts.onEnd(job.account.id)
+        }
+        current = undefined
+      }
+    }
+  }
+
+  const get: ImportJobs['get'] = async (account, id) => {
+    const job = live.get(hex(id))
+    if (job && job.account.id === account.id) return { record: job.record, progress: job.progress }
+    const apart = loose.get(hex(id))
+    if (apart?.account === account.id) return { record: apart.record, progress: null }
+    const record = await findImport(reader, account.id, keysOf(account.id), id)
+    if (!record) throw new VivimError('not-found')
+    return { record, progress: null }
+  }
+
+  return {
+    get,
+    async receive(account, name, bytes) {
+      const job = begin(account, newRecord(name, 'receiving'))
+      let staged: string | undefined
+      try {
+        const received = await parts.staged.put(account, bytes, (total) => {
+          job.progress = { ...job.progress, bytes: total }
+          tell(job)
+        })
+        staged = received.name
+        if (received.size === 0) throw new VivimError('import-empty')
+        job.record = { ...job.record, staged }
+        await enqueue(job)
+        return job.record
+      } catch (error) {
+        release(job)
+        if (staged) await parts.staged.remove(account, staged)
+        throw error
+      }
+    },
+    async openPaths(account, name, paths, watched) {
+      const job = begin(account, { ...newRecord(name, 'waiting'), paths, ...watched })
+      await enqueue(job)
+      return job.record
+    },
+    async cancel(account, id) {
+      const { record } = await get(account, id)
+      const job = live.get(hex(id))
+      if (!job) {
+        if (record.state !== 'interrupted') return record
+        const cancelled: ImportRecord = { ...record, state: 'cancelled' }
+        await write([putQuery(account.id, keysOf(account.id), cancelled)])
+        loose.delete(hex(id))
+        return cancelled
+      }
+      job.cancelled = true
+      job.running?.cancel()
+      const at = queue.indexOf(job)
+      if (at !== -1) {
+        queue.splice(at, 1)
+        job.record = ended(job.record, {
+          state: 'cancelled',
+          finished: clock.now(),
+          seconds: 0,
+          found: null,
+          stored: null,
+          error: null,
+        })
+        await save(job)
+        release(job)
+      }
+      while (live.has(hex(id))) await new Promise<void>((resolve) => job.listeners.add(resolve))
+      return (await get(account, id)).record
+    },
+    async resume(account, id) {
+      const { record } = await get(account, id)
+      if (alive.includes(record.state)) throw new VivimError('import-running')
+      if (record.state !== 'cancelled' && record.state !== 'interrupted') throw new VivimError('import-not-resumable')
+      const job = begin(account, record)
+      await enqueue(job)
+      return job.record
+    },
+    async undo(account, id) {
+      const { record } = await get(account, id)
+      if (alive.includes(record.state)) throw new VivimError('import-running')
+      if (record.state === 'undone' || record.state === 'erased') return record
+      const undone: ImportRecord = { ...record, state: 'undone', staged: '' }
+      await append(account.id, [{ type: 'imports.undone', parts: [{ import: id }] }])
+      await write([putQuery(account.id, keysOf(account.id), undone)])
+      loose.delete(hex(id))
+      if (record.staged) await parts.staged.remove(account, record.staged)
+      return undone
+    },
+    async changed(id, signal) {
+      const job = live.get(hex(id))
+      if (!job || signal.aborted) return false
+      await new Promise<void>((resolve) => {
+        const go = (): void => {
+          job.listeners.delete(go)
+          signal.removeEventListener('abort', go)
+          resolve()
+        }
+        job.listeners.add(go)
+        signal.addEventListener('abort', go, { once: true })
+      })
+      return true
+    },
+    counts(account) {
+      const own = [...live.values()].filter((job) => job.account.id === account.id)
+      const running = own.filter((job) => job === current).length
+      return { running, waiting: own.length - running }
+    },
+    async goOn(account) {
+      for (const record of await importsIn(reader, account.id, keysOf(account.id), [...alive, 'interrupted'])) {
+        // an upload that was cut off has nothing to go on with; its sender knows
+        if (record.state === 'receiving') continue
+        if (await isTakenBack({ account, record })) await settleFailed(account, record)
+        else await enqueue(begin(account, record))
+      }
+    },
+    async close() {
+      closing = true
+      current?.running?.cancel()
+      await idle
+      for (const job of [...live.values()]) release(job)
+    },
+  }
+}

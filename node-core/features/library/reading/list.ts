@@ -1,0 +1,89 @@
+/** Listing conversations by filters, page by page. */
+import { type Source, sources } from '../../../contract/content.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import type { Cursor } from '../../../contract/ids.ts'
+import type { Query, Value } from '../../../ports/storage.ts'
+import type { FacetIndex } from '../facets/facet-index.ts'
+import { facetKinds } from '../facets/facets.ts'
+import type { StoredRow } from '../store/load.ts'
+import { states } from '../store/tables.ts'
+
+/** Filters that listing, finding and exporting share. */
+export interface Filters {
+  source?: readonly Source[] | undefined
+  model?: readonly string[] | undefined
+  project?: readonly string[] | undefined
+  tag?: readonly string[] | undefined
+  from?: number | undefined
+  to?: number | undefined
+  archived?: boolean | undefined
+  starred?: boolean | undefined
+  inferred?: boolean | undefined
+  import?: Uint8Array | undefined
+}
+
+/** Which conversations `c` are meant. `chosen`: lists of local numbers, as JSON, that a conversation must each be in. */
+function filtered(account: number, filters: Filters, chosen: readonly string[]): Query {
+  const conditions = ['c.account = ?', 'c.state = ?', 'c.document = 0']
+  const parameters: Value[] = [account, states.shown]
+  /** `condition` is our own text: what comes from outside is a parameter. */
+  const and = (condition: string, ...values: readonly Value[]): void => {
+    conditions.push(condition)
+    parameters.push(...values)
+  }
+  const { source, from, to, import: importId } = filters
+  if (source) and(`c.source IN (${source.map(() => '?').join(', ')})`, ...source.map((one) => sources.indexOf(one)))
+  if (from !== undefined) and('c.updated >= ?', from)
+  if (to !== undefined) and('c.created < ?', to)
+  for (const name of ['archived', 'starred', 'inferred'] as const) {
+    const wanted = filters[name]
+    if (wanted !== undefined) and(`c.${name} = ?`, Number(wanted))
+  }
+  for (const locals of chosen) and('c.id IN (SELECT value FROM json_each(?))', locals)
+  if (importId)
+    and('c.id IN (SELECT conversation FROM import_item WHERE account = ? AND import = ? AND outcome < 2)', account, importId)
+  return { sql: `FROM conversation c WHERE ${conditions.join(' AND ')}`, parameters }
+}
+
+/** One page, newest first, and whether there is more: asks for one row beyond `limit`. */
+export async function listQuery(
+  facets: FacetIndex,
+  account: number,
+  filters: Filters,
+  order: 'updated' | 'created',
+  cursor: Cursor | undefined,
+  limit: number,
+): Promise<Query> {
+  const { sql, parameters } = filtered(account, filters, await chosenBy(facets, account, filters))
+  const [behind, place] = cursor ? [` AND (c.${order}, c.id) < (?, ?)`, parseCursor(cursor)] : ['', []]
+  return {
+    sql: `SELECT c.* ${sql}${behind} ORDER BY c.${order} DESC, c.id DESC LIMIT ?`,
+    parameters: [...parameters, ...place, limit + 1],
+  }
+}
+
+/** Local numbers of everything that the filters choose. */
+export async function chosenQuery(facets: FacetIndex, account: number, filters: Filters): Promise<Query> {
+  const { sql, parameters } = filtered(account, filters, await chosenBy(facets, account, filters))
+  return { sql: `SELECT c.id ${sql}`, parameters }
+}
+
+/** What no statement can choose by: models, projects and tags are sealed. */
+async function chosenBy(facets: FacetIndex, account: number, filters: Filters): Promise<string[]> {
+  const chosen: string[] = []
+  for (const kind of facetKinds) {
+    const names = filters[kind]
+    if (names) chosen.push(JSON.stringify([...(await facets.having(account, kind, names))]))
+  }
+  return chosen
+}
+
+export const cursorOf = (row: StoredRow, order: 'updated' | 'created'): Cursor =>
+  Buffer.from(`${row[order]}.${row.id}`).toString('base64url') as Cursor
+
+function parseCursor(cursor: Cursor): [time: number, id: number] {
+  const [time, id] = Buffer.from(cursor, 'base64url').toString().split('.').map(Number)
+  if (!Number.isSafeInteger(time) || !Number.isSafeInteger(id))
+    throw new VivimError('bad-request', 'cursor: not of this listing.')
+  return [time as number, id as number]
+}

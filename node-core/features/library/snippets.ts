@@ -1,0 +1,60 @@
+/** What a person writes into the library themself: a conversation of one message by them, that no import brought. */
+import type { snippets } from '../../contract/api/snippets.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { type ConversationId, type Did, entityPattern, toBase32 } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import { snippet, snippetPart } from '../../contract/snippet.ts'
+import type { Change } from '../../log/append.ts'
+import type { Clock, RandomBytes } from '../../ports/clock.ts'
+import { conversationIdFor } from './ids.ts'
+import type { AccountRef, Library } from './reading/read.ts'
+import { tagsOf } from './facets/tag-reads.ts'
+import { summaryOf } from './reading/views.ts'
+
+export interface SnippetHandlerParts {
+  library: Library
+  accountOf(did: Did): AccountRef
+  append(account: number, changes: readonly Change[]): Promise<unknown>
+  clock: Clock
+  random: RandomBytes
+}
+
+/** The `import` of a snippet's own event, which no import of the account's is; undefined of other conversations. */
+export function ownImport(source: string, key: string): string | undefined {
+  const id = key.slice(snippet.beginning.length)
+  return source === snippet.source && key.startsWith(snippet.beginning) && entityPattern.test(id) ? id : undefined
+}
+
+export function snippetHandlers(parts: SnippetHandlerParts): Handlers<typeof snippets> {
+  const { library, accountOf, append, clock, random } = parts
+  const summary = async (account: AccountRef, id: ConversationId) => {
+    const tree = await library.tree(await library.find(account, id))
+    return summaryOf(tree, await tagsOf(library, account, tree.row.id))
+  }
+  return {
+    async 'library.capture'({ text, title, tags, key: given }, { account: did }) {
+      const account = accountOf(did)
+      const own = given ?? toBase32(random(16))
+      const name = conversationIdFor(account.did, snippet.source, `${snippet.beginning}${own}`)
+      const id = toBase32(name) as ConversationId
+      try {
+        // whoever got no answer asks again
+        return await summary(account, id)
+      } catch (error) {
+        if (!isVivimError(error, 'not-found')) throw error
+      }
+      const target = { conversation: name }
+      await append(account.id, [
+        { type: 'library.conversations-imported', parts: [snippetPart(name, own, { text, title }, clock.now())] },
+        ...tags.map((tag) => ({ type: 'library.tagged' as const, parts: [{ target, tag: tag.toWellFormed(), on: true }] })),
+      ])
+      try {
+        return await summary(account, id)
+      } catch (error) {
+        // deleted since it was first captured under that key
+        if (isVivimError(error, 'not-found')) throw new VivimError('conflict', 'That snippet was deleted.')
+        throw error
+      }
+    },
+  }
+}

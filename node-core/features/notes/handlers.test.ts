@@ -1,0 +1,67 @@
+import { describe, expect, it } from 'vitest'
+import { doorOf, outboundOf } from '../../../tests/kit/in-step.ts'
+import { secondNode } from '../../../tests/kit/second-node.ts'
+import { testStore } from '../../../tests/kit/store.ts'
+import { type ConversationId, type NoteId, toBase32, unitIdOf } from '../../contract/ids.ts'
+import { syncOnce, unknownPeer } from '../sync/outbound.ts'
+import { conversationIdFor } from '../library/ids.ts'
+
+it('lists the tags of one target, and with “within” those inside it', async () => {
+  const store = await testStore()
+  await store.import([
+    {
+      source: 'claude',
+      key: 'one',
+      messages: [
+        { id: 'a', parent: null, role: 'user', time: 1000, parts: [{ type: 'text', text: 'One\n\nTwo' }] },
+        { id: 'b', parent: 'a', role: 'assistant', time: 2000, parts: [{ type: 'text', text: 'Three' }] },
+      ],
+    },
+  ])
+  const conversation = toBase32(conversationIdFor(store.account.did, 'claude', 'one')) as ConversationId
+  const [first, , third] = (await store.call('conversations.units', { conversation, limit: 10 })).items
+  if (!first || !third) throw new Error('The units are missing.')
+  const tagged = { conversation, message: first.message, unit: unitIdOf(first.message, 1), other: third.id }
+  for (const [tag, target] of Object.entries(tagged)) await store.call('tags.add', { target, tag })
+  const tags = async (input: { target: (typeof tagged)[keyof typeof tagged]; within?: boolean; tag?: string }) =>
+    (await store.call('tags.list', { limit: 100, ...input })).items.map(({ tag }) => tag).sort()
+
+  expect(await tags({ target: conversation })).toEqual(['conversation'])
+  expect(await tags({ target: conversation, within: true })).toEqual(['conversation', 'message', 'other', 'unit'])
+  expect(await tags({ target: first.message, within: true })).toEqual(['message', 'unit'])
+  expect(await tags({ target: first.message })).toEqual(['message'])
+  expect(await tags({ target: conversation, within: true, tag: 'unit' })).toEqual(['unit'])
+})
+
+describe('a note under an id of its writer’s choice', () => {
+  const id = 'abcdefghijklmnopqrstuvwxya' as NoteId
+
+  it('is there once, however often it is sent, as it is by then; and not again once it was deleted', async () => {
+    const store = await testStore()
+    const first = await store.call('notes.create', { id, text: 'once' })
+    expect(first).toMatchObject({ id, text: 'once' })
+    const events = await store.events()
+    expect(await store.call('notes.create', { id, text: 'once' })).toEqual(first)
+    expect(await store.events()).toEqual(events)
+    await store.call('notes.update', { note: id, text: 'once and for all' })
+    expect((await store.call('notes.create', { id, text: 'once' })).text).toBe('once and for all')
+    await store.call('notes.delete', { note: id })
+    await expect(store.call('notes.create', { id, text: 'once' })).rejects.toMatchObject({ code: 'conflict' })
+    expect((await store.call('notes.list', {})).items).toEqual([])
+    for (const bad of ['short', `${id}a`, id.replace(/a$/, 'b'), id.toUpperCase()])
+      await expect(store.call('notes.create', { id: bad as NoteId, text: 'x' })).rejects.toMatchObject({ code: 'bad-request' })
+  })
+
+  it('is one text where two nodes were given it, whoever is asked first', async () => {
+    const first = await testStore({ seed: 'one' })
+    const second = await secondNode(first, 'two', first.clock)
+    for (const store of [first, second]) await store.call('notes.create', { id, text: 'Ask the baker' })
+    await second.call('notes.update', { note: id, text: 'Ask the baker twice' })
+    for (let n = 0; n < 2; n++) await syncOnce(outboundOf(second, doorOf(first)), unknownPeer(), new AbortController().signal)
+    for (const store of [first, second]) {
+      expect((await store.call('notes.list', {})).items.map(({ text }) => text)).toEqual(['Ask the baker twice'])
+      await store.rebuild()
+      expect((await store.call('notes.get', { note: id })).text).toBe('Ask the baker twice')
+    }
+  })
+})

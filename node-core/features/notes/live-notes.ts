@@ -1,0 +1,222 @@
+/** Notes that are open: a room for each, opened by the first who follows it and closed behind the last. */
+import * as Y from 'yjs'
+import type { liveNotes } from '../../contract/api/live-notes.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { type Did, fromBase32, type NoteId } from '../../contract/ids.ts'
+import type { Call, Handlers, Input } from '../../contract/method.ts'
+import type { Change } from '../../log/append.ts'
+import type { RandomBytes } from '../../ports/clock.ts'
+import type { KeysOf } from '../../ports/sealer.ts'
+import type { Reader } from '../../ports/storage.ts'
+import type { LetterBox } from './message-queue.ts'
+import { openRoom, type Room, type RoomParts } from './live-room.ts'
+import { noteReads } from './reads.ts'
+import { noteName } from '../library/store/notes.ts'
+import type { AccountRef } from '../library/reading/read.ts'
+
+export interface LiveNoteParts extends Pick<RoomParts, 'after' | 'onError'> {
+  reader: Reader
+  keysOf: KeysOf
+  accountOf(did: Did): AccountRef
+  append(account: number, changes: readonly Change[]): Promise<unknown>
+  random: RandomBytes
+  /** What a session is called; null where it has no name. */
+  nameOf(caller: Caller): string | null
+}
+type Caller = Pick<Call<(typeof liveNotes)['notes.follow']>, 'account' | 'session'>
+export interface LiveNotes {
+  readonly handlers: Handlers<typeof liveNotes>
+  /**
+   * Opens a note for one more; for a node that follows this one, with the `vector` of what it holds. Errors: `not-found`;
+   * `unavailable` while the library is made anew.
+   */
+  join(
+    caller: Caller,
+    note: NoteId,
+    vector?: Uint8Array,
+  ): Promise<{ peer: string; room: Room; letters: LetterBox; leave(): void }>
+  /** Tells of the notes that somebody at this node has open; answers how to end that. */
+  watch(account: number, watcher: Watcher): () => void
+  /** There is something new in an account's log. */
+  touched(account: number): void
+  /** Puts what was written so far into the log; what could not be is told to `onError`, and kept. */
+  settle(): Promise<void>
+  /** Puts what was written into the log. */
+  close(): Promise<void>
+}
+export interface Watcher {
+  /** May be told again of one that is open. `peer`: what the watcher may join the room as. */
+  opened(note: NoteId, room: Room, peer: string): void
+  closed(note: NoteId): void
+}
+/** An update that says nothing. */
+const nothing = Y.encodeStateAsUpdate(new Y.Doc())
+
+interface Open {
+  readonly note: NoteId
+  readonly account: number
+  readonly name: Uint8Array
+  readonly room: Room
+  /** Its row's ordinal, which every write changes; undefined where the library has none. */
+  ordinal: number | undefined
+  looking: Promise<void>
+  /** Whether the next look at the log has not begun yet. */
+  waits: boolean
+}
+
+export function createLiveNotes({ reader, keysOf, accountOf, append, random, nameOf, after, onError }: LiveNoteParts): LiveNotes {
+  const { read, find } = noteReads({ reader, keysOf })
+  const rooms = new Map<string, Promise<Open>>()
+  const leaving = new Set<Promise<void>>()
+  const watchers = new Map<Watcher, number>()
+  const newPeer = (): string => Buffer.from(random(16)).toString('base64url')
+  const watching = (account: number): Watcher[] => [...watchers].flatMap(([one, of]) => (of === account ? [one] : []))
+  const keyOf = (account: AccountRef, note: NoteId): string => `${account.id}/${note}`
+
+  async function open(account: AccountRef, note: NoteId): Promise<Open> {
+    const name = noteName(keysOf(account.id), fromBase32(note))
+    const stored = await find(account.id, name)
+    const { id, target, edits } = stored
+    const room = openRoom({
+      state: stored.update,
+      save: (updates) =>
+        append(account.id, [
+          {
+            type: 'library.note-written',
+            parts: updates.map((update) => ({ note: id, target, update, ...(edits && { edits }) })),
+          },
+        ]),
+      after,
+      onError,
+    })
+    return { note, account: account.id, name, room, ordinal: stored.ordinal, looking: Promise.resolve(), waits: false }
+  }
+  /** The room of a note that is open. Errors: `not-found`, `unavailable`, `conflict`. */
+  const roomOf = async (account: AccountRef, note: NoteId): Promise<Room> => {
+    const found = await rooms.get(keyOf(account, note))
+    if (found) return found.room
+    await find(account.id, noteName(keysOf(account.id), fromBase32(note)))
+    throw new VivimError('conflict', 'The note is not open: follow it first.')
+  }
+  /** Joins the room of a note, which is opened for the first. Errors: `not-found`, `unavailable`. */
+  async function enter(account: AccountRef, note: NoteId, join: (room: Room) => LetterBox) {
+    const key = keyOf(account, note)
+    for (;;) {
+      let opening = rooms.get(key)
+      if (!opening) {
+        opening = open(account, note)
+        rooms.set(key, opening)
+      }
+      try {
+        const held = await opening
+        // what came into the log while it was being opened
+        await look(held)
+        if (held.room.isEnded()) throw new VivimError('not-found')
+        // else the last one left it meanwhile
+        if (rooms.get(key) === opening) return { held, letters: join(held.room) }
+      } catch (error) {
+        if (rooms.get(key) === opening) rooms.delete(key)
+        throw error
+      }
+    }
+  }
+  async function leave(account: AccountRef, note: NoteId, { room }: Open, peer: string): Promise<void> {
+    const left = room.leave(peer)
+    if (!room.isOpenHere()) for (const watcher of watching(account.id)) watcher.closed(note)
+    await left
+    const key = keyOf(account, note)
+    const held = await rooms.get(key)?.catch(() => undefined)
+    if (held?.room === room && room.isEmpty()) rooms.delete(key)
+  }
+
+  /** Reads what the log has of a note by now; what is asked for while it waits its turn is answered by one reading. */
+  function look(open: Open): Promise<void> {
+    if (open.waits) return open.looking
+    open.waits = true
+    open.looking = open.looking
+      .catch(() => {})
+      .then(async () => {
+        open.waits = false
+        const { note, isDeleted, isRemade } = await read(open.account, open.name)
+        if (isDeleted) open.room.end()
+        else if (!isRemade && note?.ordinal !== open.ordinal) {
+          open.ordinal = note?.ordinal
+          // where a revocation left nothing of it, what is written next brings all that stands here
+          open.room.take(note?.update ?? nothing)
+        }
+      })
+    return open.looking
+  }
+
+  const join: LiveNotes['join'] = async (caller, note, vector) => {
+    const account = accountOf(caller.account)
+    const peer = newPeer()
+    const side = vector ? 'follower' : 'here'
+    const { held, letters } = await enter(account, note, (room) => room.join(peer, side, nameOf(caller), vector))
+    const { room } = held
+    if (side === 'here') for (const watcher of watching(account.id)) watcher.opened(note, room, newPeer())
+    return {
+      ...{ peer, room, letters },
+      leave() {
+        const left = leave(account, note, held, peer)
+        leaving.add(left)
+        void left.finally(() => leaving.delete(left))
+      },
+    }
+  }
+
+  return {
+    join,
+    watch(account, watcher) {
+      watchers.set(watcher, account)
+      for (const opening of rooms.values())
+        void opening.then(
+          (held) => {
+            const isMeant = held.account === account && held.room.isOpenHere() && watchers.has(watcher)
+            if (isMeant) watcher.opened(held.note, held.room, newPeer())
+          },
+          () => {},
+        )
+      return () => void watchers.delete(watcher)
+    },
+    handlers: {
+      async *'notes.follow'({ note }, call) {
+        const { letters, leave: left } = await join(call, note)
+        try {
+          yield* letters.read(call.signal)
+        } finally {
+          left()
+        }
+      },
+      async 'notes.change'(input, { account }) {
+        await changeIn(await roomOf(accountOf(account), input.note), input)
+        return {}
+      },
+      async 'notes.point'({ note, peer, caret }, { account }) {
+        const room = await roomOf(accountOf(account), note)
+        room.point(peer, caret)
+        return {}
+      },
+    },
+    touched(account) {
+      for (const opening of rooms.values())
+        void opening.then((held) => (held.account === account ? look(held) : undefined)).catch(onError)
+    },
+    async settle() {
+      for (const opening of rooms.values()) await opening.then(({ room }) => room.settleAll()).catch(onError)
+    },
+    async close() {
+      for (const opening of rooms.values()) await opening.then(({ room }) => room.close()).catch(onError)
+      await Promise.all(leaving)
+    },
+  }
+}
+
+/** As “notes.change”, in the note's room. */
+export async function changeIn(
+  room: Room,
+  { peer, update, save }: Pick<Input<(typeof liveNotes)['notes.change']>, 'peer' | 'update' | 'save'>,
+): Promise<void> {
+  if (update !== undefined) room.change(peer, Buffer.from(update, 'base64url'))
+  if (save === true) await room.settle(peer)
+}

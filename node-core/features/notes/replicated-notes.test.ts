@@ -1,0 +1,228 @@
+/** A note that is open at several nodes of one person, over real sockets. Time stands still but where it is moved. */
+import { afterEach, describe, expect, it } from 'vitest'
+import { timers } from '../../../tests/kit/clock.ts'
+import { clocksOf, fillerOf } from '../../../tests/kit/in-step.ts'
+import { liveDoor } from '../../../tests/kit/live-sync.ts'
+import { callOf, notePage, settled } from '../../../tests/kit/note-pages.ts'
+import { secondNode } from '../../../tests/kit/second-node.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store.ts'
+import { httpPeerDoor } from '../../adapters/peer-http/transport.ts'
+import type { NoteId } from '../../contract/ids.ts'
+import { createWakeups } from '../../log/consumer.ts'
+import { createPace } from '../admin/work-policy.ts'
+import { createFollowing } from '../sync/replication.ts'
+import { followedNotes, pauses } from './replicated-notes.ts'
+import { noteChannel } from './live-channel.ts'
+import { createLiveNotes, type LiveNotes } from './live-notes.ts'
+import { pace } from './live-room.ts'
+
+const opened: AsyncDisposable[] = []
+afterEach(async () => {
+  for (const one of opened.splice(0).reverse()) await one[Symbol.asyncDispose]()
+})
+
+/** A node with its door, its open notes, and what follows other nodes. */
+async function openNode(store: TestStore, name: string) {
+  const { account, accountOf, clock, keyring, random, reader, writer } = store
+  const { keysOf } = keyring
+  const wakeups = createWakeups()
+  const time = timers()
+  const errors: unknown[] = []
+  const onError = (error: unknown): void => void errors.push(error)
+  const live: LiveNotes = createLiveNotes({
+    ...{ reader, keysOf, accountOf, random, onError, after: time.after },
+    append: (...call) => writer.append(...call),
+    nameOf: () => name,
+  })
+  const door = await liveDoor(store, undefined, [noteChannel(live)])
+  store.onCommit(() => {
+    wakeups.wake(account.id)
+    door.tell()
+    live.touched(account.id)
+  })
+  const doors = new Map<string, ReturnType<typeof httpPeerDoor>>()
+  const following = createFollowing({
+    ...{ reader, keysOf, clock, random, onError, after: time.after, pace: createPace(), filler: fillerOf(store) },
+    clocks: clocksOf(store),
+    write: (queries) => writer.write(queries),
+    accept: (...call) => writer.accept(...call),
+    changed: wakeups.next,
+    peers: {
+      at: (url) => ({
+        post: () => Promise.reject(new Error('nobody signs in')),
+        door: () => doors.get(url) as ReturnType<typeof httpPeerDoor>,
+      }),
+    },
+    standingOf: async () => 'stands',
+    channels: [followedNotes(live, time.after)],
+    onForked: () => {},
+  })
+  following.begin()
+  const node = {
+    ...{ store, live, door, time, errors, following },
+    async follow(other: { door: typeof door }): Promise<void> {
+      const { origin, nodeKey, token } = other.door
+      const signedIn = token()
+      doors.set(
+        origin,
+        httpPeerDoor(origin, () => signedIn),
+      )
+      await following.add(account, { url: origin, instance: nodeKey.did, authority: undefined })
+      await expect.poll(async () => (await following.list(account.id)).every(({ state }) => state === 'live')).toBe(true)
+    },
+    page: (note: NoteId, client: number) => notePage(store, live, note, client),
+    /** Events that notes were written by, from whomever. */
+    written: async () => (await store.events()).filter((type) => type === 'library.note-written').length,
+    async [Symbol.asyncDispose]() {
+      await following.close()
+      await live.close()
+      await door[Symbol.asyncDispose]()
+      await store[Symbol.asyncDispose]()
+    },
+  }
+  opened.push(node)
+  return node
+}
+type Node = Awaited<ReturnType<typeof openNode>>
+type Page = Awaited<ReturnType<Node['page']>>
+
+/** So many nodes that hold the same note. */
+async function openNodes(count: number) {
+  const first = await testStore()
+  const note = (await first.call('notes.create', { text: 'bread' })).id
+  const stores = [first]
+  for (let n = 1; n < count; n++) stores.push(await secondNode(first, `node ${n}`))
+  const nodes: Node[] = []
+  for (const [n, store] of stores.entries()) nodes.push(await openNode(store, `node ${n}`))
+  return { note, nodes }
+}
+const texts = (pages: readonly Page[]) => () => pages.map(({ shared }) => shared.toString())
+const all = <T>(pages: readonly Page[], value: T): T[] => pages.map(() => value)
+const caret = { anchor: 'AAA', head: 'AAB' }
+const point = ({ live, store }: Node, note: NoteId, { peer }: Page) =>
+  live.handlers['notes.point']({ note, peer, caret }, callOf(store, new AbortController().signal))
+/** Where the others are, as a page shows it. */
+function seenBy({ heard }: Page) {
+  const seen = new Map<string, object>()
+  for (const { event, data } of heard)
+    if (event === 'opened') for (const other of data.others) seen.set(other.peer, other)
+    else if (event === 'seen') seen.set(data.peer, data)
+    else if (event === 'left') seen.delete(data.peer)
+  return [...seen.values()]
+}
+
+describe('a note that is open at two nodes', () => {
+  it('is one text at once, and in the log by those alone who wrote', async () => {
+    const { note, nodes } = await openNodes(2)
+    const [one, two] = nodes as [Node, Node]
+    await two.follow(one)
+    const pages = [await one.page(note, 1), await two.page(note, 2)] as const
+    pages[0].shared.insert(0, 'rye ')
+    await expect.poll(texts(pages)).toEqual(all(pages, 'rye bread'))
+    pages[1].shared.insert(4, 'dark ')
+    await expect.poll(texts(pages)).toEqual(all(pages, 'rye dark bread'))
+    expect([await one.written(), await two.written()]).toEqual([1, 1])
+
+    // where the second stands on words that its own log lacks yet, it is whole there all the same
+    two.time.advance(pace.rest)
+    const textAt = async ({ store }: Node) => (await store.call('notes.get', { note })).text
+    await expect.poll(() => Promise.all(nodes.map(textAt))).toEqual(['rye dark bread', 'rye dark bread'])
+    one.time.advance(pace.rest)
+    const written = () => Promise.all(nodes.map((node) => node.written()))
+    await expect.poll(written).toEqual([3, 3])
+    for (const { time } of nodes) time.advance(pace.work)
+    for (const page of pages) await page.disconnect()
+    await settled()
+    expect(await written()).toEqual([3, 3])
+    expect(nodes.flatMap(({ errors }) => errors)).toEqual([])
+  })
+
+  it('shows at each where somebody at the other is, and that they left', async () => {
+    const { note, nodes } = await openNodes(2)
+    const [one, two] = nodes as [Node, Node]
+    await two.follow(one)
+    const [there, here] = [await one.page(note, 1), await two.page(note, 2)]
+    const { peer } = here
+    await expect.poll(() => seenBy(there)).toEqual([{ peer, name: 'node 1', caret: null }])
+    await point(two, note, here)
+    await expect.poll(() => seenBy(there)).toEqual([{ peer, name: 'node 1', caret }])
+    await point(one, note, there)
+    await expect.poll(() => seenBy(here)).toEqual([{ peer: there.peer, name: 'node 0', caret }])
+    await here.disconnect()
+    await expect.poll(() => seenBy(there)).toEqual([])
+  })
+
+  it('is followed anew, ever later, where the other refuses it', async () => {
+    const { note, nodes } = await openNodes(1)
+    const [one] = nodes as [Node]
+    const said: { do: string; id: number | undefined }[] = []
+    let numbers = 0
+    const end = followedNotes(one.live, one.time.after).open({
+      ...{ account: one.store.account.id, signal: new AbortController().signal, number: () => ++numbers },
+      send: (payload, id) => void said.push({ ...(payload as { do: string }), id }),
+    })
+    const page = await one.page(note, 1)
+    const follows = () => said.filter((message) => message.do === 'follow').map(({ id }) => id)
+    end.refused(1)
+    // what comes late changes nothing
+    end.refused(1)
+    one.time.advance(pauses.first)
+    expect(follows()).toEqual([1, 2])
+    end.refused(2)
+    one.time.advance(pauses.first)
+    expect(follows()).toEqual([1, 2])
+    one.time.advance(pauses.first)
+    expect(follows()).toEqual([1, 2, 3])
+    end.refused(3)
+    await page.disconnect()
+    one.time.advance(pauses.most)
+    expect(follows()).toEqual([1, 2, 3])
+  })
+
+  it('is cut off from who is signed out, at once', async () => {
+    const { note, nodes } = await openNodes(2)
+    const [one, two] = nodes as [Node, Node]
+    await two.follow(one)
+    const pages = [await one.page(note, 1), await two.page(note, 2)] as const
+    pages[1].shared.insert(0, 'rye ')
+    await expect.poll(texts(pages)).toEqual(all(pages, 'rye bread'))
+    const { did } = one.store.account
+    for (const { id } of one.door.sessions.list(did)) await one.door.sessions.end(did, id)
+    await expect.poll(() => seenBy(pages[0])).toEqual([])
+    pages[1].shared.insert(0, 'dark ')
+    pages[0].shared.insert(0, 'warm ')
+    await settled()
+    expect(texts(pages)()).toEqual(['warm rye bread', 'dark rye bread'])
+  })
+})
+
+it('goes by a node between two others, and never round', async () => {
+  const { note, nodes } = await openNodes(3)
+  const [one, two, three] = nodes as [Node, Node, Node]
+  await two.follow(one)
+  await three.follow(one)
+  const pages = [await two.page(note, 2), await three.page(note, 3)] as const
+  await expect.poll(() => pages[0].heard.length).toBeGreaterThan(0)
+  pages[0].shared.insert(0, 'rye ')
+  await expect.poll(texts(pages)).toEqual(all(pages, 'rye bread'))
+  await point(two, note, pages[0])
+  const told = { peer: pages[0].peer, name: 'node 1', caret }
+  await expect.poll(() => seenBy(pages[1])).toEqual([told])
+
+  // all follow each other
+  await one.follow(two)
+  await one.follow(three)
+  await two.follow(three)
+  await three.follow(two)
+  pages[1].shared.insert(0, 'dark ')
+  await point(three, note, pages[1])
+  await expect.poll(texts(pages)).toEqual(all(pages, 'dark rye bread'))
+  await expect.poll(() => seenBy(pages[0])).toEqual([{ peer: pages[1].peer, name: 'node 2', caret }])
+  await settled()
+  const heard = pages.map((page) => page.heard.length)
+  await settled()
+  expect(pages.map((page) => page.heard.length)).toEqual(heard)
+  expect(seenBy(pages[1])).toEqual([told])
+  await pages[1].disconnect()
+  await expect.poll(() => seenBy(pages[0])).toEqual([])
+})

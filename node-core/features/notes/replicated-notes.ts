@@ -1,0 +1,122 @@
+/** Open notes at the nodes that this one follows: what is written at either is seen at the other at once. */
+import { z } from 'zod'
+import { noteId } from '../../contract/api/fields.ts'
+import { liveNotes, type noteMessage } from '../../contract/api/live-notes.ts'
+import type { NoteId } from '../../contract/ids.ts'
+import type { FollowedChannel, FollowedEnd, FollowedLink } from '../../ports/live.ts'
+import type { Letter } from './message-queue.ts'
+import type { LiveNotes } from './live-notes.ts'
+import type { Room, RoomParts } from './live-room.ts'
+import { textOf, vectorIn } from './live-updates.ts'
+
+/**
+ * Milliseconds until a note is followed anew that the other node did not open, or not yet, or of which it refused something;
+ * doubled each time up to the most.
+ */
+export const pauses = { first: 250, most: 30_000 } as const
+
+export const followedNotes = (notes: Pick<LiveNotes, 'watch'>, after: RoomParts['after']): FollowedChannel => ({
+  type: 'note',
+  open: (link) => openEnd(notes, after, link),
+})
+
+const letterOf = z.object({ note: noteId }).and(liveNotes['notes.follow'].output)
+type Message = z.input<typeof noteMessage>
+interface Followed {
+  readonly room: Room
+  /** What the other node is called in the room. */
+  readonly peer: string
+  /** The number of all that is said of the note: who refuses something names it. None while it is not followed. */
+  id: number | undefined
+  pause: number
+  callOff(): void
+}
+
+function openEnd(notes: Pick<LiveNotes, 'watch'>, after: RoomParts['after'], link: FollowedLink): FollowedEnd {
+  const followed = new Map<NoteId, Followed>()
+  const say = (message: Message, id?: number): void => link.send(message, id)
+
+  const follow = (note: NoteId, one: Followed): void => {
+    const { room, peer } = one
+    if (room.isEnded()) return
+    const vector = room.vector()
+    room.join(peer, 'followed', null, vector)
+    one.id = link.number()
+    say({ do: 'follow', note, vector: textOf(vector) }, one.id)
+  }
+  const part = (note: NoteId, one: Followed): void => {
+    one.callOff()
+    one.id = undefined
+    void one.room.leave(one.peer)
+    say({ do: 'leave', note })
+  }
+  const followAgain = (note: NoteId, one: Followed): void => {
+    part(note, one)
+    one.callOff = after(one.pause, () => follow(note, one))
+    one.pause = Math.min(2 * one.pause, pauses.most)
+  }
+  /** Tells the other node what happens here. */
+  const tell = (note: NoteId, { id }: Followed, { event, data }: Letter): void => {
+    if (event === 'changed') say({ do: 'change', note, update: data.update }, id)
+    else if (event === 'opened') for (const seen of data.others) say({ do: 'see', note, seen }, id)
+    else if (event === 'seen') say({ do: 'see', note, seen: data }, id)
+    else if (event === 'left') say({ do: 'lose', note, peer: data.peer }, id)
+  }
+  /** Does here what happens there. */
+  const hear = (note: NoteId, one: Followed, { event, data }: Letter): void => {
+    const { room, peer } = one
+    if (event === 'changed') room.change(peer, Buffer.from(data.update, 'base64url'))
+    else if (event === 'seen') room.see(peer, data)
+    else if (event === 'left') room.lose(peer, data.peer)
+    else if (event === 'opened') {
+      // now it is known what is lacking there: the letters begin anew, with that
+      void room.leave(peer)
+      const letters = room.join(peer, 'followed', null, vectorIn(data.vector))
+      letters.deliver(
+        (letter) => tell(note, one, letter),
+        () => {},
+      )
+      for (const seen of data.others) room.see(peer, seen)
+    }
+  }
+
+  const stop = notes.watch(link.account, {
+    opened(note, room, peer) {
+      if (followed.has(note)) return
+      const one: Followed = { room, peer, id: undefined, pause: pauses.first, callOff() {} }
+      followed.set(note, one)
+      follow(note, one)
+    },
+    closed(note) {
+      const one = followed.get(note)
+      if (!one) return
+      followed.delete(note)
+      part(note, one)
+    },
+  })
+  link.signal.addEventListener(
+    'abort',
+    () => {
+      stop()
+      for (const [note, one] of followed) part(note, one)
+    },
+    { once: true },
+  )
+
+  return {
+    receive(payload) {
+      const { success, data } = letterOf.safeParse(payload)
+      const one = success ? followed.get(data.note) : undefined
+      if (!success || one?.id === undefined || one.room.isEnded()) return
+      try {
+        hear(data.note, one, data)
+      } catch {
+        // both together are too long, or something before it is missing
+        followAgain(data.note, one)
+      }
+    },
+    refused(id) {
+      for (const [note, one] of followed) if (one.id === id) followAgain(note, one)
+    },
+  }
+}

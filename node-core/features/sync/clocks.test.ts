@@ -1,0 +1,151 @@
+/** A node whose clock was ahead for a while, and the others of its account, whose clocks were right. */
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { fakeClock } from '../../../tests/kit/clock.ts'
+import { clocksOf, doorOf, outboundOf, rootOf } from '../../../tests/kit/in-step.ts'
+import { dumpRows, dumpShown } from '../../../tests/kit/library-dump.ts'
+import { otherDevice } from '../../../tests/kit/other-device.ts'
+import { secondNode } from '../../../tests/kit/second-node.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store.ts'
+import { verifyLog } from '../../log/verify.ts'
+import { syncOnce, unknownPeer } from './outbound.ts'
+import { readHeld } from './read.ts'
+
+const DAY = 86_400_000
+const signal = new AbortController().signal
+let first: TestStore
+let second: TestStore
+beforeEach(async () => {
+  first = await testStore()
+  second = await secondNode(first, 'second', fakeClock())
+})
+afterEach(async () => {
+  await first[Symbol.asyncDispose]()
+  await second[Symbol.asyncDispose]()
+})
+const conversation = (key: string, text = key) => ({
+  source: 'chatgpt' as const,
+  key,
+  title: key,
+  messages: [{ id: 'm', parent: null, role: 'user' as const, parts: [{ type: 'text' as const, text }] }],
+})
+const idOf = (key: string) => first.idOf({ source: 'chatgpt', key })
+const titleAt = async (store: TestStore, key: string) =>
+  (await store.call('conversations.list', {})).items.find(({ id }) => id === idOf(key))?.title
+/** What is done while the first node's clock is a day ahead. */
+async function ahead(work: () => Promise<unknown>): Promise<void> {
+  first.clock.advance(DAY)
+  await work()
+  first.clock.advance(-DAY)
+}
+const sync = () => syncOnce(outboundOf(second, doorOf(first, undefined, second.account.device)), unknownPeer(), signal)
+const same = async () => {
+  expect(await rootOf(second)).toBe(await rootOf(first))
+  expect(await dumpShown(second)).toEqual(await dumpShown(first))
+  expect(await dumpRows(second)).toEqual(await dumpRows(first))
+  for (const store of [first, second])
+    expect((await verifyLog(store.reader, store.account, store.keys.sealer, signal)).problems).toEqual([])
+}
+
+describe('what a node wrote while its clock was ahead', () => {
+  it('reaches the others as soon as one of them is asked, with what it wrote since', async () => {
+    await first.import([conversation('a')])
+    await ahead(() => first.import([conversation('b', 'quinces')]))
+    await first.call('conversations.edit', { conversation: idOf('b'), title: 'Right again' })
+    expect(await clocksOf(first).troubleOf(1)).toMatchObject({ kind: 'past' })
+    expect(await syncOnce(outboundOf(first, doorOf(second)), unknownPeer(), signal)).toMatchObject({ equal: true, refused: [] })
+    expect(await clocksOf(first).troubleOf(1)).toBeUndefined()
+    await same()
+    expect(await titleAt(second, 'b')).toBe('Right again')
+    expect((await second.call('search.find', { q: 'quinces' })).items).toHaveLength(1)
+  })
+
+  it('reaches them as well when they ask', async () => {
+    await ahead(() => first.import([conversation('b')]))
+    expect(await sync()).toMatchObject({ equal: true, refused: [] })
+    await same()
+  })
+
+  it('does not win over what is written later elsewhere', async () => {
+    await first.import([conversation('a')])
+    await ahead(() => first.call('conversations.edit', { conversation: idOf('a'), title: 'Tomorrow' }))
+    await sync()
+    second.clock.advance(1000)
+    await second.call('conversations.edit', { conversation: idOf('a'), title: 'Later' })
+    await sync()
+    await same()
+    expect(await titleAt(first, 'a')).toBe('Later')
+  })
+
+  it('keeps what imports say of each other, and what was deleted stays so', async () => {
+    await ahead(async () => {
+      const { id } = await first.import([conversation('a', 'apples'), conversation('b')])
+      await first.import([conversation('a', 'apples'), conversation('c')])
+      await first.undo(id)
+      await first.call('conversations.delete', { conversation: idOf('c') })
+    })
+    await sync()
+    await same()
+    expect((await second.call('conversations.list', {})).items.map(({ title }) => title)).toEqual(['a'])
+  })
+})
+
+describe('what another device gave a node while its clock was ahead', () => {
+  const tag = (name: string) => ({ target: { conversation: new Uint8Array(16) }, tag: name, on: true })
+
+  it('is said by the node, for the device may never come again', async () => {
+    const phone = await otherDevice(first, 1)
+    await first.writer.accept(1, [phone.grant, phone.make('library.tagged', [tag('before')])], 'any')
+    await ahead(() => first.writer.accept(1, [phone.make('library.tagged', [tag('ahead')])], 'any'))
+    await sync()
+    await same()
+    expect((await second.events()).filter((type) => type === 'library.tagged')).toHaveLength(2)
+    const { heads } = await readHeld(first.reader, 1)
+    expect(heads.find(({ device }) => device === phone.did)?.seq).toBe(2)
+  })
+
+  it('can be told apart from what the device had signed before, in one run with it', async () => {
+    const phone = await otherDevice(first, 1)
+    const before = [phone.grant, phone.make('library.tagged', [tag('before')])]
+    await ahead(() => first.writer.accept(1, [...before, phone.make('library.tagged', [tag('ahead')])], 'any'))
+    expect(await sync()).toMatchObject({ equal: true, refused: [] })
+    await same()
+    const { heads } = await readHeld(second.reader, 1)
+    expect(heads.find(({ device }) => device === phone.did)?.seq).toBe(2)
+  })
+})
+
+it('throws a device out everywhere while the clock of the node that says so is still ahead', async () => {
+  const phone = await otherDevice(first, 1)
+  await first.writer.accept(1, [phone.grant], 'any')
+  await sync()
+  first.clock.advance(DAY)
+  await first.import([conversation('a')])
+  const cut = { device: phone.did, seq: 1, id: phone.grant.signed.id }
+  await first.writer.append(1, [{ type: 'device.revoked', parts: [cut] }])
+  for (let n = 0; n < 2; n++) await syncOnce(outboundOf(first, doorOf(second)), unknownPeer(), signal)
+  const further = phone.forge('library.tagged', [], { time: [second.clock.now(), 0] })
+  const [outcome] = await second.writer.accept(1, [further], phone.did)
+  expect(outcome?.code).toBe('event-revoked')
+  expect((await first.events()).filter((type) => type === 'device.revoked')).toHaveLength(2)
+})
+
+describe('a clock', () => {
+  it('that is behind now changes nothing: another node holds what it takes for the future', async () => {
+    await first.import([conversation('a')])
+    await sync()
+    const before = await rootOf(first)
+    for (const { clock } of [first, second]) clock.advance(-DAY)
+    await sync()
+    expect(await rootOf(first)).toBe(before)
+  })
+
+  it('that is ahead still changes nothing, and is said', async () => {
+    await sync()
+    first.clock.advance(DAY)
+    await first.import([conversation('b')])
+    const before = await rootOf(first)
+    await syncOnce(outboundOf(first, doorOf(second)), unknownPeer(), signal)
+    expect(await rootOf(first)).toBe(before)
+    expect(await clocksOf(first).troubleOf(1)).toEqual({ kind: 'differs', by: DAY })
+  })
+})

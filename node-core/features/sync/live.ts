@@ -1,0 +1,85 @@
+/**
+ * Sync over live connections: an exchange as in a request, and from the first answer that held everything, new events as
+ * they come. What was given to a connection is kept in memory alone: who comes again says by its clock what it holds.
+ */
+import { type SyncAnswer, type SyncRequest, sync, type VectorClock } from '../../contract/api/sync.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { ChainId, Did } from '../../contract/ids.ts'
+import type { LiveChannel, LiveEnd, LiveLink } from '../../ports/live.ts'
+import { type Given, isTooLarge, type NewsParts, newsOf, readNews } from './notifications.ts'
+
+export interface SyncChannelParts extends NewsParts {
+  accountOf(did: Did): { id: number }
+  /** Answers an exchange for a caller. */
+  exchange(request: SyncRequest, link: LiveLink): Promise<SyncAnswer>
+  onError(error: unknown): void
+}
+
+export function syncChannel(parts: SyncChannelParts): LiveChannel {
+  return {
+    type: 'sync',
+    capability: 'read',
+    open: (link) => openEnd(parts, link),
+  }
+}
+
+function openEnd(parts: SyncChannelParts, link: LiveLink): LiveEnd {
+  const { accountOf, exchange, changed, onError } = parts
+  const { signal } = link
+  const { id } = accountOf(link.caller.account)
+  /** Undefined while the caller is far behind: it asks until it holds everything. */
+  let given: Given | undefined
+  let pushing = false
+  let turn: Promise<unknown> = Promise.resolve()
+  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
+    const mine = turn.then(work)
+    turn = mine.catch(() => {})
+    return mine
+  }
+
+  /** Sends what is new; answers whether there is more. */
+  async function pushPage(): Promise<{ more: boolean } | undefined> {
+    const news = given && !signal.aborted ? await readNews(parts, id, given) : undefined
+    if (!news) return undefined
+    link.send(news.answer)
+    given = news.fits ? news.next : undefined
+    return { more: news.fits && news.answer.more }
+  }
+  async function push(): Promise<void> {
+    pushing = true
+    try {
+      const pages = newsOf(
+        (ends) => changed(id, ends),
+        signal,
+        () => inTurn(pushPage),
+      )
+      // who reads slowly is waited for; who does not answer a heartbeat meanwhile is given up
+      for await (const _ of pages) await link.drained()
+    } finally {
+      pushing = false
+    }
+  }
+
+  return {
+    async receive(payload, message) {
+      const parsed = sync['sync.exchange'].input.safeParse(payload)
+      if (!parsed.success) throw new VivimError('bad-request')
+      await inTurn(async () => {
+        const request = parsed.data
+        const answer = await exchange(request, link)
+        if (isTooLarge(answer)) throw new VivimError('too-large', 'Ask for this by POST /api/v1/sync.')
+        link.send(answer, message)
+        const clock = merged(request.vectorClock, answer.vectorClock)
+        given = answer.more ? undefined : { clock, floor: answer.newCursor.seq, scope: request.scope }
+      })
+      if (!pushing) push().catch(onError)
+    },
+  }
+}
+
+/** The higher number of each device. */
+function merged(a: VectorClock, b: VectorClock): VectorClock {
+  const next = { ...a }
+  for (const [device, seq] of Object.entries(b) as [ChainId, number][]) next[device] = Math.max(next[device] ?? 0, seq)
+  return next
+}

@@ -1,0 +1,116 @@
+/** One function per method of `contract/api/nodes.ts`. */
+import type { nodes as methods } from '../../../contract/api/nodes.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import type { Did } from '../../../contract/ids.ts'
+import type { Handlers } from '../../../contract/method.ts'
+import { fingerprintOf, readCode } from '../../../contract/pairing.ts'
+import type { LetIn } from '../../identity/renew-device.ts'
+import { countRevoked } from '../../identity/re-sign.ts'
+import type { Peers } from '../../../ports/peer-transport.ts'
+import { type FollowedAccount, type Following, waitFor } from '../replication.ts'
+import { addressIn } from './known-nodes.ts'
+import { confirmed } from './pairing.ts'
+import { type LettingInParts, lettingIn } from './authorize-node.ts'
+
+const otherAccount =
+  'This node began an account of its own. Bring the other one here by its 24 words first: “Get everything back” in the desktop app, “vivim account new --from-phrase” anywhere; then add the node as that account (“--account”).'
+
+export interface NodeParts extends LettingInParts {
+  following: Following
+  accountOf(did: Did): FollowedAccount
+  peers: Peers
+  /** This node's device goes on under new keys: nothing more is taken under its own. Answers the account as it is then. */
+  letInAnew(account: number, letIn: LetIn): Promise<FollowedAccount>
+  after(milliseconds: number, run: () => void): () => void
+}
+
+export function nodeHandlers(parts: NodeParts): Handlers<typeof methods> {
+  const { following, accountOf, peers, after, reader, keysOf } = parts
+  const { claim, bringProof, isKnown } = lettingIn(parts)
+  /** By account, how it was let in anew, until the node goes on so: a person may be asked before that. */
+  const waiting = new Map<Did, Omit<LetIn, 'vouches'> & { secret: string; instance: Did }>()
+  return {
+    'nodes.list': async (_, { account }) => ({ items: await following.list(accountOf(account).id) }),
+    async *'nodes.add'({ url: text, code, authority: agreed, changes }, { account: did, signal }) {
+      const account = accountOf(did)
+      const { url, secret } = meant(text, code)
+      const vouching = await vouchedBy(peers, url, agreed, signal)
+      if (vouching.unknown !== undefined) {
+        yield { event: 'authority' as const, data: { fingerprint: vouching.unknown } }
+        return
+      }
+      const { authority } = vouching
+      const peer = peers.at(url, authority)
+      let letIn = waiting.get(did)
+      if (letIn?.secret !== secret) {
+        const { device, claimed } = await claim(peer, secret, account, signal)
+        const { instance } = claimed
+        if (claimed.account !== did) throw new VivimError('other-account', otherAccount)
+        const { seeds } = device
+        const known = !seeds && (await isKnown(peer, account, instance, signal))
+        let grant: Uint8Array | undefined
+        if (!known) {
+          const fingerprint = fingerprintOf(device.device, Buffer.from(device.encryption).toString('base64url'))
+          yield { event: 'confirm' as const, data: { fingerprint, expiresAt: claimed.expiresAt } }
+          grant = await confirmed(peer, claimed, (milliseconds, ended) => waitFor(after, milliseconds, ended), signal)
+        }
+        if (!seeds || !grant) {
+          // now, not by a trouble that nobody looks at later
+          if (!known) await isKnown(peer, account, instance, signal)
+          yield { event: 'done' as const, data: await following.add(account, { url, instance, authority }, { again: !known }) }
+          return
+        }
+        await bringProof(peer, account, { ...device, account: did, instance }, signal)
+        letIn = { secret, instance, seeds, grant }
+        waiting.set(did, letIn)
+      }
+      const revoked = changes ? 0 : await countRevoked(reader, account, keysOf(account.id).sealer)
+      if (revoked > 0) {
+        yield { event: 'revoked' as const, data: { changes: revoked } }
+        return
+      }
+      const { instance } = letIn
+      const renewed = await parts.letInAnew(account.id, { ...letIn, vouches: changes === 'bring' })
+      waiting.delete(did)
+      yield { event: 'done' as const, data: await following.add(renewed, { url, instance, authority }, { again: true }) }
+    },
+    'nodes.sync': ({ node }, { account, signal }) => following.sync(accountOf(account).id, node, signal),
+    async 'nodes.remove'({ node }, { account }) {
+      await following.remove(accountOf(account).id, node)
+      return {}
+    },
+  }
+}
+
+/** Where a person said that the other node is, and the secret or code of its pairing. Error: `bad-request`. */
+export function meant(text: string, code: string | undefined): { url: string; secret: string } {
+  const { url, secret } = addressIn(text)
+  const typed = code === undefined ? undefined : readCode(code)
+  if (code !== undefined && typed === undefined)
+    throw new VivimError('bad-request', 'A pairing’s code is eight letters and digits, like ABCD-EFGH.')
+  const proof = secret ?? typed
+  if (proof === undefined)
+    throw new VivimError('bad-request', '“vivim pair” on the other node shows a link and a code: give one of them.')
+  return { url, secret: proof }
+}
+
+/**
+ * Which authority vouches for the node at an address: none where the machine trusts one that does; the one that the person
+ * compared; else `unknown`, to be compared. Errors: `certificate-unknown` where it is another one than was compared.
+ */
+export async function vouchedBy(
+  peers: Peers,
+  url: string,
+  agreed: string | undefined,
+  signal: AbortSignal,
+): Promise<{ authority: Uint8Array | undefined; unknown?: undefined } | { unknown: string }> {
+  const shown = await peers.authorityAt(url, signal)
+  if (!shown) return { authority: undefined }
+  if (agreed === undefined) return { unknown: shown.fingerprint }
+  if (agreed.toUpperCase() !== shown.fingerprint)
+    throw new VivimError(
+      'certificate-unknown',
+      'It is another fingerprint than the one that was compared: somebody may stand in between.',
+    )
+  return { authority: shown.certificate }
+}

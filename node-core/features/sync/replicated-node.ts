@@ -1,0 +1,64 @@
+/** How it stands with one of the other nodes of an account: what is noted of it, and what people are shown. */
+import { X509Certificate } from 'node:crypto'
+import type { OtherNode } from '../../contract/api/nodes.ts'
+import { catalogue } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Pace } from '../../ports/work-policy.ts'
+import type { KnownNode } from './nodes/known-nodes.ts'
+import type { PeerState, SyncReport } from './outbound.ts'
+import type { Held } from './read.ts'
+
+export interface Followed {
+  readonly account: number
+  readonly node: KnownNode
+  readonly stop: AbortController
+  done: Promise<void>
+  /** The device that it is, once it has shown that. */
+  host: Did | undefined
+  /** What it said that it holds. */
+  readonly state: PeerState
+  /** Ends the present wait for the next sync. */
+  nudge: AbortController
+  /** Ends the present round of syncs and its connection: the next begins at once, where it may. */
+  round: AbortController
+  /** Those who wait for how the next one goes. */
+  asked: (() => void)[]
+  live: boolean
+  lastSynced: number | null
+  trouble: OtherNode['trouble']
+}
+export function noteReport(one: Followed, { refused: [first], fork, equal }: SyncReport, now: number): void {
+  if (equal) one.lastSynced = now
+  if (fork && !equal) inTrouble(one, 'event-fork', `${catalogue['event-fork'].title} (${fork.device}, number ${fork.seq})`, now)
+  else if (first && !(fork && equal))
+    inTrouble(one, first.code, `An event was refused ${first.by}. ${catalogue[first.code].title}`, now)
+  else one.trouble = null
+}
+
+/** Trouble lasts from its first sign on, whatever it is called meanwhile. */
+export function inTrouble(one: Followed, code: string, text: string, now: number): void {
+  one.trouble = { code, text, since: one.trouble?.since ?? now }
+}
+
+export function tell(one: Followed): void {
+  for (const go of one.asked.splice(0)) go()
+}
+
+export function shown({ node, state, live, lastSynced, trouble }: Followed, held: Held, pace: Pace): OtherNode {
+  const { id, url, instance, added, authority } = node
+  return {
+    ...{ id, url, instance, added, lastSynced, trouble, behind: behindOf(held, state) },
+    authority: authority ? new X509Certificate(authority).fingerprint256 : null,
+    state: !pace.allows('sync') ? 'paused' : trouble ? 'trouble' : live ? 'live' : lastSynced === null ? 'starting' : 'polling',
+  }
+}
+
+function behindOf({ heads }: Held, { clock }: PeerState): OtherNode['behind'] {
+  if (!clock) return null
+  const own = new Map<string, number>(heads.map(({ device, seq }) => [device, seq]))
+  const above = (more: number, less: number): number => Math.max(0, more - less)
+  return {
+    here: Object.entries(clock).reduce((sum, [device, seq]) => sum + above(seq, own.get(device) ?? 0), 0),
+    there: heads.reduce((sum, { device, seq }) => sum + above(seq, clock[device] ?? 0), 0),
+  }
+}

@@ -1,0 +1,290 @@
+/** The other nodes of each account: followed from the start of the node to its end, each by itself. */
+import type { KeyObject } from 'node:crypto'
+import type { OtherNode } from '../../contract/api/nodes.ts'
+import type { Times } from '../../contract/api/sync.ts'
+import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import type { Clock, RandomBytes } from '../../ports/clock.ts'
+import type { FollowedChannel } from '../../ports/live.ts'
+import type { Pace } from '../../ports/work-policy.ts'
+import type { Peers } from '../../ports/peer-transport.ts'
+import type { KeysOf } from '../../ports/sealer.ts'
+import type { Query, Reader } from '../../ports/storage.ts'
+import type { Clocks } from './clocks.ts'
+import type { Filler } from './fill.ts'
+import { type FillReport, fillOnce } from './fill-peer.ts'
+import { liveMeanwhile } from './replicate-live.ts'
+import { type Followed, inTrouble, noteReport, shown, tell } from './replicated-node.ts'
+import { checkHost, type HostStanding } from './host.ts'
+import { dropNode, type KnownNode, putNode, readNodes } from './nodes/known-nodes.ts'
+import { followPeer, type OutboundParts, type SyncReport, unknownPeer } from './outbound.ts'
+import { syncPeer } from './peer.ts'
+import { peerTokens } from './peer-session.ts'
+import { readFirst, readHeld } from './read.ts'
+
+export interface FollowedAccount {
+  readonly id: number
+  readonly did: Did
+  readonly device: Did
+  readonly deviceKey: KeyObject
+}
+export interface FollowingParts {
+  reader: Reader
+  keysOf: KeysOf
+  clock: Clock
+  clocks: Pick<Clocks, 'times' | 'heard'>
+  random: RandomBytes
+  write(queries: readonly Query[]): Promise<void>
+  accept: OutboundParts['accept']
+  filler: Filler
+  /** How a device of an account stands by what is held here. */
+  standingOf(account: number, device: Did): Promise<HostStanding>
+  /** Resolves when an account has new events after the call, or the signal aborts. */
+  changed(account: number, signal: AbortSignal): Promise<void>
+  /** Runs something later; answers how to call it off. */
+  after(milliseconds: number, run: () => void): () => void
+  peers: Pick<Peers, 'at'>
+  /** What other features say over the connections to other nodes. */
+  channels: readonly FollowedChannel[]
+  pace: Pace
+  /** Told where another node takes nothing more under this one's device's key, which is in use twice. */
+  onForked(account: number, by: Did): void
+  /** Told of what is a fault of this node. */
+  onError(error: unknown): void
+}
+const notKnown =
+  'The other node does not know this one’s device. Let it in there once more: “vivim pair” there, then “vivim device add-node” here.'
+/** Milliseconds in which a node that is there has said what is new. */
+const HEARING = 5000
+export type Following = ReturnType<typeof createFollowing>
+
+export function createFollowing(parts: FollowingParts) {
+  const { reader, keysOf, clock, clocks, random, write, accept, filler, changed, after, peers, channels, pace } = parts
+  const { standingOf, onForked, onError } = parts
+  const all = new Map<string, Followed>()
+  /** Until the node serves: a command that only looks into the store asks nobody. */
+  let waiting: (() => void)[] | undefined = []
+  const accountIn = (account: number) => ({ id: account, sealer: keysOf(account).sealer })
+
+  function follow(account: FollowedAccount, node: KnownNode): Followed {
+    const stop = new AbortController()
+    const one: Followed = {
+      ...{ account: account.id, node, stop, done: Promise.resolve(), host: undefined },
+      ...{ state: unknownPeer(), nudge: new AbortController(), round: new AbortController(), asked: [] },
+      ...{ live: false, lastSynced: null, trouble: null },
+    }
+    const peer = peers.at(node.url, node.authority)
+    const first = () => readFirst(reader, accountIn(account.id), account.device)
+    const own = {
+      ...{ reader, account: accountIn(account.id), accept },
+      clocks: {
+        times: () => clocks.times(account.id),
+        heard: (theirs: Times) => clocks.heard(account.id, node.instance, theirs),
+      },
+    }
+    const who = {
+      ...{ ...account, account: account.did, instance: node.instance, first },
+      async meets(host: Did, token: string) {
+        const from = syncPeer(peer.door(() => Promise.resolve(token)))
+        await checkHost({ ...own, peer: from }, () => standingOf(account.id, host), stop.signal)
+        one.host = host
+      },
+    }
+    const door = peer.door(peerTokens(peer, who, clock, stop.signal))
+    const outbound = {
+      ...{ ...own, door, channels, peer: syncPeer(door) },
+      filling: {
+        count: () => filler.count(account.id),
+        once: (signal: AbortSignal) =>
+          whileAllowed(pace, signal, (ends) => fillOnce({ account, filler, peer: syncPeer(door) }, ends)),
+      },
+    }
+    const pacing = {
+      changed: (signal: AbortSignal) => changed(account.id, signal),
+      wait(milliseconds: number, signal: AbortSignal) {
+        if (one.asked.length > 0) return Promise.resolve()
+        one.nudge = new AbortController()
+        return waitFor(after, milliseconds, AbortSignal.any([signal, one.nudge.signal]))
+      },
+      chance: () => Buffer.from(random(4)).readUInt32BE() / 2 ** 32,
+      onReport(report: SyncReport) {
+        noteReport(one, report, clock.now())
+        tell(one)
+      },
+      onLive(live: boolean) {
+        one.live = live
+      },
+      onError(error: unknown) {
+        const { code, title, detail } = toProblem(error)
+        const told = code === 'unavailable' ? (detail ?? title) : [title, detail].filter(Boolean).join(' ')
+        inTrouble(one, code, code === 'unauthenticated' ? notKnown : told, clock.now())
+        tell(one)
+        if (code === 'device-forked') onForked(account.id, node.instance)
+        if (!isVivimError(error)) onError(error)
+      },
+    }
+    const round = async (): Promise<void> => {
+      one.round = new AbortController()
+      const ends = AbortSignal.any([stop.signal, one.round.signal, pace.during('sync')])
+      await followPeer(outbound, { ...pacing, meanwhile: liveMeanwhile(outbound, pacing, ends) }, ends, one.state)
+      one.live = false
+      if (!pace.allows('sync')) tell(one)
+    }
+    const rounds = async (): Promise<void> => {
+      while (!stop.signal.aborted) {
+        await pace.when('sync', stop.signal)
+        await round()
+      }
+    }
+    const run = (): void => {
+      one.done = rounds()
+        .catch(onError)
+        .finally(() => tell(one))
+    }
+    if (waiting) waiting.push(run)
+    else run()
+    all.set(node.id, one)
+    return one
+  }
+
+  const found = (account: number, id: string): Followed => {
+    const one = all.get(id)
+    if (one?.account !== account) throw new VivimError('not-found')
+    return one
+  }
+  /** Error: `not-found`. */
+  async function remove(account: number, id: string): Promise<void> {
+    const one = found(account, id)
+    await write([dropNode(account, id)])
+    all.delete(id)
+    // one that waits to run ends at once when it does
+    one.stop.abort()
+    await one.done
+  }
+
+  /** Ends what there is with some nodes of an account, and begins again with signing in there. */
+  async function anew(account: FollowedAccount, which: (one: Followed) => boolean): Promise<void> {
+    const before = [...all.values()].filter((one) => one.account === account.id && which(one))
+    for (const { stop, node } of before) {
+      stop.abort()
+      all.delete(node.id)
+    }
+    await Promise.all(before.map(({ done }) => done))
+    for (const { node } of before) follow(account, node)
+  }
+
+  // after a sleep a connection may be gone without a word, and who failed last waits for long
+  pace.onLook(() => {
+    for (const { round } of all.values()) round.abort()
+  })
+
+  return {
+    /** From here on nodes are followed. */
+    begin(): void {
+      const runs = waiting ?? []
+      waiting = undefined
+      for (const run of runs) run()
+    },
+    /** Takes in the nodes that an account knows. */
+    async start(account: FollowedAccount): Promise<void> {
+      for (const node of await readNodes(reader, accountIn(account.id))) follow(account, node)
+    },
+    /** Follows the nodes of an account anew, as the device that it is now. */
+    restart: (account: FollowedAccount): Promise<void> => anew(account, () => true),
+    /** A device may no more: a node that is that device is given nothing from now on, unless it shows another. */
+    async leave(account: FollowedAccount, device: Did): Promise<void> {
+      const isIt = (one: Followed): boolean => one.account === account.id && one.host === device
+      if ([...all.values()].some(isIt) && (await standingOf(account.id, device)) !== 'stands') await anew(account, isIt)
+    },
+    async list(account: number): Promise<OtherNode[]> {
+      const held = await readHeld(reader, account)
+      return [...all.values()].filter((one) => one.account === account).map((one) => shown(one, held, pace))
+    },
+    /** Syncs now, and answers how that went; at once where nodes are not followed now. Error: `not-found`. */
+    async sync(account: number, id: string, signal: AbortSignal): Promise<OtherNode> {
+      const one = found(account, id)
+      if (!waiting && pace.allows('sync')) await nextOf(one, signal)
+      return shown(one, await readHeld(reader, account), pace)
+    },
+    /**
+     * Asks every node of an account for what is new, and waits a moment for those that answer; false where none is followed now.
+     */
+    async hearAll(account: number, signal: AbortSignal): Promise<boolean> {
+      if (waiting) return false
+      const patience = new AbortController()
+      const callOff = after(HEARING, () => patience.abort())
+      const ends = AbortSignal.any([signal, patience.signal])
+      const own = [...all.values()].filter((one) => one.account === account)
+      if (pace.allows('sync')) await Promise.all(own.map((one) => nextOf(one, ends)))
+      callOff()
+      return true
+    },
+    /**
+     * `again`: it may be followed already, as this device was let in there only now. Error: `already-there` where it is followed
+     * at that very address.
+     */
+    async add(
+      account: FollowedAccount,
+      other: Pick<KnownNode, 'url' | 'instance' | 'authority'>,
+      { again = false } = {},
+    ): Promise<OtherNode> {
+      const own = [...all.values()].filter((one) => one.account === account.id)
+      if (!again && own.some(({ node }) => node.instance === other.instance && node.url === other.url))
+        throw new VivimError('already-there', 'This node follows that one already.')
+      // it has moved; or who was at that address before is there no more
+      for (const { node } of own)
+        if (node.url === other.url || node.instance === other.instance) await remove(account.id, node.id)
+      const node: KnownNode = { ...other, id: toBase32(random(16)), added: clock.now() }
+      await write([putNode(accountIn(account.id), node)])
+      return shown(follow(account, node), await readHeld(reader, account.id), pace)
+    },
+    remove,
+    async close(): Promise<void> {
+      for (const { stop } of all.values()) stop.abort()
+      await Promise.all([...all.values()].map(({ done }) => done))
+    },
+  }
+}
+
+/** Syncs now; resolves with how it went, or when the signal aborts. */
+const nextOf = (one: Followed, signal: AbortSignal): Promise<void> =>
+  new Promise((resolve) => {
+    const go = (): void => {
+      one.asked = one.asked.filter((other) => other !== go)
+      signal.removeEventListener('abort', go)
+      resolve()
+    }
+    one.asked.push(go)
+    signal.addEventListener('abort', go, { once: true })
+    one.nudge.abort()
+  })
+
+/** Files are brought while the pace allows it: what is left then is asked for when it does so again. */
+async function whileAllowed(
+  pace: Pace,
+  signal: AbortSignal,
+  work: (ends: AbortSignal) => Promise<FillReport>,
+): Promise<FillReport> {
+  const left: FillReport = { pulled: 0, pushed: 0, lacking: { here: true, there: true } }
+  if (!pace.allows('files')) return left
+  const held = pace.during('files')
+  try {
+    return await work(AbortSignal.any([signal, held]))
+  } catch (error) {
+    if (held.aborted && !signal.aborted) return left
+    throw error
+  }
+}
+
+/** Resolves after so many milliseconds, or when the signal aborts. */
+export const waitFor = (after: FollowingParts['after'], milliseconds: number, signal: AbortSignal): Promise<void> =>
+  new Promise((resolve) => {
+    if (signal.aborted) return resolve()
+    const go = (): void => {
+      callOff()
+      signal.removeEventListener('abort', go)
+      resolve()
+    }
+    const callOff = after(milliseconds, go)
+    signal.addEventListener('abort', go, { once: true })
+  })

@@ -1,0 +1,102 @@
+/** A live connection to another node, shared by sync and what other features say over it. */
+import { decode, encode } from '@ipld/dag-cbor'
+import type { z } from 'zod'
+import type { SyncRequest } from '../../contract/api/sync.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { liveMessage, liveMessageBytes } from '../../contract/live.ts'
+import type { FollowedChannel } from '../../ports/live.ts'
+import type { PeerLink } from '../../ports/peer-transport.ts'
+
+/** A message as it came. */
+export type Said = z.output<typeof liveMessage>
+export interface SharedLink {
+  /** Asks for an exchange; answers the number that its answer will have, or undefined where it is too large for a message. */
+  ask(request: SyncRequest): number | undefined
+  /**
+   * The next that sync is told; undefined once the connection is gone. Nothing is read behind it before the one after it is
+   * asked for. Error: `unavailable` where something came that is no message.
+   */
+  next(): Promise<Said | undefined>
+  /** What sync is told from now on, until `next` is called again, is left out: an exchange brings it. */
+  rest(): void
+  readonly gone: AbortSignal
+  close(): void
+}
+
+export function shareLink(link: PeerLink, account: number, channels: readonly FollowedChannel[]): SharedLink {
+  let last = 0
+  const number = (): number => ++last
+  const ends = new Map(
+    channels.map(({ type, open }) => {
+      const send = (payload: object, id?: number): void =>
+        link.send(encode({ type, ...(id === undefined ? {} : { id }), payload }))
+      return [type, open({ account, signal: link.gone, number, send })]
+    }),
+  )
+  let isResting = true
+  /** Who asked for the next that sync is told, and the reader, which waits for somebody who does. */
+  let asked: PromiseWithResolvers<Said | undefined> | undefined
+  let wake = (): void => {}
+  const hand = async (said: Said): Promise<void> => {
+    while (!isResting && !asked)
+      await new Promise<void>((resolve) => {
+        wake = resolve
+      })
+    asked?.resolve(said)
+    asked = undefined
+  }
+  async function read(): Promise<undefined> {
+    for (let bytes = await link.next(); bytes; bytes = await link.next()) {
+      const said = messageIn(bytes)
+      const { type, id, payload } = said
+      // a failure names no channel: each knows its own numbers
+      if (type === 'error' && id !== undefined) for (const end of ends.values()) end.refused(id)
+      if (type === 'sync' || (type === 'error' && id !== undefined)) await hand(said)
+      else ends.get(type)?.receive(payload)
+    }
+  }
+  const over = read().finally(link.close)
+  let isOver = false
+  over
+    .catch(() => {})
+    .finally(() => {
+      isOver = true
+      asked?.resolve(over)
+    })
+  return {
+    ask(request) {
+      const id = number()
+      const message = encode({ type: 'sync', id, payload: request })
+      if (message.length > liveMessageBytes) return undefined
+      link.send(message)
+      return id
+    },
+    next() {
+      if (isOver) return over
+      isResting = false
+      asked = Promise.withResolvers()
+      // who asked may be at something else when it fails
+      asked.promise.catch(() => {})
+      wake()
+      return asked.promise
+    },
+    rest() {
+      isResting = true
+      asked = undefined
+      wake()
+    },
+    gone: link.gone,
+    close: link.close,
+  }
+}
+function messageIn(bytes: Uint8Array): Said {
+  let value: unknown
+  try {
+    value = decode(bytes)
+  } catch (cause) {
+    throw new VivimError('unavailable', 'The other node says what is no message.', { cause })
+  }
+  const message = liveMessage.safeParse(value)
+  if (!message.success) throw new VivimError('unavailable', 'The other node says what is no message.')
+  return message.data
+}
