@@ -1,16 +1,16 @@
 // @ts-check
 // Who may import whom, as ARCHITECTURE.md says. A rule's name is what the report shows; deny by default within node-core.
-const slices = '(identity|devices|library|imports|search|sessions|sync)'
 const test = '\\.test\\.tsx?$'
 
 /** Node-core's folders and what each may import beside itself; packages and Node's own modules are free. */
 const layers = {
-  'contract': [],
+  'text': ['contract'],
+  'contract': ['text'],
   'ports': ['contract'],
   'crypto': ['contract', 'ports'],
   'log': ['contract', 'ports', 'crypto'],
   'adapters': ['ports', 'contract/ids', 'contract/errors', 'crypto'],
-  'http': ['contract', 'dispatch', 'ports/clock', 'ports/live', 'ports/tls'],
+  'http': ['contract', 'dispatch', 'ports'],
 }
 
 /** @param {string[]} folders */
@@ -39,7 +39,7 @@ export default {
       severity: 'error',
       comment: 'main/keys holds the system’s keychain for the node, by the node’s own code: one place knows its traps.',
       from: { path: '^(main|preload|renderer)/', pathNot: ['^main/keys/', test] },
-      to: { path: '^node-core/', pathNot: '^node-core/contract/' },
+      to: { path: '^node-core/', pathNot: '^node-core/(contract|text)/' },
     },
     {
       name: 'keys-know-the-keychain-only',
@@ -67,7 +67,7 @@ export default {
       name: 'pages-without-node',
       severity: 'error',
       comment: 'The renderer and the contract run in browsers.',
-      from: { path: '^(renderer|node-core/contract)/', pathNot: test },
+      from: { path: '^(renderer|node-core/contract|node-core/text)/', pathNot: test },
       to: { dependencyTypes: ['core'] },
     },
     ...Object.entries(layers).map(([folder, allowed]) => ({
@@ -78,20 +78,34 @@ export default {
       to: { path: '^node-core/', pathNot: within([folder, ...allowed]) },
     })),
     {
-      name: 'slice-imports',
+      name: 'feature-imports',
       severity: 'error',
-      comment: 'A slice imports log, ports, crypto and contract, never another slice.',
-      from: { path: `^node-core/${slices}/`, pathNot: test },
-      to: { path: '^node-core/', pathNot: ['^node-core/$1/', ...within(['log', 'ports', 'crypto', 'contract'])] },
+      comment: 'A feature imports the lower layers, and other features only through their index.ts.',
+      from: { path: '^node-core/((?:features|network)/[^/]+)/', pathNot: test },
+      to: {
+        path: '^node-core/',
+        pathNot: [
+          '^node-core/$1/',
+          '^node-core/(features|network)/[^/]+/index\\.ts$',
+          '^node-core/features/[^/]+\\.ts$',
+          ...within(['log', 'ports', 'crypto', 'contract', 'text']),
+          // File helpers without a port, used for backups and account records.
+          ...within(['adapters/durable-file', 'adapters/random-access-file', 'adapters/storage-sqlite/(free-disk|lock)']),
+        ],
+      },
     },
     {
       name: 'rules-are-pure',
       severity: 'error',
-      comment: 'A slice’s rules decide: they import the contract and the slice’s own pure files, nothing that reads or writes.',
-      from: { path: '^node-core/([^/]+)/rules\\.ts$' },
+      comment: 'A feature’s rules.ts imports the contract and the feature’s own pure files, nothing that reads or writes.',
+      from: { path: '^node-core/features/([^/]+)/rules\\.ts$' },
       to: {
         path: '^node-core/',
-        pathNot: ['^node-core/contract/', '^node-core/$1/(?!projection|handlers|store|read|prepare)[^/]+\\.ts$'],
+        pathNot: [
+          '^node-core/contract/',
+          '^node-core/features/$1/(?!projection|handlers|store|read|prepare)[^/]+\\.ts$',
+          '^node-core/features/library/store/tree-block\\.ts$',
+        ],
       },
     },
     {

@@ -22,7 +22,7 @@ const methods = defineMethods({
 })
 const account = newDid()
 const local: Caller = { kind: 'local', account }
-const circumstances = { signal: new AbortController().signal }
+const requestContext = { signal: new AbortController().signal }
 
 function dispatchTo(answer: unknown, checkOutputs: boolean) {
   return createDispatch(
@@ -51,7 +51,7 @@ describe('dispatch', () => {
       session: 'a'.repeat(26) as SessionId,
       capabilities: [capability],
     })
-    const code = (name: string, value: unknown, caller: Caller) => codeOf(dispatch.call(name, value, caller, circumstances))
+    const code = (name: string, value: unknown, caller: Caller) => codeOf(dispatch.call(name, value, caller, requestContext))
     expect(await code('a.get', { n: 1 }, local)).toBe('none')
     expect(await code('a.get', { n: 1 }, session('read'))).toBe('none')
     expect(await code('a.get', { n: 1 }, session('write'))).toBe('forbidden')
@@ -66,17 +66,17 @@ describe('dispatch', () => {
 
   it('holds handlers to the contract where it is told to', async () => {
     const first = async (answer: unknown, check: boolean) => {
-      const events = (await dispatchTo(answer, check).call('a.stream', { n: 1 }, local, circumstances)) as AsyncIterable<unknown>
+      const events = (await dispatchTo(answer, check).call('a.stream', { n: 1 }, local, requestContext)) as AsyncIterable<unknown>
       for await (const event of events) return event
       return undefined
     }
     for (const wrong of [{ n: 'x' }, {}, new Encoded('{"n": "x"}')]) {
-      expect(await codeOf(dispatchTo(wrong, true).call('a.get', { n: 1 }, local, circumstances))).toBe('internal')
-      expect(await codeOf(dispatchTo(wrong, false).call('a.get', { n: 1 }, local, circumstances))).toBe('none')
+      expect(await codeOf(dispatchTo(wrong, true).call('a.get', { n: 1 }, local, requestContext))).toBe('internal')
+      expect(await codeOf(dispatchTo(wrong, false).call('a.get', { n: 1 }, local, requestContext))).toBe('none')
       expect(await codeOf(first(wrong, true))).toBe('internal')
     }
     for (const right of [{ n: 1 }, new Encoded('{"n": 1}'), new Encoded(Buffer.from('{"n": 1}'))]) {
-      expect(await codeOf(dispatchTo(right, true).call('a.get', { n: 1 }, local, circumstances))).toBe('none')
+      expect(await codeOf(dispatchTo(right, true).call('a.get', { n: 1 }, local, requestContext))).toBe('none')
     }
     expect(await first({ n: 1 }, true)).toEqual({ n: 1 })
   })

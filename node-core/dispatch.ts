@@ -32,7 +32,7 @@ export type Caller =
   | { readonly kind: 'local'; readonly account?: Did }
 
 /** What comes with a call beside its input. The signal is made only when a handler asks for it. */
-export interface Circumstances {
+export interface RequestContext {
   readonly signal: AbortSignal
   readonly body?: UploadBody | FilesBody
 }
@@ -43,7 +43,7 @@ export type Answer = Encoded | Download | AsyncIterable<unknown> | object
 export interface Dispatch {
   readonly methods: Readonly<Record<string, Method>>
   /** Answers, or throws `VivimError`. */
-  call(name: string, input: unknown, caller: Caller, circumstances: Circumstances): Promise<Answer>
+  call(name: string, input: unknown, caller: Caller, requestContext: RequestContext): Promise<Answer>
 }
 
 /** Throws `unauthenticated` or `forbidden` unless `caller` may call `method`. */
@@ -93,19 +93,19 @@ export function createDispatch<Methods extends Record<string, Method>>(
   }
   return {
     methods,
-    async call(name, input, caller, circumstances) {
+    async call(name, input, caller, requestContext) {
       const entry = byName.get(name)
       if (!entry) throw new VivimError('not-found')
       const { method, handler } = entry
       authorize(method, caller)
-      const call = callOf(method, caller, circumstances)
+      const call = callOf(method, caller, requestContext)
       const answer = await handler(parseInput(method.input, input), call)
       return options.checkOutputs ? checked(name, method, answer) : answer
     },
   }
 }
 
-function callOf(method: Method, caller: Caller, circumstances: Circumstances): object {
+function callOf(method: Method, caller: Caller, requestContext: RequestContext): object {
   const account = caller.kind === 'open' ? undefined : caller.account
   if (!account && method.callers !== 'open' && method.scope !== 'node') {
     throw new VivimError('bad-request', 'There is no account on this node yet; make one first.')
@@ -117,9 +117,9 @@ function callOf(method: Method, caller: Caller, circumstances: Circumstances): o
     device: caller.kind === 'session' ? caller.device : undefined,
     capabilities: caller.kind === 'session' ? caller.capabilities : caller.kind === 'local' ? everyCapability : [],
     get signal() {
-      return circumstances.signal
+      return requestContext.signal
     },
-    body: circumstances.body,
+    body: requestContext.body,
   }
 }
 

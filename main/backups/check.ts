@@ -7,14 +7,14 @@ interface Asker {
   readonly sender: Electron.WebContents
 }
 
-export interface BackupCheckParts {
+export interface BackupCheckDeps {
   /** Its `address` rejects while the windows are locked. */
   readonly node: AskedNode
   /** Has the person choose a backup; undefined where they did not. */
   readonly chooseBackup: (kind: 'file', asker: Asker) => Promise<string | undefined>
 }
 
-export function createBackupCheck({ node, chooseBackup }: BackupCheckParts): Pick<ShellHandlers<Asker>, 'backups.check'> {
+export function createBackupCheck({ node, chooseBackup }: BackupCheckDeps): Pick<ShellHandlers<Asker>, 'backups.check'> {
   let last = 0
   return {
     async 'backups.check'({ phrase }, asker) {

@@ -5,7 +5,7 @@ import type { ShellHandlers } from '../shell/answer.ts'
 import { usual, type WindowState } from '../windows/window-state.ts'
 import { createShortcut } from './shortcut.ts'
 
-export interface CaptureParts {
+export interface CaptureDeps {
   /** Where the shortcut is kept. */
   readonly file: string
   readonly wayland: boolean
@@ -25,7 +25,7 @@ export interface Capture {
 
 const size = { width: 520, height: 420 }
 
-export function createCapture({ file, wayland, create, care }: CaptureParts): Capture {
+export function createCapture({ file, wayland, create, care }: CaptureDeps): Capture {
   let window: BrowserWindow | undefined
   const make = (): BrowserWindow => {
     const made = create({ ...usual, ...size, path: captureWindowPath })

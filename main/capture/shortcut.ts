@@ -5,7 +5,7 @@ import { accelerator, type CaptureShortcut } from '../../node-core/contract/shel
 
 const kept = z.object({ keys: accelerator.nullable() })
 
-export interface ShortcutParts {
+export interface ShortcutDeps {
   /** Where the choice is kept. */
   readonly file: string
   /** The system's shortcuts; `register` answers false, or throws, where it gives none. */
@@ -20,7 +20,7 @@ export interface Shortcut {
   choose(keys: string | null): CaptureShortcut
 }
 
-export function createShortcut({ file, system, wayland, pressed }: ShortcutParts): Shortcut {
+export function createShortcut({ file, system, wayland, pressed }: ShortcutDeps): Shortcut {
   let keys = read(file)
   let works = false
   const take = () => {

@@ -14,7 +14,7 @@ export interface Asker {
 type KeysMethodName = Extract<ShellMethodName, `keys.${string}` | `locks.${string}` | 'phrase.confirm' | 'phrase.keep-root'>
 export type KeysHandlers = Pick<ShellHandlers<unknown>, KeysMethodName> & Pick<ShellHandlers<Asker>, 'phrase.show'>
 
-export interface KeysHandlerParts {
+export interface KeysHandlerDeps {
   readonly keys: Keys
   readonly locks: Locks
   readonly settings: KeptLockSettings
@@ -27,7 +27,7 @@ export interface KeysHandlerParts {
   readonly showPhrase: (phrase: string, asker: Asker, closing: AbortSignal) => Promise<void>
 }
 
-export function keysHandlers({ keys, locks, settings, state, again, touch, showPhrase }: KeysHandlerParts): KeysHandlers {
+export function keysHandlers({ keys, locks, settings, state, again, touch, showPhrase }: KeysHandlerDeps): KeysHandlers {
   const given = (current: string | undefined) => (current === undefined ? {} : { current: bytesOf(current) })
   /** What a screen offers is taken while that screen is shown, and at no other time. */
   const while_ = (...shown: KeysState['is'][]) => {

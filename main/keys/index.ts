@@ -7,13 +7,13 @@ import type { KeysState } from '../../node-core/contract/shell-keys.ts'
 import type { RandomBytes } from '../../node-core/ports/clock.ts'
 import type { NodeProcess } from '../node/node-process.ts'
 import { createKeychainDoor } from './door.ts'
-import { type KeysHandlerParts, type KeysHandlers, keysHandlers } from './handlers.ts'
+import { type KeysHandlerDeps, type KeysHandlers, keysHandlers } from './handlers.ts'
 import { type ScreenWatch, watchScreen } from './idle.ts'
 import { keepLock } from './kept-lock.ts'
 import { createKeys, type Keys } from './keys.ts'
 import { createLocks, type Locks } from './locks.ts'
 import { openEntryNames } from './names.ts'
-import { createRestore, type Restore, type RestoreParts } from './restore.ts'
+import { createRestore, type Restore, type RestoreDeps } from './restore.ts'
 import { openLockSettings } from './settings.ts'
 import { stateOf, troubleFor } from './state.ts'
 
@@ -22,7 +22,7 @@ export type { RandomBytes }
 /** How long a person has to unlock the system's keychain when it asks, in milliseconds. */
 const patience = 120_000
 
-export interface KeyringParts {
+export interface KeyringDeps {
   /** The app's own folder. */
   readonly folder: string
   /** Which store, by whatever the app tells stores apart by. */
@@ -31,11 +31,11 @@ export interface KeyringParts {
   readonly sealedBy: () => string
   readonly screen: ScreenWatch
   /** Undefined where the system has no question of its own. */
-  readonly touch: KeysHandlerParts['touch'] | undefined
-  readonly showPhrase: KeysHandlerParts['showPhrase']
-  readonly chooseBackup: RestoreParts['chooseBackup']
-  readonly mayPutAside: RestoreParts['mayPutAside']
-  readonly mayGiveUp: RestoreParts['mayGiveUp']
+  readonly touch: KeysHandlerDeps['touch'] | undefined
+  readonly showPhrase: KeysHandlerDeps['showPhrase']
+  readonly chooseBackup: RestoreDeps['chooseBackup']
+  readonly mayPutAside: RestoreDeps['mayPutAside']
+  readonly mayGiveUp: RestoreDeps['mayGiveUp']
   /** Starts the node with these keys. */
   readonly start: (keys: Keys) => NodeProcess
   /** Loads every window's page anew. */
@@ -60,7 +60,7 @@ export interface Keyring {
   readonly handlers: KeysHandlers & Restore['handlers']
 }
 
-export function createKeyring(parts: KeyringParts): Keyring {
+export function createKeyring(parts: KeyringDeps): Keyring {
   const { folder, store, sealedBy, screen, touch, showPhrase, start, clearWindows, tell, random, repeat } = parts
   const { chooseBackup, mayPutAside, mayGiveUp } = parts
   const door = createKeychainDoor(

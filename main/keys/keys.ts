@@ -39,7 +39,7 @@ export interface Keys {
   forget(): void
 }
 
-export interface KeysParts {
+export interface KeysDeps {
   readonly door: KeychainDoor
   /** Says something to the node that runs. */
   readonly say: (message: { type: 'keys'; ask: number; task: KeysTask }) => void
@@ -49,7 +49,7 @@ export interface KeysParts {
   readonly changed: () => void
 }
 
-export function createKeys({ door, say, windowsLocked, changed }: KeysParts): Keys {
+export function createKeys({ door, say, windowsLocked, changed }: KeysDeps): Keys {
   let place: KeysPlace | undefined
   /** Where the keys were when a node last said so. */
   let backend: KeysPlace['backend'] | undefined

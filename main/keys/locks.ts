@@ -19,7 +19,7 @@ export interface Locks {
   on(listener: (state: LockState) => void): () => void
 }
 
-export interface LockParts {
+export interface LockDeps {
   /** Tells the node to end the windows' session, or to begin one again. */
   tellNode(lock: 'lock' | 'unlock'): void
   /** The person's answer whether the node may end; undefined where there is nothing to ask. */
@@ -31,7 +31,7 @@ export interface LockParts {
   clearWindows(): void
 }
 
-export function createLocks({ tellNode, mayStop, stopNode, startNode, forgetKeys, clearWindows }: LockParts): Locks {
+export function createLocks({ tellNode, mayStop, stopNode, startNode, forgetKeys, clearWindows }: LockDeps): Locks {
   let state: LockState = { is: 'open' }
   const listeners = new Set<(state: LockState) => void>()
   const become = (next: LockState) => {

@@ -11,7 +11,7 @@ import type { Asker } from './handlers.ts'
 import { bytesOf, type Keys } from './keys.ts'
 import type { RestoreState } from './state.ts'
 
-export interface RestoreParts {
+export interface RestoreDeps {
   readonly keys: Pick<Keys, 'task' | 'restore'>
   readonly node: Pick<NodeProcess, 'hear' | 'on' | 'post' | 'restart'>
   /** What windows show now. */
@@ -32,7 +32,7 @@ export interface Restore {
   readonly handlers: Pick<ShellHandlers<Asker>, 'restore.begin' | 'restore.cancel' | 'restore.seen'>
 }
 
-export function createRestore(parts: RestoreParts): Restore {
+export function createRestore(parts: RestoreDeps): Restore {
   const { keys, node, shown, chooseBackup, mayPutAside, mayGiveUp, changed } = parts
   let state: RestoreState | undefined
   /** The page that asked, until the words have opened the backup: there they can still be put right. */

@@ -5,13 +5,13 @@ import type { KeysState } from '../../node-core/contract/shell-keys.ts'
 import { shellChannels } from '../../node-core/contract/shell-names.ts'
 import type { Words } from '../messages/index.ts'
 import type { Asker } from './handlers.ts'
-import type { KeyringParts } from './index.ts'
+import type { KeyringDeps } from './index.ts'
 import { phraseDialog } from './phrase.ts'
 
 export function systemParts(
   words: () => Words,
 ): Pick<
-  KeyringParts,
+  KeyringDeps,
   | 'sealedBy'
   | 'screen'
   | 'touch'

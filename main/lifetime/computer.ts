@@ -8,7 +8,7 @@ import type { ShellHandlers } from '../shell/answer.ts'
 import type { Choices } from './choices.ts'
 import type { Login } from './login.ts'
 
-export interface ComputerParts {
+export interface ComputerDeps {
   readonly choices: Choices
   readonly login: Login
   readonly reports: CrashReports
@@ -33,7 +33,7 @@ export type ComputerHandlers = Pick<
   | 'app.quit'
 >
 
-export function createComputer(parts: ComputerParts): ComputerHandlers {
+export function createComputer(parts: ComputerDeps): ComputerHandlers {
   const { choices, login, reports, node } = parts
   let data: string | undefined
   node.hear((message) => {

@@ -6,7 +6,7 @@ import type { Choices } from './choices.ts'
 import { afterLastWindow, askBeforeQuit } from './closing.ts'
 import type { Handed, Handover } from './handed.ts'
 
-export interface LifetimeParts {
+export interface LifetimeDeps {
   /** Whether the app was started to go on without a window. */
   readonly unseen: boolean
   readonly node: Pick<NodeProcess, 'stop'>
@@ -38,7 +38,7 @@ export interface Lifetime {
   readonly shuttingDown: boolean
 }
 
-export function createLifetime(parts: LifetimeParts): Lifetime {
+export function createLifetime(parts: LifetimeDeps): Lifetime {
   const { unseen, node, choices, words, tray, quiet, onShown, show, stays, handover, restart, end, mayStop, stayed } = parts
   app.on('activate', () => handover.give({ files: [], links: [], show: 'library' }))
   /** Whether there was one since the last time that none was left; who starts the app by quick capture had nothing running. */

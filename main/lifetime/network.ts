@@ -6,7 +6,7 @@ import { type AskedNode, askNode } from '../node/ask.ts'
 import type { NodeProcess } from '../node/node-process.ts'
 import type { ShellHandlers } from '../shell/answer.ts'
 
-export interface NetworkParts {
+export interface NetworkDeps {
   /** Its `address` rejects while the windows are locked: whoever sits there then opens nothing. */
   readonly node: AskedNode & Pick<NodeProcess, 'restart'>
   readonly words: () => Words
@@ -15,7 +15,7 @@ export interface NetworkParts {
 export function createNetwork({
   node,
   words,
-}: NetworkParts): Pick<ShellHandlers<{ sender: Electron.WebContents }>, 'network.set'> {
+}: NetworkDeps): Pick<ShellHandlers<{ sender: Electron.WebContents }>, 'network.set'> {
   return {
     async 'network.set'({ open }, { sender }) {
       const window = BrowserWindow.fromWebContents(sender)

@@ -23,7 +23,7 @@ export interface Menus {
   refresh(): void
 }
 
-export interface MenuParts {
+export interface MenuDeps {
   readonly windows: Windows
   readonly words: () => Words
   readonly mac: boolean
@@ -32,7 +32,7 @@ export interface MenuParts {
   readonly lookForUpdates: () => void
 }
 
-export function createMenus({ windows, words, mac, locks, lookForUpdates }: MenuParts): Menus {
+export function createMenus({ windows, words, mac, locks, lookForUpdates }: MenuDeps): Menus {
   const states = new WeakMap<BrowserWindow, State>()
   let sections: State['sections'] = []
   let shown = ''

@@ -41,7 +41,7 @@ export interface NodeProcess {
   /** Has the node close its store and waits for its end; it is killed when that takes longer than ten seconds. */
   stop(): Promise<void>
 }
-export interface NodeProcessParts {
+export interface NodeProcessDeps {
   fork(): Child
   /** How to start it, asked at each start; an error of the catalogue is why it cannot be started. */
   options(): Promise<Omit<Start, 'type'>>
@@ -58,7 +58,7 @@ const patience = 10_000
 const waitsForPerson: readonly ErrorCode[] = ['keychain-unavailable']
 const helpsAgain = ({ code, retryable }: VivimError): boolean => retryable && !waitsForPerson.includes(code)
 
-export function superviseNode({ fork, options, hear: overhear, later, now, onCrash }: NodeProcessParts): NodeProcess {
+export function superviseNode({ fork, options, hear: overhear, later, now, onCrash }: NodeProcessDeps): NodeProcess {
   let child: Child | undefined
   let origin: string | undefined
   let address: NodeAddress | undefined

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events'
 import { expect, it } from 'vitest'
-import { type BadgeParts, createBadge, dotBitmap } from './badge.ts'
+import { type BadgeDeps, createBadge, dotBitmap } from './badge.ts'
 
 /** A window whose button in the task bar is there only while it is shown. */
 class Window extends EventEmitter {
@@ -15,9 +15,9 @@ function stage(platform: NodeJS.Platform) {
   const app = Object.assign(new EventEmitter(), { setBadgeCount: (count = 0) => counts.push(count) > 0 })
   const badge = createBadge({
     platform,
-    app: app as unknown as BadgeParts['app'],
+    app: app as unknown as BadgeDeps['app'],
     windows: () => windows,
-    dot: () => ({}) as ReturnType<BadgeParts['dot']>,
+    dot: () => ({}) as ReturnType<BadgeDeps['dot']>,
     words: () => 'look here',
   })
   return { app, badge, counts, windows }

@@ -1,7 +1,7 @@
 /** The mark on the app's picture when something waits for the person: a number, or on Windows a dot on the windows' buttons. */
 import type { App, BrowserWindow, NativeImage } from 'electron'
 
-export interface BadgeParts {
+export interface BadgeDeps {
   readonly platform: NodeJS.Platform
   readonly app: Pick<App, 'setBadgeCount' | 'on'>
   readonly windows: () => readonly Pick<BrowserWindow, 'setOverlayIcon'>[]
@@ -11,7 +11,7 @@ export interface BadgeParts {
 }
 
 /** Answers a function that shows how much waits. */
-export function createBadge({ platform, app, windows, dot, words }: BadgeParts): (count: number) => void {
+export function createBadge({ platform, app, windows, dot, words }: BadgeDeps): (count: number) => void {
   if (platform !== 'win32') return (count) => void app.setBadgeCount(count)
   let waits = false
   const mark = (window: Pick<BrowserWindow, 'setOverlayIcon'>) =>

@@ -10,7 +10,7 @@ import { createEyes } from './look.ts'
 import { type Notice, noticesOf, waitingIn } from './seen.ts'
 import type { KeptNoticeSettings } from './settings.ts'
 
-export interface NotificationParts {
+export interface NotificationDeps {
   readonly settings: KeptNoticeSettings
   readonly node: Pick<NodeProcess, 'address'>
   readonly windows: Windows
@@ -22,7 +22,7 @@ export interface NotificationParts {
 /** In pixels: the task bar makes it smaller. */
 const dotSize = 32
 
-export function createNotifications(parts: NotificationParts): Pick<ShellHandlers, 'notifications.get' | 'notifications.set'> {
+export function createNotifications(parts: NotificationDeps): Pick<ShellHandlers, 'notifications.get' | 'notifications.set'> {
   const { settings, windows, words } = parts
   /** One of a kind at a time: a newer one takes its place. */
   const shown = new Map<Notice['kind'], Notification>()

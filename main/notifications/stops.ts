@@ -3,7 +3,7 @@ import { BrowserWindow, Notification } from 'electron'
 import type { Words } from '../messages/index.ts'
 import type { NodeProcess } from '../node/node-process.ts'
 
-export interface StopParts {
+export interface StopDeps {
   readonly node: Pick<NodeProcess, 'on'>
   readonly words: () => Words
   /** Whether the person wants no notifications: the tray's picture says it then. */
@@ -12,7 +12,7 @@ export interface StopParts {
   show(): unknown
 }
 
-export function tellOfStops({ node, words, quiet, show }: StopParts): void {
+export function tellOfStops({ node, words, quiet, show }: StopDeps): void {
   let shown: Notification | undefined
   node.on((now) => {
     shown?.close()

@@ -13,7 +13,7 @@ export interface TrayItem {
   readonly action?: TrayAction
 }
 
-export interface TrayMenuParts {
+export interface TrayMenuDeps {
   readonly paused: boolean
   /** Whether there are other nodes to sync with: nothing is offered that changes nothing. */
   readonly syncs: boolean
@@ -24,7 +24,7 @@ export interface TrayMenuParts {
 /** Signs of a title that fit into a menu. */
 const longest = 48
 
-export function trayMenu(say: Words, { line, recent }: TrayState, { paused, syncs, lockable }: TrayMenuParts): TrayItem[] {
+export function trayMenu(say: Words, { line, recent }: TrayState, { paused, syncs, lockable }: TrayMenuDeps): TrayItem[] {
   const between: TrayItem = {}
   const stuck = line === 'failed' || line === 'given-up'
   const open = line !== 'locked' && !stuck && line !== 'stopped'

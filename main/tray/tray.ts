@@ -10,7 +10,7 @@ import { type TrayAction, type TrayItem, trayMenu } from './menu.ts'
 import { trayState } from './state.ts'
 import { createWatch } from './watch.ts'
 
-export interface TrayParts {
+export interface TrayDeps {
   readonly node: Pick<NodeProcess, 'address' | 'on' | 'state' | 'start'>
   readonly pacing: Pacing
   readonly words: () => Words
@@ -38,7 +38,7 @@ export interface AppTray {
 /** A Mac colours the picture itself. Elsewhere nobody tells the panel's colour: GNOME's is black above light windows. */
 const variant = process.platform === 'darwin' ? 'template' : 'outlined'
 
-export function createTray(parts: TrayParts): AppTray {
+export function createTray(parts: TrayDeps): AppTray {
   const { node, pacing, words, send, later, pictures, titles, locks, show, search, approached, quit } = parts
   const watch = createWatch({ node, send, later, titles, onChange: () => refresh() })
   let shown = ''

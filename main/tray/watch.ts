@@ -23,7 +23,7 @@ export interface Watch {
   /** Asks now: what is shown may be looked at. */
   look(): void
 }
-export interface WatchParts {
+export interface WatchDeps {
   readonly node: Pick<NodeProcess, 'address' | 'on' | 'state'>
   readonly send: typeof fetch
   readonly later: Later
@@ -49,7 +49,7 @@ const recentShape = z.object({
   items: z.array(z.object({ id: z.string().regex(entityPattern), title: z.string().nullable() })),
 })
 
-export function createWatch({ node, send, later, titles, onChange }: WatchParts): Watch {
+export function createWatch({ node, send, later, titles, onChange }: WatchDeps): Watch {
   let view: NodeView | undefined
   let shown = ''
   let ends = new AbortController()

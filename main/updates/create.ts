@@ -7,14 +7,14 @@ import type { UpdatesState } from '../../node-core/contract/updates.ts'
 import type { Later } from '../node/node-process.ts'
 import { argumentsFor, argumentsOf } from '../options.ts'
 import { createChoices } from './choices.ts'
-import { type IdleParts, isIdle } from './idle.ts'
+import { type IdleDeps, isIdle } from './idle.ts'
 import { type UpdatePlace, updatedByOf, updatePlaceOf } from './installation.ts'
 import { releaseKey, releaseText, updateSystems } from './release.ts'
 import { leaveArguments } from './restart.ts'
 import type { SystemNeeds } from './systems.ts'
 import { createUpdates, type Engine, type Updates } from './updates.ts'
 
-export interface UpdateNeeds extends Pick<IdleParts, 'node' | 'windowOpen'> {
+export interface UpdateNeeds extends Pick<IdleDeps, 'node' | 'windowOpen'> {
   /** Where the choices are kept. */
   readonly file: string
   /** Where the next start finds its arguments. */

@@ -9,7 +9,7 @@ import type { ProviderRuntimeOptions } from 'electron-updater/out/providers/Prov
 import { type Installation, type Offer, offerOf, releaseName, UpdateRefused } from './release.ts'
 import type { Engine } from './updates.ts'
 
-export interface EngineParts {
+export interface EngineDeps {
   /** Where releases are; ends with a slash. */
   readonly url: URL
   readonly key: KeyObject
@@ -21,7 +21,7 @@ export interface EngineParts {
   readonly restart?: Engine['restart']
 }
 
-export function createEngine({ url, key, installation, read, updater, install, restart }: EngineParts): Engine {
+export function createEngine({ url, key, installation, read, updater, install, restart }: EngineDeps): Engine {
   // Nothing happens by itself, nothing older is taken, and every byte of a file is loaded and compared.
   updater.autoDownload = false
   // On macOS the system installs, once it has what was loaded.

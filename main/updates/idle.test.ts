@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import type { FromNode } from '../../node-core/contract/desktop.ts'
-import { comesBackAsItIs, type IdleParts, isIdle } from './idle.ts'
+import { comesBackAsItIs, type IdleDeps, isIdle } from './idle.ts'
 
 /** A node without a session, as behind locked windows. */
-function nodeThat({ busy }: { busy: boolean }): IdleParts['node'] {
+function nodeThat({ busy }: { busy: boolean }): IdleDeps['node'] {
   const hearers = new Set<(message: FromNode) => void>()
   return {
     state: { state: 'ready' },
@@ -19,7 +19,7 @@ function nodeThat({ busy }: { busy: boolean }): IdleParts['node'] {
 }
 
 it('is idle without a window, a person and an import, and only then', async () => {
-  const alone: IdleParts = { node: nodeThat({ busy: false }), windowOpen: () => false, untouched: () => 3600 }
+  const alone: IdleDeps = { node: nodeThat({ busy: false }), windowOpen: () => false, untouched: () => 3600 }
   expect(await isIdle(alone)).toBe(true)
   expect(await isIdle({ ...alone, windowOpen: () => true })).toBe(false)
   expect(await isIdle({ ...alone, untouched: () => 10 })).toBe(false)

@@ -3,7 +3,7 @@ import type { LockState } from '../keys/locks.ts'
 import { askRunningNode } from '../node/ask.ts'
 import type { NodeProcess } from '../node/node-process.ts'
 
-export interface IdleParts {
+export interface IdleDeps {
   readonly node: Pick<NodeProcess, 'state' | 'hear' | 'on' | 'post'>
   /** Whether a person has a window open. A minimised or hidden one counts: something may be half-written in it. */
   windowOpen(): boolean
@@ -15,7 +15,7 @@ export interface IdleParts {
 const away = 300
 
 /** No window, nobody at the machine, and a node that runs and imports nothing. */
-export async function isIdle({ node, windowOpen, untouched }: IdleParts): Promise<boolean> {
+export async function isIdle({ node, windowOpen, untouched }: IdleDeps): Promise<boolean> {
   if (node.state.state !== 'ready') return false
   const asked = askRunningNode(node, { type: 'busy' }, (message) => (message.type === 'busy' ? message.busy : undefined))
   const busy = await asked.catch(() => true)

@@ -2,17 +2,17 @@
 import { type AppUpdater, MacUpdater, NsisUpdater } from 'electron-updater'
 import { startAfterwards } from '../lifetime/linux.ts'
 import { AppImage } from './app-image.ts'
-import { createEngine, type EngineParts } from './engine.ts'
+import { createEngine, type EngineDeps } from './engine.ts'
 import { afterUpdate } from './restart.ts'
 import type { Engine } from './updates.ts'
 
-export interface SystemNeeds extends Pick<EngineParts, 'url' | 'key' | 'installation' | 'read'> {
+export interface SystemNeeds extends Pick<EngineDeps, 'url' | 'key' | 'installation' | 'read'> {
   /** The AppImage that runs; on Linux only. */
   readonly appImage: string | undefined
 }
 
 export function createSystemEngine({ appImage, ...common }: SystemNeeds): Engine {
-  const engine = (updater: AppUpdater, own: Pick<EngineParts, 'install' | 'restart'>) =>
+  const engine = (updater: AppUpdater, own: Pick<EngineDeps, 'install' | 'restart'>) =>
     createEngine({ ...common, updater, ...own })
   switch (common.installation.system) {
     case 'darwin': {

@@ -23,7 +23,7 @@ export interface Engine {
   readonly restart?: (() => void) | undefined
 }
 
-export interface UpdateParts {
+export interface UpdateDeps {
   readonly by: UpdatesState['by']
   readonly version: string
   /** Absent where the app does not update itself. */
@@ -70,7 +70,7 @@ const patience = 10 * 60_000
 /** A system's updater that has not ended the app by then has failed. */
 const handingOver = 30_000
 
-export function createUpdates(parts: UpdateParts): Updates {
+export function createUpdates(parts: UpdateDeps): Updates {
   const { by, version, engine, choices, later, now, unattended, idle, quit, restarting, tell } = parts
   // An installer runs when the app has ended: that it failed shows only by the version that runs next.
   const tried = choices.kept().installed?.version

@@ -4,14 +4,14 @@ import type { Words } from '../messages/index.ts'
 import { createCrashes } from './crashes.ts'
 import { pageOrigin } from './policy.ts'
 
-export interface RecoveryParts {
+export interface RecoveryDeps {
   readonly words: () => Words
   /** Milliseconds since 1970. */
   readonly now: () => number
 }
 
 /** Loads the page again where it ended; after the third time it explains, and the person decides. */
-export function recover(window: BrowserWindow, { words, now }: RecoveryParts): void {
+export function recover(window: BrowserWindow, { words, now }: RecoveryDeps): void {
   const { webContents: contents } = window
   const crashes = createCrashes(now)
   const explain = async () => {

@@ -3,7 +3,7 @@ import { type BrowserWindow, dialog } from 'electron'
 import type { Words } from '../messages/index.ts'
 import type { Drafts } from './drafts.ts'
 
-export interface UnfinishedParts {
+export interface UnfinishedDeps {
   readonly words: () => Words
   readonly withheld: Drafts['withheld']
   readonly locked: () => boolean
@@ -14,7 +14,7 @@ export interface UnfinishedParts {
 }
 
 /** Asks where the page objects to going, and where the app holds text for a page that is locked. */
-export function guardUnfinished(window: BrowserWindow, { words, withheld, locked, shuttingDown, stayed }: UnfinishedParts): void {
+export function guardUnfinished(window: BrowserWindow, { words, withheld, locked, shuttingDown, stayed }: UnfinishedDeps): void {
   const { webContents: contents } = window
   const mayGo = (): boolean => {
     if (shuttingDown()) return true

@@ -29,7 +29,7 @@ export interface Windows {
   onOpened(listener: (window: BrowserWindow) => void): void
 }
 
-export interface WindowParts {
+export interface WindowDeps {
   /** Where the windows' places are kept. */
   readonly file: string
   /** Makes a window that shows an address of the page; the window shows itself once there is something to see. */
@@ -43,7 +43,7 @@ const rest = 1000
 /** So long an unseen window waits, in milliseconds: who wants it later waits for it, and the memory is free. */
 const waits = 10 * 60_000
 
-export function createWindows({ file, create, later }: WindowParts): Windows {
+export function createWindows({ file, create, later }: WindowDeps): Windows {
   let kept = readWindows(file)
   let quitting = false
   let cancelWrite: (() => void) | undefined

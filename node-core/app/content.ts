@@ -1,27 +1,27 @@
 /** What is kept and how it comes in, is found, goes out: files, library, search, imports, upkeep. */
 
+import { doctorHandlers } from '../features/admin/doctor.ts'
+import { createMaintenance } from '../features/admin/maintenance.ts'
+import { archiveOf } from '../features/export/archive.ts'
+import { exportHandlers } from '../features/export/export.ts'
 import { rotateKeys } from '../features/identity/rotate.ts'
 import { importHandlers } from '../features/imports/handlers.ts'
-import { createImportJobs } from '../features/imports/jobs.ts'
-import { exportHandlers } from '../features/export/export.ts'
-import { archiveOf } from '../features/export/archive.ts'
-import { foundTexts } from '../features/library/reading/search-results.ts'
-import { libraryHandlers } from '../features/library/handlers.ts'
-import { noteHandlers } from '../features/notes/handlers.ts'
-import { createLibrary } from '../features/library/reading/read.ts'
-import { snippetHandlers } from '../features/library/snippets.ts'
-import { blobHandlers } from '../features/library/files/handlers.ts'
-import { changeStream } from '../features/library/changes.ts'
-import { doctorHandlers } from '../features/admin/doctor.ts'
-import { createSearchIndexes } from '../features/search/indexes.ts'
-import { startImporter } from './workers/spawn.ts'
-import { createUpkeep } from '../features/admin/maintenance.ts'
-import { searchHandlers } from '../features/search/handlers.ts'
-import { openBlobs, openStaging, readWhole } from './files.ts'
 import { countItems, isTakenBack } from '../features/imports/intake/reads.ts'
+import { createImportJobs } from '../features/imports/jobs.ts'
+import { changeStream } from '../features/library/changes.ts'
+import { blobHandlers } from '../features/library/files/handlers.ts'
+import { libraryHandlers } from '../features/library/handlers.ts'
+import { createLibrary } from '../features/library/reading/read.ts'
+import { foundTexts } from '../features/library/reading/search-results.ts'
+import { snippetHandlers } from '../features/library/snippets.ts'
+import { noteHandlers } from '../features/notes/handlers.ts'
+import { searchHandlers } from '../features/search/handlers.ts'
+import { createSearchIndexes } from '../features/search/indexes.ts'
 import type { Closing } from './closing.ts'
+import { openBlobs, openStaging, readWhole } from './files.ts'
 import type { OpenedStore } from './store.ts'
 import { createFolderWatching } from './watching.ts'
+import { startImporter } from './workers/spawn.ts'
 
 /** Bytes of memory for content that was opened: trees and chunks, pages as they were sent, blocks of the index. */
 const MEMORY = { opened: 6 * 1024 * 1024, pages: 58 * 1024 * 1024, index: 16 * 1024 * 1024 } as const
@@ -70,7 +70,7 @@ export async function createContent(store: OpenedStore, closing: Closing) {
       upkeep.imported(accountAt(account))
     },
   })
-  const upkeep = createUpkeep({
+  const upkeep = createMaintenance({
     ...{ reader, writer, keysOf, blobs, clock, countSeals },
     ...{ tailOf: store.tailOf, transactor: store.transactor, after: store.after, onError: store.failed('upkeep') },
     pace: store.pace,

@@ -1,21 +1,21 @@
 /** Who may do what: the devices of each account, their sessions, pairing, the certificate, the accounts' records. */
 
-import { createGrants, type GrantParts } from '../features/devices/grants.ts'
+import { createRecords } from '../features/devices/account-records.ts'
+import { createStanding } from '../features/devices/authorization.ts'
+import { createGrants, type GrantDeps } from '../features/devices/grants.ts'
 import { deviceHandlers } from '../features/devices/handlers.ts'
 import { introduction } from '../features/devices/introduction.ts'
 import { pairingHandlers } from '../features/devices/pairing-handlers.ts'
 import { createPairings } from '../features/devices/pairings.ts'
-import { createStanding } from '../features/devices/authorization.ts'
 import { rootKeyOf } from '../features/identity/accounts.ts'
-import { openNodeKey } from '../features/sessions/node-key.ts'
-import { reachedAt } from './reachable-addresses.ts'
-import { createRecords } from '../features/devices/account-records.ts'
-import { openTls } from './tls.ts'
 import { createSessionStore, createSessions, sessionHandlers } from '../features/sessions/index.ts'
+import { openNodeKey } from '../features/sessions/node-key.ts'
 import type { Closing } from './closing.ts'
 import type { Content } from './content.ts'
 import type { Nodes } from './nodes.ts'
+import { reachedAt } from './reachable-addresses.ts'
 import type { OpenedStore } from './store.ts'
+import { openTls } from './tls.ts'
 
 /** Sessions that have run out are ended so often, in milliseconds. */
 const SWEEP = 30_000
@@ -60,14 +60,14 @@ export async function createDevices(
   })
   const sweep = (): (() => void) =>
     after(SWEEP, () => {
-      callOff = sweep()
+      cancelTimer = sweep()
       sessions.sweep().catch(store.failed('ending sessions'))
     })
-  let callOff = sweep()
-  closing.push(() => callOff())
+  let cancelTimer = sweep()
+  closing.push(() => cancelTimer())
   for (const account of store.opened) await standing.refresh(account)
 
-  const grantParts: GrantParts = {
+  const grantDeps: GrantDeps = {
     ...{ reader, keysOf, clock, standing, accountOf, append },
     signedIn: (account) => sessions.signedInDevices(account),
     synced: acknowledged.synced,
@@ -80,10 +80,10 @@ export async function createDevices(
   const instance = nodeKey.did
   const handlers = {
     ...sessionHandlers({ sessions, instance, hostOf: accountOf }),
-    ...deviceHandlers({ ...grantParts, rootOf: (account) => rootKeyOf({ keychain }, account) }),
+    ...deviceHandlers({ ...grantDeps, rootOf: (account) => rootKeyOf({ keychain }, account) }),
     ...pairingHandlers({
       ...{ instance, reached, pairings: createPairings({ clock, random, ...standing }) },
-      letIn: createGrants(grantParts).letIn,
+      letIn: createGrants(grantDeps).letIn,
     }),
     ...records.handlers,
   }

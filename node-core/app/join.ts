@@ -11,26 +11,27 @@ import { eventTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import { toBase32 } from '../contract/ids.ts'
 import { fingerprintOf } from '../contract/pairing.ts'
-import type { AccountParts } from '../features/identity/accounts.ts'
+import type { AccountDeps } from '../features/identity/accounts.ts'
 import { beginJoined, finishJoined, freshKeys, unfinishedJoin } from '../features/identity/join-account.ts'
 import type { OpenAccount } from '../features/identity/keyring.ts'
 import { createKeyring } from '../features/identity/keyring.ts'
+import { timesOf } from '../features/sync/clocks.ts'
+import { meant, vouchedBy } from '../features/sync/nodes/handlers.ts'
+import { type KnownNode, putNode, readNodes } from '../features/sync/nodes/known-nodes.ts'
+import { claimPairing, confirmed } from '../features/sync/nodes/pairing.ts'
+import { syncOnce, unknownPeer } from '../features/sync/outbound.ts'
+import { syncPeer } from '../features/sync/peer.ts'
+import { peerTokens } from '../features/sync/peer-session.ts'
+import type { Writer } from '../features/writer.ts'
 import { valueIn } from '../log/chunk.ts'
 import { parseEnvelope } from '../log/envelope.ts'
 import type { LiveDoor } from '../ports/peer-transport.ts'
 import type { Reader } from '../ports/storage.ts'
-import { timesOf } from '../features/sync/clocks.ts'
-import { type KnownNode, putNode, readNodes } from '../features/sync/nodes/known-nodes.ts'
-import { syncOnce, unknownPeer } from '../features/sync/outbound.ts'
-import { claimPairing, confirmed } from '../features/sync/nodes/pairing.ts'
-import { syncPeer } from '../features/sync/peer.ts'
-import { peerTokens } from '../features/sync/peer-session.ts'
 import { openBlobs, readWhole } from './files.ts'
 import { migrations } from './migrations.ts'
-import { createWriter, type Writer } from './workers/writer-core.ts'
-import { meant, vouchedBy } from '../features/sync/nodes/handlers.ts'
+import { createWriter } from './workers/writer-core.ts'
 
-export interface JoinParts extends Pick<AccountParts, 'keychain' | 'clock' | 'random' | 'device'> {
+export interface JoinDeps extends Pick<AccountDeps, 'keychain' | 'clock' | 'random' | 'device'> {
   wait(milliseconds: number, signal: AbortSignal): Promise<void>
   /** Asked whether the other node shows this fingerprint as its authority's: nobody whom the machine trusts vouches for it. */
   agree(fingerprint: string): Promise<boolean>
@@ -44,7 +45,7 @@ export interface JoinedAccount {
   /** How many events came. */
   events: number
 }
-interface Composed extends JoinParts {
+interface Composed extends JoinDeps {
   reader: Reader
   writer: Writer
 }
@@ -56,7 +57,7 @@ interface Composed extends JoinParts {
 export async function joinStore(
   directory: string,
   { url: text, code }: { url: string; code: string | undefined },
-  parts: JoinParts,
+  parts: JoinDeps,
   signal: AbortSignal,
 ): Promise<JoinedAccount | undefined> {
   await using storage = await openSqliteStorage({ directory, migrations })

@@ -5,12 +5,12 @@
 import { importsMigration } from '../features/imports/tables.ts'
 import { watchingMigration } from '../features/imports/watching/kept.ts'
 import { libraryMigration } from '../features/library/store/tables.ts'
-import { logMigration } from '../log/tables.ts'
-import type { Migration } from '../ports/storage.ts'
 import { searchMigration } from '../features/search/tables.ts'
 import { sessionsMigration } from '../features/sessions/store.ts'
 import { acknowledgedMigration } from '../features/sync/acknowledged.ts'
 import { nodesMigration } from '../features/sync/nodes/known-nodes.ts'
+import { logMigration } from '../log/tables.ts'
+import type { Migration } from '../ports/storage.ts'
 
 const tables = [
   logMigration,

@@ -3,31 +3,31 @@
  * server. Everything concrete is named here and in `composition/`, in `threads/` and in `bin/`, and nowhere else.
  */
 
-import { createBackups } from '../features/backup/handlers.ts'
-import { createClosing } from './closing.ts'
-import { createContent } from './content.ts'
-import { createDevices } from './devices.ts'
-import { createNodes } from './nodes.ts'
-import { createRenewal } from './renewal.ts'
-import { openStore, type StoreOptions } from './store.ts'
 import type { Config } from '../config.ts'
 import { type Api, api } from '../contract/api/index.ts'
 import type { Did } from '../contract/ids.ts'
 import { capabilities, type Handlers } from '../contract/method.ts'
 import { createDispatch, type Dispatch } from '../dispatch.ts'
+import { statusHandlers } from '../features/admin/status.ts'
+import { createBackups } from '../features/backup/handlers.ts'
+import { rootHandlers } from '../features/devices/root-handlers.ts'
+import type { OpenAccount } from '../features/identity/keyring.ts'
+import { stagedBytes, sweepStaged } from '../features/imports/staged.ts'
+import { noteChannel } from '../features/notes/live-channel.ts'
+import { createLiveNotes } from '../features/notes/live-notes.ts'
+import { followedNotes } from '../features/notes/replicated-notes.ts'
 import { isLoopbackAddress } from '../http/hosts.ts'
 import { localAddress } from '../http/local.ts'
 import { createHttp } from '../http/server.ts'
-import type { OpenAccount } from '../features/identity/keyring.ts'
-import { followedNotes } from '../features/notes/replicated-notes.ts'
-import { noteChannel } from '../features/notes/live-channel.ts'
-import { createLiveNotes } from '../features/notes/live-notes.ts'
-import { keychainEntries } from './keychain-entries.ts'
-import { rootHandlers } from '../features/devices/root-handlers.ts'
-import { stagedBytes, sweepStaged } from '../features/imports/staged.ts'
-import { statusHandlers } from '../features/admin/status.ts'
 import type { PaceSet } from '../ports/work-policy.ts'
+import { createClosing } from './closing.ts'
+import { createContent } from './content.ts'
+import { createDevices } from './devices.ts'
 import { stagingDirectory } from './files.ts'
+import { keychainEntries } from './keychain-entries.ts'
+import { createNodes } from './nodes.ts'
+import { createRenewal } from './renewal.ts'
+import { openStore, type StoreOptions } from './store.ts'
 
 /** What differs between a desktop and a server, and what tests put in. */
 export interface NodeAdapters extends StoreOptions {
@@ -111,10 +111,10 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       ...devices.handlers,
       ...liveNotes.handlers,
       ...backups.handlers,
-      ...rootHandlers({ ...{ keysOf, accountOf, standing, renew: renewal.renew }, accountParts: store.accountParts }),
+      ...rootHandlers({ ...{ keysOf, accountOf, standing, renew: renewal.renew }, accountDeps: store.accountDeps }),
       ...statusHandlers({
         ...{ reader, writer, keysOf, clock, jobs, admit, instance },
-        ...{ keychain: store.keychain, blobs: content.blobs, missing: store.missing, accountParts: store.accountParts },
+        ...{ keychain: store.keychain, blobs: content.blobs, missing: store.missing, accountDeps: store.accountDeps },
         ...{ find: accountOf, started: store.started, integrity: store.integrity, version: config.version },
         address: () => address,
         reach: isLoopback(config.host) && config.names.length === 0 && config.publicUrl === undefined ? 'machine' : 'network',

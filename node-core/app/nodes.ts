@@ -8,17 +8,17 @@ import { repeatRevocations } from '../features/devices/repeat-revocations.ts'
 import { rootKeyOf } from '../features/identity/accounts.ts'
 import { awaitedFiles } from '../features/library/files/awaited-files.ts'
 import { createScopes } from '../features/library/scopes.ts'
-import { saidOf } from '../log/stored-authority.ts'
-import { type NodeParts, nodeHandlers } from '../features/sync/nodes/handlers.ts'
-import type { FollowedChannel } from '../ports/live.ts'
 import { createAcknowledged } from '../features/sync/acknowledged.ts'
 import { createClocks } from '../features/sync/clocks.ts'
 import { createFiller } from '../features/sync/fill.ts'
-import { createFollowing } from '../features/sync/replication.ts'
 import { syncHandlers } from '../features/sync/handlers.ts'
 import type { HostStanding } from '../features/sync/host.ts'
 import { syncChannel } from '../features/sync/live.ts'
+import { type NodeDeps, nodeHandlers } from '../features/sync/nodes/handlers.ts'
+import { createFollowing } from '../features/sync/replication.ts'
 import { streamHandlers } from '../features/sync/stream.ts'
+import { saidOf } from '../log/stored-authority.ts'
+import type { FollowedChannel } from '../ports/live.ts'
 import type { Closing } from './closing.ts'
 import type { Content } from './content.ts'
 import type { OpenedStore } from './store.ts'
@@ -47,7 +47,7 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
   })
   const ofForks: ((account: number, by: Did) => void)[] = []
   const channels: FollowedChannel[] = []
-  let letInAnew: NodeParts['letInAnew'] = () => Promise.reject(new VivimError('unavailable'))
+  let letInAnew: NodeDeps['letInAnew'] = () => Promise.reject(new VivimError('unavailable'))
   const standingOf = async (account: number, device: Did): Promise<HostStanding> => {
     const said = await saidOf(reader, account, keysOf(account).sealer)
     const found = listDevices(store.accountAt(account).did, said).devices.get(device)
@@ -68,7 +68,7 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
   const scopes = createScopes({ reader, keysOf })
   const syncing = syncHandlers({ reader, keysOf, accountOf, filler, scopes, acknowledged, clocks, accept })
   const news = { reader, keysOf, accountOf, scopes, changed: wakeups.next, lacking: filler.count }
-  const { keychain, accountParts } = store
+  const { keychain, accountDeps } = store
   return {
     acknowledged,
     clocks,
@@ -78,7 +78,7 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
     /** Has a channel speak over the connections to the nodes that this one follows, from the next one on. */
     speak: (channel: FollowedChannel): void => void channels.push(channel),
     /** Says how this node goes on under the key that another node let in. */
-    onLetInAnew: (how: NodeParts['letInAnew']): void => {
+    onLetInAnew: (how: NodeDeps['letInAnew']): void => {
       letInAnew = how
     },
     channel: syncChannel({
@@ -91,7 +91,7 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
       ...streamHandlers(news),
       ...nodeHandlers({
         ...{ reader, keysOf, following, accountOf, keychain, clock, random, accept, standingOf, peers: httpPeers, after },
-        device: accountParts.device,
+        device: accountDeps.device,
         letInAnew: (...asked) => letInAnew(...asked),
       }),
     },

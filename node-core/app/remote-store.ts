@@ -1,6 +1,7 @@
 /** The store as the main thread sees it: it reads by itself and writes through the writer's thread. */
+
+import type { Writer } from '../features/writer.ts'
 import type { Query, Reader, Transaction, Transactor } from '../ports/storage.ts'
-import type { Writer } from './workers/writer-core.ts'
 
 /**
  * Transactions that only write: their statements are gathered and run together. Reading inside one sees what was

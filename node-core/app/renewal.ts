@@ -3,7 +3,7 @@
  * and where it may let no devices in. Else when another node of the account lets it in anew, as it does a device that was revoked.
  */
 import type { Did } from '../contract/ids.ts'
-import { type AccountParts, rootKeyOf } from '../features/identity/accounts.ts'
+import { type AccountDeps, rootKeyOf } from '../features/identity/accounts.ts'
 import type { OpenAccount } from '../features/identity/keyring.ts'
 import { type RenewedDevice, renewByGrant, renewDevice } from '../features/identity/renew-device.ts'
 import { isForked } from '../log/forks.ts'
@@ -17,8 +17,8 @@ const ofTheNode = ['node', 'tls'] as const
 
 export type RenewedStore = Pick<OpenedStore, 'keychain' | 'keyring' | 'keysOf' | 'clock' | 'random'> &
   Pick<OpenedStore, 'first' | 'opened' | 'accountAt' | 'onFork' | 'failed'> & {
-    reader: AccountParts['reader']
-    writer: AccountParts['writer']
+    reader: AccountDeps['reader']
+    writer: AccountDeps['writer']
     logger: Pick<OpenedStore['logger'], 'info'>
   }
 export interface RenewedNodes extends Pick<Nodes, 'onForked' | 'onLetInAnew'> {

@@ -5,18 +5,18 @@ import { openSqliteReader } from '../adapters/storage-sqlite/reader.ts'
 import type { Config } from '../config.ts'
 import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
-import type { Logger } from '../http/problems.ts'
-import { type AccountParts, createAccount, openAccounts } from '../features/identity/accounts.ts'
-import { createKeyring, type OpenAccount } from '../features/identity/keyring.ts'
-import { createWakeups, type Tail } from '../log/consumer.ts'
 import { integrityOf } from '../features/admin/integrity.ts'
-import { createPace } from '../features/admin/work-policy.ts'
-import { remoteTransactor } from './remote-store.ts'
 import type { Integrity } from '../features/admin/status.ts'
-import { startWriter } from './workers/spawn.ts'
+import { createPace } from '../features/admin/work-policy.ts'
+import { type AccountDeps, createAccount, openAccounts } from '../features/identity/accounts.ts'
+import { createKeyring, type OpenAccount } from '../features/identity/keyring.ts'
+import type { Logger } from '../http/problems.ts'
+import { createWakeups, type Tail } from '../log/consumer.ts'
 import type { Keychain } from '../ports/keychain.ts'
-import type { WriterNews } from './workers/writer.ts'
 import type { Closing } from './closing.ts'
+import { remoteTransactor } from './remote-store.ts'
+import { startWriter } from './workers/spawn.ts'
+import type { WriterNotification } from './workers/writer.ts'
 
 export interface StoreOptions {
   keychain: Keychain
@@ -42,7 +42,7 @@ export async function openStore(config: Config, { keychain, logger, onStart }: S
   let integrity: Integrity = { state: 'sound', checked: null, problems: [] }
   let generation = 0
 
-  const { writer, closed } = await startWriter(config.dataDirectory, (news: WriterNews) => {
+  const { writer, closed } = await startWriter(config.dataDirectory, (news: WriterNotification) => {
     if (news.news === 'commit') {
       generation++
       wakeups.wake(news.account)
@@ -60,12 +60,12 @@ export async function openStore(config: Config, { keychain, logger, onStart }: S
   closing.push(() => reader[Symbol.asyncDispose]())
 
   const keyring = createKeyring(random)
-  const accountParts: AccountParts = {
+  const accountDeps: AccountDeps = {
     ...{ reader, keychain, clock, random, writer },
     device: { name: config.deviceName, kind: config.deviceKind },
   }
-  const { opened, missing } = await openAccounts(accountParts)
-  if (opened.length === 0) opened.push(await createAccount(accountParts))
+  const { opened, missing } = await openAccounts(accountDeps)
+  if (opened.length === 0) opened.push(await createAccount(accountDeps))
   if (missing.length > 0) logger.error({ accounts: missing.length }, 'accounts whose keys are not in the keychain stay closed')
   for (const account of opened) keyring.open(account)
   const first = opened[0]
@@ -84,7 +84,7 @@ export async function openStore(config: Config, { keychain, logger, onStart }: S
   return {
     ...{ config, logger, keychain, clock, random, after, started },
     ...{ writer, append, accept, write, reader, transactor: remoteTransactor(reader, writer) },
-    ...{ keyring, keysOf, accountParts, opened, missing, first },
+    ...{ keyring, keysOf, accountDeps, opened, missing, first },
     accountOf: (did: Did): OpenAccount => keyring.get(did),
     accountAt: (id: number): OpenAccount => keyring.get(id),
     wakeups,

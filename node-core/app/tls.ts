@@ -30,7 +30,7 @@ export interface NodeTls extends Tls {
 /** What the configuration asks for; undefined where it asks for none. */
 export async function openTls(
   { tlsCert, tlsKey, localTls }: Pick<Config, 'tlsCert' | 'tlsKey' | 'localTls'>,
-  parts: LocalTlsParts,
+  parts: LocalTlsDeps,
 ): Promise<NodeTls | undefined> {
   if (tlsCert !== undefined && tlsKey !== undefined) return await tlsOfFiles({ cert: tlsCert, key: tlsKey }, parts)
   return localTls ? await tlsOfOwn(parts) : undefined
@@ -55,7 +55,7 @@ export async function tlsOfFiles(
   })
 }
 
-export interface LocalTlsParts {
+export interface LocalTlsDeps {
   keychain: Keychain
   /** The device of the store's first account: one keychain may serve several stores. */
   owner: Did
@@ -70,7 +70,7 @@ export interface LocalTlsParts {
 }
 
 /** A certificate by the node's own authority, for every private address that the machine has. */
-export async function tlsOfOwn(parts: LocalTlsParts): Promise<NodeTls> {
+export async function tlsOfOwn(parts: LocalTlsDeps): Promise<NodeTls> {
   const { keychain, clock, random, after, onError, names = machineNames } = parts
   const { makeLeaf, makeRoot, packRoot, unpackRoot } = await import('../adapters/x509/certificates.ts')
   const entry = `tls:${parts.owner}`
@@ -120,9 +120,9 @@ function watched(
     } catch (error) {
       onError(error)
     }
-    if (!closed) callOff = after(pace, () => void again())
+    if (!closed) cancelTimer = after(pace, () => void again())
   }
-  let callOff = after(pace, () => void again())
+  let cancelTimer = after(pace, () => void again())
   return {
     get pair() {
       return pair
@@ -133,7 +133,7 @@ function watched(
     follow: (changed) => void followers.push(changed),
     close() {
       closed = true
-      callOff()
+      cancelTimer()
     },
   }
 }

@@ -4,8 +4,8 @@ import type { ImportJobs } from '../features/imports/jobs.ts'
 import { listenTo } from '../features/imports/watching/changes.ts'
 import { watchingHandlers } from '../features/imports/watching/handlers.ts'
 import { createWatching } from '../features/imports/watching/watching.ts'
-import { recogniseFiles } from './workers/spawn.ts'
 import type { OpenedStore } from './store.ts'
+import { recogniseFiles } from './workers/spawn.ts'
 
 export function createFolderWatching(store: OpenedStore, jobs: ImportJobs) {
   const { config, reader, keysOf, keyring, accountOf, clock, pace, after, write } = store

@@ -3,9 +3,9 @@
  * read for as long as its owner lives. Types and fields may be added; none may change its meaning.
  */
 import { z } from 'zod'
+import { isTextUpdate } from '../text/update.ts'
 import { longestTag, sources } from './content.ts'
 import { didPattern } from './ids.ts'
-import { isTextUpdate } from '../text/update.ts'
 
 /** The longest text of a unit that may be edited, in UTF-16 code units: it is said in every part of its document. */
 export const longestEdited = 20_000

@@ -16,7 +16,7 @@ describe('reasons of an import', () => {
   })
 
   it('are all given somewhere', () => {
-    const sources = globSync('{imports,library,node}/**/*.ts', { cwd: root })
+    const sources = globSync('{features,app}/**/*.ts', { cwd: root })
       .filter((path) => !path.endsWith('.test.ts'))
       .map((path) => readFileSync(join(root, path), 'utf8'))
       .join()

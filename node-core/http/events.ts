@@ -100,10 +100,10 @@ class Source {
     if (this.#ready) return Promise.resolve(this.#ready)
     return new Promise((resolve) => {
       const stop = () => this.#wake('stopped')
-      const callOff = this.#after(milliseconds, () => this.#wake('silence'))
+      const cancelTimer = this.#after(milliseconds, () => this.#wake('silence'))
       this.#signal.addEventListener('abort', stop, { once: true })
       this.#wake = (arrived) => {
-        callOff()
+        cancelTimer()
         this.#signal.removeEventListener('abort', stop)
         this.#wake = () => {}
         resolve(arrived)

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { VivimError } from '../contract/errors.ts'
 import { addressOf, type Method } from '../contract/method.ts'
 
-export interface InputParts {
+export interface InputDeps {
   readonly params: unknown
   readonly query: unknown
   readonly body: unknown
@@ -13,7 +13,7 @@ export interface InputParts {
 type Coerce = (value: unknown) => unknown
 
 /** Prepares, once, how a method's input is gathered; the result goes to `dispatch`, which parses it. */
-export function inputReader(method: Method): (parts: InputParts) => Record<string, unknown> {
+export function inputReader(method: Method): (parts: InputDeps) => Record<string, unknown> {
   const { pathFields, rest } = addressOf(method)
   const coercions = new Map(Object.entries(method.input.shape).map(([field, type]) => [field, coercion(type)]))
   const resumes = method.kind === 'events' && 'lastEventId' in method.input.shape

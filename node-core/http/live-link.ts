@@ -39,8 +39,8 @@ export function serveLink({ socket, stream, caller, encoding, channels, after, o
     if (gone.signal.aborted) return
     gone.abort(error)
     socket.close(liveCloseBase + error.status, error.code)
-    const callOff = after(PARTING, () => socket.terminate())
-    socket.once('close', callOff)
+    const cancelTimer = after(PARTING, () => socket.terminate())
+    socket.once('close', cancelTimer)
   }
   let together = false
   /** What is sent in one turn of the event loop leaves in one piece: each by itself would cost the system more than all else. */

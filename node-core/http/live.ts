@@ -37,18 +37,18 @@ export function createLive({ channels, sessions, check, stopping, after, logger,
     handleProtocols: (offered) => [liveProtocols.json, liveProtocols.cbor].find((one) => offered.has(one)) ?? false,
   })
   const links = new Map<ServedLink, SessionId>()
-  let callOff: (() => void) | undefined
+  let cancelTimer: (() => void) | undefined
   const beat = (): void => {
     for (const [link, session] of links) {
       if (sessions.lasts(session)) link.beat()
       else link.end(new VivimError('session-expired'))
     }
-    callOff = links.size > 0 ? after(liveHeartbeat, beat) : undefined
+    cancelTimer = links.size > 0 ? after(liveHeartbeat, beat) : undefined
   }
   stopping.addEventListener(
     'abort',
     () => {
-      callOff?.()
+      cancelTimer?.()
       for (const link of links.keys()) link.end(new VivimError('unavailable'))
     },
     { once: true },
@@ -76,7 +76,7 @@ export function createLive({ channels, sessions, check, stopping, after, logger,
         onFault: (type, error) => logger.error(faultOf(`live ${type}`, '', error), 'message failed'),
       })
       links.set(link, caller.session)
-      callOff ??= after(liveHeartbeat, beat)
+      cancelTimer ??= after(liveHeartbeat, beat)
       endWith(ended, link, opened)
       opened.once('close', () => links.delete(link))
     })

@@ -84,8 +84,8 @@ function handlerOf(name: string, method: Method, needs: RouteNeeds) {
   const gate = method.kind === 'events' ? streamGate(limits) : undefined
   const ask = (
     request: FastifyRequest,
-    circumstances: RequestCircumstances | { signal: AbortSignal; body: UploadBody | FilesBody },
-  ) => dispatch.call(name, read(request), request.caller, circumstances)
+    requestContext: RequestCircumstances | { signal: AbortSignal; body: UploadBody | FilesBody },
+  ) => dispatch.call(name, read(request), request.caller, requestContext)
 
   switch (method.kind) {
     case 'json':
@@ -109,18 +109,18 @@ function handlerOf(name: string, method: Method, needs: RouteNeeds) {
       }
     case 'download':
       return async (request: FastifyRequest, reply: FastifyReply) => {
-        const circumstances = new RequestCircumstances(request, reply, stopping)
+        const requestContext = new RequestCircumstances(request, reply, stopping)
         // `createDispatch` pairs download methods with handlers that answer a Download.
-        const download = (await ask(request, circumstances)) as Download
-        return sendDownload(request, reply, download, circumstances.signal)
+        const download = (await ask(request, requestContext)) as Download
+        return sendDownload(request, reply, download, requestContext.signal)
       }
     case 'events':
       return async (request: FastifyRequest, reply: FastifyReply) => {
         const leave = gate?.(request.caller.kind === 'session' ? request.caller.session : 'local')
         try {
-          const circumstances = new RequestCircumstances(request, reply, stopping)
-          const events = (await ask(request, circumstances)) as AsyncIterable<unknown>
-          await sendEvents(reply, events, circumstances.signal, after)
+          const requestContext = new RequestCircumstances(request, reply, stopping)
+          const events = (await ask(request, requestContext)) as AsyncIterable<unknown>
+          await sendEvents(reply, events, requestContext.signal, after)
           return reply
         } finally {
           leave?.()

@@ -216,11 +216,11 @@ export async function createHttp(needs: HttpNeeds): Promise<Http> {
     stopping.abort(new VivimError('unavailable'))
     const closed = [...ports, ...servers].map((server) => new Promise((resolve) => server.close(resolve)))
     for (const server of servers) server.closeIdleConnections()
-    const callOff = realAfter(grace, () => {
+    const cancelTimer = realAfter(grace, () => {
       for (const server of servers) server.closeAllConnections()
     })
     await Promise.all(closed)
-    callOff()
+    cancelTimer()
     await app.close()
   }
   return {

@@ -25,12 +25,12 @@ export interface Outcome {
  * cut, is taken from others only, who took it in before they knew of the cut: what was built on it could not follow. The
  * same holds for what follows a fork.
  */
-export type Makers = Did | 'any' | 'none'
+export type EventOrigin = Did | 'any' | 'none'
 /** One call, as every step of it needs it. */
 export interface Call {
   account: number
   sealer: Sealer
-  makers: Makers
+  makers: EventOrigin
 }
 
 /** Whether an event may be stored now. */

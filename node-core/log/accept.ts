@@ -24,9 +24,9 @@ import { prove, provesItself } from './run.ts'
 import { forkChain } from './split.ts'
 import { isAuthority, notePlace, settleCuts } from './stored-authority.ts'
 
-export type { Makers, Outcome } from './accept-judge.ts'
+export type { EventOrigin, Outcome } from './accept-judge.ts'
 
-export interface AcceptParts {
+export interface AcceptDeps {
   storage: Transactor
   projections: readonly Projection[]
   clock: Clock
@@ -56,7 +56,7 @@ const CALM: Step = { events: 1024, bytes: 1024 * 1024 }
 const NAMES = 4096
 
 /** A function that takes in an account's events in the order given, and answers for each. Errors: the store's, `quota-exceeded`. */
-export function createAccept(parts: AcceptParts) {
+export function createAccept(parts: AcceptDeps) {
   const authorities = new Map<number, KnownAuthority>()
   const unnamed = new Map<number, number>()
   /** Of the last transaction, without the wait for its turn and for the disk: fewer events would not shorten those. */

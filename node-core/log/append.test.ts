@@ -5,14 +5,14 @@ import { openStore, temporaryFolder } from '../../tests/kit/sqlite.ts'
 import { testStore } from '../../tests/kit/store.ts'
 import { MemoryKeychain } from '../adapters/keychain-memory/keychain.ts'
 import { openMemoryStorage } from '../adapters/storage-memory/storage.ts'
+import { createWriter } from '../app/workers/writer-core.ts'
 import { VivimError } from '../contract/errors.ts'
 import { didOf, privateKeyOf } from '../crypto/ed25519.ts'
 import { AesSealer } from '../crypto/seal.ts'
 import { phraseOf } from '../features/identity/accounts.ts'
 import { recoverAccount } from '../features/identity/recover-account.ts'
 import type { Storage, Transactor } from '../ports/storage.ts'
-import { createWriter } from '../app/workers/writer-core.ts'
-import { type Change, createLog, type LogParts } from './append.ts'
+import { type Change, createLog, type LogDeps } from './append.ts'
 import { parseEnvelope } from './envelope.ts'
 import type { Projection } from './projection.ts'
 import { logMigration } from './tables.ts'
@@ -25,7 +25,7 @@ const tagged = (tag: string): Change => ({
 })
 
 /** A log with one account and nothing projected but what the test asks for. */
-async function bareLog(parts: Partial<LogParts> = {}) {
+async function bareLog(parts: Partial<LogDeps> = {}) {
   const random = seededRandom(7)
   const storage = await openMemoryStorage({ migrations: [{ version: 1, name: 'log', sql: logMigration }] })
   const sealer = AesSealer.from({ current: 1, keys: new Map([[1, createSecretKey(random(32))]]) }, random)

@@ -19,7 +19,7 @@ import { unreportedForks } from './forks.ts'
 import { noteNames } from './names.ts'
 import type { Projection, StoredEvent, StoredPart } from './projection.ts'
 import { currentOf } from './rebuild.ts'
-import { sayAnew } from './redate.ts'
+import { reSign } from './redate.ts'
 import { isAuthority, notePlace, settleCuts } from './stored-authority.ts'
 
 /** An event to be made, its parts as values. */
@@ -42,7 +42,7 @@ export interface Signer {
   key: KeyObject
   sealer: Sealer
 }
-export interface LogParts {
+export interface LogDeps {
   storage: Transactor
   /** The device that signs for an account, by the account's local number; undefined where it is not open. */
   signer(account: number): Signer | undefined
@@ -65,7 +65,7 @@ export interface Log {
   reportForks(account: number): Promise<void>
   /**
    * Says anew what is dated later than `latest`, in one transaction; answers how many events there were. None where this node's
-   * device signs no more, or would not without them. See {@link sayAnew}.
+   * device signs no more, or would not without them. See {@link reSign}.
    */
   redate(account: number, latest: number): Promise<number>
   /** Lets go of what is remembered of an account's chain; called inside the transaction that stores others' events. */
@@ -100,7 +100,7 @@ const GROUP = 64
 const NAMES = 512
 
 /** Opens the log over a store. */
-export function createLog(parts: LogParts): Log {
+export function createLog(parts: LogDeps): Log {
   const chains = new Map<number, Chain>()
   const waiting: Waiting[] = []
   let running = false
@@ -215,7 +215,7 @@ export function createLog(parts: LogParts): Log {
             if (!said) throw new VivimError('internal')
             return said.id
           }
-          return sayAnew(tx, account, { latest, signer, random: parts.random, say })
+          return reSign(tx, account, { latest, signer, random: parts.random, say })
         })
         if (count > 0) parts.onCommit?.(account)
         return count

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { testStore } from '../../tests/kit/store.ts'
-import { createWakeups, follow, runFollower } from './consumer.ts'
+import { createWakeups, follow, runConsumer } from './consumer.ts'
 
 const conversation = (key: string) => ({ source: 'chatgpt' as const, key, title: key, messages: [] })
 
@@ -84,7 +84,7 @@ describe('a follower', () => {
         if (position === 3) throw new Error('cut off')
       },
     }
-    await expect(runFollower(tail, store.storage, failing, stop.signal)).rejects.toThrow('cut off')
+    await expect(runConsumer(tail, store.storage, failing, stop.signal)).rejects.toThrow('cut off')
     const going = {
       name: 'f',
       async handle({ position }: { position: number }) {
@@ -92,7 +92,7 @@ describe('a follower', () => {
         if (position === 4) stop.abort()
       },
     }
-    const running = runFollower(tail, store.storage, going, stop.signal)
+    const running = runConsumer(tail, store.storage, going, stop.signal)
     await append('b')
     await running
     expect(handled).toEqual([1, 2, 3, 3, 4])
@@ -100,7 +100,7 @@ describe('a follower', () => {
     // each has its own
     const other = { name: 'g', handle: async ({ position }: { position: number }) => void (position === 4 && again.abort()) }
     const again = new AbortController()
-    await runFollower(tail, store.storage, other, again.signal)
+    await runConsumer(tail, store.storage, other, again.signal)
     expect(await store.reader.all('SELECT name, position FROM follower ORDER BY name')).toEqual([
       { name: 'f', position: 4 },
       { name: 'g', position: 4 },

@@ -74,16 +74,16 @@ export async function* follow(
 }
 
 /** A named piece of work over the log. `handle` is idempotent: after a crash the last events come again. */
-export interface Follower {
+export interface Consumer {
   readonly name: string
   handle(event: StoredEvent, signal: AbortSignal): Promise<void>
 }
 
 /** Runs a follower from its checkpoint until the signal aborts; the checkpoint is saved after each event that was handled. */
-export async function runFollower(
+export async function runConsumer(
   tail: Tail,
   storage: Pick<Transactor, 'transaction'>,
-  follower: Follower,
+  follower: Consumer,
   signal: AbortSignal,
 ): Promise<void> {
   const row = await tail.reader.get<{ position: number }>('SELECT position FROM follower WHERE account = ? AND name = ?', [

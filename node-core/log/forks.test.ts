@@ -6,7 +6,7 @@ import { type MadeEvent, otherDevice } from '../../tests/kit/other-device.ts'
 import { eventsOf, secondNode } from '../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../tests/kit/store.ts'
 import { didOf } from '../crypto/ed25519.ts'
-import type { Makers } from './accept.ts'
+import type { EventOrigin } from './accept.ts'
 import { endOfChain, isForked } from './forks.ts'
 import { verifyLog } from './verify.ts'
 
@@ -23,7 +23,7 @@ afterEach(async () => {
 })
 
 const tag = (name: string) => [{ target: { conversation: new Uint8Array(16) }, tag: name, on: true }]
-const give = async (to: TestStore, events: readonly MadeEvent[], makers: Makers = 'none') =>
+const give = async (to: TestStore, events: readonly MadeEvent[], makers: EventOrigin = 'none') =>
   (await to.writer.accept(1, events, makers)).map(({ code, known }) => code ?? (known ? 'known' : 'stored'))
 /** A tagging behind an event, or the chain's beginning again. */
 const behind = (other: Other, before: MadeEvent | undefined, name: string): MadeEvent => {

@@ -19,7 +19,7 @@ import { type EndedChains, endChains, joinTails } from './redate-chains.ts'
 import { endOfPeriod } from './run.ts'
 import { isAuthority, settleCuts } from './stored-authority.ts'
 
-export interface RedateParts {
+export interface RedateDeps {
   /** Milliseconds: what is dated later is said anew, but for what lies in the same five minutes. */
   latest: number
   /** This node's device. */
@@ -52,7 +52,7 @@ const selectFirst =
  * Answers how many events were taken out. All happens in one transaction, however long: what a person wrote is in the log at
  * every moment. Projections are marked to be made anew. Errors: those of an append, `seal-broken`.
  */
-export async function sayAnew(tx: Transaction, account: number, parts: RedateParts): Promise<number> {
+export async function reSign(tx: Transaction, account: number, parts: RedateDeps): Promise<number> {
   const { signer, say } = parts
   // there every chain has a signature to end with
   const latest = endOfPeriod(parts.latest)
@@ -104,7 +104,7 @@ async function chunksOf(
   { position, type }: LateEvent,
   own: boolean,
   places: Places,
-  { signer: { sealer }, random }: RedateParts,
+  { signer: { sealer }, random }: RedateDeps,
 ): Promise<(SealedChunk | undefined)[]> {
   const chunks: (SealedChunk | undefined)[] = []
   for (const { digest, size, sealed } of await tx.all<StoredChunk>(selectChunks, chunksBetween(account, position, position))) {

@@ -1,5 +1,5 @@
 /** Another node's HTTP door, as a program with a session comes to it. Errors: `unavailable` where it cannot be reached. */
-export interface PeerDoor {
+export interface PeerTransport {
   /** Asks once; follows no redirects. `body`: sent by POST as CBOR; without one it is a GET. */
   ask(path: string, body: Uint8Array | undefined, signal: AbortSignal): Promise<{ status: number; body: Uint8Array }>
 }
@@ -15,7 +15,7 @@ export interface PeerLink {
 }
 
 /** A door that can be kept open. */
-export interface LiveDoor extends PeerDoor {
+export interface LiveDoor extends PeerTransport {
   /** Opens a live connection. Errors: `unavailable`, `unauthenticated`. */
   connect(signal: AbortSignal): Promise<PeerLink>
 }

@@ -9,7 +9,7 @@ import type { Did } from '../../node-core/contract/ids.ts'
 import type { Capability, SessionId } from '../../node-core/contract/method.ts'
 import { type Access, ask, type Fetch } from '../client.ts'
 import type { PairedDevice } from '../device/key.ts'
-import type { PairingParts, PendingPairing } from '../device/pairing.ts'
+import type { PairingDeps, PendingPairing } from '../device/pairing.ts'
 import type { Kept } from '../kept.ts'
 import { together } from '../together.ts'
 import { type KeptSession, makeKey, signChallenge } from './session-key.ts'
@@ -41,7 +41,7 @@ export interface Session extends Access {
   /** The device that this browser is, once it has signed in as one. */
   readonly device: Did | undefined
   /** For the screen on which this browser is paired. */
-  readonly pairing: PairingParts
+  readonly pairing: PairingDeps
   /**
    * Signs in with a link's secret, or with what this browser kept, or goes on with a pairing. Never throws: the standing says
    * how it went.
@@ -60,7 +60,7 @@ export interface Session extends Access {
 /** What an address brought: the secret of a sign-in link, or of a pairing. */
 export type Entry = { link: string } | { pair: string }
 
-export interface SessionParts {
+export interface SessionDeps {
   fetch: Fetch
   /** Where the session of a link is kept. */
   store: Kept<KeptSession>
@@ -72,7 +72,7 @@ export interface SessionParts {
   name: string
 }
 
-export function createSession({ fetch, store, device, pending, name }: SessionParts): Session {
+export function createSession({ fetch, store, device, pending, name }: SessionDeps): Session {
   let standing: Standing = { state: 'starting' }
   let token: string | undefined
   let id: SessionId | undefined

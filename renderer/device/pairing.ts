@@ -23,7 +23,7 @@ export interface PendingPairing {
   readonly claimed?: { readonly ticket: string; readonly account: Did; readonly instance: Did }
 }
 
-export interface PairingParts {
+export interface PairingDeps {
   readonly fetch: Fetch
   readonly pending: Kept<PendingPairing>
   readonly device: Kept<PairedDevice>
@@ -37,7 +37,7 @@ const pace = 1500
  * nothing is kept; `other-account` where this browser is a device of another account; `device-forked` where the key was in use
  * twice, as it is kept from then on; `unavailable`, after which it can be tried again.
  */
-export async function claim({ fetch, pending, device: known }: PairingParts, asked: PendingPairing): Promise<PendingPairing> {
+export async function claim({ fetch, pending, device: known }: PairingDeps, asked: PendingPairing): Promise<PendingPairing> {
   const { keys, name, kind, secret } = asked
   const { did: device, encryption } = keys
   await pending.save(asked)
@@ -65,7 +65,7 @@ export async function claim({ fetch, pending, device: known }: PairingParts, ask
  * node answers. Errors: `pairing-invalid` where it is over; the signal's reason.
  */
 export async function follow(
-  parts: PairingParts,
+  parts: PairingDeps,
   asked: PendingPairing & Required<Pick<PendingPairing, 'claimed'>>,
   heard: (answers: boolean) => void,
   signal: AbortSignal,

@@ -3,7 +3,7 @@ import { VivimError } from '../../node-core/contract/errors.ts'
 import { grantIntent, type Intent, type Signer, signNext } from './chain.ts'
 import type { Outbox } from './outbox.ts'
 
-export interface AppendParts {
+export interface AppendDeps {
   readonly outbox: Outbox
   readonly signer: Signer
   /** Milliseconds by this browser's clock. */
@@ -16,7 +16,7 @@ export interface AppendParts {
  * lock of exchanges. Errors: `unavailable` before the node was asked once under this key, as nobody here knows how far its
  * chain goes; `storage-full`.
  */
-export async function append({ outbox, signer, now, random }: AppendParts, intents: readonly Intent[]): Promise<void> {
+export async function append({ outbox, signer, now, random }: AppendDeps, intents: readonly Intent[]): Promise<void> {
   let standing = await outbox.standing()
   if (standing.by !== signer.did) throw new VivimError('unavailable')
   for (const intent of standing.own ? intents : [grantIntent(signer), ...intents]) {

@@ -11,7 +11,7 @@ import { type Ended, hasEnded, noteEnds, noteIn } from './ended.ts'
 import { readEvent } from './incoming.ts'
 import type { Outbox } from './outbox.ts'
 
-export interface EraseParts {
+export interface EraseDeps {
   readonly call: Call
   readonly outbox: Outbox
   readonly signer: Signer
@@ -19,7 +19,7 @@ export interface EraseParts {
 }
 
 /** Erases what events that came from the node say is deleted, or own ones whose parts it has no more. Errors: the node's. */
-export async function eraseEnded(parts: EraseParts, events: readonly SignedEvent[]): Promise<void> {
+export async function eraseEnded(parts: EraseDeps, events: readonly SignedEvent[]): Promise<void> {
   const { outbox, signer } = parts
   const ended: Ended = new Map()
   const gone = new Set<number>()
@@ -35,7 +35,7 @@ export async function eraseEnded(parts: EraseParts, events: readonly SignedEvent
 }
 
 /** A note's parts also go where another event says the same: a node that lost that one needs them again. */
-async function isSaidElsewhere({ call, signal }: EraseParts, event: ChainEvent): Promise<boolean> {
+async function isSaidElsewhere({ call, signal }: EraseDeps, event: ChainEvent): Promise<boolean> {
   const note = noteIn(event)
   if (!note) return false
   try {

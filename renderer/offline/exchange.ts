@@ -16,7 +16,7 @@ import { alone, type Held, type Holder } from './held.ts'
 import { readEvent, rootOf } from './incoming.ts'
 import type { Outbox } from './outbox.ts'
 
-export interface ExchangeParts {
+export interface ExchangeDeps {
   readonly call: Call
   readonly held: Held
   readonly outbox: Outbox
@@ -49,7 +49,7 @@ const mostRounds = 5
  * Errors: the node's, `device-forked` where it takes nothing more under this device's key; what waits then goes on waiting.
  * Called by one page at a time.
  */
-export async function exchange(parts: ExchangeParts): Promise<Exchanged> {
+export async function exchange(parts: ExchangeDeps): Promise<Exchanged> {
   const { call, held, outbox, signer, signal } = parts
   const touched = new Set<Holder>()
   let everything = false
@@ -172,7 +172,7 @@ function followed(before: Standing, answer: SyncAnswer, own: string): Standing {
  * signed stays its own; where this browser knows of none, the node does.
  */
 async function beginning(
-  { call, outbox, signer, signal }: ExchangeParts,
+  { call, outbox, signer, signal }: ExchangeDeps,
   before: Standing,
 ): Promise<{ standing: Standing; clock: Record<string, number> }> {
   const { heads } = await call(sync['sync.heads'], {}, signal)
@@ -188,7 +188,7 @@ async function beginning(
  * same, of the same notes and tags, so that nothing is there twice where some of it did arrive. Errors: `unavailable` where
  * the new grant is not at hand.
  */
-async function signAnew(parts: ExchangeParts, before: Standing): Promise<Standing> {
+async function signAnew(parts: ExchangeDeps, before: Standing): Promise<Standing> {
   const { call, outbox, signer, signal } = parts
   const { heads } = await call(sync['sync.heads'], {}, signal)
   const there = new Set(heads.map(({ id }) => digestIn(id)))
@@ -204,7 +204,7 @@ async function signAnew(parts: ExchangeParts, before: Standing): Promise<Standin
 }
 
 /** Signs changes one behind the other; a chain that has not begun begins with its grant. */
-async function signAll({ signer, now, random }: ExchangeParts, from: Standing, changes: readonly Intent[]) {
+async function signAll({ signer, now, random }: ExchangeDeps, from: Standing, changes: readonly Intent[]) {
   const events: ChainEvent[] = []
   let standing = from
   for (const { type, parts, shown } of from.own || changes.length === 0 ? changes : [grantIntent(signer), ...changes]) {
@@ -226,7 +226,7 @@ const isDatedAnew = ({ seen: [seen] }: Standing, answer: SyncAnswer): answer is 
  * Goes on from what the node holds now: what this device had given it, it has said itself. What waits is signed once more, or its
  * time would be ahead for ever.
  */
-async function goOnAnew(parts: ExchangeParts, before: Standing, newest: number): Promise<Standing> {
+async function goOnAnew(parts: ExchangeDeps, before: Standing, newest: number): Promise<Standing> {
   const { call, outbox, signer, signal } = parts
   const { heads } = await call(sync['sync.heads'], {}, signal)
   const waiting = (await outbox.waiting()).filter(isChange)
@@ -247,7 +247,7 @@ function placesIn(heads: SyncHeads['heads'], own: string): Pick<Standing, 'heads
  * The newest number, at most `from`, under which the node holds this device's own event; undefined where that cannot be told,
  * as what comes before is not here any more.
  */
-async function sharedUpTo({ call, outbox, signer, signal }: ExchangeParts, from: number): Promise<number | undefined> {
+async function sharedUpTo({ call, outbox, signer, signal }: ExchangeDeps, from: number): Promise<number | undefined> {
   for (let seq = from; seq > 0; seq--) {
     const own = await outbox.at(seq)
     if (!own) return undefined
@@ -266,7 +266,7 @@ const digestIn = (id: EventId): string => toBase64url(CID.parse(id).multihash.di
  * that goes away by waiting.
  */
 async function amend(
-  parts: ExchangeParts,
+  parts: ExchangeDeps,
   failed: ChainEvent,
   { code, detail }: SyncAnswer['rejected'][number],
   nodeTime: number | undefined,

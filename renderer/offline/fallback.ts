@@ -11,7 +11,7 @@ import type { Held } from './held.ts'
 import { followed } from './held-note.ts'
 import { inTime } from './in-time.ts'
 
-export interface FallbackParts {
+export interface FallbackDeps {
   readonly base: Client
   readonly held: Held
   /** What can be answered or done without the node. */
@@ -29,7 +29,7 @@ export interface FallbackParts {
 /** The node has so long to answer what can be answered here too, in milliseconds. */
 export const patience = 5000
 
-export function withFallback({ base, held, here, isAway, ...told }: FallbackParts): Client {
+export function withFallback({ base, held, here, isAway, ...told }: FallbackDeps): Client {
   return {
     ...base,
     async call<M extends Method>(method: M, input: z.input<M['input']>, signal?: AbortSignal): Promise<Output<M>> {

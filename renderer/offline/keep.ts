@@ -17,7 +17,7 @@ const pinnedAtMost = 200
 /** A conversation beyond so many units is read with the node alone. */
 const mostUnits = 20_000
 
-export interface KeepParts {
+export interface KeepDeps {
   readonly call: Call
   readonly listen: Client['listen']
   readonly held: Held
@@ -33,7 +33,7 @@ export interface KeepParts {
 }
 
 /** Brings what is missing or outdated. Answers whether anything changed. Errors: the node's. */
-export async function keepUp(parts: KeepParts): Promise<boolean> {
+export async function keepUp(parts: KeepDeps): Promise<boolean> {
   const { call, listen, held, budget, kept, read, signal } = parts
   if (parts.notes) await keepAlone(parts)
   const list = (input: { starred?: true; limit: number }) => call(conversations['conversations.list'], input, signal)
@@ -67,7 +67,7 @@ export async function keepUp(parts: KeepParts): Promise<boolean> {
 }
 
 /** They are few and a person's own: all of them are held. */
-async function keepAlone(parts: FetchParts): Promise<void> {
+async function keepAlone(parts: FetchDeps): Promise<void> {
   const written = await all((more) => parts.call(notes['notes.list'], { alone: true, limit: 200, ...more }, parts.signal))
   const documents = await fetchDocuments(parts, alone, written)
   await parts.held.putAlone({ notes: written, documents }).catch((error: unknown) => {
@@ -86,10 +86,10 @@ async function differs(held: Held, summary: Summary): Promise<boolean> {
   return JSON.stringify(shown) !== JSON.stringify(summary)
 }
 
-type FetchParts = Pick<KeepParts, 'call' | 'listen' | 'held' | 'signal'>
+type FetchDeps = Pick<KeepDeps, 'call' | 'listen' | 'held' | 'signal'>
 
 /** A conversation with everything on its active path; undefined where it is gone or too long. */
-async function fetchWhole(parts: FetchParts, id: ConversationId): Promise<Whole | undefined> {
+async function fetchWhole(parts: FetchDeps, id: ConversationId): Promise<Whole | undefined> {
   const { call, signal } = parts
   try {
     const head = await call(conversations['conversations.get'], { conversation: id }, signal)
@@ -109,7 +109,7 @@ async function fetchWhole(parts: FetchParts, id: ConversationId): Promise<Whole 
 const mostDocuments = 50
 
 async function fetchDocuments(
-  { listen, held, signal }: FetchParts,
+  { listen, held, signal }: FetchDeps,
   of: Holder,
   written: readonly Note[],
 ): Promise<Whole['documents']> {

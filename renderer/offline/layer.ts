@@ -28,7 +28,7 @@ import { keepUp } from './keep.ts'
 import { outboxOf, type Refused } from './outbox.ts'
 import { writesOf } from './writes.ts'
 
-export interface LayerParts {
+export interface LayerDeps {
   readonly base: Client
   readonly device: PairedDevice
   readonly now: () => number
@@ -61,7 +61,7 @@ export interface Layer {
 /** One page brings what is to be held at a time. */
 const keepLock = 'vivim-held-keep'
 
-export async function openLayer(parts: LayerParts): Promise<Layer> {
+export async function openLayer(parts: LayerDeps): Promise<Layer> {
   const { base, device, now, random, storage, locks, sendLater, before, told } = parts
   const database = await openDatabase(random)
   const held = heldOf(database)

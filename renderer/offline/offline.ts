@@ -34,7 +34,7 @@ export interface Offline {
 }
 export type { Figures, Refused, Shown }
 
-export interface OfflineParts {
+export interface OfflineDeps {
   readonly base: Client
   readonly device: Kept<PairedDevice>
   /** Whether the person wants it. */
@@ -46,7 +46,7 @@ export interface OfflineParts {
   readonly erase: () => Promise<void>
 }
 
-export function createOffline({ base, device, wanted, load, install, erase }: OfflineParts): Offline {
+export function createOffline({ base, device, wanted, load, install, erase }: OfflineDeps): Offline {
   let standing: Standing = { state: 'off', figures: undefined, version: 0, lost: [] }
   let layer: Promise<Layer | undefined> = Promise.resolve(undefined)
   const listeners = new Set<() => void>()

@@ -30,7 +30,7 @@ import { findNote } from './held-note.ts'
 import { joined, merged } from './note-document.ts'
 import { heldSnippet, snippetId } from './snippet.ts'
 
-export interface WriteParts {
+export interface WriteDeps {
   readonly account: Did
   readonly held: Held
   /** Signs changes and keeps them until the node has them. */
@@ -41,7 +41,7 @@ export interface WriteParts {
 type TargetId = ConversationId | MessageId | UnitId
 
 /** One function per method that can be done here. What needs the node, as deleting does, is not among them. */
-export function writesOf({ account, held, append, now, random }: WriteParts): ReadonlyMap<Method, Answer> {
+export function writesOf({ account, held, append, now, random }: WriteDeps): ReadonlyMap<Method, Answer> {
   const writes = new Map<Method, Answer>()
   const add = <M extends Method>(method: M, write: (input: z.output<M['input']>) => Promise<Output<M>>) =>
     writes.set(method, async (input) => await write(method.input.parse(input) as z.output<M['input']>))

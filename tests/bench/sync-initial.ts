@@ -5,8 +5,8 @@
  */
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { type OutboundDeps, syncOnce, unknownPeer } from '../../node-core/features/sync/outbound.ts'
 import type { Incoming } from '../../node-core/log/accept-check.ts'
-import { type OutboundParts, syncOnce, unknownPeer } from '../../node-core/features/sync/outbound.ts'
 import { runFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
@@ -56,7 +56,7 @@ async function pulled(source: SyncSource, directory: string) {
   await using node = await openSyncing(source, directory)
   const { accept } = node.parts
   const events: Incoming[] = []
-  const parts: OutboundParts = {
+  const parts: OutboundDeps = {
     ...node.parts,
     async accept(...call) {
       events.push(...call[1])

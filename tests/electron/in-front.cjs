@@ -71,8 +71,8 @@ const closeOpen = () => {
 }
 replace(Menu.prototype, {
   /** @this {Electron.Menu} @param {Electron.PopupOptions} [options] */
-  popup({ callback } = {}) {
-    open = { menu: this, closed: () => callback?.() }
+  popup(options = {}) {
+    open = { menu: this, closed: () => options.callback?.() }
     this.emit('menu-will-show')
   },
   closePopup: closeOpen,

@@ -11,13 +11,13 @@ import { type Capability, capabilities, type FilesBody, type Handlers, type Meth
 import { didOf } from '../../node-core/crypto/ed25519.ts'
 import { signFor } from '../../node-core/crypto/signing.ts'
 import { createDispatch } from '../../node-core/dispatch.ts'
+import { deviceProofBytes } from '../../node-core/features/sessions/device-proofs.ts'
+import { createSessions, type SessionStore } from '../../node-core/features/sessions/index.ts'
 import type { After } from '../../node-core/http/events.ts'
 import { localAddress } from '../../node-core/http/local.ts'
 import { createHttp, type HttpConfig } from '../../node-core/http/server.ts'
 import type { LiveChannel } from '../../node-core/ports/live.ts'
 import type { Tls } from '../../node-core/ports/tls.ts'
-import { deviceProofBytes } from '../../node-core/features/sessions/device-proofs.ts'
-import { createSessions, type SessionStore } from '../../node-core/features/sessions/index.ts'
 import { fakeClock, seededRandom } from './clock.ts'
 
 export const newDid = (): Did => didOf(generateKeyPairSync('ed25519').publicKey)

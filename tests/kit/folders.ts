@@ -1,12 +1,12 @@
 /** Watched folders over a test store, in a time that a test owns. */
 import { lstat } from 'node:fs/promises'
 import { VivimError } from '../../node-core/contract/errors.ts'
+import { createPace } from '../../node-core/features/admin/work-policy.ts'
 import type { StartImport } from '../../node-core/features/imports/job.ts'
 import type { ImportJobs } from '../../node-core/features/imports/jobs.ts'
 import { listImports } from '../../node-core/features/imports/records.ts'
 import { recogniseFile } from '../../node-core/features/imports/watching/recognise.ts'
 import { createWatching } from '../../node-core/features/imports/watching/watching.ts'
-import { createPace } from '../../node-core/features/admin/work-policy.ts'
 import type { FakeClock } from './clock.ts'
 import type { TestStore } from './store.ts'
 

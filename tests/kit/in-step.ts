@@ -5,21 +5,21 @@ import { sync } from '../../node-core/contract/api/sync.ts'
 import { toProblem } from '../../node-core/contract/errors.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { capabilities } from '../../node-core/contract/method.ts'
-import { repeatRevocations } from '../../node-core/features/devices/repeat-revocations.ts'
 import { createDispatch } from '../../node-core/dispatch.ts'
+import { repeatRevocations } from '../../node-core/features/devices/repeat-revocations.ts'
 import { rootKeyOf } from '../../node-core/features/identity/accounts.ts'
 import { awaitedFiles } from '../../node-core/features/library/files/awaited-files.ts'
 import { createScopes } from '../../node-core/features/library/scopes.ts'
-import type { PeerDoor } from '../../node-core/ports/peer-transport.ts'
 import type { Acknowledged } from '../../node-core/features/sync/acknowledged.ts'
 import { type Clocks, createClocks } from '../../node-core/features/sync/clocks.ts'
 import { createFiller, type Filler } from '../../node-core/features/sync/fill.ts'
-import type { FillPeerParts } from '../../node-core/features/sync/fill-peer.ts'
+import type { FillPeerDeps } from '../../node-core/features/sync/fill-peer.ts'
 import { syncHandlers } from '../../node-core/features/sync/handlers.ts'
 import { merkleRoot } from '../../node-core/features/sync/merkle.ts'
-import type { OutboundParts } from '../../node-core/features/sync/outbound.ts'
+import type { OutboundDeps } from '../../node-core/features/sync/outbound.ts'
 import { syncPeer } from '../../node-core/features/sync/peer.ts'
 import { readHeld } from '../../node-core/features/sync/read.ts'
+import type { PeerTransport } from '../../node-core/ports/peer-transport.ts'
 import type { TestStore } from './store.ts'
 
 export const handlersOf = (store: TestStore, acknowledged?: Acknowledged, scopes = scopesOf(store)) =>
@@ -71,7 +71,7 @@ export function fillerOf(store: TestStore): Filler {
   return filler
 }
 /** What a store needs to fill itself and the one behind a door. */
-export const fillOf = (store: TestStore, door: PeerDoor): FillPeerParts => ({
+export const fillOf = (store: TestStore, door: PeerTransport): FillPeerDeps => ({
   account: { id: store.account.id, did: store.account.did },
   filler: fillerOf(store),
   peer: syncPeer(door),
@@ -82,7 +82,7 @@ export function doorOf(
   store: TestStore,
   granted: readonly (typeof capabilities)[number][] = capabilities,
   device?: Did,
-): PeerDoor {
+): PeerTransport {
   const dispatch = createDispatch(sync, handlersOf(store), { checkOutputs: true })
   const caller = {
     kind: 'session' as const,
@@ -116,7 +116,7 @@ const bytesAsText = (_: string, value: unknown) =>
   value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64url') : value
 
 /** What a store needs to sync with the one behind a door. */
-export const outboundOf = (store: TestStore, door: PeerDoor): OutboundParts => ({
+export const outboundOf = (store: TestStore, door: PeerTransport): OutboundDeps => ({
   reader: store.reader,
   account: { id: store.account.id, sealer: store.keys.sealer },
   accept: (...call) => store.writer.accept(...call),

@@ -1,14 +1,14 @@
 /** Import jobs over a test store, run in the test's own thread, with real staged files in a folder. */
 
+import { openStaging } from '../../node-core/app/files.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { ExportSource } from '../../node-core/features/imports/formats/format.ts'
+import { createIntake } from '../../node-core/features/imports/intake/intake.ts'
+import { countItems, isTakenBack } from '../../node-core/features/imports/intake/reads.ts'
 import type { StartImport } from '../../node-core/features/imports/job.ts'
 import { createImportJobs, type ImportJobs } from '../../node-core/features/imports/jobs.ts'
 import { openSource } from '../../node-core/features/imports/reading/source.ts'
 import { runImport } from '../../node-core/features/imports/run.ts'
-import { openStaging } from '../../node-core/app/files.ts'
-import { createIntake } from '../../node-core/features/imports/intake/intake.ts'
-import { countItems, isTakenBack } from '../../node-core/features/imports/intake/reads.ts'
 import type { TestStore } from './store.ts'
 
 export interface TestJobsOptions {

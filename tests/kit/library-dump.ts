@@ -4,8 +4,8 @@
  */
 import type { ConversationId, Cursor } from '../../node-core/contract/ids.ts'
 import { toBase32 } from '../../node-core/contract/ids.ts'
-import { usedIn } from '../../node-core/features/library/files/blob-uses.ts'
 import { openNames } from '../../node-core/features/library/facets/facets.ts'
+import { usedIn } from '../../node-core/features/library/files/blob-uses.ts'
 import { openHead, openTree } from '../../node-core/features/library/store/rows.ts'
 import { states } from '../../node-core/features/library/store/tables.ts'
 import type { TestStore } from './store.ts'

@@ -1,9 +1,9 @@
 /** A store behind a door on a real socket, with its live channel. */
 import type { Capability } from '../../node-core/contract/method.ts'
-import { createWakeups } from '../../node-core/log/consumer.ts'
-import type { LiveChannel } from '../../node-core/ports/live.ts'
 import { syncChannel } from '../../node-core/features/sync/live.ts'
 import { streamHandlers } from '../../node-core/features/sync/stream.ts'
+import { createWakeups } from '../../node-core/log/consumer.ts'
+import type { LiveChannel } from '../../node-core/ports/live.ts'
 import { openDoor } from './door.ts'
 import { fillerOf, handlersOf, scopesOf } from './in-step.ts'
 import { openLive } from './live.ts'

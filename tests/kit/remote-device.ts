@@ -6,11 +6,11 @@ import type { Did } from '../../node-core/contract/ids.ts'
 import { didOf, privateKeyOf } from '../../node-core/crypto/ed25519.ts'
 import { signGrant } from '../../node-core/crypto/grants.ts'
 import { signFor } from '../../node-core/crypto/signing.ts'
+import { deviceProofBytes } from '../../node-core/features/sessions/device-proofs.ts'
 import { chunkOf, encodeValue } from '../../node-core/log/chunk.ts'
 import { digestOf } from '../../node-core/log/cid.ts'
 import { decode } from '../../node-core/log/dag-cbor-read.ts'
 import { parseEnvelope, type SignedEnvelope, signEnvelope } from '../../node-core/log/envelope.ts'
-import { deviceProofBytes } from '../../node-core/features/sessions/device-proofs.ts'
 import type { PlainHttp } from './plain-http.ts'
 
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64url')

@@ -1,20 +1,20 @@
 /** A node without threads and doors, for tests of what it keeps: store, account, blobs, library and intake. */
 
+import { readWhole } from '../../node-core/app/files.ts'
+import { createWriter } from '../../node-core/app/workers/writer-core.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
-import { type AccountParts, createAccount, openAccounts } from '../../node-core/features/identity/accounts.ts'
+import { type AccountDeps, createAccount, openAccounts } from '../../node-core/features/identity/accounts.ts'
 import { createKeyring, type OpenAccount } from '../../node-core/features/identity/keyring.ts'
+import { createIntake } from '../../node-core/features/imports/intake/intake.ts'
 import { createLibrary } from '../../node-core/features/library/reading/read.ts'
 import type { Blobs } from '../../node-core/ports/blobs.ts'
 import type { RandomBytes } from '../../node-core/ports/clock.ts'
 import type { Intake } from '../../node-core/ports/intake.ts'
 import type { Keychain } from '../../node-core/ports/keychain.ts'
 import type { Storage } from '../../node-core/ports/storage.ts'
-import { readWhole } from '../../node-core/app/files.ts'
-import { createIntake } from '../../node-core/features/imports/intake/intake.ts'
-import { createWriter } from '../../node-core/app/workers/writer-core.ts'
 import { fakeClock } from './clock.ts'
 
-export interface SmallNodeParts {
+export interface SmallNodeDeps {
   storage: Storage
   keychain: Keychain
   random: RandomBytes
@@ -22,13 +22,13 @@ export interface SmallNodeParts {
 }
 
 /** Opens the store's accounts, or makes the first one. */
-export async function smallNode({ storage, keychain, random, blobs: open }: SmallNodeParts) {
+export async function smallNode({ storage, keychain, random, blobs: open }: SmallNodeDeps) {
   const clock = fakeClock()
   const keyring = createKeyring(random)
   const blobs = await open((did) => keyring.get(did))
   const readBlob = (owner: Did, id: string) => readWhole(blobs, owner, id)
   const writer = createWriter({ storage, clock, random, readBlob, onCommit: () => {} })
-  const parts: AccountParts = { reader: storage, writer, keychain, clock, random, device: { name: 'test', kind: 'server' } }
+  const parts: AccountDeps = { reader: storage, writer, keychain, clock, random, device: { name: 'test', kind: 'server' } }
   const { opened } = await openAccounts(parts)
   if (opened.length === 0) opened.push(await createAccount(parts))
   for (const account of opened) keyring.open(account)
@@ -38,7 +38,7 @@ export async function smallNode({ storage, keychain, random, blobs: open }: Smal
 
   return {
     account,
-    accountParts: parts,
+    accountDeps: parts,
     blobs,
     clock,
     keyring,

@@ -2,6 +2,9 @@
 import { MemoryBlobs } from '../../node-core/adapters/blobs-memory/blobs.ts'
 import { MemoryKeychain } from '../../node-core/adapters/keychain-memory/keychain.ts'
 import { openMemoryStorage } from '../../node-core/adapters/storage-memory/storage.ts'
+import { readWhole } from '../../node-core/app/files.ts'
+import { migrations } from '../../node-core/app/migrations.ts'
+import { createWriter } from '../../node-core/app/workers/writer-core.ts'
 import { conversations } from '../../node-core/contract/api/conversations.ts'
 import { notes } from '../../node-core/contract/api/notes.ts'
 import { search } from '../../node-core/contract/api/search.ts'
@@ -11,26 +14,24 @@ import type { ConversationId, Did } from '../../node-core/contract/ids.ts'
 import { toBase32 } from '../../node-core/contract/ids.ts'
 import type { Input, Output } from '../../node-core/contract/method.ts'
 import { createDispatch } from '../../node-core/dispatch.ts'
-import { type AccountParts, createAccount, openAccounts } from '../../node-core/features/identity/accounts.ts'
+import { type AccountDeps, createAccount, openAccounts } from '../../node-core/features/identity/accounts.ts'
 import { createKeyring } from '../../node-core/features/identity/keyring.ts'
 import type { ExportSource } from '../../node-core/features/imports/formats/format.ts'
+import { createIntake, type IntakeDeps } from '../../node-core/features/imports/intake/intake.ts'
 import { runImport } from '../../node-core/features/imports/run.ts'
-import { foundTexts } from '../../node-core/features/library/reading/search-results.ts'
 import { libraryHandlers } from '../../node-core/features/library/handlers.ts'
 import { conversationIdFor } from '../../node-core/features/library/ids.ts'
-import { noteHandlers } from '../../node-core/features/notes/handlers.ts'
 import { createLibrary } from '../../node-core/features/library/reading/read.ts'
+import { foundTexts } from '../../node-core/features/library/reading/search-results.ts'
 import { snippetHandlers } from '../../node-core/features/library/snippets.ts'
-import type { RandomBytes } from '../../node-core/ports/clock.ts'
-import type { Keychain } from '../../node-core/ports/keychain.ts'
-import type { Reader, Storage } from '../../node-core/ports/storage.ts'
+import { noteHandlers } from '../../node-core/features/notes/handlers.ts'
 import { BlockCache } from '../../node-core/features/search/cache.ts'
 import { searchHandlers } from '../../node-core/features/search/handlers.ts'
 import { searchIndex } from '../../node-core/features/search/search.ts'
-import { readWhole } from '../../node-core/app/files.ts'
-import { createIntake, type IntakeParts } from '../../node-core/features/imports/intake/intake.ts'
-import { migrations } from '../../node-core/app/migrations.ts'
-import { createWriter, type Writer } from '../../node-core/app/workers/writer-core.ts'
+import type { Writer } from '../../node-core/features/writer.ts'
+import type { RandomBytes } from '../../node-core/ports/clock.ts'
+import type { Keychain } from '../../node-core/ports/keychain.ts'
+import type { Reader, Storage } from '../../node-core/ports/storage.ts'
 import { type FakeClock, fakeClock, seededRandom } from './clock.ts'
 
 const methods = { ...conversations, ...snippets, ...notes, ...search }
@@ -65,9 +66,9 @@ export async function testStore(options: TestStoreOptions = {}) {
     for (const listener of listeners) listener()
   }
   const writer = createWriter({ storage, clock, random, readBlob, onCommit })
-  const accountParts: AccountParts = { reader, writer, keychain, clock, random, device: { name: 'test', kind: 'server' } }
-  const { opened } = await openAccounts(accountParts)
-  if (opened.length === 0) opened.push(await createAccount(accountParts))
+  const accountDeps: AccountDeps = { reader, writer, keychain, clock, random, device: { name: 'test', kind: 'server' } }
+  const { opened } = await openAccounts(accountDeps)
+  if (opened.length === 0) opened.push(await createAccount(accountDeps))
   for (const one of opened) keyring.open(one)
   const [account] = opened
   if (!account) throw new Error('no account')
@@ -98,7 +99,7 @@ export async function testStore(options: TestStoreOptions = {}) {
   )
   const signal = new AbortController().signal
   const store = async (bytes: AsyncIterable<Uint8Array>) => (await blobs.put(account.did, bytes)).id
-  const intakeParts = (importId: Uint8Array): IntakeParts => ({
+  const intakeParts = (importId: Uint8Array): IntakeDeps => ({
     account,
     import: importId,
     reader,
@@ -116,7 +117,7 @@ export async function testStore(options: TestStoreOptions = {}) {
 
   return {
     account,
-    accountParts,
+    accountDeps,
     blobs,
     clock,
     keychain,

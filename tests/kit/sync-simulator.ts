@@ -10,14 +10,14 @@ import { erasableTypes } from '../../node-core/contract/events.ts'
 import type { BlobId, ConversationId, NoteId } from '../../node-core/contract/ids.ts'
 import { rootKeyOf } from '../../node-core/features/identity/accounts.ts'
 import { renewDevice } from '../../node-core/features/identity/renew-device.ts'
-import { compactNotes, dropLate } from '../../node-core/features/notes/compaction.ts'
 import { erasableImports } from '../../node-core/features/library/deletion/erasable.ts'
 import { leftoverTombstones } from '../../node-core/features/library/deletion/leftover.ts'
-import { limits } from '../../node-core/log/envelope.ts'
-import { isForked } from '../../node-core/log/forks.ts'
-import type { PeerDoor } from '../../node-core/ports/peer-transport.ts'
+import { compactNotes, dropLate } from '../../node-core/features/notes/compaction.ts'
 import { fillOnce } from '../../node-core/features/sync/fill-peer.ts'
 import { type SyncReport, syncOnce, unknownPeer } from '../../node-core/features/sync/outbound.ts'
+import { limits } from '../../node-core/log/envelope.ts'
+import { isForked } from '../../node-core/log/forks.ts'
+import type { PeerTransport } from '../../node-core/ports/peer-transport.ts'
 import { conversationOf } from './histories.ts'
 import { doorOf, fillerOf, fillOf, outboundOf } from './in-step.ts'
 import type { TestStore } from './store.ts'
@@ -149,9 +149,9 @@ export const partsIn = async ({ reader }: TestStore): Promise<string[]> =>
 
 /** A device that learned that its key was in use twice takes another. Answers whether it did. */
 async function renewed(device: Device, family: Family): Promise<boolean> {
-  const { reader, account, accountParts, keys } = device.store
+  const { reader, account, accountDeps, keys } = device.store
   if (!(await isForked(reader, account.id, account.device))) return false
-  await renewDevice({ ...accountParts, alongside: [] }, account, keys.sealer, { ends: false })
+  await renewDevice({ ...accountDeps, alongside: [] }, account, keys.sealer, { ends: false })
   device.store = await family.restarted(device)
   return true
 }
@@ -217,13 +217,13 @@ async function tidy(store: TestStore): Promise<void> {
 /** The first device holds the root's key. */
 async function revoke(store: TestStore, device: string): Promise<void> {
   const row = await store.reader.get<{ seq: number; head: Uint8Array }>('SELECT seq, head FROM device WHERE did = ?', [device])
-  const root = await rootKeyOf(store.accountParts, store.account)
+  const root = await rootKeyOf(store.accountDeps, store.account)
   const part = { device, seq: row?.seq ?? 0, id: row ? Uint8Array.from(row.head) : null }
   await store.writer.append(store.account.id, [{ type: 'device.revoked', parts: [part] }], root)
 }
 
 /** A door that loses, cuts, repeats and reorders. */
-function badDoor(door: PeerDoor, chance: Chance): PeerDoor {
+function badDoor(door: PeerTransport, chance: Chance): PeerTransport {
   return {
     async ask(path, body, signal) {
       if (chance.once(12)) throw new VivimError('unavailable', 'lost on the way there')
@@ -241,7 +241,7 @@ function badDoor(door: PeerDoor, chance: Chance): PeerDoor {
 }
 
 /** A node that ends while it takes in what it is given. */
-function stoppingDoor(node: Device, by: Device, chance: Chance): PeerDoor {
+function stoppingDoor(node: Device, by: Device, chance: Chance): PeerTransport {
   const door = doorOf(node.store, undefined, by.store.account.device)
   let calls = 0
   return {

@@ -8,8 +8,8 @@ import { isPublicAddress } from '../../node-core/adapters/web/addresses.ts'
 import { createGuardedWeb, systemNames } from '../../node-core/adapters/web/guarded.ts'
 import { didWebOf, keyDocument, keysIn, webDocument } from '../../node-core/contract/did-document.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
-import { addressOfDidWeb, resolveDid } from '../../node-core/features/identity/resolve.ts'
 import { leadsHere } from '../../node-core/features/identity/public-address.ts'
+import { addressOfDidWeb, resolveDid } from '../../node-core/features/identity/resolve.ts'
 import { newDid } from '../kit/door.ts'
 
 const folder = join(import.meta.dirname, '../fixtures/tls')

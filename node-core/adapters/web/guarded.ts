@@ -12,7 +12,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Names, Web, WebAnswer } from '../../ports/web.ts'
 import { isPublicAddress } from './addresses.ts'
 
-export interface GuardedParts {
+export interface GuardedDeps {
   names: Names
   /** Which addresses may be reached; the public internet's unless a test has a server of its own. */
   allows?: (address: string) => boolean
@@ -30,7 +30,7 @@ export const systemNames: Names = {
   addressesOf: async (host) => (await lookup(host, { all: true })).map(({ address }) => address),
 }
 
-export function createGuardedWeb({ names, allows = isPublicAddress, authorities, time = TIME }: GuardedParts): Web {
+export function createGuardedWeb({ names, allows = isPublicAddress, authorities, time = TIME }: GuardedDeps): Web {
   /** The one address to connect to. All must be allowed: a name that mixes them means no good. */
   async function addressOf(url: URL): Promise<string> {
     const host = url.hostname.replace(/^\[(.*)\]$/, '$1')

@@ -4,15 +4,15 @@ import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { parsePhrase } from '../../crypto/phrase.ts'
-import { type AccountParts, createAccount } from '../../features/identity/accounts.ts'
+import { storeMember } from '../../features/backup/format.ts'
+import { isThere } from '../../features/backup/members.ts'
+import { type AccountDeps, createAccount } from '../../features/identity/accounts.ts'
 import { recoverAccount } from '../../features/identity/recover-account.ts'
 import type { Transactor } from '../../ports/storage.ts'
 import { migrations } from '../migrations.ts'
 import { createWriter } from '../workers/writer-core.ts'
-import { storeMember } from '../../features/backup/format.ts'
-import { isThere } from '../../features/backup/members.ts'
 
-export interface RecoverParts extends Pick<AccountParts, 'keychain' | 'clock' | 'random' | 'device'> {
+export interface RecoverDeps extends Pick<AccountDeps, 'keychain' | 'clock' | 'random' | 'device'> {
   /** See {@link recoverAccount}. */
   vouch?: Parameters<typeof recoverAccount>[2]
 }
@@ -32,7 +32,7 @@ export interface Recovered {
 export async function recoverStore(
   directory: string,
   phrase: string,
-  parts: RecoverParts,
+  parts: RecoverDeps,
   before?: (storage: Transactor) => Promise<void>,
 ): Promise<Recovered> {
   // before there is a store: words that are none leave nothing behind

@@ -6,13 +6,13 @@ import { lockDirectory } from '../../adapters/storage-sqlite/lock.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { news, stages } from '../../features/backup/arrival.ts'
 import { recoverStore } from './recover.ts'
-import { type RestoreParts, restoreBackup } from './restore.ts'
+import { type RestoreDeps, restoreBackup } from './restore.ts'
 
 /**
  * Makes what will take the store's place out of `backup`, or, without one, the account of the words with nothing in it. Its
  * keys go into the keychain of the store that is here. Errors: `store-locked`, those of {@link restoreBackup} and {@link recoverStore}.
  */
-export async function bringBack(parts: RestoreParts, backup: string | undefined): Promise<void> {
+export async function bringBack(parts: RestoreDeps, backup: string | undefined): Promise<void> {
   const { arriving, arrived } = stages(parts.dataDirectory)
   await makeFolder(parts.dataDirectory)
   const lock = await lockDirectory(parts.dataDirectory)

@@ -11,16 +11,16 @@ import { ensureFree } from '../../adapters/storage-sqlite/free-disk.ts'
 import { lockDirectory } from '../../adapters/storage-sqlite/lock.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { RandomBytes } from '../../ports/clock.ts'
-import type { Transactor } from '../../ports/storage.ts'
 import { openChain } from '../../features/backup/chain.ts'
 import { storeMember } from '../../features/backup/format.ts'
 import { storeParts } from '../../features/backup/members.ts'
 import type { BackupProgress } from '../../features/backup/open.ts'
-import { type RecoverParts, recoverStore } from './recover.ts'
 import { unpackChain } from '../../features/backup/unpack.ts'
+import type { RandomBytes } from '../../ports/clock.ts'
+import type { Transactor } from '../../ports/storage.ts'
+import { type RecoverDeps, recoverStore } from './recover.ts'
 
-export interface RestoreParts extends RecoverParts {
+export interface RestoreDeps extends RecoverDeps {
   dataDirectory: string
   phrase: string
   onProgress?: BackupProgress
@@ -42,7 +42,7 @@ const STAGE = 'restoring'
  * Errors: `store-exists` (the directory holds a store, or part of one), `store-locked`, `storage-full`, `store-too-new`,
  * `store-too-old`, `cancelled`, the keychain's, and those of opening a backup. After any of them the directory holds no more than before.
  */
-export async function restoreBackup(path: string, parts: RestoreParts): Promise<Restored> {
+export async function restoreBackup(path: string, parts: RestoreDeps): Promise<Restored> {
   const { dataDirectory, signal } = parts
   await using chain = await openChain(path, parts.phrase)
   await makeFolder(dataDirectory)

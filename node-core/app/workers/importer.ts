@@ -8,15 +8,15 @@ import { ensureFree } from '../../adapters/storage-sqlite/free-disk.ts'
 import { openSqliteReader } from '../../adapters/storage-sqlite/reader.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { createKeyring, type OpenAccount } from '../../features/identity/keyring.ts'
+import { fileStore } from '../../features/imports/intake/file-store.ts'
+import { createIntake } from '../../features/imports/intake/intake.ts'
 import type { StartImport } from '../../features/imports/job.ts'
 import { fileAccess } from '../../features/imports/reading/local.ts'
 import { type Input, openSource } from '../../features/imports/reading/source.ts'
 import { type RunProgress, type RunReport, runImport } from '../../features/imports/run.ts'
-import { fileStore } from '../../features/imports/intake/file-store.ts'
+import type { Writer } from '../../features/writer.ts'
 import { openBlobs, openStaging } from '../files.ts'
-import { createIntake } from '../../features/imports/intake/intake.ts'
 import { connect, expose } from './rpc.ts'
-import type { Writer } from './writer-core.ts'
 
 /** What the thread is started with. */
 export interface ImporterData {

@@ -9,7 +9,7 @@ import { threadEntry } from './entry.ts'
 import type { ImporterData, ImporterNews, ImporterThread } from './importer.ts'
 import type { RecogniserData, RecogniserThread } from './recogniser.ts'
 import { connect } from './rpc.ts'
-import type { WriterData, WriterNews, WriterThread } from './writer.ts'
+import type { WriterData, WriterNotification, WriterThread } from './writer.ts'
 
 /** Megabytes of JavaScript heap that an import may take: a large conversation fits, a runaway one ends its own thread. */
 const IMPORTER_HEAP = 512
@@ -28,7 +28,7 @@ export interface WriterHandle {
 /** Starts the writer's thread, from the code at `entry`; resolves when the store is open. Errors: the store's. */
 export async function startWriter(
   dataDirectory: string,
-  onNews: (news: WriterNews) => void,
+  onNews: (news: WriterNotification) => void,
   entry = threadEntry('writer'),
 ): Promise<WriterHandle> {
   const worker = new Worker(entry, {
@@ -44,7 +44,7 @@ export async function startWriter(
     crash = error
   })
   worker.on('message', (message: unknown) => {
-    if (isNews<WriterNews>(message)) onNews(message)
+    if (isNews<WriterNotification>(message)) onNews(message)
   })
   const writer = connect<WriterThread>(worker, closed)
   try {

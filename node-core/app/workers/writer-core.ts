@@ -1,71 +1,20 @@
-/**
- * The writing half of the node: the one read-write connection, the log and its projections. Runs in the writer's
- * thread, or (in tests, over the in-memory store) in the caller's.
- */
-import type { KeyObject } from 'node:crypto'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
-import type { EventType } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
-import { createKeyring, type OpenAccount } from '../../features/identity/keyring.ts'
+import { createKeyring } from '../../features/identity/keyring.ts'
 import { applyArrived } from '../../features/library/files/blobs-awaited.ts'
 import { libraryProjection } from '../../features/library/projection/projection.ts'
-import { createAccept, type Makers, type Outcome } from '../../log/accept.ts'
-import type { Incoming } from '../../log/accept-check.ts'
-import { type Appended, type Change, createLog, type PreparedChange } from '../../log/append.ts'
+import { documentIndex } from '../../features/search/document-index.ts'
+import { mergeOnce } from '../../features/search/merge.ts'
+import type { Writer } from '../../features/writer.ts'
+import { createAccept } from '../../log/accept.ts'
+import { type Change, createLog, type PreparedChange } from '../../log/append.ts'
 import { chunkOf, sealChunk } from '../../log/chunk.ts'
 import { markCurrent, outdated, rebuild } from '../../log/rebuild.ts'
 import { refill } from '../../log/refill.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
-import type { Query, Storage, StorageFacts } from '../../ports/storage.ts'
-import { mergeOnce } from '../../features/search/merge.ts'
-import { documentIndex } from '../../features/search/document-index.ts'
+import type { Storage } from '../../ports/storage.ts'
 
-/** An event whose parts are encoded (DAG-CBOR of each value) but not sealed yet: that is done here while the importer reads on. */
-export interface EncodedChange {
-  type: EventType
-  encoded: Uint8Array[]
-  prepared?: unknown
-}
-
-/** Everything that changes the store. Other threads hold a connected twin of this. */
-export interface Writer {
-  /** Opens an account for writing, or gives it newer data keys. */
-  open(account: OpenAccount): Promise<void>
-  /** Appends events; see {@link createLog}. `root`: signed by the account's root key instead of this device. */
-  append(account: number, changes: readonly (Change | EncodedChange)[], root?: { did: Did; key: KeyObject }): Promise<Appended[]>
-  /** Takes in events that other devices of the account's owner signed; see {@link createAccept}. */
-  accept(account: number, events: readonly Incoming[], makers: Makers): Promise<Outcome[]>
-  /** Says anew what is dated later than `latest`; answers how many events there were. Projections are outdated then. See {@link createLog}. */
-  redate(account: number, latest: number): Promise<number>
-  /** Stores parts whose bytes were awaited, and applies them; answers how many were. See {@link refill}. */
-  refill(account: number, chunks: readonly Uint8Array[]): Promise<number>
-  /** Files are here that were awaited: what stands in them is found from now on. */
-  arrived(account: number, blobs: readonly string[]): Promise<void>
-  /** Runs statements in one transaction: operational rows that are no part of the log (sessions, imports, checkpoints). */
-  write(queries: readonly Query[]): Promise<void>
-  /** Marks the projections of a new account as current. */
-  begin(account: number): Promise<void>
-  /** The first of `count` local numbers for new conversations. */
-  reserve(account: number, count: number): Promise<number>
-  /** Names of all projections. */
-  projections(): Promise<string[]>
-  /** Every damage that the engine finds in the store. */
-  check(): Promise<string[]>
-  /** Projections that must be rebuilt before an account can be served. */
-  outdated(account: number): Promise<string[]>
-  /** Makes a projection anew from the log. */
-  rebuild(account: number, projection: string, again: boolean): Promise<void>
-  /** One step of tidying the search index; false when there is nothing to do. */
-  mergeSearch(account: number, purge: boolean): Promise<boolean>
-  facts(): Promise<StorageFacts>
-  shrink(): Promise<void>
-  copyTo(path: string): Promise<void>
-  /** Adds the seals made by this thread and `others` to the data keys' counts. */
-  countSeals(others: readonly { account: number; kind: string; number: number; seals: number }[]): Promise<void>
-  close(): Promise<void>
-}
-
-export interface WriterParts {
+export interface WriterDeps {
   storage: Storage
   clock: Clock
   random: RandomBytes
@@ -76,7 +25,7 @@ export interface WriterParts {
   onRebuild?(projection: string, position: number): void
 }
 
-export function createWriter({ storage, clock, random, readBlob, onCommit, onFork, onRebuild }: WriterParts): Writer {
+export function createWriter({ storage, clock, random, readBlob, onCommit, onFork, onRebuild }: WriterDeps): Writer {
   const keyring = createKeyring(random)
   const documents = documentIndex((account) => keyring.searchSealer(account), random)
   const projections = [libraryProjection({ keysOf: (account) => keyring.keysOf(account), documents, readBlob })]

@@ -4,17 +4,18 @@ import { systemClock, systemRandom } from '../../adapters/clock.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { OpenAccount } from '../../features/identity/keyring.ts'
+import type { Writer } from '../../features/writer.ts'
 import { openBlobs, readWhole } from '../files.ts'
 import { migrations } from '../migrations.ts'
 import { expose } from './rpc.ts'
-import { createWriter, type Writer } from './writer-core.ts'
+import { createWriter } from './writer-core.ts'
 
 /** What the thread is started with. */
 export interface WriterData {
   dataDirectory: string
 }
 /** What it says unasked. */
-export type WriterNews =
+export type WriterNotification =
   | { news: 'commit'; account: number }
   | { news: 'fork'; account: number }
   | { news: 'rebuild'; projection: string; position: number }
@@ -22,7 +23,7 @@ export type WriterNews =
 
 const { dataDirectory } = workerData as WriterData
 const port = parentPort as MessagePort
-const tell = (news: WriterNews): void => {
+const tell = (news: WriterNotification): void => {
   port.postMessage(news)
 }
 

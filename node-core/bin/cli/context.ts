@@ -1,9 +1,9 @@
 /** What a command works with. */
 
+import type { VivimNode } from '../../app/node.ts'
 import { type Config, dataDirectoryOf, type Environment, readConfig, type Settings } from '../../config.ts'
 import { did as didType } from '../../contract/api/fields.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { VivimNode } from '../../app/node.ts'
 import type { Keychain, MovableKeychain } from '../../ports/keychain.ts'
 import type { NodeClient } from '../client/client.ts'
 import { connect } from '../client/connect.ts'

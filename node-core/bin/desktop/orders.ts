@@ -1,6 +1,7 @@
 /** What the app says of the machine while the node runs: how much to do by itself, and that it slept or is on another network. */
-import type { ToNode } from '../../contract/desktop.ts'
+
 import type { VivimNode } from '../../app/node.ts'
+import type { ToNode } from '../../contract/desktop.ts'
 
 export interface Orders {
   /** Takes a message of the app; one that comes before there is a node waits for it. */

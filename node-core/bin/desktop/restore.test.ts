@@ -6,14 +6,14 @@ import { seededRandom } from '../../../tests/kit/clock.ts'
 import { smallNode } from '../../../tests/kit/small-node.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
-import { createBackup } from '../../features/backup/create.ts'
+import { openBlobs } from '../../app/files.ts'
+import { migrations } from '../../app/migrations.ts'
 import type { Config } from '../../config.ts'
 import type { FromNode } from '../../contract/desktop.ts'
 import type { Did } from '../../contract/ids.ts'
 import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
+import { createBackup } from '../../features/backup/create.ts'
 import { phraseOf } from '../../features/identity/accounts.ts'
-import { openBlobs } from '../../app/files.ts'
-import { migrations } from '../../app/migrations.ts'
 import { StoreKeychain } from '../secrets/store-keychain.ts'
 import { devicesBefore, restoreLibrary } from './restore.ts'
 
@@ -37,7 +37,7 @@ async function lost(): Promise<{ backup: string; phrase: string }> {
   await node.put(random(400_000))
   const { writer, clock } = node
   await createBackup({ dataDirectory: directory, product: '1', reader: storage, writer, clock, random }, backup)
-  return { backup, phrase: await phraseOf(node.accountParts, node.account.device) }
+  return { backup, phrase: await phraseOf(node.accountDeps, node.account.device) }
 }
 
 it('says how far it is, and leaves nothing behind when it is called off', async () => {

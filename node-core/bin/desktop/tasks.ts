@@ -7,7 +7,7 @@ import { parsePhrase } from '../../crypto/phrase.ts'
 import { growsFrom } from '../../features/identity/roots.ts'
 import type { MovableKeychain } from '../../ports/keychain.ts'
 
-export interface KeysTaskParts {
+export interface KeysTaskDeps {
   readonly keychain: MovableKeychain
   /** Every name that the store may have put into the system's keychain. */
   entries(): Promise<string[]>
@@ -32,7 +32,7 @@ export interface KeysTaskParts {
 
 export async function doKeysTask(
   task: KeysTask,
-  { keychain, entries, made, phrase, library }: KeysTaskParts,
+  { keychain, entries, made, phrase, library }: KeysTaskDeps,
 ): Promise<KeysAnswer> {
   const present = async (given: Uint8Array | undefined): Promise<Uint8Array> => {
     if (given) return typed(given)

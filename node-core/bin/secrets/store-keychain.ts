@@ -4,7 +4,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Keychain, KeysPlace, MovableKeychain } from '../../ports/keychain.ts'
 import { type Moving, moveToFile, moveToOs, removeCopies } from './move.ts'
 
-export interface StoreKeychainParts extends Moving {
+export interface StoreKeychainDeps extends Moving {
   /** The system's keychain; throws `keychain-unavailable` where there is none. */
   readonly openOs: () => Promise<Keychain>
   /** Told when the keys have moved. */
@@ -13,11 +13,11 @@ export interface StoreKeychainParts extends Moving {
 
 export class StoreKeychain implements MovableKeychain {
   #current: Keychain
-  readonly #parts: StoreKeychainParts
+  readonly #parts: StoreKeychainDeps
   /** While the keys move nothing is read or written. */
   #last: Promise<unknown> = Promise.resolve()
 
-  constructor(current: Keychain, parts: StoreKeychainParts) {
+  constructor(current: Keychain, parts: StoreKeychainDeps) {
     this.#current = current
     this.#parts = parts
   }

@@ -1,7 +1,7 @@
 /** A note while several devices of its person have it open: its text is a document that each changes at once. */
 import { z } from 'zod'
-import { defineMethods } from '../method.ts'
 import { updateLimits } from '../../text/update.ts'
+import { defineMethods } from '../method.ts'
 import { count, noteId, nothing } from './fields.ts'
 
 const base64url = /^[A-Za-z0-9_-]*$/

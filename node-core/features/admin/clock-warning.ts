@@ -1,7 +1,7 @@
 /** What `status` says of a clock that is wrong, with what to do. */
 import type { accounts } from '../../contract/api/account.ts'
 import type { Output } from '../../contract/method.ts'
-import type { ClockTrouble } from '../sync/clocks.ts'
+import type { ClockTrouble } from '../sync/index.ts'
 
 type Warning = Output<(typeof accounts)['status.get']>['warnings'][number]
 

@@ -2,17 +2,17 @@
 import type { store } from '../../contract/api/store.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Callers, Handlers } from '../../contract/method.ts'
-import type { OpenAccount } from '../identity/keyring.ts'
-import { knownBlobs } from '../library/files/orphans.ts'
 import { limits } from '../../log/envelope.ts'
 import { verifyLog } from '../../log/verify.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
-import type { Writer } from '../../app/workers/writer-core.ts'
+import type { OpenAccount } from '../identity/index.ts'
+import { knownBlobs } from '../library/index.ts'
+import type { Writer } from '../writer.ts'
 
-export interface DoctorParts {
+export interface DoctorDeps {
   reader: Reader
   writer: Pick<Writer, 'check' | 'rebuild' | 'projections' | 'redate'>
   keysOf: KeysOf
@@ -29,7 +29,7 @@ const TELL = 64 * 1024 * 1024
 const FILE = 1024 * 1024
 type Steps = Pick<Handlers<typeof store>, 'doctor.verify' | 'doctor.rebuild' | 'doctor.redate'>
 
-export function doctorHandlers(parts: DoctorParts): Steps {
+export function doctorHandlers(parts: DoctorDeps): Steps {
   const { reader, writer, keysOf, blobs, clock } = parts
   /** Whoever is signed in to one account has no say about a node that holds others' as well. */
   const only = (caller: Callers) => {

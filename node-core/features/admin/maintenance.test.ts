@@ -4,8 +4,8 @@ import { testStore } from '../../../tests/kit/store.ts'
 import { MemoryBlobs } from '../../adapters/blobs-memory/blobs.ts'
 import type { BlobId } from '../../contract/ids.ts'
 import { createWakeups } from '../../log/consumer.ts'
+import { createMaintenance, type MaintenanceDeps } from './maintenance.ts'
 import { createPace } from './work-policy.ts'
-import { createUpkeep, type UpkeepParts } from './maintenance.ts'
 
 const DAY = 86_400_000
 async function* bytes(text: string): AsyncGenerator<Uint8Array> {
@@ -35,10 +35,10 @@ async function opened() {
     },
   ])
   const errors: unknown[] = []
-  const begin = async (parts: Partial<UpkeepParts> = {}): Promise<void> => {
+  const begin = async (parts: Partial<MaintenanceDeps> = {}): Promise<void> => {
     const swept = Promise.withResolvers<void>()
     const { reader, storage, writer, keyring } = store
-    const upkeep = createUpkeep({
+    const upkeep = createMaintenance({
       reader,
       keysOf: keyring.keysOf,
       blobs,

@@ -3,19 +3,17 @@
  * seals. Each in short steps through the writer; nothing here is needed for an answer to be right.
  */
 import type { Did } from '../../contract/ids.ts'
-import { compactNotes, dropLate } from '../notes/compaction.ts'
-import { erasableImports } from '../library/deletion/erasable.ts'
-import { leftoverTombstones } from '../library/deletion/leftover.ts'
-import { blobsInUse, orphanedBlobs } from '../library/files/orphans.ts'
-import { type Follower, runFollower, type Tail } from '../../log/consumer.ts'
+import { type Consumer, runConsumer, type Tail } from '../../log/consumer.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
-import type { Pace } from '../../ports/work-policy.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
-import type { Writer } from '../../app/workers/writer-core.ts'
+import type { Pace } from '../../ports/work-policy.ts'
+import { blobsInUse, erasableImports, leftoverTombstones, orphanedBlobs } from '../library/index.ts'
+import { compactNotes, dropLate } from '../notes/index.ts'
+import type { Writer } from '../writer.ts'
 
-export interface UpkeepParts {
+export interface MaintenanceDeps {
   reader: Reader
   writer: Pick<Writer, 'mergeSearch' | 'write' | 'append' | 'shrink'>
   keysOf: KeysOf
@@ -23,7 +21,7 @@ export interface UpkeepParts {
   clock: Clock
   pace: Pick<Pace, 'allows' | 'when'>
   tailOf(account: number): Tail
-  transactor: Parameters<typeof runFollower>[1]
+  transactor: Parameters<typeof runConsumer>[1]
   /** Whether an import is under way. */
   importing(): boolean
   /** Counts what the data keys have sealed, and begins new keys in time. */
@@ -32,7 +30,7 @@ export interface UpkeepParts {
   after(milliseconds: number, run: () => void): () => void
   onError(error: unknown, what: string): void
 }
-export interface Upkeep {
+export interface Maintenance {
   /** Begins for an account. */
   watch(account: { id: number; did: Did }): void
   /** An import ended: what waited for that. */
@@ -51,7 +49,7 @@ const RESTED = 60_000
 const LATELY = 2 * DAY
 const erasing: ReadonlySet<string> = new Set(['library.conversation-deleted', 'library.note-deleted', 'imports.erased'])
 
-export function createUpkeep(parts: UpkeepParts): Upkeep {
+export function createMaintenance(parts: MaintenanceDeps): Maintenance {
   const { reader, writer, keysOf, blobs, clock, pace, after, onError } = parts
   const stopping = new AbortController()
   const running = new Set<Promise<void>>()
@@ -133,7 +131,7 @@ export function createUpkeep(parts: UpkeepParts): Upkeep {
     })
   }
 
-  const eraser = (account: { id: number; did: Did }): Follower => ({
+  const eraser = (account: { id: number; did: Did }): Consumer => ({
     name: 'eraser',
     async handle(event) {
       if (!erasing.has(event.type)) return
@@ -179,7 +177,7 @@ export function createUpkeep(parts: UpkeepParts): Upkeep {
   return {
     watch(account) {
       void background('erasing what was deleted', () =>
-        runFollower(parts.tailOf(account.id), parts.transactor, eraser(account), stopping.signal),
+        runConsumer(parts.tailOf(account.id), parts.transactor, eraser(account), stopping.signal),
       )
       void background('erasing undone imports', () => erase(account))
       void merge(account.id, false)

@@ -8,7 +8,7 @@ it('the status says how long the node has been running, though its clock was set
   const { account, clock } = store
   const handlers = statusHandlers({
     ...{ clock, reader: store.reader, writer: store.writer, keysOf: store.keyring.keysOf, keychain: store.keychain },
-    ...{ blobs: store.blobs, accountParts: store.accountParts, find: store.accountOf, missing: [], version: '1' },
+    ...{ blobs: store.blobs, accountDeps: store.accountDeps, find: store.accountOf, missing: [], version: '1' },
     ...{ instance: account.device, reach: 'machine', started: clock.now() },
     address: () => null,
     jobs: { counts: () => ({ running: 0, waiting: 0 }) },

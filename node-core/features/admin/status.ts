@@ -5,10 +5,6 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers, Output } from '../../contract/method.ts'
 import { passphraseBytes } from '../../crypto/passphrase.ts'
-import { listDevices } from '../devices/listing.ts'
-import { type AccountParts, confirmPhrase, createAccount, phraseOf, rootKeyOf } from '../identity/accounts.ts'
-import type { OpenAccount } from '../identity/keyring.ts'
-import type { ImportJobs } from '../imports/jobs.ts'
 import { isForked } from '../../log/forks.ts'
 import { saidOf } from '../../log/stored-authority.ts'
 import type { Blobs } from '../../ports/blobs.ts'
@@ -16,8 +12,12 @@ import type { Clock } from '../../ports/clock.ts'
 import type { Keychain } from '../../ports/keychain.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
-import type { ClockTrouble } from '../sync/clocks.ts'
-import type { Writer } from '../../app/workers/writer-core.ts'
+import { listDevices } from '../devices/index.ts'
+import type { OpenAccount } from '../identity/index.ts'
+import { type AccountDeps, confirmPhrase, createAccount, phraseOf, rootKeyOf } from '../identity/index.ts'
+import type { ImportJobs } from '../imports/index.ts'
+import type { ClockTrouble } from '../sync/index.ts'
+import type { Writer } from '../writer.ts'
 import { clockWarning } from './clock-warning.ts'
 
 export interface Integrity {
@@ -25,7 +25,7 @@ export interface Integrity {
   checked: number | null
   problems: string[]
 }
-export interface StatusParts {
+export interface StatusDeps {
   version: string
   instance: Did
   /** Where the node listens, once it does. */
@@ -45,7 +45,7 @@ export interface StatusParts {
   find(did: Did): OpenAccount
   /** Bytes of an account's staged files. */
   stagingBytes(account: number): Promise<number>
-  accountParts: AccountParts
+  accountDeps: AccountDeps
   /** The nodes that an account follows. */
   nodes(account: number): Promise<Output<(typeof accounts)['status.get']>['nodes']>
   /** What is wrong with the machine's clock, as far as an account shows it. */
@@ -66,7 +66,7 @@ interface Row {
   recovery: Uint8Array
 }
 
-export function statusHandlers(parts: StatusParts): Handlers<typeof accounts> & Pick<Handlers<typeof store>, 'storage.get'> {
+export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & Pick<Handlers<typeof store>, 'storage.get'> {
   const { reader, clock, find, keychain } = parts
   const from = clock.monotonic()
   const rowOf = async (account: OpenAccount): Promise<Row> => {
@@ -144,7 +144,7 @@ export function statusHandlers(parts: StatusParts): Handlers<typeof accounts> & 
     },
     'account.phrase': async (_, { account }) => ({ phrase: await phraseOf({ keychain }, find(account).device) }),
     async 'account.confirm-phrase'({ phrase }, { account }) {
-      await confirmPhrase(parts.accountParts, find(account), phrase)
+      await confirmPhrase(parts.accountDeps, find(account), phrase)
       return {}
     },
     async 'account.set-quota'({ quota }, { account }) {
@@ -164,7 +164,7 @@ export function statusHandlers(parts: StatusParts): Handlers<typeof accounts> & 
       }
     },
     async 'accounts.create'({ name, phrase }) {
-      const account = await createAccount(parts.accountParts, phrase)
+      const account = await createAccount(parts.accountDeps, phrase)
       await parts.admit(account)
       if (name !== undefined) {
         const sealed = parts.keysOf(account.id).sealer.seal(place(account.id), Buffer.from(name))
@@ -220,7 +220,7 @@ const isRevoked = async (reader: Reader, { id, device }: OpenAccount): Promise<b
   (await reader.get('SELECT cut FROM device WHERE account = ? AND did = ? AND cut IS NOT NULL', [id, device])) !== undefined
 
 /** Devices that have begun their chains. */
-async function devicesOf({ reader, keysOf }: Pick<StatusParts, 'reader' | 'keysOf'>, account: OpenAccount) {
+async function devicesOf({ reader, keysOf }: Pick<StatusDeps, 'reader' | 'keysOf'>, account: OpenAccount) {
   const { devices } = listDevices(account.did, await saidOf(reader, account.id, keysOf(account.id).sealer))
   return [...devices.values()]
     .filter(({ begun }) => begun)

@@ -6,10 +6,10 @@ import { fakeClock, seededRandom } from '../../../tests/kit/clock.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { lockDirectory } from '../../adapters/storage-sqlite/lock.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
-import { newPhrase } from '../../crypto/phrase.ts'
 import { migrations } from '../../app/migrations.ts'
-import { forgetNews, settleArrival, settledNews } from './arrival.ts'
 import { bringBack } from '../../app/restore/restore-in-place.ts'
+import { newPhrase } from '../../crypto/phrase.ts'
+import { forgetNews, settleArrival, settledNews } from './arrival.ts'
 
 let data: string
 beforeEach(async () => {

@@ -8,21 +8,21 @@ import { fakeClock, seededRandom } from '../../../tests/kit/clock.ts'
 import { type SmallNode, smallNode } from '../../../tests/kit/small-node.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
+import { openBlobs } from '../../app/files.ts'
+import { migrations } from '../../app/migrations.ts'
+import { recoverStore } from '../../app/restore/recover.ts'
+import { restoreBackup } from '../../app/restore/restore.ts'
 import type { BlobId } from '../../contract/ids.ts'
 import { sealFrames } from '../../crypto/frames.ts'
 import { deriveSeed, newPhrase, seedOf } from '../../crypto/phrase.ts'
 import { x25519Of } from '../../crypto/x25519.ts'
-import { createAccount, phraseOf } from '../identity/accounts.ts'
 import { verifyLog } from '../../log/verify.ts'
 import type { Keychain } from '../../ports/keychain.ts'
-import { openBlobs } from '../../app/files.ts'
-import { migrations } from '../../app/migrations.ts'
+import { createAccount, phraseOf } from '../identity/accounts.ts'
 import { verifyBackup } from './chain.ts'
 import { createBackup } from './create.ts'
 import { encodeManifest, newHeader } from './format.ts'
 import { createBackups } from './handlers.ts'
-import { recoverStore } from '../../app/restore/recover.ts'
-import { restoreBackup } from '../../app/restore/restore.ts'
 
 let folder: string
 const running: SmallNode[] = []
@@ -81,7 +81,7 @@ async function filled() {
       random(16),
     ])
   })
-  const phrase = await phraseOf(node.accountParts, node.account.device)
+  const phrase = await phraseOf(node.accountDeps, node.account.device)
   return { node, blob, phrase }
 }
 
@@ -164,7 +164,7 @@ describe('a backup', () => {
     expect(await other.storage.all('SELECT did FROM device')).toHaveLength(3)
     // the keys of the first keychain open nothing that was restored
     await other.storage[Symbol.asyncDispose]()
-    await expect(nodeIn(at('restored'), node.accountParts.keychain)).rejects.toMatchObject({ code: 'keys-missing' })
+    await expect(nodeIn(at('restored'), node.accountDeps.keychain)).rejects.toMatchObject({ code: 'keys-missing' })
   })
 
   it('says nothing of what is in it, and leaves nothing beside it', async () => {
@@ -197,7 +197,7 @@ describe('a backup', () => {
   it('opens with the phrase of any account in it', async () => {
     const { node, phrase } = await filled()
     const second = newPhrase(random)
-    const { did } = await createAccount(node.accountParts, second)
+    const { did } = await createAccount(node.accountDeps, second)
     await backupOf(node, at('a.backup'))
     const keychain = new MemoryKeychain()
     expect(await restoreBackup(at('a.backup'), partsFor(second, keychain))).toMatchObject({
@@ -270,7 +270,7 @@ describe('a backup that is downloaded', () => {
 
   it('is no session’s where the node holds another account', async () => {
     const { node } = await filled()
-    const { did } = await createAccount(node.accountParts, newPhrase(random))
+    const { did } = await createAccount(node.accountDeps, newPhrase(random))
     const read = async (caller: 'session' | 'local', account = node.account.did) => {
       const download = await (await handlersOf(node))['backups.get']({}, { ...callOf(node, caller), account })
       for await (const _ of download.open(undefined, never));
@@ -374,7 +374,7 @@ describe('restoring', () => {
     await expect(restoreBackup(at('a.backup'), partsFor(phrase, new MemoryKeychain(), at('data')))).rejects.toMatchObject({
       code: 'store-locked',
     })
-    const { keychain } = node.accountParts
+    const { keychain } = node.accountDeps
     await node.storage[Symbol.asyncDispose]()
     await expect(restoreBackup(at('a.backup'), partsFor(phrase, new MemoryKeychain(), at('data')))).rejects.toMatchObject({
       code: 'store-exists',

@@ -13,7 +13,7 @@ import { type BlockFilter, blockFilter } from './blocks.ts'
 import { BLOCK, encodeManifest, type Manifest, newHeader, storeMember, TRAILER } from './format.ts'
 import { blobMembers, isThere, type Member, sum } from './members.ts'
 
-export interface BackupParts {
+export interface BackupDeps {
   dataDirectory: string
   /** The product's version. */
   product: string
@@ -63,7 +63,7 @@ const PIECE = 256 * 1024
  * Errors: `bad-request` (not absolute, no such folder), `already-there`, `storage-full`,
  * `cancelled`, the store's.
  */
-export async function createBackup(parts: BackupParts, path: string, signal?: AbortSignal): Promise<BackupDone> {
+export async function createBackup(parts: BackupDeps, path: string, signal?: AbortSignal): Promise<BackupDone> {
   const { clock, dataDirectory } = parts
   const from = clock.monotonic()
   const created = clock.now()
@@ -80,7 +80,7 @@ export async function createBackup(parts: BackupParts, path: string, signal?: Ab
 
 /** Writes a backup to the new file `path`, which is whole or not there; answers its bytes. Errors: as {@link createBackup}. */
 export async function writeBackup(
-  parts: BackupParts,
+  parts: BackupDeps,
   path: string,
   options: Omit<StreamOptions, 'copy' | 'only' | 'before'>,
   signal?: AbortSignal,
@@ -106,7 +106,7 @@ export async function writeBackup(
  * Errors: `forbidden`, `storage-full`, `cancelled`, the store's.
  */
 export async function* backupBytes(
-  parts: BackupParts,
+  parts: BackupDeps,
   { copy: name, created, only, before, base, onDone }: StreamOptions,
   signal?: AbortSignal,
 ): AsyncGenerator<Uint8Array, void, undefined> {

@@ -11,7 +11,7 @@ import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
 import { makeFolder, replaceFile } from '../../adapters/durable-file.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { type BackupDone, type BackupParts, type Base, writeBackup } from './create.ts'
+import { type BackupDeps, type BackupDone, type Base, writeBackup } from './create.ts'
 import { isThere } from './members.ts'
 import { fileIdAt } from './open.ts'
 
@@ -40,7 +40,7 @@ type Remembered = z.output<typeof remembered>
  * Errors: `bad-request` (not absolute, no folder, inside the data directory), `storage-full`, `cancelled`, the store's.
  */
 export async function backUpInto(
-  parts: BackupParts,
+  parts: BackupDeps,
   folder: string,
   { keep }: { keep: number },
   signal?: AbortSignal,

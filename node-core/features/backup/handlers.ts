@@ -5,12 +5,12 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Pace } from '../../ports/work-policy.ts'
-import { type BackupDone, type BackupParts, backupBytes, createBackup } from './create.ts'
+import { type BackupDeps, type BackupDone, backupBytes, createBackup } from './create.ts'
 import { backUpInto, checkFolder } from './folder.ts'
 import { keepPlan, readPlan } from './plan.ts'
 import { createBackupSchedule } from './schedule.ts'
 
-export interface BackupHandlerParts extends Pick<BackupParts, 'reader' | 'writer' | 'clock' | 'random'> {
+export interface BackupHandlerDeps extends Pick<BackupDeps, 'reader' | 'writer' | 'clock' | 'random'> {
   config: { readonly dataDirectory: string; readonly version: string }
   pace: Pick<Pace, 'allows'>
   /** Runs something later; answers how to call it off. */
@@ -23,7 +23,7 @@ export interface Backups {
 }
 
 /** Goes on with what a person planned before. */
-export async function createBackups({ config, pace, after, onError, ...parts }: BackupHandlerParts): Promise<Backups> {
+export async function createBackups({ config, pace, after, onError, ...parts }: BackupHandlerDeps): Promise<Backups> {
   const { dataDirectory } = config
   const whole = { ...parts, dataDirectory, product: config.version }
   // one at a time: each has the disk to itself, and the copy of the store one name

@@ -11,15 +11,15 @@ import { lookInto } from '../../../tests/kit/opened-store.ts'
 import { type SmallNode, smallNode } from '../../../tests/kit/small-node.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
-import { isVivimError } from '../../contract/errors.ts'
-import { phraseOf } from '../identity/accounts.ts'
 import { openBlobs } from '../../app/files.ts'
 import { migrations } from '../../app/migrations.ts'
+import { restoreBackup } from '../../app/restore/restore.ts'
+import { isVivimError } from '../../contract/errors.ts'
+import { phraseOf } from '../identity/accounts.ts'
 import { blockFilter } from './blocks.ts'
 import { openChain, verifyBackup } from './chain.ts'
 import { backUpInto } from './folder.ts'
 import { BLOCK, blocksIn } from './format.ts'
-import { restoreBackup } from '../../app/restore/restore.ts'
 
 let folder: string
 let node: SmallNode
@@ -37,7 +37,7 @@ beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'vivim-increments-'))
   await mkdir(at('to'))
   node = await nodeIn(at('data'))
-  phrase = await phraseOf(node.accountParts, node.account.device)
+  phrase = await phraseOf(node.accountDeps, node.account.device)
   // so much that a change of little is a small part of it
   await add('first', 'words '.repeat(200_000))
 })

@@ -20,7 +20,7 @@ export interface BackupStanding extends BackupPlan {
   /** Why the last try made none. */
   trouble: { code: ErrorCode; at: number } | null
 }
-export interface ScheduleParts {
+export interface ScheduleDeps {
   clock: Clock
   pace: Pick<Pace, 'allows'>
   plan: BackupPlan
@@ -48,7 +48,7 @@ const HELD = 10 * 60_000
 /** Timers take no longer waits. */
 const LONGEST = 24 * HOUR
 
-export function createBackupSchedule(parts: ScheduleParts): BackupSchedule {
+export function createBackupSchedule(parts: ScheduleDeps): BackupSchedule {
   const { clock, onError } = parts
   const stopping = new AbortController()
   let plan = parts.plan

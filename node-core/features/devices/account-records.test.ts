@@ -106,7 +106,7 @@ describe('an account’s record', () => {
     expect(typeof read(forged)).toBe('object')
 
     const { 'account.succeed': succeed } = rootHandlers({
-      accountParts: store.accountParts,
+      accountDeps: store.accountDeps,
       keysOf: () => store.keys,
       accountOf: () => store.account,
       standing: { refresh: async () => {} },

@@ -9,9 +9,6 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Grant } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import { type Listing, listDevices } from './listing.ts'
-import { signRecord } from '../identity/account-record.ts'
-import type { OpenAccount } from '../identity/keyring.ts'
 import { rootsOf } from '../../log/authority.ts'
 import { openChunk } from '../../log/chunk.ts'
 import { chunkAt } from '../../log/chunk-place.ts'
@@ -19,8 +16,11 @@ import { saidOf } from '../../log/stored-authority.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
+import type { OpenAccount } from '../identity/index.ts'
+import { signRecord } from '../identity/index.ts'
+import { type Listing, listDevices } from './listing.ts'
 
-export interface RecordParts {
+export interface RecordDeps {
   dataDirectory: string
   reader: Reader
   keysOf: KeysOf
@@ -45,7 +45,7 @@ interface Made {
 /** By account: who is published, and under which name. What is in it is public. */
 const published = z.record(z.string(), z.object({ name: z.string().nullable() }))
 
-export async function createRecords(parts: RecordParts): Promise<Records> {
+export async function createRecords(parts: RecordDeps): Promise<Records> {
   const { dataDirectory, reader, keysOf, clock, accountOf, urls } = parts
   const file = join(dataDirectory, 'published.json')
   let shown = await readShown(file)

@@ -12,7 +12,7 @@ import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { type Listing, listDevices } from './listing.ts'
 
-export interface StandingParts {
+export interface StandingDeps {
   reader: Reader
   keysOf: KeysOf
   clock: Clock
@@ -56,7 +56,7 @@ interface Known {
 }
 const selectNewest = 'SELECT max(position) AS position FROM authority WHERE account = ?'
 
-export function createStanding(parts: StandingParts): Standing {
+export function createStanding(parts: StandingDeps): Standing {
   const { reader, keysOf, clock, after, onGone, onChange, onError } = parts
   const known = new Map<Did, Known>()
   const turns = new Map<Did, Promise<void>>()

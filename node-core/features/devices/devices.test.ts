@@ -10,9 +10,9 @@ import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
 import { signGrant, verifyGrant } from '../../crypto/grants.ts'
 import { createDispatch } from '../../dispatch.ts'
 import { rootKeyOf } from '../identity/accounts.ts'
+import { createStanding } from './authorization.ts'
 import { createGrants } from './grants.ts'
 import { deviceHandlers } from './handlers.ts'
-import { createStanding } from './authorization.ts'
 
 type Methods = typeof devices
 const newDevice = (n: number): Did => didOf(privateKeyOf(new Uint8Array(32).fill(n)))

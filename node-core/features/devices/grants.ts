@@ -14,8 +14,8 @@ import { saidOf } from '../../log/stored-authority.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
-import { type Device, type Listing, listDevices } from './listing.ts'
 import type { Standing } from './authorization.ts'
+import { type Device, type Listing, listDevices } from './listing.ts'
 
 export interface Account {
   readonly id: number
@@ -23,7 +23,7 @@ export interface Account {
   readonly device: Did
   readonly deviceKey: KeyObject
 }
-export interface GrantParts {
+export interface GrantDeps {
   reader: Reader
   keysOf: KeysOf
   clock: Clock
@@ -50,7 +50,7 @@ export type Grants = ReturnType<typeof createGrants>
 const mayNot =
   'This node may not let devices in: that was not given to it when it was paired. “vivim account root --warm” gives it that, with the 24 words.'
 
-export function createGrants(parts: GrantParts) {
+export function createGrants(parts: GrantDeps) {
   const { reader, clock, accountOf, append, standing } = parts
   const listingOf = async (account: Account): Promise<Listing> =>
     listDevices(account.did, await saidOf(reader, account.id, parts.keysOf(account.id).sealer))

@@ -7,14 +7,14 @@ import type { Handlers } from '../../contract/method.ts'
 import type { Change } from '../../log/append.ts'
 import { cutUnder, lineOf, rootsOf } from '../../log/authority.ts'
 import { endOfChain } from '../../log/forks.ts'
-import { type Account, createGrants, type GrantParts, type Row } from './grants.ts'
+import { type Account, createGrants, type GrantDeps, type Row } from './grants.ts'
 
-export interface DeviceParts extends GrantParts {
+export interface DeviceDeps extends GrantDeps {
   /** The root's key; undefined where it is kept cold. */
   rootOf(account: Account): Promise<{ did: Did; key: KeyObject } | undefined>
 }
 
-export function deviceHandlers(parts: DeviceParts): Handlers<typeof devices> {
+export function deviceHandlers(parts: DeviceDeps): Handlers<typeof devices> {
   const { reader, accountOf, append, standing } = parts
   const grants = createGrants(parts)
   const { listingOf, known, itemOf } = grants

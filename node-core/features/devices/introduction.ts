@@ -4,7 +4,7 @@ import { isVivimError } from '../../contract/errors.ts'
 import { grantSchema } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import { verifyGrant } from '../../crypto/grants.ts'
-import type { Makers, Outcome } from '../../log/accept.ts'
+import type { EventOrigin, Outcome } from '../../log/accept.ts'
 import type { Incoming } from '../../log/accept-check.ts'
 import { rootsOf } from '../../log/authority.ts'
 import { valueIn } from '../../log/chunk.ts'
@@ -14,11 +14,11 @@ import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { listDevices } from './listing.ts'
 
-export interface IntroductionParts {
+export interface IntroductionDeps {
   reader: Reader
   keysOf: KeysOf
   accountOf(did: Did): { id: number; did: Did }
-  accept(account: number, events: readonly Incoming[], makers: Makers): Promise<Outcome[]>
+  accept(account: number, events: readonly Incoming[], makers: EventOrigin): Promise<Outcome[]>
   refresh(account: { id: number; did: Did }): Promise<void>
 }
 
@@ -27,7 +27,7 @@ export interface IntroductionParts {
  * the store's; anything else that does not hold is passed over.
  */
 export const introduction =
-  ({ reader, keysOf, accountOf, accept, refresh }: IntroductionParts) =>
+  ({ reader, keysOf, accountOf, accept, refresh }: IntroductionDeps) =>
   async (owner: Did, device: Did, first: SignedEvent): Promise<void> => {
     try {
       const account = accountOf(owner)

@@ -14,7 +14,7 @@ const usual = ['read', 'write', 'share'] as const
 
 export type Reached = Pick<Output<(typeof methods)['pairings.list']>, 'addresses' | 'certificate'>
 
-export interface PairingParts {
+export interface PairingDeps {
   pairings: Pairings
   /** The node's own DID. */
   instance: Did
@@ -23,7 +23,7 @@ export interface PairingParts {
   reached(): Reached
 }
 
-export function pairingHandlers({ pairings, instance, letIn, reached }: PairingParts): Handlers<typeof methods> {
+export function pairingHandlers({ pairings, instance, letIn, reached }: PairingDeps): Handlers<typeof methods> {
   return {
     'pairings.create': async (_, { account }) => itemOf(pairings.create(account)),
     'pairings.list': async (_, { account }) => ({

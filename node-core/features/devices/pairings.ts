@@ -57,7 +57,7 @@ export const claimBytes = (secret: string, { device, encryption, name, kind }: C
 
 export type Pairings = ReturnType<typeof createPairings>
 
-export interface PairingsParts {
+export interface PairingsDeps {
   clock: Clock
   random: RandomBytes
   /** Whether a device's key was in use twice: it has to come with another. */
@@ -66,7 +66,7 @@ export interface PairingsParts {
   isVoid(account: Did, grant: Grant): boolean
 }
 
-export function createPairings({ clock, random, isForked, isVoid }: PairingsParts) {
+export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps) {
   let entries: Entry[] = []
   const current = (): Entry[] => {
     entries = entries.filter(({ expires }) => expires > clock.now())

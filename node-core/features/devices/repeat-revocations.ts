@@ -8,7 +8,7 @@ import { authorityFrom, saidOf } from '../../log/stored-authority.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 
-export interface RepeatParts {
+export interface RepeatDeps {
   reader: Reader
   keysOf: KeysOf
   append(account: number, changes: readonly Change[], root: { did: Did; key: KeyObject }): Promise<unknown>
@@ -19,7 +19,7 @@ export interface RepeatParts {
  * right. `now`: the other node's time. Errors: the store's.
  */
 export async function repeatRevocations(
-  { reader, keysOf, append }: RepeatParts,
+  { reader, keysOf, append }: RepeatDeps,
   account: { id: number; did: Did },
   root: { did: Did; key: KeyObject },
   now: number,

@@ -8,13 +8,13 @@ import { roots } from '../../contract/api/roots.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { newPhrase } from '../../crypto/phrase.ts'
-import { deviceHandlers } from './handlers.ts'
 import { createDispatch } from '../../dispatch.ts'
-import { phraseOf, rootKeyOf } from '../identity/accounts.ts'
-import { recoverAccount } from '../identity/recover-account.ts'
 import { chunkOf, encodeValue } from '../../log/chunk.ts'
 import { digestOf } from '../../log/cid.ts'
 import { signEnvelope } from '../../log/envelope.ts'
+import { phraseOf, rootKeyOf } from '../identity/accounts.ts'
+import { recoverAccount } from '../identity/recover-account.ts'
+import { deviceHandlers } from './handlers.ts'
 import { rootHandlers } from './root-handlers.ts'
 
 const { signal } = new AbortController()
@@ -29,7 +29,7 @@ function withMethods(store: TestStore) {
   const dispatch = createDispatch(
     { ...roots, ...devices },
     {
-      ...rootHandlers({ accountParts: store.accountParts, keysOf, accountOf: () => account, standing, renew: async () => {} }),
+      ...rootHandlers({ accountDeps: store.accountDeps, keysOf, accountOf: () => account, standing, renew: async () => {} }),
       ...deviceHandlers({
         reader,
         keysOf,
@@ -214,7 +214,7 @@ describe('a succession', () => {
     ).rejects.toMatchObject({ code: 'event-revoked' })
 
     // with the words it is a device again, let in by the root of now
-    const again = await recoverAccount(second.accountParts, phrase)
+    const again = await recoverAccount(second.accountDeps, phrase)
     expect((await rootKeyOf(second, again))?.did).toBe(next.root)
     expect((await withMethods({ ...second, account: again }).states())[again.device]).toBe('active')
   })
@@ -274,7 +274,7 @@ describe('a succession', () => {
       await second.rebuild()
       expect((await second.call('notes.list', {})).items).toEqual([])
       const asked: number[] = []
-      await recoverAccount(second.accountParts, phrase, async (changes) => asked.push(changes) > 0 && vouches)
+      await recoverAccount(second.accountDeps, phrase, async (changes) => asked.push(changes) > 0 && vouches)
       await second.rebuild()
       expect(asked).toEqual([1])
       expect((await second.call('notes.list', {})).items.map(({ text }) => text)).toEqual(vouches ? ['written later'] : [])
@@ -297,7 +297,7 @@ describe('a succession', () => {
     await second.rebuild()
     expect(await titles()).toEqual([])
 
-    await recoverAccount(second.accountParts, phrase)
+    await recoverAccount(second.accountDeps, phrase)
     await second.rebuild()
     expect(await titles()).toEqual(['once', 'twice'])
     expect((await second.call('notes.list', {})).items).toMatchObject([{ text: 'mine' }])

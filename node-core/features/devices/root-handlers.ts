@@ -3,10 +3,6 @@ import type { roots } from '../../contract/api/roots.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import { type Device, type Listing, listDevices } from './listing.ts'
-import { type AccountParts, keepRoot } from '../identity/accounts.ts'
-import type { OpenAccount } from '../identity/keyring.ts'
-import { phraseKeys, presentRoot, successionBy } from '../identity/roots.ts'
 import type { Change } from '../../log/append.ts'
 import { type Cut, cutOf, cutUnder, rootsOf } from '../../log/authority.ts'
 import { digestOf } from '../../log/cid.ts'
@@ -14,9 +10,12 @@ import { encode } from '../../log/dag-cbor.ts'
 import { endOfChain } from '../../log/forks.ts'
 import { saidOf } from '../../log/stored-authority.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
+import type { OpenAccount } from '../identity/index.ts'
+import { type AccountDeps, keepRoot, phraseKeys, presentRoot, successionBy } from '../identity/index.ts'
+import { type Device, type Listing, listDevices } from './listing.ts'
 
-export interface RootParts {
-  accountParts: Pick<AccountParts, 'reader' | 'writer' | 'keychain'>
+export interface RootDeps {
+  accountDeps: Pick<AccountDeps, 'reader' | 'writer' | 'keychain'>
   keysOf: KeysOf
   accountOf(did: Did): OpenAccount
   standing: { refresh(account: { id: number; did: Did }): Promise<void> }
@@ -24,8 +23,8 @@ export interface RootParts {
   renew(account: number): Promise<void>
 }
 
-export function rootHandlers({ accountParts, keysOf, accountOf, standing, renew }: RootParts): Handlers<typeof roots> {
-  const { reader, writer } = accountParts
+export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }: RootDeps): Handlers<typeof roots> {
+  const { reader, writer } = accountDeps
   const listingOf = async ({ id, did }: OpenAccount): Promise<Listing> =>
     listDevices(did, await saidOf(reader, id, keysOf(id).sealer))
   /** A root's first event; where two nodes put the same root in, each by a word of its own, the one that holds. */
@@ -49,7 +48,7 @@ export function rootHandlers({ accountParts, keysOf, accountOf, standing, renew 
       const account = accountOf(did)
       // asked for either way: who has not got the words at hand would lock themselves out
       const root = presentRoot(phraseKeys(phrase, did), rootsOf((await listingOf(account)).authority))
-      await keepRoot(accountParts, account, cold ? undefined : root)
+      await keepRoot(accountDeps, account, cold ? undefined : root)
       if (!cold) await renew(account.id)
       return {}
     },
@@ -100,7 +99,7 @@ export function rootHandlers({ accountParts, keysOf, accountOf, standing, renew 
         ],
         root,
       )
-      await keepRoot(accountParts, account, root, { unlessCold: true })
+      await keepRoot(accountDeps, account, root, { unlessCold: true })
       await standing.refresh(account)
       const after = await listingOf(account)
       const gone = [...after.devices.values()].filter((one) => one.revoked && !before.devices.get(one.did)?.revoked)

@@ -4,18 +4,13 @@ import type { Did } from '../../contract/ids.ts'
 import type { Handlers, Input } from '../../contract/method.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
+import type { AccountRef, Library, Shown } from '../library/index.ts'
+import { chosenQuery, foldedTag, rowColumns, type StoredRow, states, summaryOf, tagsOf } from '../library/index.ts'
 import { archiveOf } from './archive.ts'
 import { exportFiles } from './files.ts'
 import { dateOf } from './names.ts'
-import { chosenQuery } from '../library/reading/list.ts'
-import { rowColumns, type StoredRow } from '../library/store/load.ts'
-import type { AccountRef, Library, Shown } from '../library/reading/read.ts'
-import { states } from '../library/store/tables.ts'
-import { tagsOf } from '../library/facets/tag-reads.ts'
-import { foldedTag } from '../library/facets/taggings.ts'
-import { summaryOf } from '../library/reading/views.ts'
 
-export interface ExportHandlerParts {
+export interface ExportHandlerDeps {
   library: Library
   accountOf(did: Did): AccountRef
   blobs: Blobs
@@ -30,7 +25,7 @@ export function exportHandlers({
   accountOf,
   blobs,
   clock,
-}: ExportHandlerParts): Pick<Handlers<typeof store>, 'export.get'> {
+}: ExportHandlerDeps): Pick<Handlers<typeof store>, 'export.get'> {
   return {
     async 'export.get'({ conversation, ...filters }, { account: did }) {
       const account = accountOf(did)

@@ -10,13 +10,13 @@ import {
 } from '../../contract/export.ts'
 import type { BlobId } from '../../contract/ids.ts'
 import type { Blobs } from '../../ports/blobs.ts'
+import type { AccountRef, Library, ShownTree } from '../library/index.ts'
 import type { ArchiveEntry } from './archive.ts'
+import { markdownOf } from './markdown.ts'
 import { blobPathOf, fileNameOf, isPacked } from './names.ts'
 import { fieldsOf, type MessageReader, messageReader, notesAlone, personalOf, readable } from './read.ts'
-import { markdownOf } from './markdown.ts'
-import type { AccountRef, Library, ShownTree } from '../library/reading/read.ts'
 
-export interface ExportParts {
+export interface ExportDeps {
   library: Library
   blobs: Blobs
   account: AccountRef
@@ -31,7 +31,7 @@ export interface ExportParts {
 /** A file above this is stored as it is: packing much of the same further than an importer takes for honest helps nobody. */
 const LARGE = 32 * 1024 * 1024
 
-export async function* exportFiles(parts: ExportParts): AsyncGenerator<ArchiveEntry> {
+export async function* exportFiles(parts: ExportDeps): AsyncGenerator<ArchiveEntry> {
   const { library, account, chosen, now } = parts
   const manifest: ExportManifest = {
     format: exportFormat,
@@ -62,7 +62,7 @@ export async function* exportFiles(parts: ExportParts): AsyncGenerator<ArchiveEn
 }
 
 async function* conversationFiles(
-  parts: ExportParts,
+  parts: ExportDeps,
   tree: ShownTree,
   manifest: ExportManifest,
   files: BlobFiles,
@@ -120,7 +120,7 @@ interface BlobFiles {
   fresh(time: number): AsyncIterable<ArchiveEntry>
 }
 
-function blobFiles({ blobs, account }: ExportParts, manifest: ExportManifest): BlobFiles {
+function blobFiles({ blobs, account }: ExportDeps, manifest: ExportManifest): BlobFiles {
   /** Null: not on this node. */
   const paths = new Map<string, string | null>()
   let waiting: { id: BlobId; path: string; size: number; mime: string }[] = []

@@ -2,11 +2,10 @@
 import type { Attachment, Message } from '../../contract/content.ts'
 import type { ExportedPersonal } from '../../contract/export.ts'
 import { byIdOf, childrenOf, pathTo } from '../../contract/tree.ts'
-import type { MessageReader } from './read.ts'
+import type { ShownTree, TreeEntry } from '../library/index.ts'
+import { summaryOf } from '../library/index.ts'
 import { closed, details, inline, type LinkOf, partMarkdown } from './markdown-parts.ts'
-import type { ShownTree } from '../library/reading/read.ts'
-import type { TreeEntry } from '../library/store/tree-block.ts'
-import { summaryOf } from '../library/reading/views.ts'
+import type { MessageReader } from './read.ts'
 
 export interface Page {
   tree: ShownTree

@@ -4,12 +4,8 @@ import { isVivimError } from '../../contract/errors.ts'
 import type { EventTarget } from '../../contract/events.ts'
 import type { ExportedPersonal } from '../../contract/export.ts'
 import { toBase32 } from '../../contract/ids.ts'
-import { loadStamps } from '../library/store/load.ts'
-import { openNote, textIn } from '../library/store/notes.ts'
-import { hexOf } from '../library/reading/paths.ts'
-import type { AccountRef, Library, ShownTree } from '../library/reading/read.ts'
-import { taggingsIn } from '../library/facets/tag-reads.ts'
-import type { TreeEntry } from '../library/store/tree-block.ts'
+import type { AccountRef, Library, ShownTree, TreeEntry } from '../library/index.ts'
+import { hexOf, loadStamps, openNote, taggingsIn, textIn } from '../library/index.ts'
 
 /** Messages read at once. */
 const STEP = 32

@@ -2,13 +2,13 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { fakeClock, seededRandom } from '../../../tests/kit/clock.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { openMemoryStorage } from '../../adapters/storage-memory/storage.ts'
+import { migrations } from '../../app/migrations.ts'
+import { createWriter } from '../../app/workers/writer-core.ts'
 import type { Did } from '../../contract/ids.ts'
 import vectors from '../../contract/vectors/keys.json' with { type: 'json' }
 import { verifyLog } from '../../log/verify.ts'
 import type { Storage } from '../../ports/storage.ts'
-import { migrations } from '../../app/migrations.ts'
-import { createWriter } from '../../app/workers/writer-core.ts'
-import { type AccountParts, confirmPhrase, createAccount, openAccounts, phraseOf } from './accounts.ts'
+import { type AccountDeps, confirmPhrase, createAccount, openAccounts, phraseOf } from './accounts.ts'
 import { decodeBundle, encodeBundle, entryOf } from './bundle.ts'
 import { createKeyring } from './keyring.ts'
 import { recoverAccount } from './recover-account.ts'
@@ -26,7 +26,7 @@ describe('accounts', () => {
     keychain = new MemoryKeychain()
   })
   /** A node's part of it, as after each start. */
-  const parts = (chain: MemoryKeychain = keychain): AccountParts => {
+  const parts = (chain: MemoryKeychain = keychain): AccountDeps => {
     const random = seededRandom(++seed)
     const clock = fakeClock()
     const writer = createWriter({ storage, clock, random, readBlob: async () => new Uint8Array(), onCommit: () => {} })
@@ -49,7 +49,7 @@ describe('accounts', () => {
   it('go on where a crash came between the store and the chains', async () => {
     const first = parts()
     let taken = 0
-    const dying: AccountParts = {
+    const dying: AccountDeps = {
       ...first,
       writer: {
         ...first.writer,

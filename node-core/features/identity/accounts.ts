@@ -12,7 +12,7 @@ import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
 import { atOnce, signGrant } from '../../crypto/grants.ts'
 import { deriveSeed, newPhrase, parsePhrase, seedOf } from '../../crypto/phrase.ts'
 import { x25519Of } from '../../crypto/x25519.ts'
-import type { Makers, Outcome } from '../../log/accept.ts'
+import type { EventOrigin, Outcome } from '../../log/accept.ts'
 import type { Incoming } from '../../log/accept-check.ts'
 import type { Change } from '../../log/append.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
@@ -38,11 +38,11 @@ export interface AccountWriter {
   /** Appends as the account's own device, or with the root key. */
   append(account: number, changes: readonly Change[], root?: { did: Did; key: KeyObject }): Promise<readonly { id: Uint8Array }[]>
   /** Takes in an event that was signed already: the genesis. */
-  accept(account: number, events: readonly Incoming[], makers: Makers): Promise<Outcome[]>
+  accept(account: number, events: readonly Incoming[], makers: EventOrigin): Promise<Outcome[]>
   /** Marks the projections of a new account as current. */
   begin(account: number): Promise<void>
 }
-export interface AccountParts {
+export interface AccountDeps {
   reader: Reader
   writer: AccountWriter
   keychain: Keychain
@@ -58,7 +58,7 @@ export interface AccountRow {
   recovery: Uint8Array
 }
 /** Makes an account from a new phrase, or from one that a person gives. Errors: `phrase-invalid`, `already-there` where it is here already, the keychain's. */
-export async function createAccount(parts: AccountParts, given?: string): Promise<OpenAccount> {
+export async function createAccount(parts: AccountDeps, given?: string): Promise<OpenAccount> {
   const { reader, writer, keychain, clock, random } = parts
   const phrase = given === undefined ? newPhrase(random) : parsePhrase(given)
   const seed = seedOf(phrase)
@@ -96,7 +96,7 @@ export async function createAccount(parts: AccountParts, given?: string): Promis
  * Opens every account of the store whose keys are there; `missing` names the others. Errors: `keys-missing` where it
  * has accounts and none can be opened, the keychain's, `seal-broken`.
  */
-export async function openAccounts(parts: AccountParts): Promise<{ opened: OpenAccount[]; missing: Did[] }> {
+export async function openAccounts(parts: AccountDeps): Promise<{ opened: OpenAccount[]; missing: Did[] }> {
   const opened: OpenAccount[] = []
   const missing: Did[] = []
   let lost: unknown
@@ -113,7 +113,7 @@ export async function openAccounts(parts: AccountParts): Promise<{ opened: OpenA
   return { opened, missing }
 }
 
-async function openAccount(parts: AccountParts, row: AccountRow): Promise<OpenAccount> {
+async function openAccount(parts: AccountDeps, row: AccountRow): Promise<OpenAccount> {
   const stored = await parts.keychain.get(entryOf(row.device))
   if (!stored)
     throw new VivimError(
@@ -127,7 +127,7 @@ async function openAccount(parts: AccountParts, row: AccountRow): Promise<OpenAc
 
 /** Hands the keys to the writer and sees to it that the chains have begun: a crash may have come between. */
 export async function startAccount(
-  parts: AccountParts,
+  parts: AccountDeps,
   row: AccountRow,
   bundle: KeyBundle,
   keys: ReturnType<typeof openDataKeys>,
@@ -184,7 +184,7 @@ export async function startAccount(
 
 /** The root's key of an account; undefined where it is kept cold. Errors: the keychain's. */
 export async function rootKeyOf(
-  { keychain }: Pick<AccountParts, 'keychain'>,
+  { keychain }: Pick<AccountDeps, 'keychain'>,
   account: { did: Did; device: Did },
 ): Promise<{ did: Did; key: KeyObject } | undefined> {
   const stored = await keychain.get(entryOf(account.device))
@@ -198,7 +198,7 @@ export async function rootKeyOf(
  * store's.
  */
 export async function keepRoot(
-  { keychain, reader, writer }: Pick<AccountParts, 'keychain' | 'reader' | 'writer'>,
+  { keychain, reader, writer }: Pick<AccountDeps, 'keychain' | 'reader' | 'writer'>,
   account: { id: number; device: Did },
   root: RootKey | undefined,
   { unlessCold = false } = {},
@@ -217,7 +217,7 @@ export async function keepRoot(
  * has the words or the root's key. Errors: the keychain's, the store's.
  */
 export async function forgetUnderOlderNames(
-  { keychain, reader }: Pick<AccountParts, 'keychain' | 'reader'>,
+  { keychain, reader }: Pick<AccountDeps, 'keychain' | 'reader'>,
   { id, device }: { id: number; device: Did },
 ): Promise<void> {
   for (const { did } of await reader.all<{ did: Did }>('SELECT DISTINCT did FROM device WHERE account = ? AND did <> ?', [
@@ -238,7 +238,7 @@ function rootIn({ root }: KeyBundle): { did: Did; key: KeyObject } {
 }
 
 /** The phrase, until it was confirmed; `device` is the one that the store writes as. Error: `phrase-confirmed`. */
-export async function phraseOf({ keychain }: Pick<AccountParts, 'keychain'>, device: Did): Promise<string> {
+export async function phraseOf({ keychain }: Pick<AccountDeps, 'keychain'>, device: Did): Promise<string> {
   const stored = await keychain.get(entryOf(device))
   const phrase = stored && decodeBundle(stored).phrase
   if (phrase === undefined) throw new VivimError('phrase-confirmed')
@@ -247,7 +247,7 @@ export async function phraseOf({ keychain }: Pick<AccountParts, 'keychain'>, dev
 
 /** Takes the phrase back as proof, then forgets it. Errors: `phrase-invalid`, `phrase-mismatch`, `phrase-confirmed`. */
 export async function confirmPhrase(
-  { keychain, reader, writer }: Pick<AccountParts, 'keychain' | 'reader' | 'writer'>,
+  { keychain, reader, writer }: Pick<AccountDeps, 'keychain' | 'reader' | 'writer'>,
   account: { id: number; device: Did },
   text: string,
 ): Promise<void> {

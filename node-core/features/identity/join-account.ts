@@ -11,7 +11,7 @@ import { grantSchema } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
 import { x25519Of } from '../../crypto/x25519.ts'
-import { type AccountParts, dataKeysOf } from './accounts.ts'
+import { type AccountDeps, dataKeysOf } from './accounts.ts'
 import { decodeBundle, encodeBundle, entryOf, type KeyBundle } from './bundle.ts'
 import { dataKeyKinds, newDataKey, openDataKeys } from './data-keys.ts'
 import type { OpenAccount } from './keyring.ts'
@@ -43,7 +43,7 @@ export interface Joined {
 
 /** Makes the account's rows in a store that has none, and opens it for the writer alone. Errors: the keychain's, the store's. */
 export async function beginJoined(
-  { writer, keychain, clock, random, reader }: AccountParts,
+  { writer, keychain, clock, random, reader }: AccountDeps,
   { did, recovery, successor, grant }: Joined,
   { seeds, device }: FreshKeys,
 ): Promise<OpenAccount> {
@@ -64,7 +64,7 @@ export async function beginJoined(
 
 /** The one account of a store that was not brought here to the end; undefined where there is none. Errors: the keychain's, `seal-broken`. */
 export async function unfinishedJoin(
-  parts: Pick<AccountParts, 'reader' | 'writer' | 'keychain'>,
+  parts: Pick<AccountDeps, 'reader' | 'writer' | 'keychain'>,
 ): Promise<OpenAccount | undefined> {
   const row = await parts.reader.get<{ id: number; did: Did; device: Did }>('SELECT id, did, device FROM account ORDER BY id', [])
   const stored = row && (await parts.keychain.get(entryOf(row.device)))
@@ -73,7 +73,7 @@ export async function unfinishedJoin(
 }
 
 /** Begins the device's chain, once what let it in is here. Errors: `keys-missing`, the store's. */
-export async function finishJoined({ writer, keychain, reader }: AccountParts, account: OpenAccount): Promise<void> {
+export async function finishJoined({ writer, keychain, reader }: AccountDeps, account: OpenAccount): Promise<void> {
   const stored = await keychain.get(entryOf(account.device))
   if (!stored) throw new VivimError('keys-missing')
   const { grant, ...bundle } = decodeBundle(stored)
@@ -83,7 +83,7 @@ export async function finishJoined({ writer, keychain, reader }: AccountParts, a
 }
 
 async function openBundle(
-  { reader, writer }: Pick<AccountParts, 'reader' | 'writer'>,
+  { reader, writer }: Pick<AccountDeps, 'reader' | 'writer'>,
   { id, did }: { id: number; did: Did },
   bundle: KeyBundle,
 ): Promise<OpenAccount> {

@@ -3,8 +3,8 @@ import { isIP } from 'node:net'
 import { didWebOf } from '../../contract/did-document.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { resolveDid } from './resolve.ts'
 import type { Web } from '../../ports/web.ts'
+import { resolveDid } from './resolve.ts'
 
 /**
  * `unknown` where the address is of a home network, which is not asked; `other` where somebody else answers. Errors: none; what

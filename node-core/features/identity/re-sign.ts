@@ -14,7 +14,7 @@ import { countVoid, readVoid } from '../../log/read.ts'
 import { authorityFrom, isAuthority, saidOf } from '../../log/stored-authority.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
-import type { AccountParts } from './accounts.ts'
+import type { AccountDeps } from './accounts.ts'
 
 /** So many events are said at once: an import's are large. */
 const PAGE = 16
@@ -37,7 +37,7 @@ export async function countRevoked(reader: Reader, { id, did, device }: Before, 
  * What is cut off and said once more says the same. Errors: the store's.
  */
 export async function sayAgain(
-  { reader, writer }: Pick<AccountParts, 'reader' | 'writer'>,
+  { reader, writer }: Pick<AccountDeps, 'reader' | 'writer'>,
   { id: account, did, device }: Before,
   sealer: Sealer,
   by: { did: Did; key: KeyObject },

@@ -7,12 +7,12 @@ import { AesSealer } from '../../crypto/seal.ts'
 import { x25519Of } from '../../crypto/x25519.ts'
 import { rootsOf } from '../../log/authority.ts'
 import { authorityFrom, saidOf } from '../../log/stored-authority.ts'
-import { type AccountParts, dataKeysOf, findAccount, forgetUnderOlderNames, startAccount } from './accounts.ts'
+import { type AccountDeps, dataKeysOf, findAccount, forgetUnderOlderNames, startAccount } from './accounts.ts'
 import { encodeBundle, entryOf, type KeyBundle } from './bundle.ts'
 import { recoverDataKeys } from './data-keys.ts'
 import type { OpenAccount } from './keyring.ts'
-import { commitmentTo, phraseKeys, presentRoot } from './roots.ts'
 import { countRevoked, sayAgain } from './re-sign.ts'
+import { commitmentTo, phraseKeys, presentRoot } from './roots.ts'
 
 /**
  * Opens a store whose keychain entry is lost, with the phrase: the data keys come back, and this node becomes a new
@@ -22,7 +22,7 @@ import { countRevoked, sayAgain } from './re-sign.ts'
  * Errors: `phrase-invalid`, `phrase-mismatch`, `seal-broken`.
  */
 export async function recoverAccount(
-  parts: AccountParts,
+  parts: AccountDeps,
   text: string,
   vouch: (changes: number) => Promise<boolean> = async () => true,
 ): Promise<OpenAccount> {

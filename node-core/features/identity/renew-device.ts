@@ -17,14 +17,14 @@ import { rootsOf } from '../../log/authority.ts'
 import { endOfChain } from '../../log/forks.ts'
 import { authorityFrom, saidOf } from '../../log/stored-authority.ts'
 import type { Sealer } from '../../ports/sealer.ts'
-import type { AccountParts } from './accounts.ts'
+import type { AccountDeps } from './accounts.ts'
 import { decodeBundle, encodeBundle, entryOf, type KeyBundle } from './bundle.ts'
 import { beginning } from './first-event.ts'
 import type { FreshKeys } from './join-account.ts'
 import type { OpenAccount } from './keyring.ts'
 import { sayAgain } from './re-sign.ts'
 
-export interface RenewParts extends Pick<AccountParts, 'reader' | 'writer' | 'keychain' | 'clock' | 'random'> {
+export interface RenewDeps extends Pick<AccountDeps, 'reader' | 'writer' | 'keychain' | 'clock' | 'random'> {
   /** What else the keychain keeps under the device's name, by the words before it: it goes to the new one as well. */
   alongside: readonly string[]
 }
@@ -48,7 +48,7 @@ export interface RenewedDevice {
  * was written there. Errors: the keychain's, the store's.
  */
 export async function renewDevice(
-  parts: RenewParts,
+  parts: RenewDeps,
   account: OpenAccount,
   sealer: Sealer,
   { ends }: { ends: boolean },
@@ -84,7 +84,7 @@ export async function renewDevice(
  * taken in, `keys-missing`, the keychain's, the store's.
  */
 export async function renewByGrant(
-  parts: RenewParts,
+  parts: RenewDeps,
   account: OpenAccount,
   sealer: Sealer,
   { seeds, grant, vouches }: LetIn,
@@ -96,7 +96,7 @@ export async function renewByGrant(
 }
 
 async function become(
-  parts: RenewParts,
+  parts: RenewDeps,
   account: OpenAccount,
   sealer: Sealer,
   { fresh, grant, vouches }: { fresh: KeyBundle; grant: Grant; vouches: boolean },

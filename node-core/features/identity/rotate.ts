@@ -9,7 +9,7 @@ import { decodeBundle, entryOf } from './bundle.ts'
 import { newDataKey, ROTATE_AT } from './data-keys.ts'
 import type { OpenAccount } from './keyring.ts'
 
-export interface RotateParts {
+export interface RotateDeps {
   reader: Reader
   keychain: Keychain
   random: RandomBytes
@@ -21,7 +21,7 @@ export interface RotateParts {
  * caller opens what is answered wherever the account is open, the writer first. Blobs count no seals: each file has a
  * key of its own.
  */
-export async function rotateKeys(parts: RotateParts, account: OpenAccount, limit = ROTATE_AT): Promise<OpenAccount | undefined> {
+export async function rotateKeys(parts: RotateDeps, account: OpenAccount, limit = ROTATE_AT): Promise<OpenAccount | undefined> {
   const rows = await dataKeysOf(parts.reader, account.id)
   let rotated = account
   for (const kind of ['store', 'search'] as const) {

@@ -12,7 +12,7 @@ import type { LiveProgress } from './job.ts'
 import type { ImportJobs } from './jobs.ts'
 import { type ImportOwner, type ImportRecord, listImports } from './records.ts'
 
-export interface ImportHandlerParts {
+export interface ImportHandlerDeps {
   jobs: ImportJobs
   reader: Reader
   keysOf: KeysOf
@@ -25,7 +25,7 @@ export interface ImportHandlerParts {
 /** Seconds after which a rate means something. */
 const SURE_AFTER = 0.3
 
-export function importHandlers({ jobs, reader, keysOf, accountOf, clock, pack }: ImportHandlerParts): Handlers<typeof imports> {
+export function importHandlers({ jobs, reader, keysOf, accountOf, clock, pack }: ImportHandlerDeps): Handlers<typeof imports> {
   const progressView = (progress: LiveProgress) => {
     const { since, ...rest } = progress
     const seconds = (clock.monotonic() - since) / 1000

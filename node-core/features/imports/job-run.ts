@@ -2,7 +2,7 @@
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Change } from '../../log/append.ts'
 import { ended, reportForEvent } from './finished.ts'
-import { type ImportJobsParts, type Job, reasonOf, saveJob, tell } from './job.ts'
+import { type ImportJobsDeps, type Job, reasonOf, saveJob, tell } from './job.ts'
 import { type ImportOwner, type ImportRecord, putQuery } from './records.ts'
 import type { RunReport } from './run.ts'
 
@@ -10,7 +10,7 @@ import type { RunReport } from './run.ts'
 export type Left = 'over' | 'loose' | 'gave-way'
 
 /** `isClosing`: whether the node stops. */
-export function createJobRun(parts: ImportJobsParts, isClosing: () => boolean) {
+export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
   const { keysOf, write, append, clock, onError } = parts
 
   async function runOne(job: Job): Promise<Left> {

@@ -30,7 +30,7 @@ export interface Staged {
   ): Promise<{ name: string; size: number }>
   remove(account: ImportOwner, name: string): Promise<void>
 }
-export interface ImportJobsParts {
+export interface ImportJobsDeps {
   reader: Reader
   keysOf: KeysOf
   write(queries: readonly Query[]): Promise<void>
@@ -73,7 +73,7 @@ export function reasonOf(failure: unknown): NonNullable<ImportRecord['error']> {
   return { code, title, ...(detail ? { detail } : {}), ...(fault ? { finding: findingOf(fault) } : {}) }
 }
 
-export const saveJob = ({ write, keysOf }: Pick<ImportJobsParts, 'write' | 'keysOf'>, { account, record }: Job): Promise<void> =>
+export const saveJob = ({ write, keysOf }: Pick<ImportJobsDeps, 'write' | 'keysOf'>, { account, record }: Job): Promise<void> =>
   write([putQuery(account.id, keysOf(account.id), record)])
 
 /** Tells who watches the run that something changed. */

@@ -6,7 +6,7 @@
  */
 import { VivimError } from '../../contract/errors.ts'
 import { ended } from './finished.ts'
-import { type ImportJobsParts, type Job, type LiveProgress, saveJob, tell } from './job.ts'
+import { type ImportJobsDeps, type Job, type LiveProgress, saveJob, tell } from './job.ts'
 import { createJobRun } from './job-run.ts'
 import { findImport, type ImportOwner, type ImportRecord, importsIn, putQuery } from './records.ts'
 
@@ -38,7 +38,7 @@ export interface ImportJobs {
 const alive: readonly ImportRecord['state'][] = ['receiving', 'waiting', 'checking', 'importing']
 const hex = (id: Uint8Array): string => Buffer.from(id).toString('hex')
 
-export function createImportJobs(parts: ImportJobsParts): ImportJobs {
+export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
   const { reader, keysOf, write, append, clock, random } = parts
   const live = new Map<string, Job>()
   /** Runs whose end could not be stored, as they stand: their rows say that they are under way. */

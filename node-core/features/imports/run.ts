@@ -22,7 +22,7 @@ export interface RunProgress {
 /** What a run found, without the fields that its owner knows. */
 export type RunReport = Pick<ImportReport, 'conversations' | 'messages' | 'attachments' | 'documents' | 'warnings' | 'bytes'>
 
-export interface RunParts {
+export interface RunDeps {
   source: ExportSource
   intake: Intake
   /** Stores an attachment's bytes; answers the blob's id. */
@@ -39,7 +39,7 @@ const PROGRESS_EVERY = 100
 
 /** Checks, reads and stores an export. Errors: the reading's; nothing is stored where the check fails. */
 export async function runImport(
-  { source, intake, store, clock, onFormat, onProgress }: RunParts,
+  { source, intake, store, clock, onFormat, onProgress }: RunDeps,
   signal: AbortSignal,
 ): Promise<RunReport> {
   const progress: RunProgress = { phase: 'checking', bytes: 0, totalBytes: 0, conversations: 0, messages: 0 }

@@ -1,10 +1,10 @@
 /** Files that wait to be imported: what they take, and which of them nobody waits for any more. */
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { importsIn } from './records.ts'
-import { sweep } from './staging.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
+import { importsIn } from './records.ts'
+import { sweep } from './staging.ts'
 
 /** Removes what no import of these accounts can go on with. */
 export async function sweepStaged(

@@ -5,13 +5,13 @@ import type { Handler } from '../../contract/method.ts'
 import { follow, type Tail } from '../../log/consumer.ts'
 import type { Reader } from '../../ports/storage.ts'
 
-export interface ChangeParts {
+export interface ChangeDeps {
   tailOf(account: number): Tail
   accountOf(did: Did): { id: number }
   reader: Reader
 }
 
-export function changeStream({ tailOf, accountOf, reader }: ChangeParts): Handler<(typeof store)['events.stream']> {
+export function changeStream({ tailOf, accountOf, reader }: ChangeDeps): Handler<(typeof store)['events.stream']> {
   return async function* stream({ lastEventId }, { account: did, signal }) {
     const { id: account } = accountOf(did)
     const newest =

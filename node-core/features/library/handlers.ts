@@ -6,20 +6,20 @@ import { type ConversationId, type Did, fromBase32, type MessageId, splitMessage
 import type { Handlers } from '../../contract/method.ts'
 import type { Change } from '../../log/append.ts'
 import { deleteConversation } from './deletion/deletion.ts'
-import { detailOf } from './reading/detail.ts'
 import { facetCounts } from './facets/facet-counts.ts'
+import { tagsOfMany } from './facets/tag-reads.ts'
+import { detailOf } from './reading/detail.ts'
 import { cursorOf, listQuery } from './reading/list.ts'
-import type { StoredRow } from './store/load.ts'
 import { atMessage, leafOf, parentsFirst } from './reading/pages.ts'
 import { pathHandlers } from './reading/path-handlers.ts'
 import { cursorAt, hexOf, pathOf, placeOf } from './reading/paths.ts'
 import type { AccountRef, Library, ShownTree } from './reading/read.ts'
-import { tagsOfMany } from './facets/tag-reads.ts'
+import { idOfEntry, messageView, siblingsIn, summaryOf, unitView } from './reading/views.ts'
+import type { StoredRow } from './store/load.ts'
 import type { TreeEntry } from './store/tree-block.ts'
 import { unitsOf } from './text/units.ts'
-import { idOfEntry, messageView, siblingsIn, summaryOf, unitView } from './reading/views.ts'
 
-export interface LibraryHandlerParts {
+export interface LibraryHandlerDeps {
   library: Library
   accountOf(did: Did): AccountRef
   append(account: number, changes: readonly Change[]): Promise<unknown>
@@ -35,7 +35,7 @@ export function libraryHandlers({
   append,
   generation,
   pageBytes,
-}: LibraryHandlerParts): Handlers<typeof conversations> {
+}: LibraryHandlerDeps): Handlers<typeof conversations> {
   const { reader } = library
   const treeOf = async (account: AccountRef, id: ConversationId): Promise<ShownTree> =>
     library.tree(await library.find(account, id))

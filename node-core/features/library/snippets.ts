@@ -6,12 +6,12 @@ import type { Handlers } from '../../contract/method.ts'
 import { snippet, snippetPart } from '../../contract/snippet.ts'
 import type { Change } from '../../log/append.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
+import { tagsOf } from './facets/tag-reads.ts'
 import { conversationIdFor } from './ids.ts'
 import type { AccountRef, Library } from './reading/read.ts'
-import { tagsOf } from './facets/tag-reads.ts'
 import { summaryOf } from './reading/views.ts'
 
-export interface SnippetHandlerParts {
+export interface SnippetHandlerDeps {
   library: Library
   accountOf(did: Did): AccountRef
   append(account: number, changes: readonly Change[]): Promise<unknown>
@@ -25,7 +25,7 @@ export function ownImport(source: string, key: string): string | undefined {
   return source === snippet.source && key.startsWith(snippet.beginning) && entityPattern.test(id) ? id : undefined
 }
 
-export function snippetHandlers(parts: SnippetHandlerParts): Handlers<typeof snippets> {
+export function snippetHandlers(parts: SnippetHandlerDeps): Handlers<typeof snippets> {
   const { library, accountOf, append, clock, random } = parts
   const summary = async (account: AccountRef, id: ConversationId) => {
     const tree = await library.tree(await library.find(account, id))

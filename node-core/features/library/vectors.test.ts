@@ -3,14 +3,14 @@ import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import type { Conversation, Source } from '../../contract/content.ts'
 import { type ConversationId, type Did, fromBase32, messageIdOf, toBase32, unitIdOf } from '../../contract/ids.ts'
-import { firstClient, firstWords } from '../../text/initial-update.ts'
 import envelope from '../../contract/vectors/envelope.json' with { type: 'json' }
 import vectors from '../../contract/vectors/ids.json' with { type: 'json' }
 import { chunkOf, valueIn } from '../../log/chunk.ts'
-import { contributionFrom, contributionOf } from './store/content.ts'
-import { encodeConversation } from './ingest/encode.ts'
+import { firstClient, firstWords } from '../../text/initial-update.ts'
 import { conversationIdFor, messageKeyFor } from './ids.ts'
+import { encodeConversation } from './ingest/encode.ts'
 import { encodeParts } from './ingest/pack.ts'
+import { contributionFrom, contributionOf } from './store/content.ts'
 
 const owner = vectors.owner as Did
 const labelled = (label: string) => (length: number) =>

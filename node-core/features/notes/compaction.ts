@@ -3,15 +3,14 @@
  * were written while their note was deleted elsewhere.
  */
 import { eventTypes } from '../../contract/events.ts'
-import { cutUpdate } from '../../text/split.ts'
 import type { Change } from '../../log/append.ts'
 import { openChunk, valueIn } from '../../log/chunk.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
-import { digestParts } from '../library/deletion/deletion.ts'
-import { openNote, tidied } from '../library/store/notes.ts'
+import { cutUpdate } from '../../text/split.ts'
+import { digestParts, openNote, tidied } from '../library/index.ts'
 
-export interface CompactionParts {
+export interface CompactionDeps {
   reader: Reader
   keysOf: KeysOf
   append(account: number, changes: readonly Change[]): Promise<unknown>
@@ -29,7 +28,7 @@ interface NoteRow {
 
 /** Makes one part of each note that has many, of those written last from `from` up to but without `to`. Answers how many notes. */
 export async function compactNotes(
-  parts: CompactionParts,
+  parts: CompactionDeps,
   account: number,
   from: number,
   to: number,
@@ -45,7 +44,7 @@ export async function compactNotes(
   return rows.length
 }
 
-async function compact({ reader, keysOf, append }: CompactionParts, account: number, row: NoteRow): Promise<void> {
+async function compact({ reader, keysOf, append }: CompactionDeps, account: number, row: NoteRow): Promise<void> {
   const { name, conversation, created, updated } = row
   // the parts first: what is read after them holds all that they say
   const chunks = await reader.all<{ digest: Uint8Array }>(
@@ -75,7 +74,7 @@ async function compact({ reader, keysOf, append }: CompactionParts, account: num
 }
 
 /** Names the parts of deleted notes that no tombstone names yet. */
-export async function dropLate({ reader, keysOf, append }: CompactionParts, account: number): Promise<void> {
+export async function dropLate({ reader, keysOf, append }: CompactionDeps, account: number): Promise<void> {
   const rows = await reader.all<{ digest: Uint8Array; sealed: Uint8Array }>(
     `SELECT k.digest, k.sealed FROM said_chunk s JOIN note n ON n.account = s.account AND n.name = s.name AND n.deleted = 1
       JOIN chunk k ON k.id = s.chunk WHERE s.account = ? AND s.conversation = 0 AND k.sealed IS NOT NULL`,

@@ -3,8 +3,8 @@ import { doorOf, outboundOf } from '../../../tests/kit/in-step.ts'
 import { secondNode } from '../../../tests/kit/second-node.ts'
 import { testStore } from '../../../tests/kit/store.ts'
 import { type ConversationId, type NoteId, toBase32, unitIdOf } from '../../contract/ids.ts'
-import { syncOnce, unknownPeer } from '../sync/outbound.ts'
 import { conversationIdFor } from '../library/ids.ts'
+import { syncOnce, unknownPeer } from '../sync/outbound.ts'
 
 it('lists the tags of one target, and with “within” those inside it', async () => {
   const store = await testStore()

@@ -5,18 +5,28 @@ import { VivimError } from '../../contract/errors.ts'
 import type { EventTarget } from '../../contract/events.ts'
 import { type Cursor, type Did, fromBase32, type NoteId, splitMessageId, toBase32 } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import { firstWords } from '../../text/initial-update.ts'
 import type { Change } from '../../log/append.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
-import { digestParts } from '../library/deletion/deletion.ts'
-import { noteName, openNote, revisionOf, rewrite, textAt, textIn } from '../library/store/notes.ts'
-import type { AccountRef, Library } from '../library/reading/read.ts'
-import { type TagRow, taggingOf, taggingsIn, taggingsNamed } from '../library/facets/tag-reads.ts'
-import { foldedTag } from '../library/facets/taggings.ts'
+import { firstWords } from '../../text/initial-update.ts'
+import type { AccountRef, Library } from '../library/index.ts'
+import {
+  digestParts,
+  foldedTag,
+  noteName,
+  openNote,
+  revisionOf,
+  rewrite,
+  type TagRow,
+  taggingOf,
+  taggingsIn,
+  taggingsNamed,
+  textAt,
+  textIn,
+} from '../library/index.ts'
 import { idOf, partsOf, type TargetId } from './targets.ts'
 import { editUnit } from './unit-edits.ts'
 
-export interface NoteHandlerParts {
+export interface NoteHandlerDeps {
   library: Library
   accountOf(did: Did): AccountRef
   append(account: number, changes: readonly Change[]): Promise<unknown>
@@ -29,7 +39,7 @@ interface NoteRow {
   sealed: Uint8Array
 }
 
-export function noteHandlers({ library, accountOf, append, random }: NoteHandlerParts): Handlers<typeof notes> {
+export function noteHandlers({ library, accountOf, append, random }: NoteHandlerDeps): Handlers<typeof notes> {
   const { reader, keysOf } = library
 
   /** Parses a target and proves that it is there. Error: `not-found`. */

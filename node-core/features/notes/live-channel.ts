@@ -3,10 +3,10 @@ import { noteMessage } from '../../contract/api/live-notes.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { NoteId } from '../../contract/ids.ts'
 import type { LiveChannel, LiveEnd, LiveLink } from '../../ports/live.ts'
-import type { Letter } from './message-queue.ts'
 import { changeIn, type LiveNotes } from './live-notes.ts'
 import type { Room } from './live-room.ts'
 import { vectorIn } from './live-updates.ts'
+import type { Letter } from './message-queue.ts'
 
 /** Notes that one connection may have open. */
 const MOST = 32

@@ -8,13 +8,13 @@ import type { Change } from '../../log/append.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
+import type { AccountRef } from '../library/index.ts'
+import { noteName } from '../library/index.ts'
+import { openRoom, type Room, type RoomDeps } from './live-room.ts'
 import type { LetterBox } from './message-queue.ts'
-import { openRoom, type Room, type RoomParts } from './live-room.ts'
 import { noteReads } from './reads.ts'
-import { noteName } from '../library/store/notes.ts'
-import type { AccountRef } from '../library/reading/read.ts'
 
-export interface LiveNoteParts extends Pick<RoomParts, 'after' | 'onError'> {
+export interface LiveNoteDeps extends Pick<RoomDeps, 'after' | 'onError'> {
   reader: Reader
   keysOf: KeysOf
   accountOf(did: Did): AccountRef
@@ -64,7 +64,7 @@ interface Open {
   waits: boolean
 }
 
-export function createLiveNotes({ reader, keysOf, accountOf, append, random, nameOf, after, onError }: LiveNoteParts): LiveNotes {
+export function createLiveNotes({ reader, keysOf, accountOf, append, random, nameOf, after, onError }: LiveNoteDeps): LiveNotes {
   const { read, find } = noteReads({ reader, keysOf })
   const rooms = new Map<string, Promise<Open>>()
   const leaving = new Set<Promise<void>>()

@@ -7,8 +7,8 @@ import * as Y from 'yjs'
 import { VivimError } from '../../contract/errors.ts'
 import { cutUpdate } from '../../text/split.ts'
 import { textName } from '../../text/update.ts'
-import { type Letter, letterBox } from './message-queue.ts'
 import { changed, lengthIn, textOf, withGround } from './live-updates.ts'
+import { type Letter, letterBox } from './message-queue.ts'
 
 /** A write is in the log after so many milliseconds in which its writer wrote nothing, and at the latest after so many. */
 export const pace = { rest: 2000, work: 10_000, again: 10_000 } as const
@@ -27,7 +27,7 @@ const isTold = (to: Side, from: Side): boolean => to === 'here' || from === 'her
 
 /** Where one is in the text. */
 export type Seen = Extract<Letter, { event: 'seen' }>['data']
-export interface RoomParts {
+export interface RoomDeps {
   /** The document's state as the log has it. */
   state: Uint8Array
   /** Puts updates into the log as one event. */
@@ -46,11 +46,11 @@ interface Writer {
   /** How many changes came, and how many are in the log. */
   came: number
   saved: number
-  callOff: (() => void)[]
+  cancelTimer: (() => void)[]
   saving: Promise<void>
 }
 
-export function openRoom({ state, save, after, onError }: RoomParts) {
+export function openRoom({ state, save, after, onError }: RoomDeps) {
   const writers = new Map<string, Writer>()
   let logged = state
   let leaving = 0
@@ -87,7 +87,7 @@ export function openRoom({ state, save, after, onError }: RoomParts) {
     tellOf(writer, { event: 'seen', data: seen })
   }
   const calm = (writer: Writer): void => {
-    for (const callOff of writer.callOff.splice(0)) callOff()
+    for (const cancelTimer of writer.cancelTimer.splice(0)) cancelTimer()
   }
 
   /** Puts what one has written into the log, behind what of it is on its way. Rejects where it could not be; it is kept then. */
@@ -121,11 +121,11 @@ export function openRoom({ state, save, after, onError }: RoomParts) {
         onError(error)
         writer.letters.put({ event: 'unsaved', data: { code: error instanceof VivimError ? error.code : 'internal' } })
         calm(writer)
-        writer.callOff = [after(pace.again, later)]
+        writer.cancelTimer = [after(pace.again, later)]
       })
-    const [rest, work] = writer.callOff
+    const [rest, work] = writer.cancelTimer
     rest?.()
-    writer.callOff = [after(pace.rest, later), work ?? after(pace.work, later)]
+    writer.cancelTimer = [after(pace.rest, later), work ?? after(pace.work, later)]
   }
 
   return {
@@ -142,7 +142,7 @@ export function openRoom({ state, save, after, onError }: RoomParts) {
         pending: [],
         came: 0,
         saved: 0,
-        callOff: [],
+        cancelTimer: [],
         saving: Promise.resolve(),
       }
       const whole = stateOf()

@@ -2,7 +2,7 @@
 import { VivimError } from '../../contract/errors.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
-import { openNote } from '../library/store/notes.ts'
+import { openNote } from '../library/index.ts'
 
 interface Row {
   ordinal: number | null

@@ -11,10 +11,10 @@ import type { NoteId } from '../../contract/ids.ts'
 import { createWakeups } from '../../log/consumer.ts'
 import { createPace } from '../admin/work-policy.ts'
 import { createFollowing } from '../sync/replication.ts'
-import { followedNotes, pauses } from './replicated-notes.ts'
 import { noteChannel } from './live-channel.ts'
 import { createLiveNotes, type LiveNotes } from './live-notes.ts'
 import { pace } from './live-room.ts'
+import { followedNotes, pauses } from './replicated-notes.ts'
 
 const opened: AsyncDisposable[] = []
 afterEach(async () => {

@@ -4,10 +4,10 @@ import { noteId } from '../../contract/api/fields.ts'
 import { liveNotes, type noteMessage } from '../../contract/api/live-notes.ts'
 import type { NoteId } from '../../contract/ids.ts'
 import type { FollowedChannel, FollowedEnd, FollowedLink } from '../../ports/live.ts'
-import type { Letter } from './message-queue.ts'
 import type { LiveNotes } from './live-notes.ts'
-import type { Room, RoomParts } from './live-room.ts'
+import type { Room, RoomDeps } from './live-room.ts'
 import { textOf, vectorIn } from './live-updates.ts'
+import type { Letter } from './message-queue.ts'
 
 /**
  * Milliseconds until a note is followed anew that the other node did not open, or not yet, or of which it refused something;
@@ -15,7 +15,7 @@ import { textOf, vectorIn } from './live-updates.ts'
  */
 export const pauses = { first: 250, most: 30_000 } as const
 
-export const followedNotes = (notes: Pick<LiveNotes, 'watch'>, after: RoomParts['after']): FollowedChannel => ({
+export const followedNotes = (notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after']): FollowedChannel => ({
   type: 'note',
   open: (link) => openEnd(notes, after, link),
 })
@@ -29,10 +29,10 @@ interface Followed {
   /** The number of all that is said of the note: who refuses something names it. None while it is not followed. */
   id: number | undefined
   pause: number
-  callOff(): void
+  cancelTimer(): void
 }
 
-function openEnd(notes: Pick<LiveNotes, 'watch'>, after: RoomParts['after'], link: FollowedLink): FollowedEnd {
+function openEnd(notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after'], link: FollowedLink): FollowedEnd {
   const followed = new Map<NoteId, Followed>()
   const say = (message: Message, id?: number): void => link.send(message, id)
 
@@ -45,14 +45,14 @@ function openEnd(notes: Pick<LiveNotes, 'watch'>, after: RoomParts['after'], lin
     say({ do: 'follow', note, vector: textOf(vector) }, one.id)
   }
   const part = (note: NoteId, one: Followed): void => {
-    one.callOff()
+    one.cancelTimer()
     one.id = undefined
     void one.room.leave(one.peer)
     say({ do: 'leave', note })
   }
   const followAgain = (note: NoteId, one: Followed): void => {
     part(note, one)
-    one.callOff = after(one.pause, () => follow(note, one))
+    one.cancelTimer = after(one.pause, () => follow(note, one))
     one.pause = Math.min(2 * one.pause, pauses.most)
   }
   /** Tells the other node what happens here. */
@@ -83,7 +83,7 @@ function openEnd(notes: Pick<LiveNotes, 'watch'>, after: RoomParts['after'], lin
   const stop = notes.watch(link.account, {
     opened(note, room, peer) {
       if (followed.has(note)) return
-      const one: Followed = { room, peer, id: undefined, pause: pauses.first, callOff() {} }
+      const one: Followed = { room, peer, id: undefined, pause: pauses.first, cancelTimer() {} }
       followed.set(note, one)
       follow(note, one)
     },

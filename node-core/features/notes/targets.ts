@@ -11,7 +11,7 @@ import {
   unitIdOf,
   unitPattern,
 } from '../../contract/ids.ts'
-import { idOfEntry } from '../library/reading/views.ts'
+import { idOfEntry } from '../library/index.ts'
 
 export type TargetId = ConversationId | MessageId | UnitId
 

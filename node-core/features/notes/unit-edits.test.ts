@@ -5,8 +5,8 @@ import { secondNode } from '../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
 import type { ConversationId, UnitId } from '../../contract/ids.ts'
 import { carried } from '../../text/carry.ts'
-import { syncOnce, unknownPeer } from '../sync/outbound.ts'
 import { createIntake } from '../imports/intake/intake.ts'
+import { syncOnce, unknownPeer } from '../sync/outbound.ts'
 
 const signal = new AbortController().signal
 const meet = async (one: TestStore, other: TestStore): Promise<void> => {

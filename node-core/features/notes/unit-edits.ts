@@ -2,14 +2,13 @@
 import { VivimError } from '../../contract/errors.ts'
 import { longestEdited } from '../../contract/events.ts'
 import { fromBase32, splitMessageId, splitUnitId, type UnitId } from '../../contract/ids.ts'
-import { carried } from '../../text/carry.ts'
 import type { Change } from '../../log/append.ts'
-import { editBase, editId, type NoteState, noteName, openNote, rewrite, textIn } from '../library/store/notes.ts'
-import type { AccountRef, Library } from '../library/reading/read.ts'
+import { carried } from '../../text/carry.ts'
+import type { AccountRef, Library } from '../library/index.ts'
+import { editBase, editId, type NoteState, noteName, openNote, rewrite, textIn, unitsOf } from '../library/index.ts'
 import { idOf } from './targets.ts'
-import { unitsOf } from '../library/text/units.ts'
 
-export interface UnitEditParts {
+export interface UnitEditDeps {
   library: Library
   append(account: number, changes: readonly Change[]): Promise<unknown>
   /** A random 32-bit number: who writes. */
@@ -21,7 +20,7 @@ export interface UnitEditParts {
  * name. Errors: `not-found`, `bad-request` for what is no text or too long a one, the store's.
  */
 export async function editUnit(
-  { library, append, client }: UnitEditParts,
+  { library, append, client }: UnitEditDeps,
   account: AccountRef,
   unit: UnitId,
   text: string | undefined,

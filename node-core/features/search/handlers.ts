@@ -11,7 +11,7 @@ import type { After } from './score.ts'
 import type { SearchIndex } from './search.ts'
 import { type Snippet, snippet } from './snippet.ts'
 
-export interface SearchHandlerParts {
+export interface SearchHandlerDeps {
   indexOf(account: number): SearchIndex
   texts: FoundTexts
   accountOf(did: Did): { id: number }
@@ -22,7 +22,7 @@ type Input = InputOf<(typeof search)['search.find']>
 /** Snippets of messages longer than this are looked for in its beginning alone. */
 const SNIPPET_FROM = 200_000
 
-export function searchHandlers({ indexOf, texts, accountOf }: SearchHandlerParts): Handlers<typeof search> {
+export function searchHandlers({ indexOf, texts, accountOf }: SearchHandlerDeps): Handlers<typeof search> {
   return {
     async 'search.find'({ q, prefix, kind, role, model, from, to, order, cursor, limit, ...others }, { account: did, signal }) {
       const { id: account } = accountOf(did)

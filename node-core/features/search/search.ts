@@ -12,7 +12,7 @@ import type { OpenSegment } from './open-segment.ts'
 import type { Clause, Query, Word } from './query.ts'
 import { Best, lengthNorms, rarity } from './rank.ts'
 import { type After, type Hit, hitsOf, offerAll, relevance, times } from './score.ts'
-import { type IndexParts, SegmentSet } from './segment-set.ts'
+import { type IndexDeps, SegmentSet } from './segment-set.ts'
 import { spelledAlike } from './typos.ts'
 
 export type { Hit }
@@ -49,7 +49,7 @@ export interface SearchIndex {
 }
 
 /** The index of one account. `parts.cache` may be shared by several. */
-export function searchIndex(parts: IndexParts): SearchIndex {
+export function searchIndex(parts: IndexDeps): SearchIndex {
   const segments = new SegmentSet(parts)
   return {
     async search(query, options, signal) {

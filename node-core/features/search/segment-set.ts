@@ -8,7 +8,7 @@ import { blockLoader, type LoadBlock, OpenSegment, openSegment } from './open-se
 import { toHex } from './prepare.ts'
 import { type LiveSegment, selectLive, selectVersion } from './tables.ts'
 
-export interface IndexParts {
+export interface IndexDeps {
   reader: Reader
   sealer: Sealer
   /** The account's local number. */
@@ -27,12 +27,12 @@ const selectFacts = `SELECT segment, sealed FROM search_block WHERE account = ? 
 AND segment IN (${Array.from({ length: together }, () => '?').join(', ')})`
 
 export class SegmentSet {
-  readonly #parts: IndexParts
+  readonly #parts: IndexDeps
   readonly #marks: DeletionMarks
   #version = -1
   #rows: KeyedRow[] = []
 
-  constructor(parts: IndexParts) {
+  constructor(parts: IndexDeps) {
     this.#parts = parts
     this.#marks = new DeletionMarks(parts.reader, parts.account)
   }

@@ -8,7 +8,7 @@ import { signFor } from '../../crypto/signing.ts'
 import { deviceProofBytes } from './device-proofs.ts'
 import type { Sessions } from './sessions.ts'
 
-export interface SessionHandlerParts {
+export interface SessionHandlerDeps {
   readonly sessions: Sessions
   /** The node's own DID. */
   readonly instance: Did
@@ -16,7 +16,7 @@ export interface SessionHandlerParts {
   readonly hostOf: (account: Did) => { readonly device: Did; readonly deviceKey: KeyObject }
 }
 
-export function sessionHandlers({ sessions, instance, hostOf }: SessionHandlerParts): Handlers<typeof auth> {
+export function sessionHandlers({ sessions, instance, hostOf }: SessionHandlerDeps): Handlers<typeof auth> {
   return {
     'auth.link': ({ secret, publicKey, name }) => sessions.redeemLink(secret, publicKey, name),
     async 'auth.challenge'({ did }) {

@@ -23,14 +23,14 @@ interface Known {
   written: number | undefined
   dirty: boolean
 }
-export interface AcknowledgedParts {
+export interface AcknowledgedDeps {
   reader: Reader
   clock: Clock
   write(queries: readonly Query[]): Promise<void>
 }
 export type Acknowledged = ReturnType<typeof createAcknowledged>
 
-export function createAcknowledged({ reader, clock, write }: AcknowledgedParts) {
+export function createAcknowledged({ reader, clock, write }: AcknowledgedDeps) {
   const accounts = new Map<number, Promise<Map<Did, Known>>>()
   const writing = new Set<Promise<void>>()
   const read = async (account: number): Promise<Map<Did, Known>> => {

@@ -16,7 +16,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { Incoming } from '../../log/accept-check.ts'
 import { limits } from '../../log/envelope.ts'
 import { verifyLog } from '../../log/verify.ts'
-import type { PeerDoor } from '../../ports/peer-transport.ts'
+import type { PeerTransport } from '../../ports/peer-transport.ts'
 import { syncOnce, unknownPeer } from './outbound.ts'
 
 type Other = Awaited<ReturnType<typeof otherDevice>>
@@ -47,7 +47,7 @@ const ask = async (store: TestStore, request: object): Promise<SyncAnswer> => {
   return decode<SyncAnswer>((await doorOf(store).ask('/api/v1/sync', body, signal)).body)
 }
 /** A node that gives these beside what it holds. */
-const giving = (store: TestStore, events: readonly Incoming[]): PeerDoor => ({
+const giving = (store: TestStore, events: readonly Incoming[]): PeerTransport => ({
   async ask(...call) {
     const answer = await doorOf(store).ask(...call)
     if (!call[0].endsWith('/sync')) return answer
@@ -158,7 +158,7 @@ describe('what a network does', () => {
   it('cutting an answer: it is asked for again', async () => {
     await first.writer.accept(1, several(), 'any')
     for (const part of [0, 0.3, 0.9]) {
-      const cut: PeerDoor = {
+      const cut: PeerTransport = {
         async ask(...call) {
           const answer = await doorOf(first).ask(...call)
           return { ...answer, body: answer.body.subarray(0, Math.floor(answer.body.length * part)) }

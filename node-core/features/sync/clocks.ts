@@ -13,7 +13,7 @@ export interface ClockTrouble {
   kind: 'differs' | 'past'
   by: number
 }
-export interface ClockParts {
+export interface ClockDeps {
   reader: Reader
   clock: Clock
   /** Says anew what is dated later than that; answers how many events there were. */
@@ -28,7 +28,7 @@ const MOVED = 60_000
 /** No event is older than this: a machine that lost its time begins far before it. */
 const FIRST = Date.UTC(2026, 0, 1)
 
-export function createClocks({ reader, clock, redate, onAhead }: ClockParts) {
+export function createClocks({ reader, clock, redate, onAhead }: ClockDeps) {
   const compared = new Map<number, Map<string, { by: number; started: number }>>()
   const started = (): number => clock.now() - clock.monotonic()
   return {
@@ -61,7 +61,7 @@ export function createClocks({ reader, clock, redate, onAhead }: ClockParts) {
 }
 
 /** What a node says of its time. */
-export const timesOf = async ({ reader, clock }: Pick<ClockParts, 'reader' | 'clock'>, account: number): Promise<Times> => ({
+export const timesOf = async ({ reader, clock }: Pick<ClockDeps, 'reader' | 'clock'>, account: number): Promise<Times> => ({
   now: clock.now(),
   newest: await newestTime(reader, account),
 })

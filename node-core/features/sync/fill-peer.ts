@@ -3,7 +3,7 @@ import type { Behind, Given, Wanted } from '../../contract/api/sync.ts'
 import type { AccountRef, Filler } from './fill.ts'
 import type { SyncPeer } from './peer.ts'
 
-export interface FillPeerParts {
+export interface FillPeerDeps {
   account: AccountRef
   filler: Filler
   peer: Pick<SyncPeer, 'fill'>
@@ -22,13 +22,13 @@ const isNothing = ({ parts, blobs }: Given | Wanted): boolean => parts.length + 
  * Both ways until neither can give the other more. What broke off goes on where it was. Errors: the peer's, the store's
  * (`quota-exceeded`, `storage-full`).
  */
-export async function fillOnce(parts: FillPeerParts, signal: AbortSignal): Promise<FillReport> {
+export async function fillOnce(parts: FillPeerDeps, signal: AbortSignal): Promise<FillReport> {
   const pulled = await pull(parts, signal)
   const pushed = await push(parts, signal)
   return { pulled: pulled.moved, pushed: pushed.moved, lacking: { here: pulled.left, there: pushed.left } }
 }
 
-async function pull({ account, filler, peer }: FillPeerParts, signal: AbortSignal) {
+async function pull({ account, filler, peer }: FillPeerDeps, signal: AbortSignal) {
   let moved = 0
   let left = false
   for (let after: Behind | null = null; ; ) {
@@ -45,7 +45,7 @@ async function pull({ account, filler, peer }: FillPeerParts, signal: AbortSigna
   }
 }
 
-async function push({ account, filler, peer }: FillPeerParts, signal: AbortSignal) {
+async function push({ account, filler, peer }: FillPeerDeps, signal: AbortSignal) {
   let moved = 0
   let left = false
   let given: Given = nothing

@@ -12,11 +12,11 @@ import { type FillAnswer, PIECE_BYTES } from '../../contract/api/sync.ts'
 import type { Conversation } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { BlobId } from '../../contract/ids.ts'
-import { dropLate } from '../notes/compaction.ts'
+import { verifyLog } from '../../log/verify.ts'
+import type { PeerTransport } from '../../ports/peer-transport.ts'
 import { erasableImports } from '../library/deletion/erasable.ts'
 import { leftoverTombstones } from '../library/deletion/leftover.ts'
-import { verifyLog } from '../../log/verify.ts'
-import type { PeerDoor } from '../../ports/peer-transport.ts'
+import { dropLate } from '../notes/compaction.ts'
 import { fillOnce } from './fill-peer.ts'
 import { syncOnce, unknownPeer } from './outbound.ts'
 
@@ -135,7 +135,7 @@ describe('files', () => {
     const whole = doorOf(first)
     let bytes = 0
     let calls = 0
-    const breaking: PeerDoor = {
+    const breaking: PeerTransport = {
       async ask(...call) {
         if (++calls % 3 === 0) throw new VivimError('unavailable')
         const answer = await whole.ask(...call)

@@ -17,7 +17,7 @@ import type { RandomBytes } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
 
-export interface FillParts {
+export interface FillDeps {
   reader: Reader
   keysOf: KeysOf
   blobs: Blobs
@@ -54,7 +54,7 @@ const SALT = 16
 const LOOK = 64
 const START: Behind = { part: 0, blob: new Uint8Array(0) }
 
-export function createFiller(parts: FillParts): Filler {
+export function createFiller(parts: FillDeps): Filler {
   const { reader, keysOf, blobs, files, writer } = parts
   const turns = new Map<number, Promise<unknown>>()
   /** One after the other: two nodes may give the same. */

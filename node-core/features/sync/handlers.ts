@@ -3,7 +3,7 @@ import type { SyncAnswer, sync } from '../../contract/api/sync.ts'
 import { catalogue, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import type { Makers, Outcome } from '../../log/accept.ts'
+import type { EventOrigin, Outcome } from '../../log/accept.ts'
 import type { Incoming } from '../../log/accept-check.ts'
 import { eventIdOf } from '../../log/cid.ts'
 import type { Scopes } from '../../ports/scopes.ts'
@@ -15,11 +15,11 @@ import type { Filler } from './fill.ts'
 import { merkleRoot } from './merkle.ts'
 import { type ChainEnd, clockOf, epochOf, floorOf, readHeld, readId, readLacking, readParts } from './read.ts'
 
-export interface SyncParts {
+export interface SyncDeps {
   reader: Reader
   keysOf: KeysOf
   accountOf(did: Did): { id: number; did: Did }
-  accept(account: number, events: readonly Incoming[], makers: Makers): Promise<Outcome[]>
+  accept(account: number, events: readonly Incoming[], makers: EventOrigin): Promise<Outcome[]>
   filler: Filler
   scopes: Scopes
   /** Where it is noted which devices hold everything. */
@@ -33,7 +33,7 @@ export type SyncHandlers = Omit<Handlers<typeof sync>, 'sync.exchange'> & {
   'sync.exchange'(...call: Parameters<Handlers<typeof sync>['sync.exchange']>): Promise<SyncAnswer>
 }
 
-export function syncHandlers(parts: SyncParts): SyncHandlers {
+export function syncHandlers(parts: SyncDeps): SyncHandlers {
   const { reader, keysOf, accountOf, accept, filler, scopes, acknowledged, clocks } = parts
   return {
     async 'sync.exchange'({ cursor, vectorClock, changes, scope, ...times }, call): Promise<SyncAnswer> {

@@ -6,16 +6,16 @@ import { type SyncAnswer, type SyncRequest, sync, type VectorClock } from '../..
 import { VivimError } from '../../contract/errors.ts'
 import type { ChainId, Did } from '../../contract/ids.ts'
 import type { LiveChannel, LiveEnd, LiveLink } from '../../ports/live.ts'
-import { type Given, isTooLarge, type NewsParts, newsOf, readNews } from './notifications.ts'
+import { type Given, isTooLarge, type NewsDeps, newsOf, readNews } from './notifications.ts'
 
-export interface SyncChannelParts extends NewsParts {
+export interface SyncChannelDeps extends NewsDeps {
   accountOf(did: Did): { id: number }
   /** Answers an exchange for a caller. */
   exchange(request: SyncRequest, link: LiveLink): Promise<SyncAnswer>
   onError(error: unknown): void
 }
 
-export function syncChannel(parts: SyncChannelParts): LiveChannel {
+export function syncChannel(parts: SyncChannelDeps): LiveChannel {
   return {
     type: 'sync',
     capability: 'read',
@@ -23,7 +23,7 @@ export function syncChannel(parts: SyncChannelParts): LiveChannel {
   }
 }
 
-function openEnd(parts: SyncChannelParts, link: LiveLink): LiveEnd {
+function openEnd(parts: SyncChannelDeps, link: LiveLink): LiveEnd {
   const { accountOf, exchange, changed, onError } = parts
   const { signal } = link
   const { id } = accountOf(link.caller.account)

@@ -7,7 +7,7 @@ import type { Reader } from '../../ports/storage.ts'
 import { merkleRoot } from './merkle.ts'
 import { clockOf, epochOf, type Held, type Page, readHeld, readLacking } from './read.ts'
 
-export interface NewsParts {
+export interface NewsDeps {
   reader: Reader
   keysOf: KeysOf
   /** Resolves when an account has new events after the call, or the signal aborts. */
@@ -37,7 +37,7 @@ export interface News {
 }
 
 /** The next page of what is new to a caller; undefined where nothing is. */
-export async function readNews(parts: NewsParts, id: number, given: Given): Promise<News | undefined> {
+export async function readNews(parts: NewsDeps, id: number, given: Given): Promise<News | undefined> {
   const { reader, keysOf, scopes } = parts
   const held = await readHeld(reader, id)
   const { clock, floor, scope } = given
@@ -55,7 +55,7 @@ export async function readNews(parts: NewsParts, id: number, given: Given): Prom
 
 /** An answer to an exchange that nobody asked for. */
 export async function answerWith(
-  { reader, lacking }: Pick<NewsParts, 'reader' | 'lacking'>,
+  { reader, lacking }: Pick<NewsDeps, 'reader' | 'lacking'>,
   id: number,
   held: Held,
   { events, position, more }: Pick<Page, 'events' | 'position' | 'more'>,

@@ -5,7 +5,7 @@
 import type { SignedEvent, SyncAnswer, SyncPosition, Times, VectorClock } from '../../contract/api/sync.ts'
 import { type ErrorCode, isVivimError } from '../../contract/errors.ts'
 import type { ChainId, EventId } from '../../contract/ids.ts'
-import type { Makers, Outcome } from '../../log/accept.ts'
+import type { EventOrigin, Outcome } from '../../log/accept.ts'
 import type { Incoming } from '../../log/accept-check.ts'
 import { eventIdOf } from '../../log/cid.ts'
 import type { Reader } from '../../ports/storage.ts'
@@ -15,10 +15,10 @@ import { merkleRoot } from './merkle.ts'
 import type { SyncPeer } from './peer.ts'
 import { type Account, clockOf, type Held, readHeld, readLacking } from './read.ts'
 
-export interface OutboundParts {
+export interface OutboundDeps {
   reader: Reader
   account: Account
-  accept(account: number, events: readonly Incoming[], makers: Makers): Promise<Outcome[]>
+  accept(account: number, events: readonly Incoming[], makers: EventOrigin): Promise<Outcome[]>
   peer: SyncPeer
   /** What this node says of its time, and what it makes of the other's: answers whether events here are others since. */
   clocks: { times(): Promise<Times>; heard?(theirs: Times): Promise<boolean> }
@@ -58,7 +58,7 @@ export interface PeerState {
 export const unknownPeer = (): PeerState => ({ cursor: null, clock: undefined })
 
 /** Exchanges events until neither lacks what the other can give. Errors: the peer's, the store's. */
-export async function syncOnce(parts: OutboundParts, state: PeerState, signal: AbortSignal): Promise<SyncReport> {
+export async function syncOnce(parts: OutboundDeps, state: PeerState, signal: AbortSignal): Promise<SyncReport> {
   const { reader, account, peer, clocks } = parts
   const report: SyncReport = { pulled: 0, pushed: 0, refused: [], equal: false, lacks: 0 }
   /** Devices of which the other refused an event: what follows would be refused as well. */
@@ -123,7 +123,7 @@ export async function syncOnce(parts: OutboundParts, state: PeerState, signal: A
  * ends, in whatever way, nothing waits at the store any more.
  */
 async function takePages(
-  parts: OutboundParts,
+  parts: OutboundDeps,
   first: SyncAnswer,
   counted: (held: Held) => VectorClock,
   report: SyncReport,
@@ -156,7 +156,7 @@ async function takePages(
 }
 
 /** Takes what the other has, and gives nothing, until `enough` or there is no more. Errors: the peer's, the store's. */
-export async function takeUntil(parts: OutboundParts, enough: () => Promise<boolean>, signal: AbortSignal): Promise<void> {
+export async function takeUntil(parts: OutboundDeps, enough: () => Promise<boolean>, signal: AbortSignal): Promise<void> {
   const report: SyncReport = { pulled: 0, pushed: 0, refused: [], equal: false, lacks: 0 }
   const vectorClock = clockOf(await readHeld(parts.reader, parts.account.id))
   for (let cursor: SyncPosition | null = null, more = true; more && !(await enough()); ) {
@@ -179,7 +179,7 @@ function upTo(clock: VectorClock, parting: Parting | undefined): VectorClock {
 
 /** Stores what the other gave; answers how many events were new. */
 export async function takeIn(
-  { account, accept }: OutboundParts,
+  { account, accept }: OutboundDeps,
   events: readonly SignedEvent[],
   report: SyncReport,
 ): Promise<number> {
@@ -224,7 +224,7 @@ export const pace = { idle: 30_000, first: 1_000, most: 60_000 } as const
  * other said stands in `state`.
  */
 export async function followPeer(
-  parts: OutboundParts,
+  parts: OutboundDeps,
   { changed, wait, meanwhile, chance, onReport, onFilled, onError }: Pace,
   signal: AbortSignal,
   state: PeerState = unknownPeer(),

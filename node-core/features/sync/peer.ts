@@ -16,7 +16,7 @@ import { catalogue, type ErrorCode, VivimError } from '../../contract/errors.ts'
 import type { ChainId } from '../../contract/ids.ts'
 import { addressOf } from '../../contract/method.ts'
 import { toRequest } from '../../contract/request.ts'
-import type { PeerDoor } from '../../ports/peer-transport.ts'
+import type { PeerTransport } from '../../ports/peer-transport.ts'
 
 /** Errors: the other node's as it names them; `unavailable` for what is no answer of a node. */
 export interface SyncPeer {
@@ -25,7 +25,7 @@ export interface SyncPeer {
   heads(of: { device?: ChainId; seq?: number }, signal: AbortSignal): Promise<SyncHeads>
 }
 
-export function syncPeer(door: PeerDoor): SyncPeer {
+export function syncPeer(door: PeerTransport): SyncPeer {
   return {
     async exchange(request, signal) {
       const { path } = addressOf(sync['sync.exchange'])

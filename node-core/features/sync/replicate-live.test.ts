@@ -9,8 +9,8 @@ import { type TestStore, testStore } from '../../../tests/kit/store.ts'
 import { httpPeerDoor } from '../../adapters/peer-http/transport.ts'
 import { createWakeups } from '../../log/consumer.ts'
 import type { LiveDoor } from '../../ports/peer-transport.ts'
-import { liveMeanwhile } from './replicate-live.ts'
 import { followPeer, pace, type SyncReport } from './outbound.ts'
+import { liveMeanwhile } from './replicate-live.ts'
 
 const conversation = (key: string, text = key) => ({
   source: 'chatgpt' as const,

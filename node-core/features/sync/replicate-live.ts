@@ -8,11 +8,11 @@ import { VivimError } from '../../contract/errors.ts'
 import type { FollowedChannel } from '../../ports/live.ts'
 import type { LiveDoor } from '../../ports/peer-transport.ts'
 import { merkleRoot } from './merkle.ts'
-import { lacks, type OutboundParts, type Pace, type PeerState, pace, type SyncReport, takeIn } from './outbound.ts'
+import { lacks, type OutboundDeps, type Pace, type PeerState, pace, type SyncReport, takeIn } from './outbound.ts'
 import { clockOf, readHeld, readLacking } from './read.ts'
 import { type Said, type SharedLink, shareLink } from './shared-link.ts'
 
-export interface LiveParts extends OutboundParts {
+export interface LiveDeps extends OutboundDeps {
   door: LiveDoor
   /** What else is said over the connection. */
   channels?: readonly FollowedChannel[]
@@ -28,7 +28,7 @@ const nobody: ReadonlySet<never> = new Set()
  * breaks or `ends` aborts.
  */
 export function liveMeanwhile(
-  parts: LiveParts,
+  parts: LiveDeps,
   { changed, wait, onReport, onLive }: LivePace,
   ends: AbortSignal,
 ): NonNullable<Pace['meanwhile']> {
@@ -91,7 +91,7 @@ export function liveMeanwhile(
 }
 
 /** What is said over one connection. Each answers whether to go on. */
-function createTalk(parts: LiveParts, state: PeerState, link: SharedLink, onReport: ((report: SyncReport) => void) | undefined) {
+function createTalk(parts: LiveDeps, state: PeerState, link: SharedLink, onReport: ((report: SyncReport) => void) | undefined) {
   const { reader, account } = parts
   /** The question that is not answered yet; one at a time. */
   let open: number | undefined

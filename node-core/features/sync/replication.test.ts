@@ -5,8 +5,8 @@ import { secondNode } from '../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { createWakeups } from '../../log/consumer.ts'
-import { createPace } from '../admin/work-policy.ts'
 import type { LiveDoor } from '../../ports/peer-transport.ts'
+import { createPace } from '../admin/work-policy.ts'
 import { createFollowing, type Following } from './replication.ts'
 
 let first: TestStore

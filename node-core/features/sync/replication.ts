@@ -6,21 +6,21 @@ import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 import type { FollowedChannel } from '../../ports/live.ts'
-import type { Pace } from '../../ports/work-policy.ts'
 import type { Peers } from '../../ports/peer-transport.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
+import type { Pace } from '../../ports/work-policy.ts'
 import type { Clocks } from './clocks.ts'
 import type { Filler } from './fill.ts'
 import { type FillReport, fillOnce } from './fill-peer.ts'
-import { liveMeanwhile } from './replicate-live.ts'
-import { type Followed, inTrouble, noteReport, shown, tell } from './replicated-node.ts'
 import { checkHost, type HostStanding } from './host.ts'
 import { dropNode, type KnownNode, putNode, readNodes } from './nodes/known-nodes.ts'
-import { followPeer, type OutboundParts, type SyncReport, unknownPeer } from './outbound.ts'
+import { followPeer, type OutboundDeps, type SyncReport, unknownPeer } from './outbound.ts'
 import { syncPeer } from './peer.ts'
 import { peerTokens } from './peer-session.ts'
 import { readFirst, readHeld } from './read.ts'
+import { liveMeanwhile } from './replicate-live.ts'
+import { type Followed, inTrouble, noteReport, shown, tell } from './replicated-node.ts'
 
 export interface FollowedAccount {
   readonly id: number
@@ -28,14 +28,14 @@ export interface FollowedAccount {
   readonly device: Did
   readonly deviceKey: KeyObject
 }
-export interface FollowingParts {
+export interface FollowingDeps {
   reader: Reader
   keysOf: KeysOf
   clock: Clock
   clocks: Pick<Clocks, 'times' | 'heard'>
   random: RandomBytes
   write(queries: readonly Query[]): Promise<void>
-  accept: OutboundParts['accept']
+  accept: OutboundDeps['accept']
   filler: Filler
   /** How a device of an account stands by what is held here. */
   standingOf(account: number, device: Did): Promise<HostStanding>
@@ -58,7 +58,7 @@ const notKnown =
 const HEARING = 5000
 export type Following = ReturnType<typeof createFollowing>
 
-export function createFollowing(parts: FollowingParts) {
+export function createFollowing(parts: FollowingDeps) {
   const { reader, keysOf, clock, clocks, random, write, accept, filler, changed, after, peers, channels, pace } = parts
   const { standingOf, onForked, onError } = parts
   const all = new Map<string, Followed>()
@@ -212,11 +212,11 @@ export function createFollowing(parts: FollowingParts) {
     async hearAll(account: number, signal: AbortSignal): Promise<boolean> {
       if (waiting) return false
       const patience = new AbortController()
-      const callOff = after(HEARING, () => patience.abort())
+      const cancelTimer = after(HEARING, () => patience.abort())
       const ends = AbortSignal.any([signal, patience.signal])
       const own = [...all.values()].filter((one) => one.account === account)
       if (pace.allows('sync')) await Promise.all(own.map((one) => nextOf(one, ends)))
-      callOff()
+      cancelTimer()
       return true
     },
     /**
@@ -277,14 +277,14 @@ async function whileAllowed(
 }
 
 /** Resolves after so many milliseconds, or when the signal aborts. */
-export const waitFor = (after: FollowingParts['after'], milliseconds: number, signal: AbortSignal): Promise<void> =>
+export const waitFor = (after: FollowingDeps['after'], milliseconds: number, signal: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
     if (signal.aborted) return resolve()
     const go = (): void => {
-      callOff()
+      cancelTimer()
       signal.removeEventListener('abort', go)
       resolve()
     }
-    const callOff = after(milliseconds, go)
+    const cancelTimer = after(milliseconds, go)
     signal.addEventListener('abort', go, { once: true })
   })

@@ -11,7 +11,7 @@ import type { SignedEvent, SyncAnswer, SyncScope } from '../../contract/api/sync
 import { toBase32 } from '../../contract/ids.ts'
 import { valueIn } from '../../log/chunk.ts'
 import { parseEnvelope } from '../../log/envelope.ts'
-import type { PeerDoor } from '../../ports/peer-transport.ts'
+import type { PeerTransport } from '../../ports/peer-transport.ts'
 import type { Scopes } from '../../ports/scopes.ts'
 import { fillOnce } from './fill-peer.ts'
 import { syncOnce, unknownPeer } from './outbound.ts'
@@ -36,9 +36,9 @@ const conversation = (key: number, updated: number) => ({
 const idOf = (store: TestStore, key: number): string => store.idOf({ source: 'chatgpt', key: `c${key}` })
 
 /** A door by which everything is asked with a scope, and what came through it. */
-function scopedDoor(door: PeerDoor, scope: SyncScope) {
+function scopedDoor(door: PeerTransport, scope: SyncScope) {
   const events: SignedEvent[] = []
-  const scoped: PeerDoor = {
+  const scoped: PeerTransport = {
     async ask(path, body, ended) {
       const exchange = path === '/api/v1/sync' && body
       const answer = await door.ask(path, exchange ? encode({ ...decode<object>(body), scope }) : body, ended)
@@ -70,7 +70,7 @@ async function expected(store: TestStore, { recent = 0, starred = false, convers
   )
 }
 /** Fetches what a scope has and a store lacks. */
-async function fillScope(store: TestStore, door: PeerDoor, scope: SyncScope): Promise<void> {
+async function fillScope(store: TestStore, door: PeerTransport, scope: SyncScope): Promise<void> {
   const digests = new Set<string>()
   for (let after: number | null = null; ; ) {
     const { body } = await door.ask('/api/v1/sync/parts', encode({ scope, after }), signal)

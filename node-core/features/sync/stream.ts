@@ -3,10 +3,10 @@ import type { SyncPosition } from '../../contract/api/sync.ts'
 import type { syncStream } from '../../contract/api/sync-stream.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import { answerWith, type Given, type NewsParts, newsOf, readNews } from './notifications.ts'
+import { answerWith, type Given, type NewsDeps, newsOf, readNews } from './notifications.ts'
 import { epochOf, readHeld } from './read.ts'
 
-export function streamHandlers(parts: NewsParts & { accountOf(did: Did): { id: number } }): Handlers<typeof syncStream> {
+export function streamHandlers(parts: NewsDeps & { accountOf(did: Did): { id: number } }): Handlers<typeof syncStream> {
   return {
     async *'sync.stream'({ lastEventId, ...wanted }, { account, signal }) {
       const { id } = parts.accountOf(account)

@@ -12,7 +12,7 @@ import { httpPeerDoor } from '../../adapters/peer-http/transport.ts'
 import type { SignedEvent, SyncAnswer } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { createWakeups } from '../../log/consumer.ts'
-import type { PeerDoor } from '../../ports/peer-transport.ts'
+import type { PeerTransport } from '../../ports/peer-transport.ts'
 import { followPeer, pace, type SyncReport, syncOnce, unknownPeer } from './outbound.ts'
 
 const signal = new AbortController().signal
@@ -38,9 +38,9 @@ const conversation = (key: string, text = key) => ({
   title: key,
   messages: [message('m', text)],
 })
-const exchange = (door: PeerDoor, request: object) =>
+const exchange = (door: PeerTransport, request: object) =>
   door.ask('/api/v1/sync', encode({ cursor: null, vectorClock: {}, changes: [], ...request }), signal)
-const answerOf = async (door: PeerDoor, request: object) => decode<SyncAnswer>((await exchange(door, request)).body)
+const answerOf = async (door: PeerTransport, request: object) => decode<SyncAnswer>((await exchange(door, request)).body)
 const same = async () => {
   expect(await rootOf(second)).toBe(await rootOf(first))
   expect(await dumpShown(second)).toEqual(await dumpShown(first))
@@ -72,7 +72,7 @@ describe('two nodes', () => {
     await second.import([conversation('own')])
     const asked: number[] = []
     const http = httpPeerDoor(`http://127.0.0.1:${door.port}`, async () => accessToken)
-    const counted: PeerDoor = {
+    const counted: PeerTransport = {
       async ask(...call) {
         const answer = await http.ask(...call)
         asked.push(answer.body.length)
@@ -207,7 +207,7 @@ describe('a sync that goes wrong', () => {
     await first.import([conversation('b')])
     const whole = doorOf(first)
     let calls = 0
-    const broken: PeerDoor = {
+    const broken: PeerTransport = {
       async ask(...call) {
         const answer = await whole.ask(...call)
         return ++calls % 2 === 0 ? { ...answer, body: answer.body.subarray(0, answer.body.length >> 1) } : answer
@@ -316,7 +316,7 @@ describe('following another node', () => {
     const reports: SyncReport[] = []
     const whole = doorOf(first)
     let failing = 12
-    const door: PeerDoor = {
+    const door: PeerTransport = {
       async ask(...call) {
         if (failing > 0) throw new VivimError('unavailable')
         return whole.ask(...call)

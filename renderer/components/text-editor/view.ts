@@ -21,7 +21,7 @@ import { theme } from './theme.ts'
 /** The longest text that the node takes, in characters. */
 export const longest = 100_000
 
-export interface TextViewParts {
+export interface TextViewDeps {
   readonly parent: HTMLElement
   readonly text: Y.Text
   readonly undo: Y.UndoManager
@@ -32,7 +32,7 @@ export interface TextViewParts {
   onCaret?(caret: Caret): void
 }
 
-export function createTextView({ parent, text, undo, label, onSave, onCancel, onCaret }: TextViewParts): EditorView {
+export function createTextView({ parent, text, undo, label, onSave, onCancel, onCaret }: TextViewDeps): EditorView {
   const root = parent.shadowRoot ?? parent.attachShadow({ mode: 'open' })
   const act = (run: () => void) => () => {
     run()

@@ -21,7 +21,7 @@ import { addressOf, isUnit } from './use-address.ts'
 import type { Choosing } from './use-choosing.ts'
 import type { useGo } from './use-go.ts'
 
-export interface RowActionParts {
+export interface RowActionDeps {
   conversation: Conversation
   /** As the person reads it. */
   shown: (one: Chosen) => Chosen
@@ -38,7 +38,7 @@ export interface RowActionParts {
 }
 
 /** What the rows of the talk can ask for, and what is being written. */
-export function useRowActionsOf(parts: RowActionParts) {
+export function useRowActionsOf(parts: RowActionDeps) {
   const { conversation, shown, path, units, total, pages, choosing, jump, scrollTop, setLeaf, setOpened } = parts
   const text = useText()
   const client = useClient()

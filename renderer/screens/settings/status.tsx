@@ -14,7 +14,7 @@ import { type Status, useStatus } from '../../queries/status.ts'
 import { useKeychainName } from './keychain-name.ts'
 import { PhraseSteps } from './phrase-steps.tsx'
 import { UpdatesPart } from './updates.tsx'
-import { Redate, Upkeep } from './upkeep.tsx'
+import { Maintenance, Redate } from './upkeep.tsx'
 
 /** How the node stands, without varnish: every line says what it means. */
 export function StatusSection() {
@@ -38,8 +38,8 @@ export function StatusSection() {
       <StatusFacts status={status} />
       <UpdatesPart />
       <Part title={text('settings.status.closer')}>
-        {may && <Upkeep kind="verify" />}
-        {may && <Upkeep kind="rebuild" />}
+        {may && <Maintenance kind="verify" />}
+        {may && <Maintenance kind="rebuild" />}
         <Command line="vivim doctor" hint={text('settings.status.closer.quick')} />
         <CommandPlace />
       </Part>

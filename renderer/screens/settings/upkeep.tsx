@@ -10,7 +10,7 @@ import css from './saving.module.css'
 const most = 20
 
 /** A long work of the node's that a person can ask for: what it does, its button or how far it is, and what came of it. */
-export function Upkeep({ kind }: { kind: 'verify' | 'rebuild' }) {
+export function Maintenance({ kind }: { kind: 'verify' | 'rebuild' }) {
   const text = useText()
   const { standing, start } = useUpkeep(kind)
   const found = standing.state === 'done' ? standing.found : []

@@ -2,8 +2,8 @@
 import { MemoryBlobs } from '../../../node-core/adapters/blobs-memory/blobs.ts'
 import { systemRandom } from '../../../node-core/adapters/clock.ts'
 import { awaitedFiles } from '../../../node-core/features/library/files/awaited-files.ts'
-import type { KeysOf } from '../../../node-core/ports/sealer.ts'
 import { createFiller, type Filler } from '../../../node-core/features/sync/fill.ts'
+import type { KeysOf } from '../../../node-core/ports/sealer.ts'
 import type { Writing } from './writing.ts'
 
 export const fillerOf = ({ reader, writer }: Writing, keysOf: KeysOf): Filler =>

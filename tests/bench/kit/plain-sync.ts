@@ -3,11 +3,11 @@ import { createSecretKey, randomBytes } from 'node:crypto'
 import Database from 'better-sqlite3'
 import { AesSealer } from '../../../node-core/crypto/seal.ts'
 import { textIn } from '../../../node-core/features/library/store/notes.ts'
+import { prepareSegment } from '../../../node-core/features/search/prepare.ts'
 import type { Incoming } from '../../../node-core/log/accept-check.ts'
 import { valueIn } from '../../../node-core/log/chunk.ts'
 import { parseEnvelope, verifyEnvelope } from '../../../node-core/log/envelope.ts'
 import type { SearchDocument } from '../../../node-core/ports/documents.ts'
-import { prepareSegment } from '../../../node-core/features/search/prepare.ts'
 
 /** Events of each transaction. */
 const batch = 256

@@ -1,12 +1,12 @@
 /** A node that takes part in a source's account: a store and a writer of its own, and a device that the account let in. */
 import { systemClock, systemRandom } from '../../../node-core/adapters/clock.ts'
 import { httpPeerDoor } from '../../../node-core/adapters/peer-http/transport.ts'
+import type { WriterNotification } from '../../../node-core/app/workers/writer.ts'
 import { beginJoined, freshKeys } from '../../../node-core/features/identity/join-account.ts'
 import { createKeyring } from '../../../node-core/features/identity/keyring.ts'
 import { timesOf } from '../../../node-core/features/sync/clocks.ts'
-import type { OutboundParts } from '../../../node-core/features/sync/outbound.ts'
+import type { OutboundDeps } from '../../../node-core/features/sync/outbound.ts'
 import { syncPeer } from '../../../node-core/features/sync/peer.ts'
-import type { WriterNews } from '../../../node-core/app/workers/writer.ts'
 import type { SyncSource } from './sync-source.ts'
 import { openWriting } from './writing.ts'
 
@@ -14,7 +14,7 @@ import { openWriting } from './writing.ts'
 export async function openSyncing(
   { account: did, origin, token }: SyncSource,
   directory: string,
-  onNews?: (news: WriterNews) => void,
+  onNews?: (news: WriterNotification) => void,
 ) {
   const fresh = freshKeys(systemRandom)
   const joined = { did, recovery: freshKeys(systemRandom).encryption, successor: systemRandom(32), grant: new Uint8Array(0) }
@@ -23,7 +23,7 @@ export async function openSyncing(
   const keyring = createKeyring(systemRandom)
   keyring.open(opened)
   const door = httpPeerDoor(origin, async () => token)
-  const parts: OutboundParts & { door: typeof door } = {
+  const parts: OutboundDeps & { door: typeof door } = {
     reader,
     account: { id: opened.id, sealer: keyring.keysOf(opened.id).sealer },
     accept: (...call) => writer.accept(...call),

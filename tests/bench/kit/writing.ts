@@ -2,11 +2,11 @@
 import { systemClock, systemRandom } from '../../../node-core/adapters/clock.ts'
 import { MemoryKeychain } from '../../../node-core/adapters/keychain-memory/keychain.ts'
 import { openSqliteReader } from '../../../node-core/adapters/storage-sqlite/reader.ts'
-import { type AccountParts, createAccount } from '../../../node-core/features/identity/accounts.ts'
-import type { OpenAccount } from '../../../node-core/features/identity/keyring.ts'
 import { startWriter } from '../../../node-core/app/workers/spawn.ts'
+import type { WriterNotification, WriterThread } from '../../../node-core/app/workers/writer.ts'
+import { type AccountDeps, createAccount } from '../../../node-core/features/identity/accounts.ts'
+import type { OpenAccount } from '../../../node-core/features/identity/keyring.ts'
 import type { Reader } from '../../../node-core/ports/storage.ts'
-import type { WriterNews, WriterThread } from '../../../node-core/app/workers/writer.ts'
 
 const built = new URL('../../../out/node/writer.js', import.meta.url)
 
@@ -22,8 +22,8 @@ export interface Writing extends AsyncDisposable {
 /** `made`: gives the store its account; a new one unless said otherwise. */
 export async function openWriting(
   directory: string,
-  made: (parts: AccountParts) => Promise<OpenAccount> = createAccount,
-  onNews: (news: WriterNews) => void = () => {},
+  made: (parts: AccountDeps) => Promise<OpenAccount> = createAccount,
+  onNews: (news: WriterNotification) => void = () => {},
 ): Promise<Writing> {
   const { writer, closed } = await startWriter(directory, onNews, built)
   const reader = await openSqliteReader({ directory })

@@ -1,11 +1,10 @@
 /** Conversations that are stored together: how many go into one event, and what it says. */
 import type { Conversation } from '../../../contract/content.ts'
-import type { Prepared } from '../../library/ingest/prepare.ts'
-import type { PreparedImport } from '../../library/ingest/prepared.ts'
 import type { Change } from '../../../log/append.ts'
 import type { PreparedDocuments } from '../../../ports/documents.ts'
-import type { DocumentBatches } from '../../search/document-index.ts'
-import type { EncodedChange } from '../../../app/workers/writer-core.ts'
+import type { Prepared, PreparedImport } from '../../library/index.ts'
+import type { DocumentBatches } from '../../search/index.ts'
+import type { EncodedChange } from '../../writer.ts'
 
 /** A batch is closed when it reaches one of these: others who write wait for its transaction some 40 ms. */
 export const BATCH = { conversations: 80, parts: 300, bytes: 1024 * 1024, vouched: 2000 } as const

@@ -5,7 +5,7 @@ import { selectUsed } from '../../../log/append.ts'
 import type { Blobs } from '../../../ports/blobs.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
 
-export interface FileStoreParts {
+export interface FileStoreDeps {
   account: { id: number; did: Did }
   blobs: Pick<Blobs, 'put' | 'delete' | 'used'>
   reader: Reader
@@ -19,7 +19,7 @@ export interface FileStore {
   settle(): Promise<void>
 }
 
-export function fileStore({ account, blobs, reader, write, signal }: FileStoreParts): FileStore {
+export function fileStore({ account, blobs, reader, write, signal }: FileStoreDeps): FileStore {
   /** Bytes that this import has added to the files. */
   let added = 0
   const room = async (): Promise<{ quota: number; used: number }> => {

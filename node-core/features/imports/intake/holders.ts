@@ -1,15 +1,12 @@
 /** Finding the stored threads that hold a message, for formats that put threads together themselves. */
 import { type Source, sources } from '../../../contract/content.ts'
-import { messageKeyFor } from '../../library/ids.ts'
-import { loadState, rowAt, rowColumns, type StoredRow } from '../../library/store/load.ts'
-import type { ConversationState } from '../../library/rules.ts'
-import { shownContributions } from '../../library/store/shown.ts'
-import { states } from '../../library/store/tables.ts'
 import type { Intake, KeptThread } from '../../../ports/intake.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
+import type { ConversationState } from '../../library/index.ts'
+import { loadState, messageKeyFor, rowAt, rowColumns, type StoredRow, shownContributions, states } from '../../library/index.ts'
 
-interface HolderParts {
+interface HolderDeps {
   account: { id: number }
   reader: Reader
   keys: AccountKeys
@@ -21,7 +18,7 @@ const selectInferred = `SELECT ${rowColumns} FROM conversation WHERE account = ?
  * Which threads there are is read at the first question, once: what the same import stores meanwhile holds no message
  * that it would ask about again. Only ids of messages are kept, 8 bytes' worth each.
  */
-export function holders(parts: HolderParts): Intake['holding'] {
+export function holders(parts: HolderDeps): Intake['holding'] {
   const indexes = new Map<Source, Promise<ReadonlyMap<string, number[]>>>()
   return async (source, messages) => {
     const index = indexes.get(source) ?? indexOf(parts, source)
@@ -38,7 +35,7 @@ export function holders(parts: HolderParts): Intake['holding'] {
 }
 
 /** Local numbers of the threads that hold a message, by its key. */
-async function indexOf({ account, reader, keys }: HolderParts, source: Source): Promise<ReadonlyMap<string, number[]>> {
+async function indexOf({ account, reader, keys }: HolderDeps, source: Source): Promise<ReadonlyMap<string, number[]>> {
   const index = new Map<string, number[]>()
   const rows = await reader.all<StoredRow>(selectInferred, [account.id, sources.indexOf(source), states.shown])
   for (const row of rows) {
@@ -52,7 +49,7 @@ async function indexOf({ account, reader, keys }: HolderParts, source: Source): 
   return index
 }
 
-async function keptThread({ account, reader, keys }: HolderParts, local: number): Promise<KeptThread | undefined> {
+async function keptThread({ account, reader, keys }: HolderDeps, local: number): Promise<KeptThread | undefined> {
   const row = await rowAt(reader, account.id, local)
   const state = row?.state === states.shown ? await loadState(reader, account.id, keys, row) : undefined
   if (!state) return undefined

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { makeExport, readAll } from '../../../../tests/kit/exports.ts'
 import { dumpShown } from '../../../../tests/kit/library-dump.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
-import { detectFormat } from '../formats/index.ts'
 import { verifyLog } from '../../../log/verify.ts'
+import { detectFormat } from '../formats/index.ts'
 
 const formats = [
   'chatgpt',

@@ -5,21 +5,20 @@
 import type { Conversation } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
-import { type PrepareContext, prepareConversation } from '../../library/ingest/prepare.ts'
-import { foreignParts } from '../../library/store/shown.ts'
 import type { RandomBytes } from '../../../ports/clock.ts'
 import type { PreparedDocuments } from '../../../ports/documents.ts'
 import type { Intake } from '../../../ports/intake.ts'
 import type { AccountKeys, Sealer } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
-import { documentBatches } from '../../search/document-index.ts'
-import { holders } from './holders.ts'
+import { foreignParts, type PrepareContext, prepareConversation } from '../../library/index.ts'
+import { documentBatches } from '../../search/index.ts'
+import type { Writer } from '../../writer.ts'
 import { BATCH, type Batch, type Compared, changesOf, isFull, newBatch, overflows, put, vouchesOf } from './batch.ts'
-import { countItems, findExisting } from './reads.ts'
+import { holders } from './holders.ts'
 import { personalChanges } from './personal.ts'
-import type { Writer } from '../../../app/workers/writer-core.ts'
+import { countItems, findExisting } from './reads.ts'
 
-export interface IntakeParts {
+export interface IntakeDeps {
   account: { id: number; did: Did }
   import: Uint8Array
   reader: Reader
@@ -37,7 +36,7 @@ const RESERVE = 512
 /** How often a conversation that changes under the importer's hands is compared anew. */
 const TRIES = 20
 
-export function createIntake(parts: IntakeParts): Intake {
+export function createIntake(parts: IntakeDeps): Intake {
   const { account, reader, writer, keys, random } = parts
   const index = documentBatches(parts.searchSealer, random, account.id, BATCH.bytes)
   let batch = newBatch(index)

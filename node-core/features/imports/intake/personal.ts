@@ -1,25 +1,32 @@
 /** Saying again what a person had said, out of an export of ours: only where nothing was said here, so that an old export takes nothing back. */
 import type { EventTarget } from '../../../contract/events.ts'
 import { type Did, fromBase32 } from '../../../contract/ids.ts'
-import { firstClient, firstWords } from '../../../text/initial-update.ts'
-import { conversationIdFor, messageKeyFor } from '../../library/ids.ts'
-import { findRow, headOf, type StoredRow } from '../../library/store/load.ts'
-import { editBase, noteName, rewrite } from '../../library/store/notes.ts'
-import { nameOf } from '../../library/store/rows.ts'
-import { taggingName } from '../../library/facets/taggings.ts'
 import type { Change } from '../../../log/append.ts'
 import type { PersonalRecord } from '../../../ports/intake.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
+import { firstClient, firstWords } from '../../../text/initial-update.ts'
+import {
+  conversationIdFor,
+  editBase,
+  findRow,
+  headOf,
+  messageKeyFor,
+  nameOf,
+  noteName,
+  rewrite,
+  type StoredRow,
+  taggingName,
+} from '../../library/index.ts'
 
-export interface PersonalParts {
+export interface PersonalDeps {
   account: { id: number; did: Did }
   reader: Reader
   keys: AccountKeys
 }
 
 /** The events for one record; none where everything is here already. */
-export async function personalChanges(parts: PersonalParts, record: PersonalRecord): Promise<Change[]> {
+export async function personalChanges(parts: PersonalDeps, record: PersonalRecord): Promise<Change[]> {
   const { account } = parts
   const id = record.conversation && conversationIdFor(account.did, record.conversation.source, record.conversation.key)
   const row = id && (await findRow(parts.reader, account.id, nameOf(parts.keys, id)))
@@ -32,7 +39,7 @@ export async function personalChanges(parts: PersonalParts, record: PersonalReco
   return [...changes, ...(await notes(parts, whole, record))]
 }
 
-type Of = PersonalParts & { id: Uint8Array; whole: EventTarget; row: StoredRow | undefined }
+type Of = PersonalDeps & { id: Uint8Array; whole: EventTarget; row: StoredRow | undefined }
 
 function edits({ account, keys, id, row }: Of, { edits: said = {} }: PersonalRecord): Change[] {
   const known = row && headOf(account.id, keys, row)?.edits
@@ -62,7 +69,7 @@ async function tags({ account, reader, keys, id, whole }: Of, record: PersonalRe
 }
 
 async function notes(
-  { account, reader, keys }: PersonalParts,
+  { account, reader, keys }: PersonalDeps,
   whole: EventTarget | undefined,
   record: PersonalRecord,
 ): Promise<Change[]> {

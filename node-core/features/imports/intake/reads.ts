@@ -1,12 +1,10 @@
 /** What the store holds already of a conversation that is imported, and what an import has stored so far. */
 import { VivimError } from '../../../contract/errors.ts'
-import { findRow, loadStamps, loadState } from '../../library/store/load.ts'
-import type { Existing } from '../../library/ingest/prepare.ts'
-import { shownContributions } from '../../library/store/shown.ts'
-import { states } from '../../library/store/tables.ts'
 import type { IntakeCounts } from '../../../ports/intake.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
+import type { Existing } from '../../library/index.ts'
+import { findRow, loadStamps, loadState, shownContributions, states } from '../../library/index.ts'
 
 /** A conversation by its stored name, its tree read only where it is asked for; undefined where there is none. */
 export async function findExisting(

@@ -10,7 +10,7 @@ import type { ImportOwner } from '../records.ts'
 import { type Places, suggestFolders } from './suggestions.ts'
 import type { Watching } from './watching.ts'
 
-export interface WatchingHandlerParts {
+export interface WatchingHandlerDeps {
   watching: Watching
   reader: Reader
   accountOf(did: Did): ImportOwner
@@ -18,7 +18,7 @@ export interface WatchingHandlerParts {
   places: Places
 }
 
-export function watchingHandlers(parts: WatchingHandlerParts): Handlers<typeof methods> {
+export function watchingHandlers(parts: WatchingHandlerDeps): Handlers<typeof methods> {
   const { watching, reader, accountOf, dataDirectory, places } = parts
   /** Whoever is signed in to one account does not read the machine of a node that holds others' as well. */
   async function only(caller: string, account: Did): Promise<void> {

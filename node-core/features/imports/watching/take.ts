@@ -16,7 +16,7 @@ const FREE = 1024 ** 3
 /** Downloads hold other programs' sessions only by chance, and folders of sessions no exports. */
 const sessions: ReadonlySet<string> = new Set(['claude-code', 'codex'])
 
-export interface TakeParts {
+export interface TakeDeps {
   jobs: Pick<ImportJobs, 'openPaths' | 'changed' | 'get'>
   recognise: Recognise
   /** Bytes that may still be written to the node's disk. */
@@ -36,7 +36,7 @@ export async function importNext(
   folder: WatchedFolder,
   account: ImportOwner,
   limit: number,
-  { jobs, recognise, free }: TakeParts,
+  { jobs, recognise, free }: TakeDeps,
 ): Promise<Taken> {
   const { ready, all } = folder.waiting()
   const sessionOf = new Map<string, string>()
@@ -65,7 +65,7 @@ export async function importNext(
   return { imported: id, ...(await settle(folder, files, groups.length, limit, record)) }
 }
 
-async function over(jobs: TakeParts['jobs'], account: ImportOwner, id: Uint8Array): Promise<ImportRecord> {
+async function over(jobs: TakeDeps['jobs'], account: ImportOwner, id: Uint8Array): Promise<ImportRecord> {
   const { signal } = new AbortController()
   while (await jobs.changed(id, signal));
   return (await jobs.get(account, id)).record

@@ -20,7 +20,7 @@ import {
 import { lookInto } from './look.ts'
 import { isSettled, isToolResult, SETTLE, type SeenFile } from './rules.ts'
 
-export interface WatchedFolderParts {
+export interface WatchedFolderDeps {
   owner: Owner
   folder: KeptFolder
   reader: Reader
@@ -51,7 +51,7 @@ const ROWS = 200
 
 export type WatchedFolder = ReturnType<typeof watchedFolder>
 
-export function watchedFolder(parts: WatchedFolderParts) {
+export function watchedFolder(parts: WatchedFolderDeps) {
   const { owner, folder, reader, clock, after } = parts
   const stopping = new AbortController()
   /** Each file as it was seen last, and since when it looks so. */

@@ -6,17 +6,17 @@ import { type ErrorCode, isVivimError, VivimError } from '../../../contract/erro
 import type { ImportId } from '../../../contract/ids.ts'
 import { toBase32 } from '../../../contract/ids.ts'
 import type { Clock } from '../../../ports/clock.ts'
-import type { Pace } from '../../../ports/work-policy.ts'
 import type { KeysOf } from '../../../ports/sealer.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
+import type { Pace } from '../../../ports/work-policy.ts'
 import type { ImportOwner } from '../records.ts'
 import type { ListenTo } from './changes.ts'
 import { dropFolder, type KeptFolder, type Owner, putFolder, readFolders } from './kept.ts'
 import { lookInto } from './look.ts'
-import { importNext, type TakeParts } from './take.ts'
+import { importNext, type TakeDeps } from './take.ts'
 import { type WatchedFolder, watchedFolder } from './watched-folder.ts'
 
-export interface WatchingParts extends TakeParts {
+export interface WatchingDeps extends TakeDeps {
   reader: Reader
   keysOf: KeysOf
   write(queries: readonly Query[]): Promise<void>
@@ -71,7 +71,7 @@ const AGAIN = 600_000
 /** Between two imports from a folder whose sessions go on: each is an entry in the list of imports. */
 const REST = 60_000
 
-export function createWatching(parts: WatchingParts): Watching {
+export function createWatching(parts: WatchingDeps): Watching {
   const { reader, keysOf, write, clock, pace, after } = parts
   const stopping = new AbortController()
   const all = new Map<string, Watched>()

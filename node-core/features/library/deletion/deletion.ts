@@ -6,7 +6,7 @@ import { WHOLE } from '../projection/apply-edits.ts'
 import { digestsOf } from '../projection/clear.ts'
 import type { AccountRef, Library } from '../reading/read.ts'
 
-export interface DeletionParts {
+export interface DeletionDeps {
   library: Library
   append(account: number, changes: readonly Change[]): Promise<unknown>
 }
@@ -18,7 +18,7 @@ const TRIES = 20
 
 /** Deletes a conversation with all that was said of it. Errors: `not-found`, `conflict`, the store's. */
 export async function deleteConversation(
-  { library, append }: DeletionParts,
+  { library, append }: DeletionDeps,
   account: AccountRef,
   id: ConversationId,
 ): Promise<Record<string, never>> {

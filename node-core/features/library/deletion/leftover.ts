@@ -6,10 +6,10 @@ import { openChunk, valueIn } from '../../../log/chunk.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import { contributionOf } from '../store/content.ts'
-import { digestParts } from './deletion.ts'
 import { findRow } from '../store/load.ts'
 import { nameOf } from '../store/rows.ts'
 import { states } from '../store/tables.ts'
+import { digestParts } from './deletion.ts'
 
 interface Left {
   type: string

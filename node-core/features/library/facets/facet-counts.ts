@@ -2,10 +2,10 @@
 import type { conversations } from '../../../contract/api/conversations.ts'
 import { sources } from '../../../contract/content.ts'
 import type { Output } from '../../../contract/method.ts'
-import type { FacetKind } from './facets.ts'
-import { NumberSet } from './number-set.ts'
 import type { AccountRef, Library } from '../reading/read.ts'
 import { states } from '../store/tables.ts'
+import type { FacetKind } from './facets.ts'
+import { NumberSet } from './number-set.ts'
 import { foldedTag } from './taggings.ts'
 
 const selectShown = 'SELECT id, source FROM conversation WHERE account = ? AND state = ? AND document = 0'

@@ -3,11 +3,11 @@ import type { BlobId } from '../../../contract/ids.ts'
 import type { AwaitedFile, AwaitedFiles, FilePieces } from '../../../ports/awaited-files.ts'
 import type { AccountKeys, KeysOf } from '../../../ports/sealer.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
+import { openCell, sealCell } from '../store/cells.ts'
 import { usersOf } from './blob-uses.ts'
 import { awaitedPlace, blobName } from './blobs-awaited.ts'
-import { openCell, sealCell } from '../store/cells.ts'
 
-export interface AwaitedFileParts {
+export interface AwaitedFileDeps {
   reader: Reader
   keysOf: KeysOf
   writer: {
@@ -27,7 +27,7 @@ const select = `SELECT a.name, a.sealed, a.pieces FROM blob_awaited a WHERE a.ac
 const selectOne = `SELECT a.name, a.sealed, a.pieces FROM blob_awaited a WHERE a.account = ? AND a.name = ?`
 const count = 'SELECT count(*) AS count FROM (SELECT 1 FROM blob_awaited WHERE account = ? LIMIT 1000)'
 
-export function awaitedFiles({ reader, keysOf, writer }: AwaitedFileParts): AwaitedFiles {
+export function awaitedFiles({ reader, keysOf, writer }: AwaitedFileDeps): AwaitedFiles {
   return {
     async list(account, after, limit) {
       return (await reader.all<Row>(select, [account, after, limit])).map((row) => fileOf(account, keysOf(account), row))

@@ -5,9 +5,9 @@
 import { type BlobId, isBlobId } from '../../../contract/ids.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader, Transaction } from '../../../ports/storage.ts'
-import { awaitBlob, blobName } from './blobs-awaited.ts'
 import { openCell, sealCell } from '../store/cells.ts'
 import type { ContributionValue } from '../store/content.ts'
+import { awaitBlob, blobName } from './blobs-awaited.ts'
 
 interface Used {
   id: string

@@ -9,9 +9,9 @@ import { openChunk, valueIn } from '../../../log/chunk.ts'
 import type { Documents } from '../../../ports/documents.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader, Transaction } from '../../../ports/storage.ts'
+import { documentsOf } from '../projection/documents.ts'
 import { openCell, sealCell } from '../store/cells.ts'
 import { storedContributionOf } from '../store/content.ts'
-import { documentsOf } from '../projection/documents.ts'
 import { loadState, rowAt } from '../store/load.ts'
 
 interface Within {
@@ -55,7 +55,7 @@ export async function awaitBlob(
 }
 
 /** What indexing needs. */
-interface ArrivalParts {
+interface ArrivalDeps {
   documents: Documents
   readBlob(owner: Did, id: string): Promise<Uint8Array>
 }
@@ -63,7 +63,7 @@ interface ArrivalParts {
 /** A file is here: it is awaited no longer, and what could not be read without it is found from now on. */
 export async function applyArrived(
   { tx, event: { account }, keys }: Within,
-  { documents, readBlob }: ArrivalParts,
+  { documents, readBlob }: ArrivalDeps,
   owner: Did,
   id: string,
 ): Promise<void> {

@@ -3,21 +3,21 @@ import type { store } from '../../../contract/api/store.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Handlers } from '../../../contract/method.ts'
-import { usersOf } from './blob-uses.ts'
-import { isAwaited } from './blobs-awaited.ts'
-import { states } from '../store/tables.ts'
 import type { Blobs } from '../../../ports/blobs.ts'
 import type { KeysOf } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
+import { states } from '../store/tables.ts'
+import { usersOf } from './blob-uses.ts'
+import { isAwaited } from './blobs-awaited.ts'
 
-export interface BlobParts {
+export interface BlobDeps {
   blobs: Blobs
   reader: Reader
   keysOf: KeysOf
   accountOf(did: Did): { id: number }
 }
 
-export function blobHandlers({ blobs, reader, keysOf, accountOf }: BlobParts): Pick<Handlers<typeof store>, 'blobs.get'> {
+export function blobHandlers({ blobs, reader, keysOf, accountOf }: BlobDeps): Pick<Handlers<typeof store>, 'blobs.get'> {
   return {
     async 'blobs.get'({ blob, type, name }, { account: did }) {
       const { id: account } = accountOf(did)

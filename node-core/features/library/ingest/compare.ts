@@ -5,7 +5,7 @@
  * Invariant: the contributions that an import vouches for, and what it says itself, give together exactly what the
  * export says. So undoing other imports leaves this one's content whole, and undoing this one takes nothing else along.
  */
-import type { EncodedConversation } from './encode.ts'
+
 import {
   type Contribution,
   type ConversationState,
@@ -15,6 +15,7 @@ import {
   mergeContribution,
   type Stamp,
 } from '../rules.ts'
+import type { EncodedConversation } from './encode.ts'
 
 /** The part of an encoded conversation that is to be said. */
 export type Said = Pick<EncodedConversation, 'fields' | 'extra' | 'blobs' | 'messages'>

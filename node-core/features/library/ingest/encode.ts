@@ -9,9 +9,9 @@ import type { Conversation, JsonObject, Message } from '../../../contract/conten
 import { importReason } from '../../../contract/import-reasons.ts'
 import { encode } from '../../../log/dag-cbor.ts'
 import { messageKeyFor } from '../ids.ts'
-import { refused } from './refused.ts'
 import type { Fields, IncomingEntry } from '../rules.ts'
 import { countUnits } from '../text/units.ts'
+import { refused } from './refused.ts'
 
 /** A message with its encoding; `entry.index` is set when it gets its place in a part. */
 export interface EncodedMessage {

@@ -2,10 +2,10 @@
 import { importReason } from '../../../contract/import-reasons.ts'
 import { encode } from '../../../log/dag-cbor.ts'
 import { limits } from '../../../log/envelope.ts'
+import type { Fields, IncomingEntry } from '../rules.ts'
 import type { Said } from './compare.ts'
 import type { EncodedMessage } from './encode.ts'
 import { refused } from './refused.ts'
-import type { Fields, IncomingEntry } from '../rules.ts'
 
 /** What every part says first: the head of its tuple. */
 export interface PartMeta {

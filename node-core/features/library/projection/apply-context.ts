@@ -4,11 +4,11 @@ import type { StoredEvent } from '../../../log/projection.ts'
 import type { Documents } from '../../../ports/documents.ts'
 import type { AccountKeys, KeysOf } from '../../../ports/sealer.ts'
 import type { Transaction } from '../../../ports/storage.ts'
-import type { NoteOrdinals } from './note-ordinals.ts'
 import type { TagCells } from '../facets/tag-cells.ts'
+import type { NoteOrdinals } from './note-ordinals.ts'
 
 /** What the library's projection needs. */
-export interface LibraryParts {
+export interface LibraryDeps {
   keysOf: KeysOf
   documents: Documents
   /** Bytes of a blob: a message too large for a chunk, when a rebuild must read it again. */
@@ -16,7 +16,7 @@ export interface LibraryParts {
 }
 
 /** One event being applied. */
-export interface ApplyContext extends LibraryParts {
+export interface ApplyContext extends LibraryDeps {
   tx: Transaction
   event: StoredEvent
   keys: AccountKeys

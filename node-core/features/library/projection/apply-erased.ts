@@ -1,16 +1,16 @@
 /** Erasing an undone import after its 30 days: the chunks go, and what was hidden because of them is gone for good. */
 import type { PartOf } from '../../../contract/events.ts'
 import { chunksNamed } from '../../../log/names.ts'
-import type { ApplyContext } from './apply-context.ts'
-import { blobsIn, releaseBlobs } from '../files/blob-uses.ts'
-import { dropChunks } from './clear.ts'
-import { ordinalsOf } from './documents.ts'
 import { writeFacets } from '../facets/facets.ts'
+import { blobsIn, releaseBlobs } from '../files/blob-uses.ts'
+import { beginAgain, emptyState } from '../rules.ts'
 import { loadState, rowAt, type StoredRow } from '../store/load.ts'
 import { rowOf } from '../store/rows.ts'
-import { beginAgain, emptyState } from '../rules.ts'
 import { allContributions, isClaimed } from '../store/shown.ts'
 import { states } from '../store/tables.ts'
+import type { ApplyContext } from './apply-context.ts'
+import { dropChunks } from './clear.ts'
+import { ordinalsOf } from './documents.ts'
 import { writeRow } from './write.ts'
 
 export async function applyErased(context: ApplyContext, { import: importId, chunks }: PartOf<'imports.erased'>): Promise<void> {

@@ -3,10 +3,10 @@ import type { PartOf } from '../../../contract/events.ts'
 import { chunksNamed } from '../../../log/names.ts'
 import type { StoredPart } from '../../../log/projection.ts'
 import { documentRoles } from '../../../ports/documents.ts'
+import { mergeUpdates, noteName, openNote, sealNote, textIn, tidied } from '../store/notes.ts'
 import { type ApplyContext, said } from './apply-context.ts'
 import { deleteChunks, leaveChunk } from './clear.ts'
 import { NOTE_ORDINALS } from './note-ordinals.ts'
-import { mergeUpdates, noteName, openNote, sealNote, textIn, tidied } from '../store/notes.ts'
 import { rowFor } from './target-row.ts'
 
 export async function applyNoteWritten(

@@ -2,10 +2,10 @@
 import type { PartOf } from '../../../contract/events.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { StoredPart } from '../../../log/projection.ts'
+import { openTagging, type SealedTagging, taggingName } from '../facets/taggings.ts'
+import { compareText } from '../rules.ts'
 import { type ApplyContext, OF_CONVERSATION, said } from './apply-context.ts'
 import { leaveChunk } from './clear.ts'
-import { compareText } from '../rules.ts'
-import { openTagging, type SealedTagging, taggingName } from '../facets/taggings.ts'
 import { rowFor } from './target-row.ts'
 
 interface KnownTagging {

@@ -13,10 +13,10 @@ import { chunkAt } from '../../../log/chunk-place.ts'
 import { digestOf } from '../../../log/cid.ts'
 import type { StoredEvent } from '../../../log/projection.ts'
 import { documentIndex } from '../../search/document-index.ts'
-import { encodeConversation } from '../ingest/encode.ts'
 import { conversationIdFor } from '../ids.ts'
-import { rewrite } from '../store/notes.ts'
+import { encodeConversation } from '../ingest/encode.ts'
 import { encodeParts } from '../ingest/pack.ts'
+import { rewrite } from '../store/notes.ts'
 import { libraryProjection } from './projection.ts'
 
 interface Foreign {

@@ -6,8 +6,8 @@ import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
 import type { EventTarget } from '../../../contract/events.ts'
 import type { Incoming } from '../../../log/accept-check.ts'
 import { openNames } from '../facets/facets.ts'
-import { conversationIdFor } from '../ids.ts'
 import { distinctTags, foldedTag, openTagging, type SealedTagging } from '../facets/taggings.ts'
+import { conversationIdFor } from '../ids.ts'
 
 const words = ['Bread', 'bread', 'BREAD', 'Rye'] as const
 /** One step of a history; `n` is one of two conversations. */

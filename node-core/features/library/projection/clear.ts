@@ -1,9 +1,9 @@
 /** Making things go: chunks' bytes, a conversation's rows, documents, names and files. */
 import { isErasable } from '../../../contract/events.ts'
 import type { Reader, Transaction } from '../../../ports/storage.ts'
-import type { ApplyContext } from './apply-context.ts'
-import { releaseBlobs } from '../files/blob-uses.ts'
 import { removeFacets } from '../facets/facets.ts'
+import { releaseBlobs } from '../files/blob-uses.ts'
+import type { ApplyContext } from './apply-context.ts'
 
 /** Notes what a deletion names, drops it, and lets it never come back. */
 export async function deleteChunks(tx: Transaction, account: number, chunks: readonly number[]): Promise<void> {

@@ -3,8 +3,8 @@ import { type Message, roles } from '../../../contract/content.ts'
 import { type Documents, documentRoles, type SearchDocument } from '../../../ports/documents.ts'
 import type { ConversationState } from '../rules.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
-import { searchTextOf } from '../text/units.ts'
 import { type View, viewOf } from '../store/view.ts'
+import { searchTextOf } from '../text/units.ts'
 
 /** One document per message that has words. */
 export function documentsOf(

@@ -9,7 +9,9 @@ import type { Projection, StoredEvent, StoredPart } from '../../../log/projectio
 import type { Documents } from '../../../ports/documents.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Transaction } from '../../../ports/storage.ts'
-import { type ApplyContext, isUndone, type LibraryParts } from './apply-context.ts'
+import { tagCells } from '../facets/tag-cells.ts'
+import { isPrepared, type PreparedImport } from '../ingest/prepared.ts'
+import { type ApplyContext, isUndone, type LibraryDeps } from './apply-context.ts'
 import { applyContributions, runsOf, type SaidPart, saidParts } from './apply-contribution.ts'
 import { applyDeleted, applyEdited } from './apply-edits.ts'
 import { applyErased, finishErased } from './apply-erased.ts'
@@ -18,8 +20,6 @@ import { applyTagged } from './apply-tagged.ts'
 import { applyAwaitedVouches, applyUndone, applyVouched } from './apply-undo.ts'
 import { gathering } from './documents.ts'
 import { noteOrdinals } from './note-ordinals.ts'
-import { isPrepared, type PreparedImport } from '../ingest/prepared.ts'
-import { tagCells } from '../facets/tag-cells.ts'
 import { writePrepared } from './write.ts'
 
 /** Not `blob_orphan`: what it names stands nowhere in the log. */
@@ -45,7 +45,7 @@ const tables = [
 /** What follows one another of these may be put together, whatever stands in between. */
 const gathered: readonly string[] = ['library.conversations-imported', 'library.tagged', 'library.note-written']
 
-export function libraryProjection(library: LibraryParts): Projection {
+export function libraryProjection(library: LibraryDeps): Projection {
   /** Events of one transaction, or one of them; what they come to stands after `flush`. */
   function batch() {
     const documents = gathering(library.documents)

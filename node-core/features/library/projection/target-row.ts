@@ -1,10 +1,10 @@
 /** The conversation that a person's word is about. */
 import type { EventTarget } from '../../../contract/events.ts'
+import { emptyState } from '../rules.ts'
+import { nameOf, rowOf } from '../store/rows.ts'
+import { states } from '../store/tables.ts'
 import { type ApplyContext, nextLocal } from './apply-context.ts'
 import { endRow } from './clear.ts'
-import { nameOf, rowOf } from '../store/rows.ts'
-import { emptyState } from '../rules.ts'
-import { states } from '../store/tables.ts'
 import { writeRow } from './write.ts'
 
 const selectRow = 'SELECT id, incarnation, head IS NOT NULL AS goesOn FROM conversation WHERE account = ? AND name = ?'

@@ -4,10 +4,10 @@ import type { conversations } from '../../../contract/api/conversations.ts'
 import type { Message, Part } from '../../../contract/content.ts'
 import { unitIdOf } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
-import { cursorAt, type Place, unitsBefore } from './paths.ts'
-import type { Library, ShownTree } from './read.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import { unitsOf } from '../text/units.ts'
+import { cursorAt, type Place, unitsBefore } from './paths.ts'
+import type { Library, ShownTree } from './read.ts'
 import { idOfEntry } from './views.ts'
 
 type Outline = Output<(typeof conversations)['conversations.outline']>

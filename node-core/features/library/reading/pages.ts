@@ -2,10 +2,10 @@
 import { VivimError } from '../../../contract/errors.ts'
 import { type ConversationId, type MessageId, splitMessageId } from '../../../contract/ids.ts'
 import { childrenOf } from '../../../contract/tree.ts'
-import { hexOf, type Place } from './paths.ts'
-import type { Library, ShownTree } from './read.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import { unitsOf } from '../text/units.ts'
+import { hexOf, type Place } from './paths.ts'
+import type { Library, ShownTree } from './read.ts'
 import { idOfEntry, siblingsIn, type UnitView, unitView } from './views.ts'
 
 /** The units from one place of a path up to another. */

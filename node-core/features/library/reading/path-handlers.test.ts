@@ -5,8 +5,8 @@ import type { conversations } from '../../../contract/api/conversations.ts'
 import type { Conversation, Message } from '../../../contract/content.ts'
 import type { ConversationId, Cursor } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
-import { entriesOf, headingOf } from './outline.ts'
 import { unitsOf } from '../text/units.ts'
+import { entriesOf, headingOf } from './outline.ts'
 
 type PageOf<Name extends keyof typeof conversations> = Output<(typeof conversations)[Name]> & { next: Cursor | null }
 

@@ -9,7 +9,7 @@ import { atUnit, leafOf, unitsBetween } from './pages.ts'
 import { cursorAt, endOf, hexOf, isFirst, move, pathOf, placeOf, unitsBefore } from './paths.ts'
 import type { AccountRef, Library, ShownTree } from './read.ts'
 
-export interface PathHandlerParts {
+export interface PathHandlerDeps {
   library: Library
   accountOf(did: Did): AccountRef
   /** Grows with every commit: what was cached before may no longer be true. */
@@ -25,7 +25,7 @@ export function pathHandlers({
   accountOf,
   generation,
   pageBytes,
-}: PathHandlerParts): Pick<Handlers<typeof conversations>, 'conversations.units' | 'conversations.outline'> {
+}: PathHandlerDeps): Pick<Handlers<typeof conversations>, 'conversations.units' | 'conversations.outline'> {
   const pages = createPageCache(pageBytes)
 
   /** The page of that name as long as the conversation's version is the same, else what `make` answers. */

@@ -2,8 +2,8 @@
 import { VivimError } from '../../../contract/errors.ts'
 import type { Cursor } from '../../../contract/ids.ts'
 import { byIdOf, newestLeaf, pathTo } from '../../../contract/tree.ts'
-import type { ShownTree } from './read.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
+import type { ShownTree } from './read.ts'
 
 /** A unit's place: a message of the path and a unit of it. Messages as such have unit 0. */
 export interface Place {

@@ -7,15 +7,15 @@ import { openChunk, valueIn } from '../../../log/chunk.ts'
 import { decode } from '../../../log/dag-cbor-read.ts'
 import type { AccountKeys, KeysOf } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
-import { type Cache, createCache } from './cache.ts'
-import { type ContributionValue, storedContributionOf } from '../store/content.ts'
-import type { Spilled } from '../ingest/encode.ts'
 import { createFacetIndex, type FacetIndex } from '../facets/facet-index.ts'
+import type { Spilled } from '../ingest/encode.ts'
+import { type ContributionValue, storedContributionOf } from '../store/content.ts'
 import { findRow, headOf, rowAt, type StoredRow } from '../store/load.ts'
 import { type Head, nameOf, openTree, openTreeAt } from '../store/rows.ts'
 import { states } from '../store/tables.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import { inOrder, type View, viewOf } from '../store/view.ts'
+import { type Cache, createCache } from './cache.ts'
 
 export interface LibraryReads {
   reader: Reader

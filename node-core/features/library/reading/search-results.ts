@@ -3,12 +3,12 @@ import { fromBase32, type NoteId, toBase32, type UnitId, unitIdOf } from '../../
 import { documentRoles } from '../../../ports/documents.ts'
 import type { FoundDocument, FoundTexts } from '../../../ports/search-results.ts'
 import type { Query } from '../../../ports/storage.ts'
-import { createCache } from './cache.ts'
-import { chosenQuery } from './list.ts'
 import { openNote, textIn } from '../store/notes.ts'
-import type { AccountRef, Library } from './read.ts'
 import { states } from '../store/tables.ts'
 import { searchTextOf, unitsOf } from '../text/units.ts'
+import { createCache } from './cache.ts'
+import { chosenQuery } from './list.ts'
+import type { AccountRef, Library } from './read.ts'
 import { idOfEntry } from './views.ts'
 
 const FILTERS_BYTES = 8 * 1024 * 1024

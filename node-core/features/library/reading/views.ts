@@ -5,11 +5,11 @@ import type { Json, Message, Part } from '../../../contract/content.ts'
 import { type ConversationId, type MessageId, messageIdOf, unitIdOf } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
 import { childrenOf } from '../../../contract/tree.ts'
-import { citationsOf } from './citations.ts'
-import type { Shown, ShownTree } from './read.ts'
 import { distinctTags } from '../facets/taggings.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import type { Unit } from '../text/units.ts'
+import { citationsOf } from './citations.ts'
+import type { Shown, ShownTree } from './read.ts'
 
 export type Summary = z.output<typeof conversationSummary>
 export type UnitView = z.output<typeof unit>

@@ -2,8 +2,8 @@
 import { hexOf } from '../../../log/chain.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
-import { type Head, openHead, openTree, stateOf } from './rows.ts'
 import type { ConversationState, Stamp } from '../rules.ts'
+import { type Head, openHead, openTree, stateOf } from './rows.ts'
 
 /** The columns that list and state need. */
 export interface StoredRow {

@@ -4,8 +4,8 @@ import { doorOf, outboundOf } from '../../../../tests/kit/in-step.ts'
 import { secondNode } from '../../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
 import { verifyLog } from '../../../log/verify.ts'
-import { syncOnce, unknownPeer } from '../../sync/outbound.ts'
 import { compactNotes, dropLate } from '../../notes/compaction.ts'
+import { syncOnce, unknownPeer } from '../../sync/outbound.ts'
 import { mergeUpdates, rewrite, textIn } from './notes.ts'
 
 const signal = new AbortController().signal

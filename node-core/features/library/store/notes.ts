@@ -3,12 +3,12 @@ import { hash } from 'node:crypto'
 import { decode, encode } from '@ipld/dag-cbor'
 import * as Y from 'yjs'
 import type { EventTarget } from '../../../contract/events.ts'
-import { beginning } from '../../../text/initial-update.ts'
-import { anySize, cutUpdate } from '../../../text/split.ts'
-import { differences } from '../../../text/diff.ts'
-import { readUpdate, textName } from '../../../text/update.ts'
 import { pack, unpack } from '../../../log/chunk.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
+import { differences } from '../../../text/diff.ts'
+import { beginning } from '../../../text/initial-update.ts'
+import { anySize, cutUpdate } from '../../../text/split.ts'
+import { readUpdate, textName } from '../../../text/update.ts'
 
 /** What a note's sealed column holds. */
 export interface NoteState {

@@ -2,9 +2,9 @@
 import { openChunk, valueIn } from '../../../log/chunk.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
+import type { Stamp } from '../rules.ts'
 import { type ContributionValue, contributionOf } from './content.ts'
 import { type StampRow, stampOf } from './load.ts'
-import type { Stamp } from '../rules.ts'
 
 /** Holds for a row `c` of `contribution` that is shown. */
 const isShown = `(

@@ -3,39 +3,38 @@ import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Grant } from '../../../contract/events.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { x25519Of } from '../../../crypto/x25519.ts'
-import type { DeviceInfo } from '../../identity/accounts.ts'
-import { decodeBundle, entryOf } from '../../identity/bundle.ts'
-import { type FreshKeys, freshKeys } from '../../identity/join-account.ts'
 import { signsNoMore } from '../../../log/forks.ts'
 import { authorityFrom, saidOf } from '../../../log/stored-authority.ts'
 import type { Clock, RandomBytes } from '../../../ports/clock.ts'
 import type { Keychain } from '../../../ports/keychain.ts'
-import type { PeerAddress, PeerDoor } from '../../../ports/peer-transport.ts'
+import type { PeerAddress, PeerTransport } from '../../../ports/peer-transport.ts'
 import type { KeysOf } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
+import type { DeviceInfo } from '../../identity/index.ts'
+import { decodeBundle, entryOf, type FreshKeys, freshKeys } from '../../identity/index.ts'
 import { timesOf } from '../clocks.ts'
-import type { FollowedAccount } from '../replication.ts'
 import { checkHost, type HostStanding } from '../host.ts'
-import { type OutboundParts, syncOnce, unknownPeer } from '../outbound.ts'
-import { type Claimed, claimPairing, type NewDevice } from './pairing.ts'
+import { type OutboundDeps, syncOnce, unknownPeer } from '../outbound.ts'
 import { syncPeer } from '../peer.ts'
 import { type PeerIdentity, peerTokens } from '../peer-session.ts'
+import type { FollowedAccount } from '../replication.ts'
+import { type Claimed, claimPairing, type NewDevice } from './pairing.ts'
 
-export interface LettingInParts {
+export interface LettingInDeps {
   keychain: Keychain
   clock: Clock
   device: DeviceInfo
   reader: Reader
   keysOf: KeysOf
   random: RandomBytes
-  accept: OutboundParts['accept']
+  accept: OutboundDeps['accept']
   /** How a device of an account stands by what is held here. */
   standingOf(account: number, device: Did): Promise<HostStanding>
 }
 /** As what this node comes: `seeds` where it is by new keys. */
 export type Comes = NewDevice & Partial<FreshKeys>
 
-export function lettingIn({ keychain, clock, device: own, reader, keysOf, random, accept, standingOf }: LettingInParts) {
+export function lettingIn({ keychain, clock, device: own, reader, keysOf, random, accept, standingOf }: LettingInDeps) {
   /** As the device that it is. */
   async function asItself(account: FollowedAccount): Promise<Comes> {
     const stored = await keychain.get(entryOf(account.device))
@@ -47,7 +46,7 @@ export function lettingIn({ keychain, clock, device: own, reader, keysOf, random
   const grantOf = async ({ id, did, device }: FollowedAccount): Promise<Grant | undefined> =>
     authorityFrom(did, await saidOf(reader, id, keysOf(id).sealer)).grants.get(device)
   const anew = (): Comes => ({ ...freshKeys(random), ...own })
-  const exchanging = (id: number, door: PeerDoor): OutboundParts => {
+  const exchanging = (id: number, door: PeerTransport): OutboundDeps => {
     const clocks = { times: () => timesOf({ reader, clock }, id) }
     return { reader, account: { id, sealer: keysOf(id).sealer }, accept, peer: syncPeer(door), clocks }
   }

@@ -4,18 +4,18 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Handlers } from '../../../contract/method.ts'
 import { fingerprintOf, readCode } from '../../../contract/pairing.ts'
-import type { LetIn } from '../../identity/renew-device.ts'
-import { countRevoked } from '../../identity/re-sign.ts'
 import type { Peers } from '../../../ports/peer-transport.ts'
+import type { LetIn } from '../../identity/index.ts'
+import { countRevoked } from '../../identity/index.ts'
 import { type FollowedAccount, type Following, waitFor } from '../replication.ts'
+import { type LettingInDeps, lettingIn } from './authorize-node.ts'
 import { addressIn } from './known-nodes.ts'
 import { confirmed } from './pairing.ts'
-import { type LettingInParts, lettingIn } from './authorize-node.ts'
 
 const otherAccount =
   'This node began an account of its own. Bring the other one here by its 24 words first: “Get everything back” in the desktop app, “vivim account new --from-phrase” anywhere; then add the node as that account (“--account”).'
 
-export interface NodeParts extends LettingInParts {
+export interface NodeDeps extends LettingInDeps {
   following: Following
   accountOf(did: Did): FollowedAccount
   peers: Peers
@@ -24,7 +24,7 @@ export interface NodeParts extends LettingInParts {
   after(milliseconds: number, run: () => void): () => void
 }
 
-export function nodeHandlers(parts: NodeParts): Handlers<typeof methods> {
+export function nodeHandlers(parts: NodeDeps): Handlers<typeof methods> {
   const { following, accountOf, peers, after, reader, keysOf } = parts
   const { claim, bringProof, isKnown } = lettingIn(parts)
   /** By account, how it was let in anew, until the node goes on so: a person may be asked before that. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { conversation, one, raw, read } from '../../../../../tests/kit/chatgpt.ts'
 import { readAll, sourceOf } from '../../../../../tests/kit/exports.ts'
-import { chatgpt } from './chatgpt.ts'
 import { idOfPointer } from './assets.ts'
+import { chatgpt } from './chatgpt.ts'
 
 describe('messages', () => {
   it('takes the model of the message, else of the conversation', async () => {

@@ -1,7 +1,7 @@
 /** ChatGPT's content types as parts. What a part does not hold goes into `extra.content` as it came. */
 import type { Json, JsonObject, Part } from '../../../../contract/content.ts'
-import { partTypes, pointerPart, textParts } from './parts.ts'
 import { arr, type Fields, isBlank, keepRest, lookUp, obj, objects, rest, some, str, text } from '../fields.ts'
+import { partTypes, pointerPart, textParts } from './parts.ts'
 
 /** What a content needs to know of its message. */
 interface Around {

@@ -2,10 +2,10 @@
 
 import type { Attachment, Conversation, Json, JsonObject } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
-import { readMessage } from './message.ts'
 import { arr, type Fields, isBlank, keepRest, obj, some, str, text, time } from '../fields.ts'
 import { emptyMessage, put, putMicros } from '../put.ts'
 import { orderTree, type TreeNode } from '../tree.ts'
+import { readMessage } from './message.ts'
 
 /** A conversation whose attachments have yet to be looked up among the export's files. */
 export interface Unsettled {

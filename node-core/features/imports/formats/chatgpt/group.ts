@@ -2,11 +2,11 @@
 
 import type { Attachment, Conversation, Json, JsonObject } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
-import { describe, readConversation, type Unsettled } from './conversation.ts'
-import { readMessage } from './message.ts'
 import { arr, ident, isBlank, obj, objects, str, text } from '../fields.ts'
 import { uniqueIds } from '../put.ts'
 import { orderTree, type TreeNode } from '../tree.ts'
+import { describe, readConversation, type Unsettled } from './conversation.ts'
+import { readMessage } from './message.ts'
 
 /**
  * An entry of `group_chats.json`: a tree like any other, or a plain list of messages. Answers undefined for an

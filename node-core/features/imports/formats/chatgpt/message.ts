@@ -1,10 +1,10 @@
 /** One message of ChatGPT's, from its node. */
 import type { Attachment, Json, JsonObject, Message, Part, Role } from '../../../../contract/content.ts'
-import { readContent } from './content.ts'
-import { attachmentRecords, joinAttachments } from './parts.ts'
 import { bool, type Fields, isBlank, keepRest, lookUp, num, obj, rest, some, text, time } from '../fields.ts'
 import { keepLeftover } from '../leftover.ts'
 import { put, putMicros } from '../put.ts'
+import { readContent } from './content.ts'
+import { attachmentRecords, joinAttachments } from './parts.ts'
 
 const messageFields = new Set([
   'id',

@@ -1,8 +1,8 @@
 /** The objects among ChatGPT's content parts, and the files that its messages name. */
 import type { Attachment, Json, JsonObject, Part } from '../../../../contract/content.ts'
-import { idOfPointer } from './assets.ts'
 import { arr, type Fields, num, obj, objects, rest, some, text } from '../fields.ts'
 import { kindOf, mimeOf, unknownMime } from '../mime.ts'
+import { idOfPointer } from './assets.ts'
 
 const pointerFields = new Set(['content_type', 'asset_pointer', 'size_bytes', 'width', 'height'])
 /** Kinds of objects with what their parts hold of them. */

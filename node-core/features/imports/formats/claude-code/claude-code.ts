@@ -4,12 +4,12 @@
  * that inline) and becomes part of the session that started them.
  */
 import { jsonOf } from '../../reading/json.ts'
-import { type ClaudeCodeSession, claudeCodeSession } from './session.ts'
 import { baseName, dirName, headText } from '../detect.ts'
 import { damaged, jsonLines } from '../documents.ts'
 import { obj, text } from '../fields.ts'
 import type { ExportFile, ExportSource, Format, FormatContext, Found } from '../format.ts'
 import { anyHead, candidates, fileStem, lineShapes } from '../heads.ts'
+import { type ClaudeCodeSession, claudeCodeSession } from './session.ts'
 
 const besides = /^(?:queue-operation|ai-title|custom-title|agent-name|last-prompt|permission-mode|mode)$/
 /** A line's `uuid` may stand behind a message longer than what is looked at; its `parentUuid` stands in front. */

@@ -1,9 +1,9 @@
-/** What Claude Code's lines say beside messages: the session's circumstances, and its titles. */
+/** What Claude Code's lines say beside messages: the session's requestContext, and its titles. */
 import type { Json, JsonObject } from '../../../../contract/content.ts'
 import { type Fields, keepRest, str, text } from '../fields.ts'
 
 /** What hardly ever changes within a session: kept once, and again at the message from which on it is another. */
-const circumstances = ['sessionId', 'cwd', 'version', 'gitBranch', 'userType', 'entrypoint', 'slug'] as const
+const requestContext = ['sessionId', 'cwd', 'version', 'gitBranch', 'userType', 'entrypoint', 'slug'] as const
 
 const lineFields = new Set<string>([
   'type',
@@ -16,11 +16,11 @@ const lineFields = new Set<string>([
   'agentId',
   'toolUseResult',
   'content',
-  ...circumstances,
+  ...requestContext,
 ])
 
 export interface Facts {
-  /** The circumstances at the session's beginning. */
+  /** The requestContext at the session's beginning. */
   readonly first: Readonly<Fields>
   /** What a line says that nothing else holds. */
   of(line: JsonObject): Fields
@@ -33,7 +33,7 @@ export function sessionFacts(): Facts {
     first,
     of(line) {
       const left: Fields = {}
-      for (const name of circumstances) {
+      for (const name of requestContext) {
         const value = line[name]
         if (value === undefined || value === null || value === now[name]) continue
         if (first[name] === undefined) first[name] = value

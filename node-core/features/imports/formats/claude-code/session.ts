@@ -3,15 +3,15 @@
  * one message. A tool's result comes in the person's role: it becomes part of the message that called the tool.
  */
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
-import { blocksOf, readBlock, readResult } from './blocks.ts'
-import { sessionFacts, sessionTitles } from './facts.ts'
-import { type Strand, sessionStrands } from './strands.ts'
 import { baseName } from '../detect.ts'
 import { attachment } from '../embedded.ts'
 import { type Fields, obj, rest, some, str, text, time } from '../fields.ts'
 import type { ExportFile, FormatContext } from '../format.ts'
 import { keepLeftovers } from '../leftover.ts'
 import { projectAt, put } from '../put.ts'
+import { blocksOf, readBlock, readResult } from './blocks.ts'
+import { sessionFacts, sessionTitles } from './facts.ts'
+import { type Strand, sessionStrands } from './strands.ts'
 
 export interface ClaudeCodeSession {
   /** One line of the session's file, or of the file of its subagent `agent`. */

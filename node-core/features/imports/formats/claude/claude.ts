@@ -3,15 +3,15 @@
  * manifest ties together (a folder of them), or as a bare file.
  */
 import { jsonElements } from '../../reading/json.ts'
-import { readConversation } from './conversation.ts'
-import { readDesignChat } from './design.ts'
-import { readMemories, readProject } from './documents.ts'
 import { baseName } from '../detect.ts'
 import { obj, refOf, str, text } from '../fields.ts'
 import type { ExportFile, ExportSource, Format, Found } from '../format.ts'
 import { type ElementKeys, filesOf, someFile } from '../lists.ts'
 import { firstOfItsKey } from '../once.ts'
 import { repaired } from '../tree.ts'
+import { readConversation } from './conversation.ts'
+import { readDesignChat } from './design.ts'
+import { readMemories, readProject } from './documents.ts'
 
 const named = /^conversations(?:[-_]\d+)?\.json$/i
 const isChat = (has: ElementKeys) =>

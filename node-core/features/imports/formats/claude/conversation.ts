@@ -2,12 +2,12 @@
 
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
-import { ArtifactTexts, addBlocks, readBlocks } from './blocks.ts'
-import { readAttachment, readFile } from './files.ts'
 import { arr, type Fields, keepRest, obj, objects, some, str, text, time } from '../fields.ts'
 import { keepLeftover } from '../leftover.ts'
 import { emptyMessage, put, putMicros, roleOf, uniqueIds } from '../put.ts'
 import { orderTree, type TreeNode } from '../tree.ts'
+import { ArtifactTexts, addBlocks, readBlocks } from './blocks.ts'
+import { readAttachment, readFile } from './files.ts'
 
 const conversationFields = new Set([
   'uuid',

@@ -2,12 +2,12 @@
 
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
-import { ArtifactTexts, addBlocks, readBlocks } from './blocks.ts'
-import { projectOf } from './conversation.ts'
-import { readAttachment } from './files.ts'
 import { arr, type Fields, ident, keepRest, obj, objects, some, str, text, time } from '../fields.ts'
 import { keepLeftover } from '../leftover.ts'
 import { emptyMessage, put, putMicros, roleOf, uniqueIds } from '../put.ts'
+import { ArtifactTexts, addBlocks, readBlocks } from './blocks.ts'
+import { projectOf } from './conversation.ts'
+import { readAttachment } from './files.ts'
 
 const designFields = new Set([
   'uuid',

@@ -6,12 +6,12 @@
 import type { Json, JsonObject } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/import-reasons.ts'
 import { jsonElements } from '../../reading/json.ts'
-import { codexSession } from './session.ts'
 import { baseName, headText } from '../detect.ts'
 import { damaged, jsonLines } from '../documents.ts'
 import { arr, obj, text } from '../fields.ts'
 import type { ExportFile, ExportSource, Format, FormatContext, Found } from '../format.ts'
 import { anyHead, candidates, fileStem, lineShapes, shapeOf } from '../heads.ts'
+import { codexSession } from './session.ts'
 
 const envelopes = new Set(['session_meta', 'response_item', 'event_msg', 'turn_context', 'compacted'])
 const isLines = (head: string) =>

@@ -4,11 +4,11 @@
  * Messages have no ids: their line numbers are, which hold because a session's file only grows.
  */
 import type { Conversation, Json, JsonObject, Message, Role } from '../../../../contract/content.ts'
-import { codexParts, isPreamble } from './parts.ts'
 import { obj, rest, some, str, text, time } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftovers } from '../leftover.ts'
 import { chain, emptyMessage, projectAt, put, roleOf } from '../put.ts'
+import { codexParts, isPreamble } from './parts.ts'
 
 export interface CodexSession {
   /** One line of the file, in its order. */

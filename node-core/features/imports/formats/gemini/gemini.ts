@@ -7,11 +7,11 @@ import type { Attachment, Conversation, JsonObject, Message } from '../../../../
 import { htmlToText } from '../../reading/html.ts'
 import { baseName, dirName, headText } from '../detect.ts'
 import type { ExportFile, ExportSource, Format, FormatContext } from '../format.ts'
+import { kindOf, mimeOf } from '../mime.ts'
+import { put } from '../put.ts'
 import { type Activity, activitiesOf, isGemini } from './activities.ts'
 import { fitInto, joinThreads, messageIds } from './joins.ts'
 import { planThreads } from './threads.ts'
-import { kindOf, mimeOf } from '../mime.ts'
-import { put } from '../put.ts'
 
 /** Takeout's HTML begins with its whole style sheet. */
 const htmlHead = 256 * 1024

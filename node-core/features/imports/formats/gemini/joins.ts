@@ -5,8 +5,8 @@
  */
 import type { Conversation } from '../../../../contract/content.ts'
 import type { KeptMessage, KeptThread } from '../../../../ports/intake.ts'
-import type { Activity } from './activities.ts'
 import { put } from '../put.ts'
+import type { Activity } from './activities.ts'
 
 /** The messages that a turn may have, in their order. */
 export const messageIds = ({ id }: Pick<Activity, 'id'>): { question: string; answer: string } => ({

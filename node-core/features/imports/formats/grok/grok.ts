@@ -9,10 +9,10 @@ import { jsonElements } from '../../reading/json.ts'
 import { baseName, filesByHead, jsonFiles } from '../detect.ts'
 import { arr, bool, ident, obj, objects, refOf, rest, text, time } from '../fields.ts'
 import type { ExportFile, ExportSource, Format, FormatContext, Found } from '../format.ts'
-import { readResponse } from './message.ts'
 import { anyHead, candidates, shapeOf } from '../heads.ts'
 import { chain, emptyMessage, put, uniqueIds } from '../put.ts'
 import { orderTree, repaired } from '../tree.ts'
+import { readResponse } from './message.ts'
 
 const isBackend = (head: string) => {
   const shape = shapeOf(head)

@@ -11,9 +11,9 @@ import { damaged } from '../documents.ts'
 import { ident, obj, text } from '../fields.ts'
 import type { ExportFile, ExportSource, Format, FormatContext, Found } from '../format.ts'
 import { anyHead, candidates, fileStem, shapeOf } from '../heads.ts'
-import { readMessage } from './message.ts'
 import { chain, put, uniqueIds } from '../put.ts'
 import { orderTree } from '../tree.ts'
+import { readMessage } from './message.ts'
 
 const isChat = (head: string) => {
   const shape = shapeOf(head)

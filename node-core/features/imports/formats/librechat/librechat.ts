@@ -10,9 +10,9 @@ import { type FilesByName, filesByName } from '../embedded.ts'
 import { arr, ident, obj, objects, refOf, rest, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { anyHead, candidates, shapeOf } from '../heads.ts'
-import { readMessage } from './message.ts'
 import { chain, put, uniqueIds } from '../put.ts'
 import { orderTree, repaired } from '../tree.ts'
+import { readMessage } from './message.ts'
 
 const isChat = (head: string) => {
   const shape = shapeOf(head)

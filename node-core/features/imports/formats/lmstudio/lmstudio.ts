@@ -12,8 +12,8 @@ import { arr, bool, num, obj, objects, refOf, rest, text, time } from '../fields
 import type { ExportFile, Format, FormatContext } from '../format.ts'
 import { anyHead, candidates, fileStem, shapeOf } from '../heads.ts'
 import { keepLeftover } from '../leftover.ts'
-import { versionParts } from './parts.ts'
 import { emptyMessage, put, roleOf } from '../put.ts'
+import { versionParts } from './parts.ts'
 
 const isChat = (head: string) => {
   const shape = shapeOf(head)

@@ -4,8 +4,8 @@ import { attachmentAt, type FilesByName } from '../embedded.ts'
 import { arr, type Fields, ident, num, obj, objects, rest, str, text, time } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
-import { detailParts } from './details.ts'
 import { emptyMessage, parsedJson, put, roleOf } from '../put.ts'
+import { detailParts } from './details.ts'
 
 const messageFields = new Set([
   'id',

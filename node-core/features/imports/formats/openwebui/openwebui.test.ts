@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { readAll, sourceOf } from '../../../../../tests/kit/exports.ts'
 import { activePath, countConversation } from '../../rules.ts'
-import { openwebui } from './openwebui.ts'
 import { detailParts } from './details.ts'
+import { openwebui } from './openwebui.ts'
 
 const node = (id: string, parentId: string | null, role: string, content: unknown, more: object = {}) => ({
   id,

@@ -1,0 +1,2 @@
+/** The devices feature's interface for other features. */
+export { listDevices } from './listing.ts'

@@ -1,0 +1,2 @@
+/** The imports feature's interface for other features. */
+export type { ImportJobs } from './jobs.ts'

@@ -1,0 +1,33 @@
+/** The library feature's interface for other features. */
+export { digestParts } from './deletion/deletion.ts'
+export { erasableImports } from './deletion/erasable.ts'
+export { leftoverTombstones } from './deletion/leftover.ts'
+export { type TagRow, taggingOf, taggingsIn, taggingsNamed, tagsOf } from './facets/tag-reads.ts'
+export { foldedTag, taggingName } from './facets/taggings.ts'
+export { blobsInUse, knownBlobs, orphanedBlobs } from './files/orphans.ts'
+export { conversationIdFor, messageKeyFor } from './ids.ts'
+export { type Existing, type PrepareContext, type Prepared, prepareConversation } from './ingest/prepare.ts'
+export type { PreparedImport } from './ingest/prepared.ts'
+export { chosenQuery } from './reading/list.ts'
+export { hexOf } from './reading/paths.ts'
+export type { AccountRef, Library, Shown, ShownTree } from './reading/read.ts'
+export { idOfEntry, summaryOf } from './reading/views.ts'
+export type { ConversationState } from './rules.ts'
+export { findRow, headOf, loadStamps, loadState, rowAt, rowColumns, type StoredRow } from './store/load.ts'
+export {
+  editBase,
+  editId,
+  type NoteState,
+  noteName,
+  openNote,
+  revisionOf,
+  rewrite,
+  textAt,
+  textIn,
+  tidied,
+} from './store/notes.ts'
+export { nameOf } from './store/rows.ts'
+export { foreignParts, shownContributions } from './store/shown.ts'
+export { states } from './store/tables.ts'
+export type { TreeEntry } from './store/tree-block.ts'
+export { unitsOf } from './text/units.ts'
