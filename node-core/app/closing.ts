@@ -1,10 +1,10 @@
-/** What is to be closed, the newest first; nothing that fails keeps the rest from it. */
+/** Cleanup steps, run in reverse order. A failing step does not stop the others. */
 export interface Closing {
   push(step: () => unknown): void
   close(): Promise<void>
 }
 
-/** @param onError told of each step that failed */
+/** @param onError called for each step that fails */
 export function createClosing(onError: (error: unknown) => void): Closing {
   const steps: (() => unknown)[] = []
   return {

@@ -1,4 +1,4 @@
-/** What is kept and how it comes in, is found, goes out: files, library, search, imports, upkeep. */
+/** Wires up the content features: files, library, search, import, export and maintenance. */
 
 import { doctorHandlers } from '../features/admin/doctor.ts'
 import { createMaintenance } from '../features/admin/maintenance.ts'
@@ -23,7 +23,7 @@ import type { OpenedStore } from './store.ts'
 import { createFolderWatching } from './watching.ts'
 import { startImporter } from './workers/spawn.ts'
 
-/** Bytes of memory for content that was opened: trees and chunks, pages as they were sent, blocks of the index. */
+/** Cache sizes in bytes: decrypted trees and chunks, serialized pages, and index blocks. */
 const MEMORY = { opened: 6 * 1024 * 1024, pages: 58 * 1024 * 1024, index: 16 * 1024 * 1024 } as const
 
 export type Content = Awaited<ReturnType<typeof createContent>>
@@ -83,14 +83,14 @@ export async function createContent(store: OpenedStore, closing: Closing) {
   closing.push(() => watching.stop())
   store.onCommit((account) => upkeep.touched(account))
 
-  /** Forgets what was opened: the store holds something else now. */
+  /** Clears the caches after a projection changes. */
   const forget = (): void => {
     store.stale()
     library.release()
     indexes.release()
   }
   let remaking: Promise<void> = Promise.resolve()
-  /** Makes what is derived from an account's log anew, where that is another than before; one at a time. */
+  /** Rebuilds an account's outdated projections. Calls run one at a time. */
   const remake = (account: number): Promise<void> => {
     remaking = remaking
       .catch(() => {})

@@ -1,4 +1,4 @@
-/** Who may do what: the devices of each account, their sessions, pairing, the certificate, the accounts' records. */
+/** Wires up access control: devices, sessions, pairing, TLS and account records. */
 
 import { createRecords } from '../features/devices/account-records.ts'
 import { createStanding } from '../features/devices/authorization.ts'
@@ -17,12 +17,12 @@ import { reachedAt } from './reachable-addresses.ts'
 import type { OpenedStore } from './store.ts'
 import { openTls } from './tls.ts'
 
-/** Sessions that have run out are ended so often, in milliseconds. */
+/** Interval for removing expired sessions, in milliseconds. */
 const SWEEP = 30_000
 
 export type Devices = Awaited<ReturnType<typeof createDevices>>
 
-/** @param address where it listens, once it does */
+/** @param address returns the node's URL, or null before it is listening */
 export async function createDevices(
   store: OpenedStore,
   { remake }: Content,

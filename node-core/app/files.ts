@@ -1,4 +1,4 @@
-/** Blobs and staged files of a data directory: the same in every thread that opens them. */
+/** Opens a data directory's blobs and staged files. Shared by all threads. */
 import { join } from 'node:path'
 import { openFsBlobs } from '../adapters/blobs-fs/blobs.ts'
 import { openRandomAccess } from '../adapters/random-access-file.ts'
@@ -23,7 +23,7 @@ export const openBlobs = (dataDirectory: string, find: (did: Did) => OpenAccount
     },
   })
 
-/** Staged files are sealed with the account's blob key, bound to their name. */
+/** Staged files are encrypted with the account's blob key, with their name as associated data. */
 export function openStaging(dataDirectory: string, account: OpenAccount, random: RandomBytes): Staging {
   const place = (name: string): string => `staging/${account.did}/${name}`
   return createStaging(
@@ -36,7 +36,7 @@ export function openStaging(dataDirectory: string, account: OpenAccount, random:
   )
 }
 
-/** All bytes of a blob: for what is known to fit in memory. */
+/** Reads a whole blob. Use only for blobs known to fit in memory. */
 export async function readWhole(blobs: Blobs, owner: Did, id: string): Promise<Uint8Array> {
   const pieces: Uint8Array[] = []
   for await (const piece of blobs.read(owner, id as Parameters<Blobs['read']>[1])) pieces.push(piece)

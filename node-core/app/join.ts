@@ -1,6 +1,6 @@
 /**
- * Bringing an account to a machine that holds none yet, from another node of it: here no node runs, so this composes what it
- * needs. What is cut off on the way goes on where it was; the store is opened for nothing else before it is whole.
+ * Copies an account from another node into an empty data directory. No node is running yet, so this file wires up its own
+ * dependencies. An interrupted join resumes, and the store cannot be used until the join completes.
  */
 import { z } from 'zod'
 import { httpPeers } from '../adapters/peer-http/transport.ts'
@@ -33,16 +33,16 @@ import { createWriter } from './workers/writer-core.ts'
 
 export interface JoinDeps extends Pick<AccountDeps, 'keychain' | 'clock' | 'random' | 'device'> {
   wait(milliseconds: number, signal: AbortSignal): Promise<void>
-  /** Asked whether the other node shows this fingerprint as its authority's: nobody whom the machine trusts vouches for it. */
+  /** Asks the user to confirm the fingerprint of the other node's CA, which the system does not trust. */
   agree(fingerprint: string): Promise<boolean>
-  /** Told the number that the person confirms at the other node. */
+  /** Receives the device fingerprint that the user must confirm on the other node. */
   onNumber(fingerprint: string): void
-  /** Told how many events have come. */
+  /** Receives the number of events downloaded so far. */
   onProgress(events: number): void
 }
 export interface JoinedAccount {
   did: Did
-  /** How many events came. */
+  /** Number of events downloaded. */
   events: number
 }
 interface Composed extends JoinDeps {
@@ -51,8 +51,9 @@ interface Composed extends JoinDeps {
 }
 
 /**
- * Undefined where the data directory holds an account already. Errors: `pairing-invalid`, `forbidden` where it was refused,
- * `unavailable` where the other node cannot be reached, `store-locked`, the keychain's and the store's.
+ * Returns undefined if the data directory already has an account.
+ * Errors: `pairing-invalid`, `forbidden` (pairing rejected), `unavailable` (node unreachable), `store-locked`, keychain and
+ * storage errors.
  */
 export async function joinStore(
   directory: string,
@@ -97,7 +98,7 @@ const sealerOf = ({ random }: Composed, account: OpenAccount) => {
   return keyring.keysOf(account.id).sealer
 }
 
-/** Pairs this machine with the other node, and makes the account's rows here. */
+/** Pairs with the other node and creates the local account rows. */
 async function letIn(parts: Composed, text: string, code: string | undefined, signal: AbortSignal): Promise<OpenAccount> {
   const { clock, random, device } = parts
   const { url, secret } = meant(text, code)
@@ -126,7 +127,7 @@ async function authorityOf(parts: Composed, url: string, signal: AbortSignal): P
   return agreed.unknown === undefined ? agreed.authority : undefined
 }
 
-/** Takes in all events, begins this device's own chain, and tells the other node. */
+/** Downloads all events, starts this device's chain and pushes it to the other node. */
 async function bring(parts: Composed, account: OpenAccount, node: KnownNode, signal: AbortSignal): Promise<number> {
   const { reader, writer, clock } = parts
   const peer = httpPeers.at(node.url, node.authority)
@@ -161,7 +162,7 @@ async function recoveryAt(door: LiveDoor, signal: AbortSignal): Promise<Uint8Arr
   return Uint8Array.from(Buffer.from(answer.data.recovery, 'base64url'))
 }
 
-/** What the account's genesis, the first event of all, commits to. */
+/** Fetches the successor-key commitment from the account's genesis event. */
 async function successorAt(door: LiveDoor, signal: AbortSignal): Promise<Uint8Array> {
   const answer: z.output<typeof syncAnswer> = await syncPeer(door).exchange(
     { cursor: null, vectorClock: {}, changes: [] },

@@ -1,6 +1,6 @@
 /**
- * The schema, step by step. The order is for ever; a new step goes to the end. The first step is the tables of the first
- * release: until there is one, whoever changes a table raises that step's number, and stores of before are refused.
+ * Schema migrations, starting with the tables of the first release. Append new migrations; never edit or reorder released
+ * ones.
  */
 import { importsMigration } from '../features/imports/tables.ts'
 import { watchingMigration } from '../features/imports/watching/kept.ts'

@@ -1,6 +1,6 @@
 /**
- * The composition root: a whole node out of its configuration and the adapters that differ between desktop and
- * server. Everything concrete is named here and in `composition/`, in `threads/` and in `bin/`, and nowhere else.
+ * The composition root: builds a node from its configuration and platform adapters. Concrete implementations are chosen only
+ * in `app/` and `bin/`.
  */
 
 import type { Config } from '../config.ts'
@@ -29,33 +29,33 @@ import { createNodes } from './nodes.ts'
 import { createRenewal } from './renewal.ts'
 import { openStore, type StoreOptions } from './store.ts'
 
-/** What differs between a desktop and a server, and what tests put in. */
+/** Dependencies that differ between desktop, server and tests. */
 export interface NodeAdapters extends StoreOptions {
-  /** Where the built page is. */
+  /** Directory of the built UI. */
   page?: string
 }
 
 export interface VivimNode extends AsyncDisposable {
   readonly dispatch: Dispatch
   readonly accounts: readonly Did[]
-  /** Answers on the configured address and on the user's own socket. */
+  /** Listens on the configured address and on the local socket. */
   listen(): Promise<{ url: string; local: string }>
-  /** Where other machines reach it, the best first. */
+  /** URLs at which other machines can reach this node, best first. */
   readonly addresses: readonly string[]
   /** A one-time sign-in link: path and fragment. */
   link(account?: Did): string
-  /** How much it does by itself. */
+  /** Sets the background-work policy. */
   setPace(pace: PaceSet): void
-  /** Asks other nodes at once: after a sleep, on another network. */
+  /** Syncs with other nodes now, for example after waking or a network change. */
   look(): void
-  /** Puts into the log what is on its way there: before a sleep. */
+  /** Flushes pending edits to the log. Call before the machine sleeps. */
   settle(): Promise<void>
-  /** Every name that the store may have put into a keychain. */
+  /** Names of all keychain entries the store may have created. */
   keychainEntries(): Promise<string[]>
   close(): Promise<void>
 }
 
-/** Opens the store, or makes a new one with its first account. Errors: the store's, the keychain's, `keys-missing`. */
+/** Opens the store, or creates it with a first account. Errors: `keys-missing`, storage and keychain errors. */
 export async function createNode(config: Config, { page, ...options }: NodeAdapters): Promise<VivimNode> {
   const { logger } = options
   const closing = createClosing((error) => {
@@ -97,7 +97,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     })
     closing.push(() => backups.close())
 
-    /** Lets an account in that was made while the node runs. */
+    /** Starts serving an account created while the node is running. */
     const admit = async (account: OpenAccount): Promise<void> => {
       keyring.open(account)
       upkeep.watch(account)

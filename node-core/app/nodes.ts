@@ -1,4 +1,4 @@
-/** A person's other nodes and devices: what is exchanged with them, and who has what. */
+/** Wires up sync with the user's other nodes and devices. */
 
 import { httpPeers } from '../adapters/peer-http/transport.ts'
 import { VivimError } from '../contract/errors.ts'
@@ -73,11 +73,11 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
     acknowledged,
     clocks,
     following,
-    /** Calls `listener` when another node says that this one's device has its key in use twice. */
+    /** Calls `listener` when another node reports that this device's chain has forked. */
     onForked: (listener: (account: number, by: Did) => void): void => void ofForks.push(listener),
-    /** Has a channel speak over the connections to the nodes that this one follows, from the next one on. */
+    /** Adds a live channel to future replication connections. */
     speak: (channel: FollowedChannel): void => void channels.push(channel),
-    /** Says how this node goes on under the key that another node let in. */
+    /** Sets the handler that switches this device to a new key authorized by another node. */
     onLetInAnew: (how: NodeDeps['letInAnew']): void => {
       letInAnew = how
     },

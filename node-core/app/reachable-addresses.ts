@@ -1,4 +1,4 @@
-/** Where other machines reach the node, as far as it can know. */
+/** Works out the URLs at which other machines can probably reach this node. */
 import { isIP, isIPv4 } from 'node:net'
 import type { Config } from '../config.ts'
 import type { Reached } from '../features/devices/pairing-handlers.ts'
@@ -6,9 +6,9 @@ import { isEveryAddress, isLoopbackAddress } from '../http/hosts.ts'
 import type { Tls } from '../ports/tls.ts'
 
 /**
- * The public address first; then what the certificate is for: a name that is looked up everywhere before an IPv4 address, and
- * that before a name of the local network, which not every phone can look up; no IPv6, which people read badly. Without TLS a
- * phone could keep no keys, so that nothing but `own`, the address on this machine, is left.
+ * Lists the public URL, then the certificate's DNS names, IPv4 addresses and `.local` names (which some phones cannot
+ * resolve). IPv6 addresses are omitted as hard to read. Falls back to `own`, the local URL, because a phone cannot store
+ * keys without TLS.
  */
 export function reachedAt(
   config: Pick<Config, 'host' | 'publicUrl'>,
@@ -34,7 +34,7 @@ export function reachedAt(
 
 const listensBeyond = (host: string): boolean => !isLoopbackAddress(host) && host !== 'localhost'
 
-/** Whether other machines may find this one by a name of its certificate; `*.example.org` is no name yet. */
+/** Whether other machines can connect using this certificate name. Wildcards do not count. */
 const isReachable = (name: string, host: string): boolean =>
   isIP(name)
     ? !isLoopbackAddress(name) && (isEveryAddress(host) || name === host)

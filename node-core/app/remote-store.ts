@@ -1,11 +1,11 @@
-/** The store as the main thread sees it: it reads by itself and writes through the writer's thread. */
+/** Storage access for the main thread: reads directly and writes through the writer thread. */
 
 import type { Writer } from '../features/writer.ts'
 import type { Query, Reader, Transaction, Transactor } from '../ports/storage.ts'
 
 /**
- * Transactions that only write: their statements are gathered and run together. Reading inside one sees what was
- * committed before it; `run` cannot say how many rows changed.
+ * Buffers a transaction's writes and runs them as one batch. Reads inside the transaction see only committed data, and `run`
+ * cannot report the number of changed rows.
  */
 export function remoteTransactor(reader: Reader, writer: Pick<Writer, 'write'>): Transactor {
   return {

@@ -1,6 +1,6 @@
 /**
- * When this node's own device takes another key. By the root's, where that is here: where its own turns out to be in use twice,
- * and where it may let no devices in. Else when another node of the account lets it in anew, as it does a device that was revoked.
+ * Replaces this node's device key. If the root key is available, it authorizes a new key when the chain forks or the device
+ * lacks the `grant` capability. Otherwise another node must authorize the new key, as it does for a revoked device.
  */
 import type { Did } from '../contract/ids.ts'
 import { type AccountDeps, rootKeyOf } from '../features/identity/accounts.ts'
@@ -12,7 +12,7 @@ import type { Devices } from './devices.ts'
 import type { Nodes } from './nodes.ts'
 import type { OpenedStore } from './store.ts'
 
-/** What the keychain keeps under the name of the first account's device: the node's own key, its certificate authority. */
+/** Keychain entries named after the first account's device: the node key and the local CA. */
 const ofTheNode = ['node', 'tls'] as const
 
 export type RenewedStore = Pick<OpenedStore, 'keychain' | 'keyring' | 'keysOf' | 'clock' | 'random'> &
@@ -26,9 +26,9 @@ export interface RenewedNodes extends Pick<Nodes, 'onForked' | 'onLetInAnew'> {
 }
 
 export interface Renewal {
-  /** Has the device take another key where it needs one and the root's key is here. Errors: the keychain's, the store's. */
+  /** Replaces the device key if needed and the root key is available. Throws keychain and storage errors. */
   renew(account: number): Promise<void>
-  /** The same for all accounts, now that other nodes are asked. */
+  /** Checks every account. Call once replication has started. */
   begin(): void
 }
 
@@ -39,7 +39,7 @@ export function createRenewal(
   closing: Closing,
 ): Renewal {
   const { reader, writer, keychain, keyring, keysOf, clock, random, logger } = store
-  /** Whose word was taken without the proof: once each, so that nobody makes this node take key after key. */
+  /** Peers whose unproven fork report was accepted. One report each, so a peer cannot force endless key changes. */
   const believed = new Set<Did>()
   let turn: Promise<void> = Promise.resolve()
   const stopping = new AbortController()
@@ -57,11 +57,11 @@ export function createRenewal(
     const renewed = await renewDevice(partsFor(id), account, keysOf(id).sealer, { ends })
     if (renewed) await goOn(renewed)
   }
-  /** Whether this node may let nobody in, and the root's key, as others know it, can give it that. */
+  /** Whether this device lacks the `grant` capability and holds a root key that can give it. */
   async function isWanting(account: OpenAccount): Promise<boolean> {
     if (standing.grantOf(account.did, account.device)?.capabilities.includes('grant') !== false) return false
     if (!(await rootKeyOf({ keychain }, account))) return false
-    // what the root lets in is void where that was replaced, and another node may be the first to say so
+    // Sync first: another node may know that the root was replaced, which would void the new grant.
     if (!(await nodes.following.hearAll(account.id, stopping.signal))) return false
     await standing.refresh(account)
     return !stopping.signal.aborted
@@ -76,7 +76,7 @@ export function createRenewal(
     await standing.refresh(account)
     await nodes.following.restart(account)
   }
-  /** One after the other. */
+  /** Runs operations one at a time. */
   function inTurn<T>(run: () => Promise<T>): Promise<T> {
     const done = turn.then(run)
     turn = done.then(
@@ -104,7 +104,7 @@ export function createRenewal(
   const begin = (): void => {
     for (const { id } of store.opened) later(id)
   }
-  // a crash may have come between
+  // A crash may have interrupted an earlier renewal.
   begin()
   return { renew: (id) => inTurn(() => renew(id, undefined)), begin }
 }

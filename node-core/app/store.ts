@@ -1,4 +1,4 @@
-/** The opened store: the writer's thread, what reads, the accounts with their keys, and news of what is written. */
+/** Opens the store: the writer thread, the reader, the account keys and commit notifications. */
 
 import { systemClock, systemRandom } from '../adapters/clock.ts'
 import { openSqliteReader } from '../adapters/storage-sqlite/reader.ts'
@@ -21,7 +21,7 @@ import type { WriterNotification } from './workers/writer.ts'
 export interface StoreOptions {
   keychain: Keychain
   logger: Logger
-  /** Told what takes long while the store opens. */
+  /** Receives progress messages for slow startup steps. */
   onStart?(what: string): void
 }
 
@@ -31,8 +31,8 @@ const clock = systemClock
 const random = systemRandom
 
 /**
- * Opens the store, or makes a new one with its first account, and rebuilds what a newer version derives anew.
- * Errors: the store's, the keychain's, `keys-missing`.
+ * Opens the store, or creates it with a first account, and rebuilds outdated projections.
+ * Errors: `keys-missing`, storage and keychain errors.
  */
 export async function openStore(config: Config, { keychain, logger, onStart }: StoreOptions, closing: Closing) {
   const started = clock.now()
@@ -90,15 +90,15 @@ export async function openStore(config: Config, { keychain, logger, onStart }: S
     wakeups,
     pace: createPace(),
     tailOf: (account: number): Tail => ({ reader, account, sealer: keysOf(account).sealer, wakeups }),
-    /** Calls `listener` behind each commit, with the account's local number. */
+    /** Calls `listener` with the local account ID after each commit. */
     onCommit: (listener: (account: number) => void): void => void listeners.push(listener),
-    /** Calls `listener` when a device's key was found in use twice, with the account's local number. */
+    /** Calls `listener` with the local account ID when a device's chain forks. */
     onFork: (listener: (account: number) => void): void => void ofForks.push(listener),
-    /** Counts commits, and what makes answers of before stale: an answer of the same number is the same. */
+    /** Increases on each commit or invalidation. Cached results are valid while it is unchanged. */
     generation: (): number => generation,
     stale: (): void => void generation++,
     integrity: (): Integrity => integrity,
-    /** Logs what failed in the background. */
+    /** Returns a callback that logs a background error. */
     failed:
       (where: string) =>
       (error: unknown, what = where): void => {

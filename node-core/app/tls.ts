@@ -1,8 +1,7 @@
 /**
- * The node's certificate: of files that somebody renews, or of an authority of its own whose root is installed on the
- * person's machines. Looked at every minute; a new one is served without a pause.
- *
- * Invariant: what cannot be used never takes the place of what is.
+ * Provides the TLS certificate, from externally renewed files or from a local CA that the user installs on their devices.
+ * Checks every minute and reloads without downtime.
+ * Invariant: an unusable certificate never replaces the current one.
  */
 import { createHash, createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
@@ -18,7 +17,7 @@ import type { Keychain } from '../ports/keychain.ts'
 import type { Tls, TlsPair } from '../ports/tls.ts'
 
 const pace = 60_000
-/** A leaf is made anew when so much of its life is left, in milliseconds. */
+/** Remaining lifetime at which a leaf certificate is renewed, in milliseconds. */
 const renewal = leafLifetime / 3
 
 type After = (milliseconds: number, run: () => void) => () => void
@@ -27,7 +26,7 @@ export interface NodeTls extends Tls {
   close(): void
 }
 
-/** What the configuration asks for; undefined where it asks for none. */
+/** Returns undefined if TLS is not configured. */
 export async function openTls(
   { tlsCert, tlsKey, localTls }: Pick<Config, 'tlsCert' | 'tlsKey' | 'localTls'>,
   parts: LocalTlsDeps,
@@ -36,7 +35,7 @@ export async function openTls(
   return localTls ? await tlsOfOwn(parts) : undefined
 }
 
-/** The certificate in two PEM files, and whatever stands in them later. Error: `cannot-listen`, for people. */
+/** Loads a certificate and key from PEM files and polls them for changes. Error: `cannot-listen`. */
 export async function tlsOfFiles(
   paths: { cert: string; key: string },
   { after, onError }: { after: After; onError(error: unknown): void },
@@ -57,19 +56,19 @@ export async function tlsOfFiles(
 
 export interface LocalTlsDeps {
   keychain: Keychain
-  /** The device of the store's first account: one keychain may serve several stores. */
+  /** The first account's device. Names the keychain entry, since stores can share a keychain. */
   owner: Did
-  /** What the node is called on other devices: people see it among their certificates. */
+  /** The node's display name, shown in certificate lists on other devices. */
   name: string
   clock: Clock
   random: RandomBytes
   after: After
   onError(error: unknown): void
-  /** Names and addresses that the certificate is for; the machine's unless a test says others. */
+  /** Names and addresses to certify. Defaults to this machine's. */
   names?: () => readonly string[]
 }
 
-/** A certificate by the node's own authority, for every private address that the machine has. */
+/** Issues a certificate from the local CA for all of this machine's private addresses. */
 export async function tlsOfOwn(parts: LocalTlsDeps): Promise<NodeTls> {
   const { keychain, clock, random, after, onError, names = machineNames } = parts
   const { makeLeaf, makeRoot, packRoot, unpackRoot } = await import('../adapters/x509/certificates.ts')
@@ -78,7 +77,7 @@ export async function tlsOfOwn(parts: LocalTlsDeps): Promise<NodeTls> {
   const root = kept ? unpackRoot(kept) : makeRoot(`VIVIM ${parts.name}`.slice(0, 60), clock.now(), random)
   if (!kept) await keychain.set(entry, packRoot(root))
   let named = names()
-  // with the root behind it, so that whoever does not know it yet sees whom to ask about
+  // Include the root in the chain so new clients can show its fingerprint.
   const make = (): TlsPair => {
     const { key, cert } = makeLeaf(root, named, clock.now(), random)
     return { key, cert: `${cert.trim()}\n${root.certificate.toString()}` }
@@ -138,7 +137,7 @@ function watched(
   }
 }
 
-/** What a certificate is for: names and addresses, as browsers write them. */
+/** A certificate's subject alternative names, normalized as browsers write them. */
 function namesIn({ cert }: TlsPair): string[] {
   const said = new X509Certificate(cert).subjectAltName?.split(', ') ?? []
   return said.flatMap((one) => {
@@ -148,7 +147,7 @@ function namesIn({ cert }: TlsPair): string[] {
   })
 }
 
-/** This machine's name and addresses, as far as a root may vouch for them. */
+/** This machine's name and addresses, limited by the CA's name constraints. */
 export function machineNames(): string[] {
   const allowed = addressList(permitted.addresses)
   const addresses = Object.values(networkInterfaces())
@@ -158,7 +157,7 @@ export function machineNames(): string[] {
   return [...new Set(['localhost', ...(local ? [local] : []), ...addresses.filter((one) => allowed(one))])]
 }
 
-/** `name.local`, by which multicast DNS finds this machine; undefined where its name cannot be one. */
+/** This machine's mDNS name (`name.local`), or undefined if the hostname is not a valid label. */
 export function localName(name: string = hostname()): string | undefined {
   const own = name.toLowerCase().replace(/\..*$/, '')
   return /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/.test(own) ? `${own}.local` : undefined

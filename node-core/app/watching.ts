@@ -1,4 +1,4 @@
-/** What imports by itself out of folders of this machine. */
+/** Wires up auto-import from watched folders. */
 import { freeBytes } from '../adapters/storage-sqlite/free-disk.ts'
 import type { ImportJobs } from '../features/imports/jobs.ts'
 import { listenTo } from '../features/imports/watching/changes.ts'

@@ -1,4 +1,4 @@
-/** Opening a store that no keychain has keys for, with the phrase: here no node runs, so this composes what it needs. */
+/** Recovers a store's keys from the recovery phrase. No node is running, so this file wires up its own dependencies. */
 import { join } from 'node:path'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -17,17 +17,16 @@ export interface RecoverDeps extends Pick<AccountDeps, 'keychain' | 'clock' | 'r
   vouch?: Parameters<typeof recoverAccount>[2]
 }
 
-/** What a recovery came to. */
 export interface Recovered {
   did: Did
-  /** True where there was no store: the account is here again, and its data comes by sync or from a backup. */
+  /** True if there was no store. The account is empty until it syncs or a backup is restored. */
   anew: boolean
 }
 
 /**
- * Gives the account that grows from `phrase` new keys in the keychain; this node becomes a new device of it. A directory
- * without any account gets it with nothing in it. `before` may change the store first. The node must not be running.
- * Errors: `store-locked`, `phrase-invalid`, `phrase-mismatch`, the keychain's and the store's.
+ * Makes this node a new device of the account derived from `phrase` and saves its keys in the keychain. Creates an empty
+ * account if the directory has none. `before` may modify the store first. The node must be stopped.
+ * Errors: `store-locked`, `phrase-invalid`, `phrase-mismatch`, keychain and storage errors.
  */
 export async function recoverStore(
   directory: string,
@@ -35,7 +34,7 @@ export async function recoverStore(
   parts: RecoverDeps,
   before?: (storage: Transactor) => Promise<void>,
 ): Promise<Recovered> {
-  // before there is a store: words that are none leave nothing behind
+  // Validate first, so an invalid phrase does not leave an empty store behind.
   if (!(await isThere(join(directory, storeMember)))) parsePhrase(phrase)
   await using storage = await openSqliteStorage({ directory, migrations })
   await before?.(storage)
@@ -43,7 +42,7 @@ export async function recoverStore(
     storage,
     clock: parts.clock,
     random: parts.random,
-    // a grant refers to no file
+    // Grants never reference blobs.
     readBlob: () => Promise.reject(new VivimError('internal')),
     onCommit() {},
   })

@@ -1,4 +1,4 @@
-/** Making a library beside the store that is here, whose place it takes at the next start (`arrival.ts`). */
+/** Stages a restored store beside the current one. {@link settleArrival} swaps it in at the next start. */
 import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { diskError, makeFolder, replaceFile, syncFolder } from '../../adapters/durable-file.ts'
@@ -9,8 +9,9 @@ import { recoverStore } from './recover.ts'
 import { type RestoreDeps, restoreBackup } from './restore.ts'
 
 /**
- * Makes what will take the store's place out of `backup`, or, without one, the account of the words with nothing in it. Its
- * keys go into the keychain of the store that is here. Errors: `store-locked`, those of {@link restoreBackup} and {@link recoverStore}.
+ * Stages a store from `backup`, or an empty account for the phrase if no backup is given. Its keys go into the current
+ * keychain.
+ * Errors: `store-locked`, and those of {@link restoreBackup} and {@link recoverStore}.
  */
 export async function bringBack(parts: RestoreDeps, backup: string | undefined): Promise<void> {
   const { arriving, arrived } = stages(parts.dataDirectory)
@@ -23,7 +24,7 @@ export async function bringBack(parts: RestoreDeps, backup: string | undefined):
     else await restoreBackup(backup, { ...parts, dataDirectory: arriving })
     const time = new Date(parts.clock.now()).toISOString().slice(0, 19).replaceAll(':', '-')
     await replaceFile(join(arriving, news), Buffer.from(`before-restore-${time}`))
-    // What comes after the last byte takes its time too, and can be called off as well.
+    // Honor a cancellation that arrived after the last byte was unpacked.
     if (parts.signal?.aborted) throw new VivimError('cancelled')
     await rename(arriving, arrived)
     await syncFolder(parts.dataDirectory)
@@ -31,7 +32,7 @@ export async function bringBack(parts: RestoreDeps, backup: string | undefined):
     await rm(arriving, { recursive: true, force: true })
     throw diskError(error)
   } finally {
-    // Whether the store that is here was closed properly is still its next opener's to know.
+    // Preserve the current store's unclean-shutdown marker.
     await lock.release(!lock.unclean)
   }
 }

@@ -1,8 +1,7 @@
 /**
- * Restoring a backup, with those that it builds on, into a data directory that holds no store.
- *
- * Invariant: everything is written, checked and recovered in the folder `restoring` first; the store's own file is moved
- * into its place last. What is cut off before that leaves no store, and the next restore begins anew.
+ * Restores a backup chain into a data directory that has no store.
+ * Invariant: everything is written, verified and recovered in the `restoring` folder, and the database is moved into place
+ * last. An interrupted restore leaves no store, and the next attempt starts over.
  */
 import { rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -27,9 +26,9 @@ export interface RestoreDeps extends RecoverDeps {
   signal?: AbortSignal
 }
 export interface Restored {
-  /** The account of the phrase: this node is a new device of it. */
+  /** The account matching the phrase. This node is now a new device of it. */
   account: Did
-  /** Others of the backup, whose keys need their own phrases (`recoverStore`). */
+  /** Other accounts in the backup. Each needs `recoverStore` with its own phrase. */
   others: string[]
   /** When the backup was made, in milliseconds since 1970. */
   created: number
@@ -39,8 +38,8 @@ export interface Restored {
 const STAGE = 'restoring'
 
 /**
- * Errors: `store-exists` (the directory holds a store, or part of one), `store-locked`, `storage-full`, `store-too-new`,
- * `store-too-old`, `cancelled`, the keychain's, and those of opening a backup. After any of them the directory holds no more than before.
+ * Errors: `store-exists` (even a partial one), `store-locked`, `storage-full`, `store-too-new`, `store-too-old`,
+ * `cancelled`, keychain errors and those of {@link openChain}. A failure adds nothing to the directory.
  */
 export async function restoreBackup(path: string, parts: RestoreDeps): Promise<Restored> {
   const { dataDirectory, signal } = parts
@@ -71,21 +70,18 @@ export async function restoreBackup(path: string, parts: RestoreDeps): Promise<R
   }
 }
 
-/** Blobs beside an unfinished stage and no store are of a restore that was cut off as it moved things into place. */
+/** Cleans up an interrupted restore, including blobs that were moved into place without their database. */
 async function clearUnfinished(dataDirectory: string, stage: string): Promise<void> {
   if (!(await isThere(stage))) return
   if (!(await isThere(join(dataDirectory, storeMember)))) await rm(join(dataDirectory, 'blobs'), { recursive: true, force: true })
   await rm(stage, { recursive: true })
 }
 
-/**
- * A restored store is not the one that others knew: cursors of before mean nothing in it, and nobody is signed in. Nor is this
- * the machine whose folders were watched: a person switches that on for each.
- */
+/** Resets state that must not survive a restore: sync cursors, sessions and watched folders. */
 async function beginAnew(storage: Transactor, random: RandomBytes): Promise<void> {
   await storage.transaction(async (tx) => {
     for (const { id } of await tx.all<{ id: number }>('SELECT id FROM account')) {
-      // no device until each is recovered: a restored store that went on writing as the old one would fork its chain
+      // Clear the device until the account is recovered. Writing as the old device would fork its chain.
       await tx.run("UPDATE account SET epoch = ?, device = '' WHERE id = ?", [random(16), id])
     }
     for (const ofMachine of ['DELETE FROM session', 'DELETE FROM watched_folder', 'DELETE FROM watched_file'])

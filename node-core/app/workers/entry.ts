@@ -1,4 +1,4 @@
-/** Where a thread's code is: beside this file as source, or beside the bundle that this file went into. */
+/** Locates a worker's entry point, either as source or beside the bundle. */
 export type ThreadName = 'writer' | 'importer' | 'recogniser'
 
 export const threadEntry = (name: ThreadName): URL =>

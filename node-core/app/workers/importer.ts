@@ -1,4 +1,4 @@
-/** The importer's thread: one run each; everything heavy about an import happens here. */
+/** Worker thread that does the heavy work of a single import. */
 
 import { stat } from 'node:fs/promises'
 import { basename } from 'node:path'
@@ -18,13 +18,13 @@ import type { Writer } from '../../features/writer.ts'
 import { openBlobs, openStaging } from '../files.ts'
 import { connect, expose } from './rpc.ts'
 
-/** What the thread is started with. */
+/** The thread's `workerData`. */
 export interface ImporterData {
   dataDirectory: string
   account: OpenAccount
   writer: MessagePort
   import: Uint8Array
-  /** Files and folders of this machine, some files of one folder, or one staged file under the name that its sender gave. */
+  /** Local paths, selected files in one folder, or a staged upload with its original name. */
   input: StartImport['input']
 }
 export type ImporterNews =
@@ -54,7 +54,7 @@ async function run(): Promise<RunReport> {
   const blobs = await openBlobs(dataDirectory, () => account, systemRandom)
   const inputs = await openInput(data.input)
   await using source = await openSource(inputs, staging.spool, undefined, cancelling.signal)
-  // what is compressed again takes less than it is; a margin is left for the index and its merges
+  // Stored data is compressed, so the input size is an upper bound. The margin covers the index and its merges.
   await ensureFree(dataDirectory, source.files.reduce((sum, file) => sum + file.size, 0) + MARGIN)
   const writer = connect<Writer>(data.writer)
   const files = fileStore({ account, blobs, reader, write: (queries) => writer.write(queries), signal: cancelling.signal })

@@ -1,13 +1,13 @@
-/** The recogniser's thread: says of files what they are, by their beginnings. No archive is opened further than its list of names. */
+/** Worker thread that detects export formats from the first bytes of files. For archives it reads only the entry names. */
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import { recogniseFile } from '../../features/imports/watching/recognise.ts'
 import type { Recognised } from '../../features/imports/watching/take.ts'
 import { expose } from './rpc.ts'
 
-/** What the thread is started with. */
+/** The thread's `workerData`. */
 export interface RecogniserData {
   folder: string
-  /** From the folder on. */
+  /** Relative to `folder`. */
   paths: readonly string[]
 }
 export interface RecogniserThread {

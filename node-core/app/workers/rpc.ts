@@ -1,4 +1,4 @@
-/** Calls between threads over a message port: named methods, answers, the catalogue's errors. In this process only. */
+/** RPC between this process's threads over a message port. Preserves `VivimError` codes. */
 import { MessagePort, type Worker } from 'node:worker_threads'
 import { type ErrorCode, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { ImportFault } from '../../contract/import-reasons.ts'
@@ -28,7 +28,7 @@ interface Failure {
 const isCall = (message: unknown): message is Call => typeof message === 'object' && message !== null && 'call' in message
 const isAnswer = (message: unknown): message is Answer => typeof message === 'object' && message !== null && 'answer' in message
 
-/** Answers calls that come over the port. */
+/** Serves `methods` on the port. */
 export function expose(port: Port, methods: object): void {
   const table = methods as Methods
   port.on('message', (message) => {
@@ -52,7 +52,7 @@ export function expose(port: Port, methods: object): void {
   })
 }
 
-/** The other side: an object whose every method is a call. When `ended` settles, open calls fail with `unavailable`. */
+/** Returns a client proxy. Once `ended` settles, pending and new calls fail with `unavailable`. */
 export function connect<T extends object>(port: Port, ended?: Promise<unknown>): T {
   const open = new Map<number, { resolve(value: unknown): void; reject(error: unknown): void }>()
   let next = 1
@@ -86,7 +86,7 @@ export function connect<T extends object>(port: Port, ended?: Promise<unknown>):
   })
 }
 
-/** Ports cannot be copied, only handed over; everything else is copied. */
+/** Ports must be transferred. All other arguments are cloned. */
 const portsIn = (args: readonly unknown[]): MessagePort[] => args.filter((arg) => arg instanceof MessagePort)
 
 const failureOf = (error: unknown): Failure => ({

@@ -1,4 +1,4 @@
-/** The node's threads as the main one sees them. */
+/** Starts the worker threads. */
 import { MessageChannel, Worker } from 'node:worker_threads'
 import { VivimError } from '../../contract/errors.ts'
 import { importReason } from '../../contract/import-reasons.ts'
@@ -11,12 +11,12 @@ import type { RecogniserData, RecogniserThread } from './recogniser.ts'
 import { connect } from './rpc.ts'
 import type { WriterData, WriterNotification, WriterThread } from './writer.ts'
 
-/** Megabytes of JavaScript heap that an import may take: a large conversation fits, a runaway one ends its own thread. */
+/** Importer heap limit in MB. Fits a large conversation; a runaway import kills only its own thread. */
 const IMPORTER_HEAP = 512
-/** Megabytes of it for what is young: with 24 an import takes a twentieth longer, with 48 a gigabyte takes 60 MB more memory. */
+/** Importer young generation in MB. 24 is 5% slower; 48 uses 60 MB more memory on a 1 GB import. */
 const IMPORTER_YOUNG = 32
 
-/** The same for the writer: what it holds while it merges is long-lived anyway. */
+/** Writer young generation in MB. Small, because merge data is long-lived anyway. */
 const WRITER_YOUNG = 12
 
 export interface WriterHandle {
@@ -25,7 +25,7 @@ export interface WriterHandle {
   terminate(): Promise<unknown>
 }
 
-/** Starts the writer's thread, from the code at `entry`; resolves when the store is open. Errors: the store's. */
+/** Starts the writer thread and resolves once the store is open. Throws storage errors. */
 export async function startWriter(
   dataDirectory: string,
   onNews: (news: WriterNotification) => void,
@@ -109,10 +109,10 @@ export function startImporter(
   }
 }
 
-/** Megabytes of JavaScript heap for seeing what files are: more than lists of names and beginnings take. */
+/** Heap limit for format detection in MB. Ample for entry names and file headers. */
 const RECOGNISER_HEAP = 256
 
-/** What files of a folder are, seen in a thread of its own: whatever is in them, the node goes on. */
+/** Detects file formats in a separate thread, so a malformed file cannot crash the node. */
 export async function recogniseFiles(folder: string, paths: readonly string[]): Promise<Recognised[]> {
   const worker = new Worker(threadEntry('recogniser'), {
     workerData: { folder, paths } satisfies RecogniserData,
@@ -124,7 +124,7 @@ export async function recogniseFiles(folder: string, paths: readonly string[]): 
       resolve()
     })
   })
-  // its end answers the call
+  // The worker's exit rejects the pending call.
   worker.on('error', () => {})
   try {
     return await connect<RecogniserThread>(worker, exited).run()

@@ -20,7 +20,7 @@ export interface WriterDeps {
   random: RandomBytes
   readBlob(owner: Did, id: string): Promise<Uint8Array>
   onCommit(account: number): void
-  /** Told when a device's key was found in use twice, this node's own it may be. */
+  /** Called when any device's chain forks, including this node's. */
   onFork?(account: number): void
   onRebuild?(projection: string, position: number): void
 }
@@ -38,12 +38,12 @@ export function createWriter({ storage, clock, random, readBlob, onCommit, onFor
     onChains: (account) => log.forget(account),
     onFork: (account) => void forked.add(account),
   })
-  /** Whoever finds a device's key in use twice says so at once: every other device is told by it. */
+  /** Records detected forks in the log, so every other device learns of them. */
   const sayForks = async (account: number): Promise<void> => {
     if (!forked.delete(account)) return
     await log.reportForks(account).catch((error: unknown) => {
       if (!isVivimError(error, 'event-fork', 'event-revoked')) throw error
-      // others say it, or this device when it has another key
+      // This device cannot write. Retry once it has a new key; other devices may report the fork first.
       forked.add(account)
     })
     onFork?.(account)

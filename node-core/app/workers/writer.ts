@@ -1,4 +1,4 @@
-/** The writer's thread: opens the store and answers the calls of the others. */
+/** The writer thread: opens the store and serves calls from the other threads. */
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import { systemClock, systemRandom } from '../../adapters/clock.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
@@ -10,11 +10,11 @@ import { migrations } from '../migrations.ts'
 import { expose } from './rpc.ts'
 import { createWriter } from './writer-core.ts'
 
-/** What the thread is started with. */
+/** The thread's `workerData`. */
 export interface WriterData {
   dataDirectory: string
 }
-/** What it says unasked. */
+/** Notifications sent to the main thread. */
 export type WriterNotification =
   | { news: 'commit'; account: number }
   | { news: 'fork'; account: number }
@@ -60,7 +60,7 @@ const opened = (async (): Promise<Writer> => {
     },
     close: async () => {
       await writer.close()
-      // the answer goes out first; the ports of other threads must not keep this one
+      // Reply first, then exit explicitly, since open ports would keep the thread alive.
       setImmediate(() => process.exit(0))
     },
   }

@@ -1,4 +1,4 @@
-/** What `status` says of a clock that is wrong, with what to do. */
+/** Builds the `status` warning for an incorrect clock. */
 import type { accounts } from '../../contract/api/account.ts'
 import type { Output } from '../../contract/method.ts'
 import type { ClockTrouble } from '../sync/index.ts'
@@ -17,7 +17,7 @@ export function clockWarning({ kind, by }: ClockTrouble): Warning {
   }
 }
 
-/** Roughly: a person looks whether it is minutes or years. */
+/** Formats an approximate duration. */
 function span(milliseconds: number): string {
   const minutes = Math.round(milliseconds / 60_000)
   const [count, unit] =

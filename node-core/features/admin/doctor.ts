@@ -1,4 +1,4 @@
-/** The doctor: checking everything, and making projections anew. */
+/** Handlers for `doctor`: verify the store, rebuild projections and fix timestamps. */
 import type { store } from '../../contract/api/store.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Callers, Handlers } from '../../contract/method.ts'
@@ -19,19 +19,19 @@ export interface DoctorDeps {
   blobs: Blobs
   clock: Clock
   accounts(): readonly OpenAccount[]
-  /** Makes anew what is derived from an account's log, where that is another than before. */
+  /** Rebuilds an account's outdated projections. */
   remake(account: number): Promise<void>
-  /** Lets everything that was cached go. */
+  /** Clears all caches. */
   forget(): void
 }
-/** A word of progress after so many bytes of files; each file counts as so many more. */
+/** Bytes between progress events. Each file also counts a fixed overhead. */
 const TELL = 64 * 1024 * 1024
 const FILE = 1024 * 1024
 type Steps = Pick<Handlers<typeof store>, 'doctor.verify' | 'doctor.rebuild' | 'doctor.redate'>
 
 export function doctorHandlers(parts: DoctorDeps): Steps {
   const { reader, writer, keysOf, blobs, clock } = parts
-  /** Whoever is signed in to one account has no say about a node that holds others' as well. */
+  /** On a multi-account node, only local callers may run node-wide operations. */
   const only = (caller: Callers) => {
     if (caller !== 'local' && parts.accounts().length > 1)
       throw new VivimError('forbidden', 'The node holds other accounts too; its owner sees to it.')
@@ -112,7 +112,7 @@ export function doctorHandlers(parts: DoctorDeps): Steps {
 
 const step = (stage: string, done: number, total: number | null) => ({ event: 'progress' as const, data: { stage, done, total } })
 
-/** What `work` tells, the newest of it, while it lasts; then what it comes to. */
+/** Yields the latest progress while `work` runs, then returns its result. */
 async function* during<T, E>(
   work: (tell: (done: number) => void) => Promise<T>,
   said: (done: number) => E,
@@ -141,7 +141,7 @@ async function* during<T, E>(
   return await result
 }
 
-/** Reads a file to its end; answers its bytes, and what is wrong with it. */
+/** Reads a whole blob and returns its size and any fault. */
 async function readAll(
   blobs: Blobs,
   account: OpenAccount,

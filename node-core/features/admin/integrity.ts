@@ -1,7 +1,7 @@
-/** What the checks of the store have found so far. */
+/** Accumulates the results of database integrity checks. */
 import type { Integrity } from './status.ts'
 
-/** With what one more stage of checking found; `now` in milliseconds since 1970. */
+/** Adds one stage's result. `now` is in Unix milliseconds. */
 export function integrityOf(
   before: Integrity,
   { stage, damages }: { stage: 'quick' | 'full'; damages: string[] },

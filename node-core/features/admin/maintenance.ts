@@ -1,6 +1,6 @@
 /**
- * What the node does by itself: merging the search index, erasing what deletions and undone imports leave, counting
- * seals. Each in short steps through the writer; nothing here is needed for an answer to be right.
+ * Background maintenance: merges the search index, erases deleted data and counts key usage. Work runs in short steps on the
+ * writer. Query results never depend on it.
  */
 import type { Did } from '../../contract/ids.ts'
 import { type Consumer, runConsumer, type Tail } from '../../log/consumer.ts'
@@ -24,18 +24,18 @@ export interface MaintenanceDeps {
   transactor: Parameters<typeof runConsumer>[1]
   /** Whether an import is under way. */
   importing(): boolean
-  /** Counts what the data keys have sealed, and begins new keys in time. */
+  /** Records encryption counts and rotates data keys before they reach their limit. */
   countSeals(): Promise<void>
-  /** Runs something later; answers how to call it off. */
+  /** Schedules `run` and returns a cancel function. */
   after(milliseconds: number, run: () => void): () => void
   onError(error: unknown, what: string): void
 }
 export interface Maintenance {
-  /** Begins for an account. */
+  /** Starts maintenance for an account. */
   watch(account: { id: number; did: Did }): void
-  /** An import ended: what waited for that. */
+  /** Runs work that was deferred until an import ended. */
   imported(account: { id: number; did: Did }): void
-  /** There is something new: merge when it is quiet. */
+  /** Schedules an index merge shortly after a commit. */
   touched(account: number): void
   close(): Promise<void>
 }
@@ -44,7 +44,7 @@ const QUIET = 1500
 const DAY = 24 * 3600_000
 const ERASE_AFTER = 30 * DAY
 const TICK = 60_000
-/** A note that nobody has written on for so long is made one part; who was away longer is caught up with at the start. */
+/** Idle time before a note is compacted. Notes outside the recent window are compacted at startup. */
 const RESTED = 60_000
 const LATELY = 2 * DAY
 const erasing: ReadonlySet<string> = new Set(['library.conversation-deleted', 'library.note-deleted', 'imports.erased'])
@@ -57,7 +57,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
   const merging = new Map<number, Promise<void>>()
   const timers = new Set<() => void>()
 
-  /** Runs in the background; its end is waited for when the node closes. */
+  /** Runs a background task that `close` waits for. */
   function background(what: string, work: () => Promise<void>): Promise<void> {
     const done = work()
       .catch((error: unknown) => {
@@ -69,7 +69,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     running.add(done)
     return done
   }
-  /** One merge of an account at a time. */
+  /** Runs one merge at a time per account. */
   function merge(account: number, purge: boolean): Promise<void> {
     const before = merging.get(account) ?? Promise.resolve()
     const next = before.then(() =>
@@ -90,7 +90,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     timers.add(cancel)
   }
 
-  /** Removes files that nothing uses. One that an import has just stored is not in use yet: while one runs they wait for its end. */
+  /** Deletes unreferenced blobs. Skipped during imports, whose new blobs are not referenced yet. */
   async function removeOrphans(account: { id: number; did: Did }): Promise<void> {
     if (parts.importing()) return
     let removed = false
@@ -103,8 +103,8 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
   }
 
   /**
-   * Removes files that were stored for what never came: an import that failed, or was cancelled, between storing a file
-   * and its conversation. Not those of the last day, nor while an import runs. Counts what is left.
+   * Deletes blobs left by failed or cancelled imports, then updates usage. Keeps blobs under a day old and does nothing
+   * during an import.
    */
   async function sweep(account: { id: number; did: Did }): Promise<void> {
     const quiet = (): boolean => !parts.importing() && !stopping.signal.aborted
@@ -119,7 +119,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     ])
   }
 
-  /** Once per account, when the pace allows it: what can wait for power. */
+  /** Accounts with a sweep waiting for the work policy to allow it. */
   const sweeping = new Set<number>()
   function sweepLater(account: { id: number; did: Did }): void {
     if (sweeping.has(account.id)) return
@@ -142,7 +142,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     },
   })
 
-  /** What another device said of a conversation while it was deleted goes too. */
+  /** Erases changes that another device made to an already deleted conversation. */
   async function eraseLeft(account: { id: number }): Promise<void> {
     const tombstones = await leftoverTombstones(reader, account.id, keysOf(account.id))
     if (tombstones.length > 0) await writer.append(account.id, tombstones)
@@ -161,7 +161,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     }
   }
 
-  /** Keeps the log of notes small. What was held back is caught up with by looking at all of them. */
+  /** Accounts whose note compaction was deferred. Their next run scans all notes. */
   const behind = new Set<number>()
   const notes = (account: { id: number }, since: number) => {
     if (!pace.allows('upkeep')) return void behind.add(account.id)

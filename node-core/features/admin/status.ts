@@ -1,4 +1,4 @@
-/** What the node says of itself and of the accounts: `contract/api/account.ts`, and space on disk. */
+/** Handlers for node status, accounts (`contract/api/account.ts`) and disk usage. */
 import type { accounts } from '../../contract/api/account.ts'
 import type { store } from '../../contract/api/store.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -28,7 +28,7 @@ export interface Integrity {
 export interface StatusDeps {
   version: string
   instance: Did
-  /** Where the node listens, once it does. */
+  /** The node's URL, or null before it is listening. */
   address(): string | null
   reach: Output<(typeof accounts)['status.get']>['reach']
   started: number
@@ -46,11 +46,11 @@ export interface StatusDeps {
   /** Bytes of an account's staged files. */
   stagingBytes(account: number): Promise<number>
   accountDeps: AccountDeps
-  /** The nodes that an account follows. */
+  /** The nodes an account replicates with. */
   nodes(account: number): Promise<Output<(typeof accounts)['status.get']>['nodes']>
-  /** What is wrong with the machine's clock, as far as an account shows it. */
+  /** Any clock problem detected for an account. */
   clockTrouble(account: number): Promise<ClockTrouble | undefined>
-  /** Takes a new account into service. */
+  /** Starts serving a new account. */
   admit(account: OpenAccount): Promise<void>
 }
 
@@ -59,7 +59,7 @@ interface Row {
   device: Did
   phrase_confirmed: number
   quota: number
-  /** Bytes of the log, and of the files. */
+  /** Log size in bytes. `files` is the size of the blobs. */
   used: number
   files: number
   name: Uint8Array | null
@@ -207,7 +207,7 @@ export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & P
 const selectAccount = `SELECT created, device, phrase_confirmed, quota, files, name, recovery,
   (SELECT coalesce(sum(used), 0) FROM device d WHERE d.account = a.id) AS used FROM account a WHERE id = ?`
 
-/** Bytes of an account's own rows beside the log and the index; what the engine adds to them belongs to nobody. */
+/** Size of an account's library rows, excluding the log, the index and database overhead. */
 async function libraryBytes(reader: Reader, account: number): Promise<number> {
   const row = await reader.get<{ bytes: number | null }>(
     `SELECT (SELECT sum(length(head)) FROM conversation WHERE account = ?) + (SELECT sum(length(tree)) FROM conversation_tree WHERE account = ?) AS bytes`,
@@ -219,7 +219,7 @@ async function libraryBytes(reader: Reader, account: number): Promise<number> {
 const isRevoked = async (reader: Reader, { id, device }: OpenAccount): Promise<boolean> =>
   (await reader.get('SELECT cut FROM device WHERE account = ? AND did = ? AND cut IS NOT NULL', [id, device])) !== undefined
 
-/** Devices that have begun their chains. */
+/** Devices that have written their first event. */
 async function devicesOf({ reader, keysOf }: Pick<StatusDeps, 'reader' | 'keysOf'>, account: OpenAccount) {
   const { devices } = listDevices(account.did, await saidOf(reader, account.id, keysOf(account.id).sealer))
   return [...devices.values()]

@@ -1,9 +1,9 @@
-/** The pace of the node, set by who runs it: at first normal, and so it stays where nobody sets another. */
+/** The background-work policy. Stays `normal` unless the host application changes it. */
 import type { Pace, PacedWork, PaceSet } from '../../ports/work-policy.ts'
 
 export interface PaceControl extends Pace {
   set(next: PaceSet): void
-  /** Other nodes should be asked at once. */
+  /** Requests an immediate sync. */
   look(): void
 }
 
@@ -49,7 +49,7 @@ export function createPace(): PaceControl {
         }
       }
       for (const go of [...waiting]) go()
-      // what was held back is asked for at once
+      // Catch up on deferred work now.
       if (more) look()
     },
     look,

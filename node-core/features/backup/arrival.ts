@@ -1,37 +1,35 @@
 /**
- * A library that was brought back onto a machine that has one, or what is left of one: it was made whole beside the store
- * (`bring-back.ts`), and takes the store's place when a node opens the next time.
- *
- * Invariants: until all of it is there nothing of the store is touched, and what is cut off is removed by the next start; from
- * then on the next start goes on where one was cut off. What was there before is kept.
+ * Replaces the store at startup with one staged by `app/restore/restore-in-place.ts`.
+ * Invariants: the current store is untouched until staging completes. The next start discards incomplete staging and resumes
+ * an interrupted swap. The previous store is kept.
  */
 import { copyFile, readFile, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isMissing, makeFolder, syncFolder } from '../../adapters/durable-file.ts'
 import { isThere, storeParts } from './members.ts'
 
-/** In the data directory, one after the other. */
+/** The staging folder's successive names. */
 export const stages = (dataDirectory: string) => ({
-  /** Being made: a data directory of its own. */
+  /** The restored data directory is being written. */
   arriving: join(dataDirectory, 'arriving'),
-  /** Whole; the store of before goes out of its way. */
+  /** Staging is complete and the previous store is being moved out. */
   arrived: join(dataDirectory, 'arrived'),
-  /** The way is free: it moves into its place. */
+  /** The restored store is being moved in. */
   settling: join(dataDirectory, 'settling'),
 })
-/** Where the store of before waits in a stage. */
+/** Staging subfolder that holds the previous store. */
 const former = 'before'
-/** Names the folder that the store of before gets: in a stage, and then in the data directory until a person knows of it. */
+/** File naming the previous store's final folder. Stays in the data directory until the user is notified. */
 export const news = 'restored.txt'
-/** What knows the store by its backups: of no use to another one. */
+/** Backup chain state is specific to a store, so it moves with it. */
 const ofStore = [...storeParts, 'backup-chains']
-/** Without these nobody could open the store of before again. */
+/** Key files needed to reopen the previous store. */
 const ofKeys = ['keychain.txt', 'keychain.json']
 
 /**
- * Puts what has arrived into the store's place, before a node opens it; without anything that arrived it does nothing.
- * Answers the folder that now holds the store of before: a data directory with the same keys. Error: `store-locked`.
- * @param keepKeys called with that folder before it is there: has what opens its keys, and is not among its files, open them for good
+ * Swaps in the staged store, if any. Call before opening the node. Returns the previous store's new folder, a data directory
+ * with the same keys. Error: `store-locked`.
+ * @param keepKeys called before that folder exists, to preserve any external secret that unlocks its keys
  */
 export async function settleArrival(
   dataDirectory: string,
@@ -40,7 +38,7 @@ export async function settleArrival(
   const { arriving, arrived, settling } = stages(dataDirectory)
   const found = await Promise.all([arriving, arrived, settling].map(isThere))
   if (!found.includes(true)) return undefined
-  // every start comes by here: nothing is loaded for what is so rare
+  // Imported lazily: this function runs at every start, but restores are rare.
   const { lockDirectory } = await import('../../adapters/storage-sqlite/lock.ts')
   const lock = await lockDirectory(dataDirectory)
   try {
@@ -61,7 +59,7 @@ export async function settleArrival(
     await move(join(settling, former), kept)
     await copyFile(join(settling, news), join(dataDirectory, news))
     await syncFolder(dataDirectory)
-    // What is half removed has no name for the folder any more: it must not be taken for one that settles.
+    // Rename first, so a partly deleted folder is not mistaken for a swap in progress.
     await rename(settling, arriving)
     await rm(arriving, { recursive: true, force: true })
     return kept
@@ -70,7 +68,7 @@ export async function settleArrival(
   }
 }
 
-/** The folder with the store of before, where a library was brought back and nobody has been told yet. */
+/** The previous store's folder, if the user has not yet been notified of a restore. */
 export async function settledNews(dataDirectory: string): Promise<string | undefined> {
   try {
     return join(dataDirectory, await readFile(join(dataDirectory, news), 'utf8'))
@@ -80,7 +78,7 @@ export async function settledNews(dataDirectory: string): Promise<string | undef
   }
 }
 
-/** A person has been told of it. */
+/** Marks the restore notice as shown. */
 export const forgetNews = (dataDirectory: string): Promise<void> => rm(join(dataDirectory, news), { force: true })
 
 const move = (from: string, to: string): Promise<void> => unlessMissing(rename(from, to))

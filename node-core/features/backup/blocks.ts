@@ -1,20 +1,20 @@
-/** Which blocks of the store changed since another backup. */
+/** Finds the database blocks that changed since the previous backup. */
 import { createHash } from 'node:crypto'
 
-/** Bytes of a block's digest: to tell changes, not to prove anything; what comes out of a chain is held to SHA-256. */
+/** Block digest length in bytes. Only for change detection; the restored database is verified with full SHA-256. */
 const DIGEST = 16
 const digestOfBlock = (block: Uint8Array): Uint8Array => createHash('sha256').update(block).digest().subarray(0, DIGEST)
 
 export interface BlockFilter {
-  /** Takes the next block; true where it goes into the backup. */
+  /** Consumes the next block and returns whether to include it. */
   take(block: Uint8Array): boolean
-  /** What the store is as a whole, and the runs of blocks that went in. */
+  /** Returns the database's size and hash, and the ranges of included blocks. */
   done(): { size: number; sha256: Uint8Array; changed: [number, number][] }
-  /** Of all blocks, one after the other. */
+  /** The concatenated digests of all blocks. */
   digests(): Uint8Array
 }
 
-/** Without a `base`, of whose blocks these are the digests, every block goes in. */
+/** `base` holds the previous backup's block digests. Without it, every block is included. */
 export function blockFilter(base: Uint8Array | undefined): BlockFilter {
   const hash = createHash('sha256')
   const digests: Uint8Array[] = []
@@ -28,7 +28,7 @@ export function blockFilter(base: Uint8Array | undefined): BlockFilter {
       hash.update(block)
       size += block.length
       const before = base?.subarray(number * DIGEST, (number + 1) * DIGEST)
-      // a shorter last block has another digest than the whole one
+      // A partial last block has a different digest from the full block.
       if (before?.length === DIGEST && Buffer.compare(before, digest) === 0) return false
       const run = changed.at(-1)
       if (run && run[0] + run[1] === number) run[1]++

@@ -1,4 +1,4 @@
-/** A backup with those that it builds on, the whole one first: out of these everything is brought back. */
+/** Opens and verifies a backup chain: a full backup and its increments. */
 import { createHash } from 'node:crypto'
 import { readdir, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -8,10 +8,10 @@ import { BLOCK, blocksIn, damaged, type Manifest, storeMember } from './format.t
 import { type BackupProgress, fileIdAt, type OpenBackup, openBackup } from './open.ts'
 
 export interface BackupChain extends AsyncDisposable {
-  /** The whole one first; each builds on the one before. */
+  /** The full backup, then each increment in order. */
   readonly backups: readonly OpenBackup[]
   readonly newest: OpenBackup
-  /** Bytes of all of them. */
+  /** Total size in bytes. */
   readonly size: number
 }
 
@@ -19,8 +19,8 @@ const ending = '.backup'
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 
 /**
- * Opens the backup at `path`, or the newest in that folder, and all that it builds on, which are looked for beside it.
- * Errors: `backup-incomplete` where one is missing, and those of {@link openBackup}.
+ * Opens the backup at `path` (the newest, if it is a folder) and its base backups from the same folder.
+ * Errors: `backup-incomplete` if a base is missing, and those of {@link openBackup}.
  */
 export async function openChain(path: string, phrase: string): Promise<BackupChain> {
   const last = await ((await isFolder(path)) ? newestIn(path, phrase) : openBackup(path, phrase))
@@ -33,7 +33,7 @@ export async function openChain(path: string, phrase: string): Promise<BackupCha
     for (let base = last.manifest.base; base; base = backups[0]?.manifest.base) {
       beside ??= await backupsIn(dirname(last.path))
       const found = beside.get(hex(base.file))
-      // each file builds on an older one, whose name is part of its own: none comes twice
+      // Each backup refers to an older one by hash, so no file appears twice.
       if (!found) throw new VivimError('backup-incomplete', `What ${backups[0]?.path} builds on is not beside it.`)
       backups.unshift(await openBackup(found, phrase).catch((error: unknown) => inFile(error, found)))
     }
@@ -45,7 +45,7 @@ export async function openChain(path: string, phrase: string): Promise<BackupCha
   }
 }
 
-/** Says which file of several it is. */
+/** Rethrows, adding the file's path to `backup-damaged` errors. */
 function inFile(error: unknown, path: string): never {
   if (isVivimError(error, 'backup-damaged')) throw damaged(`${path}: ${error.detail ?? ''}`, error)
   throw error
@@ -60,7 +60,7 @@ async function isFolder(path: string): Promise<boolean> {
   }
 }
 
-/** The backups in a folder by their file's name in hex, which needs no phrase. */
+/** Maps hex backup IDs to paths. Needs no recovery phrase. */
 async function backupsIn(folder: string): Promise<Map<string, string>> {
   const found = new Map<string, string>()
   for (const name of (await readdir(folder)).filter((one) => one.endsWith(ending)).sort()) {
@@ -71,8 +71,9 @@ async function backupsIn(folder: string): Promise<Map<string, string>> {
 }
 
 /**
- * The newest in a folder that the phrase opens. One that another builds on is not it, whatever their dates: a clock may have
- * been ahead. Errors: `not-found`; where none opens, why the last one does not.
+ * Opens the newest backup that matches the phrase. Base backups are skipped whatever their date, since the clock may have
+ * been wrong.
+ * Errors: `not-found`, or the last error if no backup opens.
  */
 async function newestIn(folder: string, phrase: string): Promise<OpenBackup> {
   const opened: { file: string; path: string; created: number }[] = []
@@ -89,7 +90,7 @@ async function newestIn(folder: string, phrase: string): Promise<OpenBackup> {
       fault = error
     }
   }
-  // the sort keeps the order of names among those of one moment
+  // The sort is stable, so ties stay in name order.
   const newest = opened
     .filter(({ file }) => !bases.has(file))
     .sort((a, b) => a.created - b.created)
@@ -98,9 +99,8 @@ async function newestIn(folder: string, phrase: string): Promise<OpenBackup> {
   return await openBackup(newest.path, phrase)
 }
 
-/** What a check of a chain came to. */
 export interface Verified {
-  /** What the newest says of itself. */
+  /** The newest backup's manifest. */
   manifest: Manifest
   /** How many backups were read. */
   backups: number
@@ -108,8 +108,8 @@ export interface Verified {
 }
 
 /**
- * Reads every backup of a chain to its end, and works out that the store which comes out of them is the one that was there.
- * Errors: as {@link openChain}, `backup-damaged`, `cancelled`.
+ * Reads a whole chain and verifies that it reproduces the original database.
+ * Errors: `backup-damaged`, `cancelled` and those of {@link openChain}.
  */
 export async function verifyBackup(
   path: string,
@@ -135,7 +135,7 @@ export async function verifyBackup(
   return { manifest: chain.newest.manifest, backups: chain.backups.length, bytes: chain.size }
 }
 
-/** Puts the store together in passing, each block out of the backup that holds it last. */
+/** Hashes the reconstructed database, reading each block from the newest backup that has it. */
 async function checkStore({ backups, newest }: BackupChain, signal: AbortSignal | undefined): Promise<void> {
   const wanted = newest.manifest.base?.store
   if (!wanted) return

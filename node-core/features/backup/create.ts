@@ -1,4 +1,4 @@
-/** Writing a backup while the node runs: the store as of one moment, and every file that it refers to. */
+/** Creates an online backup: a database snapshot and every blob it references. */
 import { createHash } from 'node:crypto'
 import { open, rename, rm, stat } from 'node:fs/promises'
 import { dirname, isAbsolute, join } from 'node:path'
@@ -24,44 +24,43 @@ export interface BackupDeps {
 }
 export interface BackupDone {
   path: string
-  /** increment: what is new since the one before it in its folder. */
+  /** An increment holds the changes since the previous backup in its folder. */
   kind: 'whole' | 'increment'
   bytes: number
   created: number
   seconds: number
 }
 
-/** What another backup holds, as far as an increment on it needs to know. */
+/** The previous backup's state, needed to create an increment. */
 export interface Base {
-  /** SHA-256 of its beginning. */
+  /** SHA-256 of its header. */
   file: Uint8Array
-  /** Digests of the store's blocks ({@link digestOfBlock}), one after the other. */
+  /** Concatenated database block digests ({@link digestOfBlock}). */
   blocks: Uint8Array
   /** Names of its files. */
   blobs: ReadonlySet<string>
 }
 
 export interface StreamOptions {
-  /** The store's copy while it is read, a name in the data directory; one that a crash left goes at the next backup. */
+  /** Name of the temporary snapshot in the data directory. The next backup removes one left by a crash. */
   copy: string
   /** Milliseconds since 1970. */
   created: number
-  /** Refuses, with `forbidden`, to hand out a store that holds another's account as well. */
+  /** Fails with `forbidden` if the store holds any other account. */
   only?: Did
-  /** Told how many bytes are to come, about, before the first of them. */
+  /** Called with the estimated size before any output. */
   before?(bytes: number): Promise<void>
-  /** Only what is new since then. */
+  /** Creates an increment on this base. */
   base?: Base | undefined
-  /** Told at the end what the next one can build on. */
+  /** Receives the base state for the next increment. */
   onDone?(base: Base): void
 }
 
 const PIECE = 256 * 1024
 
 /**
- * Writes the backup to the new file `path`, which is whole or not there. One at a time.
- * Errors: `bad-request` (not absolute, no such folder), `already-there`, `storage-full`,
- * `cancelled`, the store's.
+ * Writes a backup atomically to the new file `path`. Calls must not overlap.
+ * Errors: `bad-request` (relative path or missing folder), `already-there`, `storage-full`, `cancelled`, storage errors.
  */
 export async function createBackup(parts: BackupDeps, path: string, signal?: AbortSignal): Promise<BackupDone> {
   const { clock, dataDirectory } = parts
@@ -78,7 +77,7 @@ export async function createBackup(parts: BackupDeps, path: string, signal?: Abo
   return { path, kind: 'whole', bytes, created, seconds: (clock.monotonic() - from) / 1000 }
 }
 
-/** Writes a backup to the new file `path`, which is whole or not there; answers its bytes. Errors: as {@link createBackup}. */
+/** Writes a backup atomically to the new file `path` and returns its size. Errors: see {@link createBackup}. */
 export async function writeBackup(
   parts: BackupDeps,
   path: string,
@@ -102,8 +101,8 @@ export async function writeBackup(
 }
 
 /**
- * The backup's bytes; what was given until it fails is no whole backup. One at a time of each `copy`.
- * Errors: `forbidden`, `storage-full`, `cancelled`, the store's.
+ * Streams a backup. Discard the output on failure. Calls with the same `copy` must not overlap.
+ * Errors: `forbidden`, `storage-full`, `cancelled`, storage errors.
  */
 export async function* backupBytes(
   parts: BackupDeps,
@@ -122,7 +121,7 @@ export async function* backupBytes(
     }
     await accounts()
     await writer.copyTo(copy)
-    // listed after the copy was made: whatever the copy refers to is stored by now
+    // List blobs after the snapshot, so every blob it references exists.
     const store = { name: storeMember, path: copy, size: (await stat(copy)).size }
     const blobs = await blobMembers(dataDirectory, signal)
     const added = blobs.filter(({ name }) => !base?.blobs.has(name))
@@ -133,7 +132,7 @@ export async function* backupBytes(
     )
     const { schemaVersion: schema } = await writer.facts()
     const manifest: Manifest = { v: 1, created, product, schema, accounts: all.map(({ did }) => did), members: [] }
-    // how much of the store changed is known only when it was read
+    // The size of an increment's database changes is unknown until the snapshot is read.
     await before?.(sealedSize(sum(added) + (base ? 0 : store.size)) + PIECE)
     yield header
     const there = new Set(blobs.map((one) => one.name))
@@ -147,7 +146,7 @@ export async function* backupBytes(
         place: () => key.place,
       },
     )
-    // one that was deleted while the others were read is in none
+    // Blobs deleted during the backup were not saved.
     const skipped = new Set(added.map((one) => one.name).filter((one) => !manifest.members.some((member) => member.name === one)))
     onDone?.({ file: key.file, blocks: changes.digests(), blobs: new Set([...there].filter((one) => !skipped.has(one))) })
   } finally {
@@ -162,7 +161,7 @@ interface Contents {
   base: { file: Uint8Array; gone: string[] } | undefined
 }
 
-/** All that is sealed: the members, whose sums enter the manifest as they pass, and the manifest. */
+/** Yields the plaintext: the members, then the manifest with their hashes. */
 async function* contents(
   { store, added, changes, base }: Contents,
   manifest: Manifest,
@@ -177,7 +176,7 @@ async function* contents(
     try {
       for await (const piece of piecesOf(path, PIECE, signal)) yield sums.take(piece)
     } catch (error) {
-      // deleted for good since the store was copied
+      // The blob was deleted after the snapshot.
       if (sums.size() === 0 && isMissing(error)) continue
       throw error
     }
@@ -190,7 +189,10 @@ async function* contents(
   yield trailer
 }
 
-/** A file in pieces of one size, the last one shorter; `size` is a part of {@link PIECE}. Each is gone when the next is asked for. */
+/**
+ * Reads a file in pieces of `size`, which must divide {@link PIECE}. The last may be shorter. The buffer is reused between
+ * pieces.
+ */
 async function* piecesOf(path: string, size: number, signal: AbortSignal | undefined): AsyncGenerator<Uint8Array> {
   const file = await open(path, 'r')
   try {
@@ -207,7 +209,7 @@ async function* piecesOf(path: string, size: number, signal: AbortSignal | undef
   }
 }
 
-/** Counts and hashes what passes. */
+/** Tracks the size and hash of a stream. */
 function summed() {
   const hash = createHash('sha256')
   let size = 0
@@ -222,7 +224,7 @@ function summed() {
   }
 }
 
-/** Durable when it resolves; answers the bytes written. */
+/** Writes and fsyncs a new file. Returns its size. */
 async function writeNew(path: string, content: AsyncIterable<Uint8Array>): Promise<number> {
   const file = await open(path, 'wx', 0o600)
   try {

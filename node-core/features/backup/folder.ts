@@ -1,8 +1,7 @@
 /**
- * A folder of backups: a whole one, then increments on it, then a whole one again; of those chains the newest stay.
- *
- * Invariants: only files that this node made are removed, and none that another one there builds on; what is remembered
- * between two backups may be lost, and costs a whole one.
+ * Rotates backup chains in a folder, keeping the newest.
+ * Invariants: only this node's files are deleted, and never the base of a remaining backup. Losing the saved chain state
+ * only causes an extra full backup.
  */
 import { createHash } from 'node:crypto'
 import { readdir, readFile, rm } from 'node:fs/promises'
@@ -15,20 +14,20 @@ import { type BackupDeps, type BackupDone, type Base, writeBackup } from './crea
 import { isThere } from './members.ts'
 import { fileIdAt } from './open.ts'
 
-/** How many increments follow a whole backup at most; fewer where they are as large as it is. */
+/** Maximum increments per chain. A chain also ends when its increments total the size of the full backup. */
 export const INCREMENTS = 30
 
 const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
 const remembered = z.object({
   v: z.literal(1),
-  /** The newest backup: its file's name in the folder, and its own. */
+  /** The newest backup's file name. `file` is its ID. */
   name: z.string(),
   file: bytes,
   blocks: bytes,
   blobs: z.array(z.string()),
-  /** Beginnings of names of the chains that this node made there, the oldest first; the last one goes on. */
+  /** File name prefixes of this node's chains, oldest first. The last is the current chain. */
   chains: z.array(z.string().regex(/^vivim-[0-9]{8}T[0-9]{6}Z-[0-9a-f]{8}$/)).min(1),
-  /** Bytes of the whole backup, and of its increments together; how many these are. */
+  /** Size of the full backup. `added` and `count` are the total size and number of its increments. */
   whole: z.int(),
   added: z.int(),
   count: z.int(),
@@ -36,8 +35,9 @@ const remembered = z.object({
 type Remembered = z.output<typeof remembered>
 
 /**
- * Adds a backup to `folder` and removes chains beyond the newest `keep`. One at a time.
- * Errors: `bad-request` (not absolute, no folder, inside the data directory), `storage-full`, `cancelled`, the store's.
+ * Adds a backup to `folder` and keeps the newest `keep` chains. Calls must not overlap.
+ * Errors: `bad-request` (relative path, missing folder, or inside the data directory), `storage-full`, `cancelled`, storage
+ * errors.
  */
 export async function backUpInto(
   parts: BackupDeps,
@@ -77,7 +77,7 @@ export async function backUpInto(
   return { path, kind: goesOn ? 'increment' : 'whole', bytes: size, created, seconds: (clock.monotonic() - from) / 1000 }
 }
 
-/** Error: `bad-request` where backups cannot go there. */
+/** Throws `bad-request` if the folder cannot be used for backups. */
 export async function checkFolder(folder: string, dataDirectory: string): Promise<void> {
   if (!isAbsolute(folder)) throw new VivimError('bad-request', 'path: must be absolute.')
   if (`${resolve(folder)}/`.startsWith(`${resolve(dataDirectory)}/`))
@@ -89,7 +89,7 @@ export async function checkFolder(folder: string, dataDirectory: string): Promis
 /** `20261122T231500Z` */
 const stamp = (time: number): string => new Date(time).toISOString().replaceAll(/[-:]|\.\d+/g, '')
 
-/** The first one that nobody has: a backup that was made just before a crash is there and not remembered. */
+/** Finds an unused name. A crash can leave a backup that the saved state does not list. */
 async function freeName(folder: string, chain: string, count: number): Promise<string> {
   for (let number = count; ; number++) {
     const name = `${chain}-${String(number).padStart(3, '0')}.backup`
@@ -97,7 +97,7 @@ async function freeName(folder: string, chain: string, count: number): Promise<s
   }
 }
 
-/** Whether the backup that is remembered is still what stands there under its name. */
+/** Whether the last recorded backup still exists under its name. */
 async function isNewest(folder: string, { name, file }: Remembered): Promise<boolean> {
   const found = await fileIdAt(join(folder, name))
   return found !== undefined && Buffer.compare(found, file) === 0
@@ -105,7 +105,7 @@ async function isNewest(folder: string, { name, file }: Remembered): Promise<boo
 
 async function removeChain(folder: string, chain: string): Promise<void> {
   const own = (await readdir(folder)).filter((name) => name.startsWith(`${chain}-`) && /-[0-9]{3,}\.backup$/.test(name))
-  // the newest first: what is cut off leaves no increment without its whole backup
+  // Delete newest first, so an interruption never leaves an increment without its base.
   for (const name of own.sort().reverse()) await rm(join(folder, name), { force: true })
 }
 

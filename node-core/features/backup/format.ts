@@ -1,12 +1,12 @@
 /**
- * A backup: one sealed file that the phrase of any account in it opens; whole, or an increment on another one.
- *
- * File: `VIVB`, version 1, three zeros, the header's length (4, BE), the header (DAG-CBOR: 16 random bytes, the file's
- * key sealed by HPKE for each account's recovery key), then frames (`crypto/frames.ts`) under that key, whose place is
- * the header's SHA-256. Inside: the members' bytes one after the other, the {@link Manifest} (DAG-CBOR), its length
- * (8, BE). Nothing outside the frames tells whose it is.
- *
- * Invariant: members are the store and the blobs, sealed already; no keychain, device key, lock, socket or staging.
+ * The backup format: one encrypted file, full or incremental, that any included account's recovery phrase opens.
+ * Layout: `VIVB`, version 1, three zero bytes, header length (uint32 BE), header, frames (`crypto/frames.ts`). The header is
+ * DAG-CBOR: a 16-byte salt and the file key, HPKE-encrypted to each recovery key. Frames use the file key, with the header's
+ * SHA-256 as associated data.
+ * Plaintext: the concatenated members, the {@link Manifest} (DAG-CBOR) and its length (uint64 BE). Nothing outside the
+ * frames identifies the owner.
+ * Invariant: the only members are the database and blobs, both already encrypted. Keychains, device keys, locks, sockets and
+ * staged files are excluded.
  */
 import { createHash, createSecretKey } from 'node:crypto'
 import { decode, encode } from '@ipld/dag-cbor'
@@ -17,7 +17,7 @@ import type { SealerKeys } from '../../crypto/seal.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 
 export const storeMember = 'store.db'
-/** As the blobs' folder names them: keyed hashes. */
+/** Blob paths, which consist of keyed hashes. */
 const blobMember = /^blobs\/[0-9a-f]{16}\/[0-9a-f]{2}\/[0-9a-f]{32}$/
 
 const bytes = (length: number) => z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length === length)
@@ -33,22 +33,22 @@ const manifest = z.object({
   /** DIDs. */
   accounts: z.array(z.string()).min(1),
   members: z.array(z.object({ name: z.string().regex(blobMember).or(z.literal(storeMember)), size, sha256: bytes(32) })),
-  /** Present where it is an increment: it holds what is new since another backup, and cannot be brought back without that. */
+  /** Set on increments, which cannot be restored without their base. */
   base: z
     .object({
-      /** SHA-256 of the other one's beginning ({@link openHeader}'s bytes). */
+      /** SHA-256 of the base's header (the bytes passed to {@link openHeader}). */
       file: bytes(32),
-      /** Files of that one that are no more. */
+      /** Blobs deleted since the base. */
       gone: z.array(z.string().regex(blobMember)),
-      /** The store as it is to become; its member holds those blocks alone that changed, one after the other. */
+      /** Describes the resulting database. The member itself holds only the changed blocks, concatenated. */
       store: z.object({ size, sha256: bytes(32), changed: z.array(z.tuple([size, z.int().min(1)])) }),
     })
     .optional(),
 })
 export type Manifest = z.output<typeof manifest>
-/** Bytes of a block of the store, by which increments tell what changed; the last one may be shorter. */
+/** Block size for change detection, in bytes. The last block may be shorter. */
 export const BLOCK = 16 * 1024
-/** Numbers of blocks in their order, out of runs `[first, how many]`. */
+/** Expands `[first, count]` ranges into block numbers. */
 export function* blocksIn(runs: readonly (readonly [number, number])[]): Generator<number> {
   for (const [first, count] of runs) for (let n = 0; n < count; n++) yield first + n
 }
@@ -57,9 +57,9 @@ const magic = Buffer.from('VIVB')
 /** Magic, version and length. */
 export const PREFIX = 12
 const VERSION = 1
-/** More than ten thousand accounts' keys. */
+/** Enough for over ten thousand accounts. */
 const LONGEST_HEADER = 1024 * 1024
-/** The manifest's length, at the end. */
+/** Size of the trailing manifest length, in bytes. */
 export const TRAILER = 8
 
 const header = z.object({
@@ -67,15 +67,15 @@ const header = z.object({
   keys: z.array(z.custom<Uint8Array>((value) => value instanceof Uint8Array)).min(1),
 })
 
-/** What frames are sealed and opened with. */
+/** The key and associated data for the frames. */
 export interface BackupKey {
   keys: SealerKeys
   place: string
-  /** SHA-256 of the file's beginning: by it an increment names the backup that it builds on. */
+  /** SHA-256 of the header. Increments use it to refer to their base. */
   file: Uint8Array
 }
 
-/** A fresh key, and the beginning of the file that holds it for every recovery key (X25519 public). */
+/** Generates a file key and a header that wraps it for each X25519 recovery public key. */
 export async function newHeader(
   recovery: readonly Uint8Array[],
   random: RandomBytes,
@@ -92,7 +92,7 @@ export async function newHeader(
   return { bytes: whole, key: keyOf(secret, whole) }
 }
 
-/** The length of the header behind the first {@link PREFIX} bytes. Errors: `backup-unknown`, `backup-too-new`. */
+/** Reads the header length from the first {@link PREFIX} bytes. Errors: `backup-unknown`, `backup-too-new`. */
 export function headerLength(front: Uint8Array): number {
   const view = Buffer.from(front.buffer, front.byteOffset, front.length)
   if (view.length < PREFIX || !view.subarray(0, 4).equals(magic)) throw new VivimError('backup-unknown')
@@ -102,7 +102,7 @@ export function headerLength(front: Uint8Array): number {
   return length
 }
 
-/** The file's key, out of all its beginning. Errors: `backup-damaged`, `phrase-mismatch`. */
+/** Unwraps the file key, given the prefix and header. Errors: `backup-damaged`, `phrase-mismatch`. */
 export async function openHeader(whole: Uint8Array, recoveryKey: Uint8Array): Promise<BackupKey> {
   const { salt, keys } = parse(header, whole.subarray(PREFIX))
   for (const sealed of keys) {
@@ -114,7 +114,7 @@ export async function openHeader(whole: Uint8Array, recoveryKey: Uint8Array): Pr
 
 export const encodeManifest = (value: Manifest): Uint8Array => encode(value)
 
-/** Errors: `backup-damaged`, also where a name is none that a backup holds or comes twice. */
+/** Throws `backup-damaged` for a malformed manifest, including invalid or duplicate member names. */
 export function parseManifest(encoded: Uint8Array): Manifest {
   const parsed = parse(manifest, encoded)
   const names = new Set(parsed.members.map(({ name }) => name))
@@ -123,7 +123,7 @@ export function parseManifest(encoded: Uint8Array): Manifest {
   return parsed
 }
 
-/** Whether the blocks that an increment names are of the store, in order, and as many as it holds. */
+/** Checks that an increment's block ranges are ordered, in bounds and match the member's size. */
 function checkChanged(
   { size: whole, changed }: { size: number; changed: readonly (readonly [number, number])[] },
   held = 0,
@@ -150,7 +150,7 @@ function parse<T extends z.ZodType>(schema: T, encoded: Uint8Array): z.output<T>
 }
 
 const wrapPlace = (salt: Uint8Array): string => `backup/${Buffer.from(salt).toString('hex')}`
-/** The name by which increments know a backup, out of the bytes of its beginning. */
+/** Computes a backup's ID from its prefix and header. */
 export const fileIdOf = (whole: Uint8Array): Uint8Array => new Uint8Array(createHash('sha256').update(whole).digest())
 function keyOf(secret: Uint8Array, whole: Uint8Array): BackupKey {
   const file = fileIdOf(whole)

@@ -1,4 +1,4 @@
-/** One function per method of `contract/api/backups.ts`, and the node's own backups. */
+/** Handlers for `contract/api/backups.ts`, and scheduled backups. */
 import { stat } from 'node:fs/promises'
 import type { backups } from '../../contract/api/backups.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -13,7 +13,7 @@ import { createBackupSchedule } from './schedule.ts'
 export interface BackupHandlerDeps extends Pick<BackupDeps, 'reader' | 'writer' | 'clock' | 'random'> {
   config: { readonly dataDirectory: string; readonly version: string }
   pace: Pick<Pace, 'allows'>
-  /** Runs something later; answers how to call it off. */
+  /** Schedules `run` and returns a cancel function. */
   after(milliseconds: number, run: () => void): () => void
   onError(error: unknown): void
 }
@@ -22,11 +22,11 @@ export interface Backups {
   close(): Promise<void>
 }
 
-/** Goes on with what a person planned before. */
+/** Creates the handlers and resumes the saved schedule. */
 export async function createBackups({ config, pace, after, onError, ...parts }: BackupHandlerDeps): Promise<Backups> {
   const { dataDirectory } = config
   const whole = { ...parts, dataDirectory, product: config.version }
-  // one at a time: each has the disk to itself, and the copy of the store one name
+  // Backups run one at a time, since they share the disk and the snapshot file.
   let turn: Promise<unknown> = Promise.resolve()
   const inTurn = (work: () => Promise<BackupDone>): Promise<BackupDone> => {
     const own = turn.then(work)
@@ -42,7 +42,7 @@ export async function createBackups({ config, pace, after, onError, ...parts }: 
     after,
     onError,
   })
-  /** Whoever is signed in to one account has no say about a node that holds others' as well. */
+  /** On a multi-account node, only local callers may manage the schedule. */
   async function only(caller: string, account: Did): Promise<void> {
     if (caller === 'local') return
     if (await parts.reader.get('SELECT id FROM account WHERE did <> ?', [account]))
@@ -65,7 +65,7 @@ export async function createBackups({ config, pace, after, onError, ...parts }: 
           mediaType: 'application/octet-stream',
           filename: `vivim-${new Date(created).toISOString().slice(0, 10)}.backup`,
           async *open(_range, signal) {
-            // whoever asks for a second one would wait as long as the first one's network takes
+            // Reject instead of queueing, since the first download could take arbitrarily long.
             if (handingOut) throw new VivimError('storage-busy', 'Another backup is being downloaded.')
             handingOut = true
             try {

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { isMissing } from '../../adapters/durable-file.ts'
 import { VivimError } from '../../contract/errors.ts'
 
-/** What a store consists of; where any of it is, nothing is restored. */
+/** The files and folders of a store. Restore refuses a directory containing any of them. */
 export const storeParts = ['store.db', 'store.db-wal', 'store.db-shm', 'blobs', 'staging', 'backups']
 
 /** A file that goes into the backup. */
@@ -13,7 +13,7 @@ export interface Member {
   path: string
   size: number
 }
-/** Every whole blob of the data directory, in a fixed order. */
+/** Lists all completely written blobs in sorted order. */
 export async function blobMembers(dataDirectory: string, signal: AbortSignal | undefined): Promise<Member[]> {
   const members: Member[] = []
   const root = join(dataDirectory, 'blobs')
@@ -30,7 +30,7 @@ export async function blobMembers(dataDirectory: string, signal: AbortSignal | u
   return members
 }
 
-/** Bytes of all. */
+/** Total size in bytes. */
 export const sum = (members: readonly Member[]): number => members.reduce((bytes, { size }) => bytes + size, 0)
 
 export const isThere = async (path: string): Promise<boolean> => (await sizeOf(path)) !== undefined

@@ -18,21 +18,21 @@ import {
   TRAILER,
 } from './format.ts'
 
-/** Told how many of all bytes are done. */
+/** Progress callback, in bytes. */
 export type BackupProgress = (done: number, total: number) => void
 
 export interface OpenBackup extends AsyncDisposable {
   readonly manifest: Manifest
   readonly path: string
-  /** SHA-256 of its beginning. */
+  /** SHA-256 of the header. */
   readonly file: Uint8Array
   /** Bytes of all members. */
   readonly size: number
-  /** Bytes of the store's member. Errors: as {@link members}. */
+  /** Reads a range of the database member. Errors: see {@link members}. */
   readStore(start: number, length: number): Promise<Uint8Array>
   /**
-   * The members in their order; the bytes of each are to be taken before the next is asked for, and fail at their end
-   * with `backup-damaged` where they are not what was written.
+   * Yields the members in order. Consume each one's bytes before advancing. A stream ends with `backup-damaged` if its hash
+   * does not match.
    */
   members(signal?: AbortSignal): AsyncIterable<{ name: string; size: number; bytes: AsyncIterable<Uint8Array> }>
 }
@@ -74,7 +74,7 @@ export async function openBackup(path: string, phrase: string): Promise<OpenBack
   }
 }
 
-/** The name of a backup's file that needs no phrase; undefined where it is none. */
+/** Reads a backup's ID without the recovery phrase. Returns undefined if the file is not a backup. */
 export async function fileIdAt(path: string): Promise<Uint8Array | undefined> {
   const access = await openRandomAccess(path).catch(() => undefined)
   if (!access) return undefined

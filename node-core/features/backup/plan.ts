@@ -1,4 +1,4 @@
-/** What a person decided of the node's own backups, kept beside the store. */
+/** Persists the backup schedule in the data directory. */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
@@ -14,11 +14,11 @@ const stored = z.object({
 })
 type Stored = z.output<typeof stored>
 
-/** Until a person decides: none; and once they name a folder, one a day. */
+/** Off until the user picks a folder, then daily. */
 const usual: Stored = { folder: null, every: 24, keep: 3, last: null }
 const fileIn = (dataDirectory: string): string => join(dataDirectory, 'backups.json')
 
-/** The usual where there is none, or none that can be read. */
+/** Returns the defaults if the file is missing or unreadable. */
 export async function readPlan(dataDirectory: string): Promise<{ plan: BackupPlan; last: BackupStanding['last'] }> {
   const text = await readFile(fileIn(dataDirectory), 'utf8').catch(() => undefined)
   const { last, ...plan } = text === undefined ? usual : parse(text)

@@ -1,51 +1,51 @@
-/** Backups that the node makes by itself. */
+/** Scheduled backups. */
 import { type ErrorCode, isVivimError } from '../../contract/errors.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Pace } from '../../ports/work-policy.ts'
 import type { BackupDone } from './create.ts'
 
 export interface BackupPlan {
-  /** An absolute path; null: the node makes none by itself. */
+  /** An absolute path, or null to disable scheduled backups. */
   folder: string | null
-  /** Hours between two. */
+  /** Interval in hours. */
   every: number
-  /** Whole backups, each with its increments, that stay. */
+  /** Number of full backups to keep, each with its increments. */
   keep: number
 }
-/** What became of the plan so far. */
+/** The schedule and its current status. */
 export interface BackupStanding extends BackupPlan {
   last: { path: string; kind: BackupDone['kind']; bytes: number; created: number } | null
   /** When the next is due, in milliseconds since 1970. */
   next: number | null
-  /** Why the last try made none. */
+  /** The last attempt's error, if it failed. */
   trouble: { code: ErrorCode; at: number } | null
 }
 export interface ScheduleDeps {
   clock: Clock
   pace: Pick<Pace, 'allows'>
   plan: BackupPlan
-  /** When the newest one was made that is known from before, and what it was. */
+  /** The most recent backup before this start. */
   last: BackupStanding['last']
   make(plan: BackupPlan & { folder: string }, signal: AbortSignal): Promise<BackupDone>
-  /** Keeps a plan, or what was made, over a restart. */
+  /** Persists the schedule and the last result. */
   keep(standing: Pick<BackupStanding, 'folder' | 'every' | 'keep' | 'last'>): Promise<void>
   after(milliseconds: number, run: () => void): () => void
   onError(error: unknown): void
 }
 export interface BackupSchedule {
   standing(): BackupStanding
-  /** Error: the one of keeping it. */
+  /** Throws if the schedule cannot be saved. */
   change(plan: BackupPlan): Promise<void>
   close(): Promise<void>
 }
 
 const HOUR = 3_600_000
-/** After a start, so that the node first does what people wait for; and after a failure. */
+/** Delay after startup, so interactive work goes first. */
 const FIRST = 60_000
 const AGAIN = HOUR
-/** While the machine saves power, between two looks. */
+/** Polling interval while saving power. */
 const HELD = 10 * 60_000
-/** Timers take no longer waits. */
+/** Longest single wait, to avoid timer overflow. */
 const LONGEST = 24 * HOUR
 
 export function createBackupSchedule(parts: ScheduleDeps): BackupSchedule {
@@ -54,7 +54,7 @@ export function createBackupSchedule(parts: ScheduleDeps): BackupSchedule {
   let plan = parts.plan
   let last = parts.last
   let trouble: BackupStanding['trouble'] = null
-  /** On the clock that nobody sets. */
+  /** In monotonic time. */
   let notBefore = clock.monotonic() + FIRST
   let cancel: (() => void) | undefined
   let running: Promise<void> | undefined
@@ -62,11 +62,11 @@ export function createBackupSchedule(parts: ScheduleDeps): BackupSchedule {
   const due = (): number | null => {
     if (plan.folder === null) return null
     const now = clock.now()
-    // one that is dated ahead was made while the clock was wrong: nobody knows when; a clock put right by little is no such
+    // A backup dated over an hour ahead has an unknown age, so a new one is due. Smaller clock corrections are ignored.
     const since = last === null || last.created > now + HOUR ? 0 : last.created + plan.every * HOUR
     return Math.max(Math.ceil(now + notBefore - clock.monotonic()), since)
   }
-  /** A backup waits for power, but no longer than until the next one would be due. */
+  /** Power saving defers a backup by at most one interval. */
   const held = (at: number): boolean => !parts.pace.allows('upkeep') && clock.now() < at + plan.every * HOUR
   function arm(soonest = 0): void {
     cancel?.()
@@ -106,7 +106,7 @@ export function createBackupSchedule(parts: ScheduleDeps): BackupSchedule {
     standing: () => ({ ...plan, last, next: due(), trouble }),
     async change(next) {
       await parts.keep({ ...next, last })
-      // what stands in another folder says nothing of this one
+      // A backup in the old folder does not count for the new one.
       if (next.folder !== plan.folder) last = null
       plan = next
       trouble = null

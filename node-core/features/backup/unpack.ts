@@ -1,4 +1,4 @@
-/** Writing what a chain of backups holds into an empty folder. */
+/** Extracts a backup chain into an empty folder. */
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { type FileHandle, open, rm } from 'node:fs/promises'
@@ -8,7 +8,7 @@ import type { BackupChain } from './chain.ts'
 import { BLOCK, blocksIn, damaged, type Manifest, storeMember } from './format.ts'
 import type { BackupProgress } from './open.ts'
 
-/** Durable when it resolves. Errors: `backup-damaged`, also where the store is not what it was to become; `cancelled`. */
+/** Resolves once the files are fsynced. Errors: `backup-damaged` (including a database hash mismatch), `cancelled`. */
 export async function unpackChain(
   { backups, newest, size }: BackupChain,
   stage: string,
@@ -51,7 +51,7 @@ async function append(file: FileHandle, bytes: AsyncIterable<Uint8Array>): Promi
 
 type Changed = NonNullable<Manifest['base']>['store']
 
-/** Puts blocks into their places; they come one after the other, cut anyhow. */
+/** Writes changed blocks at their offsets. Input pieces need not align with blocks. */
 async function putBlocks(file: FileHandle, { size, changed }: Changed, bytes: AsyncIterable<Uint8Array>): Promise<void> {
   const numbers = blocksIn(changed)
   let at = 0

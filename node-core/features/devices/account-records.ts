@@ -1,4 +1,4 @@
-/** The records of this node's accounts that their owners publish: made when somebody asks, and anew in time. */
+/** Signed public records for published accounts. Created on demand and refreshed before they expire. */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
@@ -26,23 +26,23 @@ export interface RecordDeps {
   keysOf: KeysOf
   clock: Clock
   accountOf(did: Did): OpenAccount
-  /** Addresses under which others reach this node. */
+  /** This node's public URLs. */
   urls(): string[]
 }
 export interface Records {
   handlers: Handlers<typeof records>
-  /** The record of an account. Error: `not-found` where it is none of this node's, or its owner does not publish it. */
+  /** Throws `not-found` if the account is not hosted here or not published. */
   recordOf(account: Did): Promise<{ account: Did; sequence: number; expires: number; record: string }>
 }
 interface Made {
   bytes: Uint8Array
   sequence: number
   expires: number
-  /** What it was made of. */
+  /** Cache key: the inputs used to build the record. */
   of: string
 }
 
-/** By account: who is published, and under which name. What is in it is public. */
+/** Published accounts and their display names. This data is public. */
 const published = z.record(z.string(), z.object({ name: z.string().nullable() }))
 
 export async function createRecords(parts: RecordDeps): Promise<Records> {
@@ -58,7 +58,7 @@ export async function createRecords(parts: RecordDeps): Promise<Records> {
     const of = JSON.stringify([position, name, urls(), account.device])
     if (before?.of === of && before.expires - now > recordLifetime / 2) return before
     const listing = listDevices(account.did, await saidOf(reader, account.id, keysOf(account.id).sealer))
-    // after a clock that was set back too
+    // The sequence must increase even if the clock goes back.
     const sequence = Math.max(now, (before?.sequence ?? 0) + 1)
     const grants = lineTo(listing, account.device)
     if (!grants[0]?.capabilities.includes('publish'))
@@ -90,7 +90,7 @@ export async function createRecords(parts: RecordDeps): Promise<Records> {
     return next
   }
 
-  /** What proves a later root; null while the first one holds. */
+  /** Proof of root key rotations, or null if there were none. */
   async function rootsIn({ id, did }: OpenAccount, { authority }: Listing) {
     const later = rootsOf(authority).slice(1)
     if (later.length === 0) return null
@@ -129,7 +129,7 @@ const selectGenesis = `SELECT e.envelope, e.position FROM event e JOIN device d 
   WHERE e.account = ? AND d.did = ? AND e.seq = 1`
 const selectNewest = 'SELECT max(position) AS position FROM authority WHERE account = ?'
 
-/** A device's grant, its granter's, and so on up to one by a root. Error: `event-revoked` where it does not stand. */
+/** The grant chain from a device up to a root key. Throws `event-revoked` if any link is revoked. */
 function lineTo({ authority, devices }: Listing, device: Did): Grant[] {
   const roots = new Set(rootsOf(authority).map(({ did }) => did))
   const line: Grant[] = []

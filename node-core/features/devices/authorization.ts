@@ -1,6 +1,6 @@
 /**
- * Which devices may do what at this moment: in memory, so that every request sees a revocation at once.
- * Invariant: a device whose grant does not stand any more has no sessions once `refresh` has answered.
+ * Current device permissions, kept in memory so every request sees a revocation immediately.
+ * Invariant: after `refresh` resolves, a device without a valid grant has no sessions.
  */
 import type { Grant, Capability as Granted } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -16,37 +16,37 @@ export interface StandingDeps {
   reader: Reader
   keysOf: KeysOf
   clock: Clock
-  /** Runs something later; answers how to call it off. */
+  /** Schedules `run` and returns a cancel function. */
   after(milliseconds: number, run: () => void): () => void
-  /** Ends what a device has open. */
+  /** Closes the sessions and connections of a device that lost access. */
   onGone(account: Did, device: Did): Promise<void>
-  /** What was derived from the log may have changed with what is void. */
+  /** Called when authorization changes, since voided events can make projections outdated. */
   onChange(account: { id: number; did: Did }): Promise<void>
   onError(error: unknown): void
 }
 export interface Standing {
-  /** What a device may ask of this node; undefined where it has no grant that stands now. */
+  /** A device's API capabilities, or undefined if it has no valid grant. */
   capabilitiesOf(account: Did, device: Did): readonly Capability[] | undefined
-  /** The grant by which a device may do anything at this moment; undefined where none does. */
+  /** A device's currently valid grant, if any. */
   grantOf(account: Did, device: Did): Grant | undefined
-  /** Whether a device was granted and then revoked; false for one that is not known. */
+  /** Returns false for unknown devices. */
   isRevoked(account: Did, device: Did): boolean
-  /** Whether a device's key was in use twice. */
+  /** Whether a device's chain has forked (its key was used in two places). */
   isForked(account: Did, device: Did): boolean
-  /** Whether a grant lets its device write nothing: it was revoked, or the root that let it in was replaced without keeping it. */
+  /** Whether a grant was revoked, or dropped when its issuing root key was replaced. */
   isVoid(account: Did, grant: Grant): boolean
-  /** The account's root at present: its DID, or what took its place. */
+  /** The DID of the account's current root key. */
   rootOf(account: Did): Did
-  /** Reads what has been said of an account's devices since. */
+  /** Reloads an account's device events if there are new ones. */
   refresh(account: { id: number; did: Did }): Promise<void>
-  /** Something was stored: the same in the background, where it is about devices. */
+  /** Refreshes in the background after a commit. */
   touched(account: { id: number; did: Did }): void
   close(): void
 }
 
-/** Granting and publishing are done by events that the device signs, never by asking the node to sign them. */
+/** `grant` and `publish` are absent: a device signs those events itself, never through the node. */
 const asked: Partial<Record<Granted, Capability>> = { read: 'read', write: 'write', share: 'share' }
-/** Timers take no longer waits. */
+/** Longest single wait, to avoid timer overflow. */
 const LONGEST = 24 * 3_600_000
 
 interface Known {
@@ -78,7 +78,7 @@ export function createStanding(parts: StandingDeps): Standing {
     await sweep(account.did)
     if (before) await onChange(account)
   }
-  /** Ends what devices have open that may no more, and comes again when the next grant expires. */
+  /** Disconnects devices that lost access, and runs again when the next grant expires. */
   async function sweep(account: Did): Promise<void> {
     const entry = known.get(account)
     if (!entry || closed) return
@@ -105,7 +105,7 @@ export function createStanding(parts: StandingDeps): Standing {
       const listing = known.get(account)?.listing
       if (!listing) return false
       const device = listing.devices.get(grant.device as Did)
-      // where it was let in by a device, what that one said may be on its way here
+      // If another device issued the grant, that device's events may not have arrived yet.
       const byRoot = rootsOf(listing.authority).some(({ did }) => did === grant.issuer)
       return device ? device.revoked : byRoot && cutUnder(listing.authority, grant) !== undefined
     },
