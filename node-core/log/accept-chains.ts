@@ -1,4 +1,4 @@
-/** What the store knows of an owner's chains, as the rules for a next event ask for it ({@link checkNext}). */
+/** Loads an account's stored chain state in the form that {@link checkNext} needs. */
 import { VivimError } from '../contract/errors.ts'
 import { forkSchema } from '../contract/events.ts'
 import { type ChainId, chainIdOf, type Did } from '../contract/ids.ts'
@@ -11,28 +11,28 @@ import type { Envelope } from './envelope.ts'
 import { eventAt } from './names.ts'
 import { authorityFrom, saidOf } from './stored-authority.ts'
 
-/** A device's local number and where its chain stands; of one that was forked, those of one part. */
+/** A device's local id and chain head. A forked chain has one of these per segment. */
 export interface StoredDevice {
   id: number
   did: Did
-  /** Id of its first event; empty for the part with which the chain begins. */
+  /** Id of the segment's first event; empty for the initial segment. */
   part: Uint8Array
-  /** The local number of the part that it follows. */
+  /** Local id of the preceding segment. */
   parent: number | null
-  /** Number of its first event. */
+  /** Sequence number of the segment's first event. */
   first: number
   seq: number
   head: Uint8Array
   milliseconds: number
   counter: number
-  /** Where its newest event stands in this store. */
+  /** Log position of the head event. */
   position: number
 }
 /** All chains of an account as they are stored. */
 export interface StoredChains {
   readonly owner: Did
   readonly chains: Chains
-  /** Those that have signed something here. */
+  /** Devices with at least one stored event. */
   readonly devices: Map<ChainId, StoredDevice>
   readonly authority: KnownAuthority
   /** The account's newest position. */
@@ -43,7 +43,7 @@ const selectSaid = 'SELECT max(position) AS position FROM authority WHERE accoun
 const selectDevices =
   'SELECT id, did, part, parent, first, seq, head, milliseconds, counter, position FROM device WHERE account = ? ORDER BY did, part'
 
-/** What was said of devices up to a position: it is read again where more was said. */
+/** Authorization state cached at a log position. Reloaded after a newer authority event. */
 export interface KnownAuthority {
   position: number
   authority: Authority
@@ -61,7 +61,7 @@ export async function loadChains(
   const authority = known?.position === newest ? known.authority : authorityFrom(row.did, await saidOf(tx, account, sealer))
   const chains: Chains = { ...emptyChains(row.did), authority }
   const devices = new Map<ChainId, StoredDevice>()
-  // no place is used twice: of those that were named the last may be gone
+  // Positions are never reused, even if the last indexed events were removed.
   let position = row.named
   const rows = await tx.all<StoredDevice>(selectDevices, [account])
   const parents = new Set(rows.map(({ parent }) => parent))
@@ -72,7 +72,7 @@ export async function loadChains(
     devices.set(chain, device)
     position = Math.max(position, device.position)
     if (part.length > 0) chains.forked.set(did, [...(chains.forked.get(did) ?? []), chain])
-    // nothing comes before a fork of the first number
+    // A fork at sequence number 1 leaves an empty initial segment.
     if (seq === 0) continue
     chains.heads.set(chain, { seq, id: head, time, grant: authority.grants.get(did), closed: parents.has(id) })
     chains.events.set(hexOf(head), { device: did, seq, time })
@@ -80,14 +80,14 @@ export async function loadChains(
   return { owner: row.did, chains, devices, position, authority: { position: newest, authority } }
 }
 
-/** What a part of a chain is called. */
+/** The id of a chain segment. */
 export const partName = ({ did, part }: Pick<StoredDevice, 'did' | 'part'>): ChainId =>
   chainIdOf(did, part.length > 0 ? eventIdOf(part) : undefined)
-/** A device's chain, or the parts of it. */
+/** All segments of a device's chain. */
 export const partsOf = ({ chains, devices }: Pick<StoredChains, 'chains' | 'devices'>, did: Did): StoredDevice[] =>
   [did, ...(chains.forked.get(did) ?? [])].flatMap((part) => devices.get(part) ?? [])
 
-/** A device's events of a number that are here: more than one where the number is forked. */
+/** A device's stored events with sequence number `seq`. There are several after a fork. */
 export async function eventsAt(tx: Transaction, account: number, parts: readonly StoredDevice[], seq: number) {
   const found = []
   for (const { id, first, seq: last } of parts) {
@@ -97,7 +97,7 @@ export async function eventsAt(tx: Transaction, account: number, parts: readonly
   return found
 }
 
-/** Makes the rules see what an event names and what is older than its chain's head: causes, its predecessor, what it says is forked. */
+/** Loads the older events that an envelope references: dependencies, its predecessor and fork evidence. */
 export async function loadCauses(
   tx: Transaction,
   account: number,
@@ -114,7 +114,7 @@ export async function loadCauses(
   }
 }
 
-/** The events that a word of a fork names. */
+/** The events referenced by a `device.forked` payload. */
 function forkIn(value: unknown): { device: Did; seq: number; id: Uint8Array }[] {
   const { data } = forkSchema.safeParse(value)
   if (!data) return []

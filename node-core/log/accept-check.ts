@@ -1,4 +1,4 @@
-/** What a received event shows by itself, before anything that is stored is asked: form, sizes, payload. Pure. */
+/** Stateless validation of a received event: encoding, sizes and payload. */
 import { VivimError } from '../contract/errors.ts'
 import { type EventType, eventTypes, isErasable } from '../contract/events.ts'
 import type { Sealer } from '../ports/sealer.ts'
@@ -6,10 +6,7 @@ import { type SealedChunk, sealChunk, valueIn } from './chunk.ts'
 import { digestOf } from './cid.ts'
 import { limits, parseEnvelope, type SignedEnvelope } from './envelope.ts'
 
-/**
- * An event of another device as it travels: its envelope, signed or in a run of its device's that ends in a signed one, and its
- * payload's parts; null for one that was deleted.
- */
+/** An event in wire form. The envelope is signed, or belongs to a run that ends in a signed one. Deleted chunks are null. */
 export interface Incoming {
   envelope: Uint8Array
   chunks: readonly (Uint8Array | null)[]
@@ -17,22 +14,22 @@ export interface Incoming {
 /** A part that is ready to be stored. */
 export interface ReadyPart {
   digest: Uint8Array
-  /** Undefined where it was deleted. */
+  /** Undefined if the chunk was deleted. */
   sealed: SealedChunk | undefined
   value: unknown
-  /** What its type's schema made of the value; absent where there is none. */
+  /** The schema-parsed value; absent for unknown event types. */
   parsed?: unknown
 }
-/** How an event shows whose it is (run.ts). */
+/** Evidence of an event's authorship; see run.ts. */
 export interface Proof {
-  /** Whether its device said it, by its own signature or by that of a later one of its run. */
+  /** True if its own signature, or a later one in its run, is valid. */
   holds: boolean
-  /** Whether its own signature was looked at. */
+  /** True if its own signature was checked. */
   own: boolean
-  /** The event behind it in its run. */
+  /** The next event in its run. */
   next: ReadyEvent | undefined
 }
-/** An event that is right in itself. */
+/** An event that passed stateless validation. */
 export interface ReadyEvent {
   signed: SignedEnvelope
   parts: ReadyPart[]
@@ -42,8 +39,8 @@ export interface ReadyEvent {
 }
 
 /**
- * Parses an event and seals its parts for this store. Errors: `event-not-canonical`, `event-too-large`, `event-chunks`,
- * `event-schema`. Whose it is remains to be proved.
+ * Parses an event and encrypts its parts for storage. Does not verify the signature.
+ * Errors: `event-not-canonical`, `event-too-large`, `event-chunks`, `event-schema`.
  */
 export function readyEvent(account: number, incoming: Incoming, sealer: Sealer): ReadyEvent {
   const signed = parseEnvelope(incoming.envelope, { inRun: true })

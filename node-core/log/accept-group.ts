@@ -1,15 +1,15 @@
-/** Which of the events that came are taken in together: a run is never cut, and no step takes long. */
+/** Groups incoming events into short transactions. */
 import type { Did } from '../contract/ids.ts'
 import { type Incoming, type ReadyEvent, readyEvent } from './accept-check.ts'
 import type { Call } from './accept-judge.ts'
 
-/** How much a transaction takes in. */
+/** Size limits for one transaction. */
 export interface Step {
   readonly events: number
   readonly bytes: number
 }
 
-/** The next events, up to a step; one always. A run of events of which the last alone is signed is not cut. */
+/** Returns the next batch, with at least one event. Never splits a run that shares one signature. */
 export function groupOf(
   { account, sealer }: Call,
   incoming: readonly Incoming[],

@@ -1,4 +1,4 @@
-/** Puts a received event into the store, with what projections derive from it. */
+/** Stores a received event and applies it to projections. */
 import type { Transaction } from '../ports/storage.ts'
 import { partName, partsOf, type StoredChains, type StoredDevice } from './accept-chains.ts'
 import type { ReadyEvent } from './accept-check.ts'
@@ -6,7 +6,7 @@ import { insertChunk, insertEvent, upsertDevice } from './append.ts'
 import { chunkAt } from './chunk-place.ts'
 import type { StoredEvent, Together } from './projection.ts'
 
-/** Behind its chain's end, which it becomes. Answers its device as it stands then: {@link saveDevice} writes that. */
+/** Appends the event to its chain. Returns the updated device, which the caller persists with {@link saveDevice}. */
 export async function insert(
   tx: Transaction,
   account: number,
@@ -20,7 +20,7 @@ export async function insert(
   const [milliseconds, counter] = time
   const newest = { seq, head: id, milliseconds, counter, position }
   const { prev } = envelope
-  // of a chain that was forked: the part that begins with it, or that it goes on with
+  // On a forked chain, find the segment that this event starts or extends.
   const known = partsOf(stored, did)
   const begun = known.find((one) => Buffer.compare(one.part, id) === 0)
   let device = known.length > 1 ? (begun ?? known.find((one) => prev && Buffer.compare(one.head, prev) === 0)) : known[0]
@@ -29,7 +29,7 @@ export async function insert(
     const local = 1 + [...stored.devices.values()].reduce((most, one) => Math.max(most, one.id), 0)
     device = { id: local, did, part: new Uint8Array(), parent: null, first: 1, ...newest }
     stored.devices.set(partName(device), device)
-    // projections look devices up
+    // Save now, because projections query the device table.
     await saveDevice(tx, account, device, 0)
   }
   await tx.run(insertEvent, [account, position, id, device.id, seq, milliseconds, counter, type, proof.own ? bytes : unsigned])
@@ -52,14 +52,14 @@ export async function insert(
   for (const [part, { digest, sealed }] of parts.entries()) {
     const chunk = chunkAt(account, position, part)
     await tx.run(insertChunk, [chunk, digest, sealed?.size ?? 0, sealed?.sealed ?? null])
-    // until a tombstone names it, which comes later
+    // The chunk counts as missing until it or its tombstone arrives.
     if (!sealed) await tx.run('INSERT INTO chunk_awaited (chunk) VALUES (?)', [chunk])
   }
   for (const projection of projections) await projection.apply(tx, event)
   return device
 }
 
-/** Writes where a device's chain stands; `bytes` of payload came. */
+/** Saves a device's chain head and adds `bytes` to its storage usage. */
 export const saveDevice = (tx: Transaction, account: number, device: StoredDevice, bytes: number) =>
   tx.run(upsertDevice, [
     account,

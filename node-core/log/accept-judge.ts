@@ -1,4 +1,4 @@
-/** Whether a received event may be stored, by what is stored already; and what becomes of it. */
+/** Validates a received event against the stored log. */
 import { type ErrorCode, isVivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
@@ -9,24 +9,23 @@ import { stands } from './authority.ts'
 import { beforeOf, checkNext, follow, hexOf } from './chain.ts'
 import { limits } from './envelope.ts'
 
-/** What became of a received event. Without a code it is stored, whether it came now or before. */
+/** The result for one received event. No `code` means that it is stored. */
 export interface Outcome {
-  /** Absent where the bytes are no envelope. */
+  /** Absent if the envelope could not be parsed. */
   event?: { id: Uint8Array; device: Did; seq: number }
   code?: ErrorCode
   detail?: string
-  /** True where it was stored before. */
+  /** True for a duplicate. */
   known?: boolean
-  /** True where it is stored although it is refused: it proves that its device's key is in use twice. */
+  /** True if the event was rejected but stored as evidence of a fork. */
   kept?: boolean
 }
 /**
- * Who gives events that they made themselves: one device, whoever made them, or nobody. A void event, above its device's
- * cut, is taken from others only, who took it in before they knew of the cut: what was built on it could not follow. The
- * same holds for what follows a fork.
+ * Which events the sender authored itself: one device's, all or none. Events after a revocation or fork are accepted only
+ * when relayed by another device, whose own events may already depend on them.
  */
 export type EventOrigin = Did | 'any' | 'none'
-/** One call, as every step of it needs it. */
+/** Context shared by all steps of one `accept` call. */
 export interface Call {
   account: number
   sealer: Sealer
@@ -60,23 +59,23 @@ export async function judge(
       return { event, code: 'event-fork', detail: 'It follows another event than the one of that number here.' }
     const carried = makers !== 'any' && makers !== device
     forks = verified && envelope.owner === stored.owner && beforeOf(chains, envelope).forks
-    // of what a device gives itself one event is enough to prove it
+    // Keep one event sent by the forked device itself: that is enough to prove the fork.
     const kept = forks && !carried && !chains.forked.has(device) && stands(chains.authority, event)
     const grant = checkNext(chains, signed, first?.value, { carried: carried || kept, verified })
     if (!forks) follow(chains, signed, grant, first?.value)
     return { event, forks, ...(kept ? { code: 'event-fork', kept } : {}) }
   } catch (error) {
     if (!isVivimError(error)) throw error
-    // whatever else is wrong with it
+    // A fork takes precedence over most other errors.
     const second = forks && !isVivimError(error, 'event-missing-cause', 'event-revoked')
     return { event, ...refusal(error), ...(second ? { code: 'event-fork' } : {}) }
   }
 }
 
-/** Whether something here is as late: whoever saw it can date nothing earlier. */
+/** Whether a stored event is at least this late. Devices that saw it cannot use an earlier timestamp. */
 const isDatedSo = ({ devices }: StoredChains, time: number): boolean =>
   [...devices.values()].some(({ milliseconds }) => milliseconds >= time)
 
-/** What is outside the catalogue is a fault of ours: the event is refused for now and stays where it was. */
+/** Maps an error to an outcome. Unexpected errors become `internal`, so the sender retries. */
 export const refusal = (error: unknown): Pick<Outcome, 'code' | 'detail'> =>
   isVivimError(error) ? { code: error.code, ...(error.detail ? { detail: error.detail } : {}) } : { code: 'internal' }

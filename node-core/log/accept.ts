@@ -1,10 +1,11 @@
 /**
- * Taking in events that other devices of the same owner signed: checked against everything that PROTOCOL.md says of
- * an event, stored with their projections, or refused one by one with a code.
- *
- * Invariants: nothing is stored that does not continue its chain; no signature is stored that was not looked at, and what
- * has none stands in one transaction with a later event of its run that has; what is answered as accepted is on disk with all that
- * projections derive; a refused event leaves nothing. While others write, no transaction takes much longer than {@link STEP_MS}.
+ * Validates and stores events signed by the account's other devices (see PROTOCOL.md). Each rejected event gets an error
+ * code.
+ * Invariants:
+ * - Every stored event extends its chain.
+ * - Only verified signatures are stored. An unsigned event commits together with a later signed event of its run.
+ * - An accepted event is durable with its projections; a rejected one leaves no trace.
+ * - While other writers are active, transactions take about {@link STEP_MS} at most.
  */
 import { setImmediate } from 'node:timers/promises'
 import { isVivimError, VivimError } from '../contract/errors.ts'
@@ -30,49 +31,46 @@ export interface AcceptDeps {
   storage: Transactor
   projections: readonly Projection[]
   clock: Clock
-  /** When this node itself wrote something last, in monotonic milliseconds. */
+  /** Time of the last local write, in monotonic milliseconds. */
   wroteAt(): number
-  /** Told inside each transaction that stores something: what was remembered of the account's chains is old. */
+  /** Called inside each storing transaction to invalidate cached chain state. */
   onChains(account: number): void
-  /** Told after each commit. */
+  /** Called after each commit. */
   onCommit?(account: number): void
-  /** Told after a commit that found a device's chain forked. */
+  /** Called after a commit that detected a fork. */
   onFork?(account: number): void
 }
 
-/** Milliseconds that a transaction should take while others write, who wait for it, as they do for an import's. */
+/** Target transaction duration while other writers are active. */
 const STEP_MS = 40
-/** Milliseconds after which nobody else is taken to write any more. */
+/** Other writers count as idle after this long without a write. */
 const REST_MS = 5000
-/** So many small events take less than {@link STEP_MS}, however slow the clock makes them look where much else runs. */
+/** Minimum batch size. This many small events fit in {@link STEP_MS}, even if system load inflates the measurement. */
 const FEW = 256
 const BUSY_BYTES = 512 * 1024
-/**
- * Where nobody waits: some 150 ms, and much less time for each event. What is derived of them stands in pages that are written
- * once for all that a transaction puts there.
- */
+/** Batch size when no other writer is active (about 150 ms). Larger batches amortize projection page writes. */
 const CALM: Step = { events: 1024, bytes: 1024 * 1024 }
-/** Names are noted for so many events and chunks at once: they stand by chance, so that each time writes most of their pages. */
+/** Events and chunks per digest index update. Digests are random, so each update rewrites most index pages. */
 const NAMES = 4096
 
-/** A function that takes in an account's events in the order given, and answers for each. Errors: the store's, `quota-exceeded`. */
+/** Creates a function that accepts events in order and returns an outcome for each. Errors: storage errors, `quota-exceeded`. */
 export function createAccept(parts: AcceptDeps) {
   const authorities = new Map<number, KnownAuthority>()
   const unnamed = new Map<number, number>()
-  /** Of the last transaction, without the wait for its turn and for the disk: fewer events would not shorten those. */
+  /** Duration of the last transaction, excluding queueing and disk sync, which do not depend on batch size. */
   let worked = 0
-  /** How many events the next one has at most while others write. */
+  /** Adaptive batch size, used while other writers are active. */
   let size: number = FEW
   const step = (): Step => (parts.clock.monotonic() - parts.wroteAt() < REST_MS ? { events: size, bytes: BUSY_BYTES } : CALM)
 
-  /** Those that are refused, or were here, join `barred`. */
+  /** Stores a batch in one transaction. Adds rejected and duplicate events to `barred`. */
   async function storeAll(call: Call, events: readonly ReadyEvent[], barred: Set<ReadyEvent>): Promise<Outcome[]> {
     const { account, sealer } = call
     const outcomes = await parts.storage.transaction(async (tx) => {
       const started = parts.clock.monotonic()
       parts.onChains(account)
       let stored = await loadChains(tx, account, sealer, authorities.get(account))
-      // what is said from here on counts when it is committed
+      // The authority is mutated below, so cache it again only after the commit.
       authorities.delete(account)
       const current = (await currentOf(tx, account, parts.projections)).map(togetherOf)
       const out: Outcome[] = []
@@ -111,7 +109,7 @@ export function createAccept(parts: AcceptDeps) {
           await notePlace(tx, account, device.position)
         }
         if (!forks) continue
-        // there is a part more, and what was known of the others may have moved
+        // The fork added a segment and may have changed others, so reload.
         await save()
         stored = await loadChains(tx, account, sealer, undefined)
       }
@@ -132,14 +130,14 @@ export function createAccept(parts: AcceptDeps) {
     return outcomes.out
   }
 
-  /** One bad event must not take its neighbours along: where a transaction fails, each is tried alone, by its own signature. */
+  /** If a batch fails, retries each event alone with its own signature, so that one bad event cannot fail the rest. */
   async function store(call: Call, events: readonly ReadyEvent[], barred = new Set<ReadyEvent>()): Promise<Outcome[]> {
     try {
       return await storeAll(call, events, barred)
     } catch (error) {
       if (isVivimError(error) && !error.code.startsWith('event-')) throw error
       if (isVivimError(error, 'event-signature')) {
-        // what proved it is not stored: what comes before that may be proved by another
+        // The event carrying the run's signature was not stored. Verify the run again without it.
         await prove(events, barred)
         return await store(call, events, barred)
       }
@@ -166,10 +164,10 @@ export function createAccept(parts: AcceptDeps) {
     let ready = prepare(0)
     await before
     for (let from = 0; from < incoming.length; ) {
-      // others who write come in between
+      // Yield to other writers.
       await setImmediate()
       const { group, sound, proved } = ready
-      // no transaction waits for a signature; those of the next events are worked out while these are stored
+      // Verify the next batch's signatures while this batch is stored.
       ready = prepare(from + group.length)
       await proved
       const stored = sound.length > 0 ? await store(call, sound) : []
@@ -181,9 +179,9 @@ export function createAccept(parts: AcceptDeps) {
     return outcomes
   }
 
-  /** Of each account. */
+  /** The latest call per account. */
   const last = new Map<number, Promise<unknown>>()
-  // What comes later may build on what came before: it is made ready meanwhile, and stored in its turn.
+  // Calls are prepared concurrently but stored in order, because later events may depend on earlier ones.
   return function accept(call: Call, incoming: readonly Incoming[]): Promise<Outcome[]> {
     const taken = take(call, incoming, last.get(call.account) ?? Promise.resolve())
     last.set(

@@ -1,8 +1,7 @@
 /**
- * The only write path of the domain: events in, projections along, one transaction.
- *
- * Invariants: events of one account are numbered, chained and clocked without gaps; an append that resolves is on
- * disk with everything that its projections derive; one that rejects has left nothing.
+ * The write path for local changes: appends events and updates projections in one transaction.
+ * Invariants: an account's events are numbered and chained without gaps, with increasing timestamps. A successful append is
+ * durable with its projections; a failed one leaves no trace.
  */
 import type { KeyObject } from 'node:crypto'
 import { setImmediate } from 'node:timers/promises'
@@ -22,21 +21,21 @@ import { currentOf } from './rebuild.ts'
 import { reSign } from './redate.ts'
 import { isAuthority, notePlace, settleCuts } from './stored-authority.ts'
 
-/** An event to be made, its parts as values. */
+/** An event to append, with unencoded parts. */
 export type Change = { [T in EventType]: { type: T; parts: PartOf<T>[]; prepared?: unknown } }[EventType]
-/** An event to be made whose chunks were encoded and sealed elsewhere (by the importer's thread). */
+/** An event to append whose chunks were already encoded and encrypted. */
 export interface PreparedChange {
   type: EventType
   chunks: SealedChunk[]
   prepared?: unknown
 }
-/** What an append answers for each change. */
+/** The result of appending one change. */
 export interface Appended {
   id: Uint8Array
   position: number
 }
 
-/** What the log needs of an account's keys. */
+/** The keys needed to sign and encrypt an account's events. */
 export interface Signer {
   did: Did
   key: KeyObject
@@ -44,35 +43,36 @@ export interface Signer {
 }
 export interface LogDeps {
   storage: Transactor
-  /** The device that signs for an account, by the account's local number; undefined where it is not open. */
+  /** Returns the signer for a local account id, or undefined if the account is not open. */
   signer(account: number): Signer | undefined
   projections: readonly Projection[]
   clock: Clock
   random: RandomBytes
-  /** Told after each commit, for followers: there is more. Must not throw. */
+  /** Called after each commit to wake consumers. Must not throw. */
   onCommit?(account: number): void
 }
 export interface Log {
   /**
-   * Makes, signs and stores events of this node's device, or of `as`: of a root, whose word no clock and no other chain holds up.
-   * Errors: `unavailable`, `event-revoked` where the device was revoked, `event-fork` where its key is in use twice, `quota-exceeded`, `event-too-large`, `event-schema`, the store's.
+   * Signs and stores events as this node's device, or as the root key `as`. Root events depend on no clock or other chain.
+   * Errors: `unavailable`, `event-revoked`, `event-fork`, `quota-exceeded`, `event-too-large`, `event-schema`, storage
+   * errors.
    */
   append(account: number, changes: readonly (Change | PreparedChange)[], as?: Signer): Promise<Appended[]>
   /**
-   * Says of devices whose keys are in use twice that it is so, where nobody has said it. It is said before anything else is, at
-   * the latest. Errors: those of an append.
+   * Appends a `device.forked` event for each unreported fork. Otherwise the next append does so first. Errors: as for
+   * `append`.
    */
   reportForks(account: number): Promise<void>
   /**
-   * Says anew what is dated later than `latest`, in one transaction; answers how many events there were. None where this node's
-   * device signs no more, or would not without them. See {@link reSign}.
+   * Re-signs events timestamped after `latest` in one transaction and returns their count. Returns 0 if this device cannot
+   * sign, or would lose its grant. See {@link reSign}.
    */
   redate(account: number, latest: number): Promise<number>
-  /** Lets go of what is remembered of an account's chain; called inside the transaction that stores others' events. */
+  /** Drops an account's cached chain state. Call it inside any transaction that stores other devices' events. */
   forget(account: number): void
 }
 
-/** Where one device's chain stands. */
+/** Cached state of one device's chain. */
 interface Chain {
   owner: Did
   signer: Signer
@@ -82,9 +82,9 @@ interface Chain {
   position: number
   time: Hlc
   deps: Head[]
-  /** Whether its times only count on: no clock is asked for them. */
+  /** If true, timestamps only increment the counter and ignore the wall clock. */
   timeless: boolean
-  /** Events and chunks whose names are not noted yet, as far as this process made them. */
+  /** Events and chunks written by this process that are not yet in the digest index. */
   unnamed: number
 }
 interface Waiting {
@@ -94,9 +94,9 @@ interface Waiting {
   resolve(done: Appended[]): void
   reject(error: unknown): void
 }
-/** Appends that wait while a commit syncs share the next one; this many changes at most, to keep transactions short. */
+/** Maximum changes per group commit, to keep transactions short. */
 const GROUP = 64
-/** Names are noted for so many events and chunks at once: some milliseconds. */
+/** Events and chunks per digest index update, which takes a few milliseconds. */
 const NAMES = 512
 
 /** Opens the log over a store. */
@@ -108,13 +108,13 @@ export function createLog(parts: LogDeps): Log {
   async function drain(): Promise<void> {
     running = true
     for (;;) {
-      // appends come from other threads one message at a time: all that are here by now share the commit
+      // Let pending messages from other threads arrive, so that their appends share this commit.
       await setImmediate()
       const group = nextGroup(waiting)
       if (group.length === 0) break
       const failed = await commit(group)
       if (!failed) continue
-      // one bad append must not take its neighbours along: each is tried alone
+      // Retry individually so that one bad append does not fail the group.
       for (const one of group) {
         const alone = group.length > 1 ? await commit([one]) : failed
         if (alone) one.reject(alone.error)
@@ -142,7 +142,7 @@ export function createLog(parts: LogDeps): Log {
       for (const account of accounts) chains.delete(account)
       return { error }
     }
-    // told first: who reads after an answer must not be shown what was cached before
+    // Notify before resolving, so that callers never read a stale cache.
     for (const account of accounts) parts.onCommit?.(account)
     for (const [n, one] of group.entries()) one.resolve(results[n] ?? [])
     return undefined
@@ -155,7 +155,7 @@ export function createLog(parts: LogDeps): Log {
     const signer = as ?? parts.signer(account)
     if (!signer) throw new VivimError('unavailable', 'The account is not open.')
     const cached = chains.get(account)
-    // a root says who may sign, and nothing else
+    // A root key signs only authority events.
     const timeless = as !== undefined && changes.every(({ type }) => isAuthority(type))
     const chain = cached?.signer.did === signer.did ? cached : await loadChain(tx, account, signer, timeless)
     chains.set(account, chain)
@@ -228,10 +228,10 @@ export function createLog(parts: LogDeps): Log {
   }
 }
 
-/** A chain that was forked is written no longer: this device's row is that of a whole one. */
+/** The initial segment's id. A device never appends to its own forked chain. */
 const nothing = new Uint8Array()
 
-/** Takes as many waiting appends as share one transaction. */
+/** Dequeues the appends for one transaction. */
 function nextGroup(waiting: Waiting[]): Waiting[] {
   let size = 0
   let end = 0
@@ -317,11 +317,11 @@ export const upsertDevice = `INSERT INTO device (account, id, did, part, parent,
   ON CONFLICT (account, id) DO UPDATE SET seq = excluded.seq, head = excluded.head, position = excluded.position,
     milliseconds = excluded.milliseconds, counter = excluded.counter, used = used + excluded.used`
 
-/** The quota (0: none), and the bytes of log and files together. */
+/** Selects the quota (0: unlimited) and the bytes used by the log and files. */
 export const selectUsed =
   'SELECT quota, files + (SELECT coalesce(sum(used), 0) FROM device d WHERE d.account = a.id) AS used FROM account a WHERE id = ?'
 
-/** Holds new bytes against the account's quota. Error: `quota-exceeded`. */
+/** Throws `quota-exceeded` if `bytes` more would exceed the account's quota. */
 export async function claim(tx: Transaction, account: number, bytes: number): Promise<void> {
   const row = await tx.get<{ quota: number; used: number }>(selectUsed, [account])
   if (row && row.quota !== 0 && row.used + bytes > row.quota) throw new VivimError('quota-exceeded')
@@ -335,29 +335,29 @@ interface DeviceRow {
   head: Uint8Array
   milliseconds: number
   counter: number
-  /** Where its newest event stands in this store. */
+  /** Log position of the head event. */
   position: number
   cut: number | null
 }
 const selectDevices =
   'SELECT id, did, part, seq, head, milliseconds, counter, position, cut FROM device WHERE account = ? ORDER BY did'
 
-/** Reads where a device's chain stands: its newest event, and the heads that others have got to since. */
+/** Loads a device's chain head and the heads of other devices that have advanced since. */
 async function loadChain(tx: Transaction, account: number, signer: Signer, timeless: boolean): Promise<Chain> {
   const owner = await tx.get<{ did: Did; named: number }>('SELECT did, named FROM account WHERE id = ?', [account])
   if (!owner) throw new VivimError('not-found')
   const devices = await tx.all<DeviceRow>(selectDevices, [account])
   const parts = devices.filter((device) => device.did === signer.did)
   const isForked = parts.some(({ part }) => part.length > 0)
-  // nobody would take it; a root's words count wherever they stand, and it goes on behind its longest part
+  // Peers reject events on a forked chain, except those of a root key, which extends its longest segment.
   if (isForked && !timeless) throw new VivimError('event-fork')
   const own = parts.toSorted((a, b) => b.seq - a.seq || Buffer.compare(a.part, b.part))[0]
-  // what it wrote from here on would count nowhere
+  // Any further event from a revoked device would be void.
   if (own && own.cut !== null) throw new VivimError('event-revoked')
   const times = (timeless ? devices.filter((device) => device === own) : devices).map(
     (device): Hlc => [device.milliseconds, device.counter],
   )
-  // what a root lets in names no causes in its first event
+  // The first event of a root-authorized device lists no dependencies.
   const seen = own && own.seq > 1 ? own.position : 0
   return {
     owner: owner.did,
@@ -365,7 +365,7 @@ async function loadChain(tx: Transaction, account: number, signer: Signer, timel
     device: own?.id ?? devices.reduce((most, device) => Math.max(most, device.id), 0) + 1,
     seq: own?.seq ?? 0,
     prev: own?.head ?? null,
-    // no place is used twice: of those that were named the last may be gone
+    // Positions are never reused, even if the last indexed events were removed.
     position: devices.reduce((most, device) => Math.max(most, device.position), owner.named),
     time: times.reduce((newest, time) => (compareHlc(time, newest) > 0 ? time : newest), [0, 0]),
     deps: timeless ? [] : newestOfEach(devices.filter((device) => device !== own && device.position > seen)),
@@ -374,7 +374,7 @@ async function loadChain(tx: Transaction, account: number, signer: Signer, timel
   }
 }
 
-/** Of a device that was forked one part's head is named, the one that came last: the word of the fork names them all. */
+/** One head per device. For a forked device, uses the last one stored; the fork report references the rest. */
 function newestOfEach(devices: readonly DeviceRow[]): Head[] {
   const newest = new Map<Did, DeviceRow>()
   for (const device of devices) if (device.position > (newest.get(device.did)?.position ?? 0)) newest.set(device.did, device)

@@ -1,10 +1,8 @@
 /**
- * Who may sign for an account, and up to which event: a function of the set of events that say so, whatever order they
- * came in (PROTOCOL.md, Identity and keys). Pure.
- *
- * A device's grant hangs on the event by which its granter said it, and that on the granter's own grant, up to a root:
- * a tree. Revoking goes down the tree only. So whether an event stands depends on events further up alone, and no two
- * devices can each void what the other says.
+ * Computes which devices may sign for an account, and up to which event. The result is independent of arrival order
+ * (PROTOCOL.md, Identity and keys).
+ * Grants form a tree: each depends on the issuer's event that announced it, up to a root key. Only ancestors can revoke a
+ * device, so validity depends only on ancestors' events and two devices cannot revoke each other.
  */
 import {
   type Grant,
@@ -19,7 +17,7 @@ import { digestOf } from './cid.ts'
 import { encode } from './dag-cbor.ts'
 import type { SignedEnvelope } from './envelope.ts'
 
-/** Where a device's events end: those with lower numbers stand, and of number `seq` the one that is named; none where `id` is null. */
+/** A revocation cutoff. Events below `seq` are valid; at `seq` only the event `id` is (none if null). */
 export interface Cut {
   seq: number
   id: Uint8Array | null
@@ -35,18 +33,18 @@ interface Root {
   commits: Uint8Array
 }
 
-/** What was said of an account's keys, void or not. */
+/** All grants, revocations and successions of an account, including void ones. */
 export interface Authority {
   readonly owner: Did
   commits: Uint8Array | undefined
-  /** With which each device's chain began. */
+  /** The grant in each device's first event. */
   readonly grants: Map<Did, Grant>
-  /** Where granters said their grants, by the grant's signature as hex. */
+  /** The event that announced each grant, keyed by the grant's signature in hex. */
   readonly announced: Map<string, Place>
-  /** By the device that is revoked. */
+  /** Keyed by revoked device. */
   readonly revocations: Map<Did, { by: Place; cut: Cut }[]>
   readonly successions: Succession[]
-  /** What was worked out, until more is said. */
+  /** Memoized results, cleared by each new authority event. */
   readonly known: { roots: Root[] | undefined; readonly cuts: Map<Did, Cut | undefined> }
 }
 
@@ -60,7 +58,7 @@ export const newAuthority = (owner: Did): Authority => ({
   known: { roots: undefined, cuts: new Map() },
 })
 
-/** Takes in what an accepted event says; `first` is the value of its first part. Events of other types say nothing. */
+/** Records an accepted authority event and ignores other types. `first` is the value of its first part. */
 export function note(authority: Authority, { envelope, id }: Pick<SignedEnvelope, 'envelope' | 'id'>, first: unknown): void {
   const device = envelope.device
   const place: Place = { device, seq: envelope.seq, id }
@@ -73,7 +71,7 @@ export function note(authority: Authority, { envelope, id }: Pick<SignedEnvelope
     const { data } = grantSchema.safeParse(first)
     if (!data) return
     if (data.device === device) {
-      // a chain that was forked at its beginning may begin with two: of these the one with the lower signature holds
+      // A chain forked at its start may have two grants. The lower signature wins.
       const before = authority.grants.get(device)
       if (!before || Buffer.compare(data.sig, before.sig) < 0) authority.grants.set(device, data)
     } else authority.announced.set(sigOf(data), place)
@@ -89,10 +87,10 @@ export function note(authority: Authority, { envelope, id }: Pick<SignedEnvelope
 
 const cutIn = ({ seq, id }: Revocation): Cut => ({ seq, id })
 const sigOf = ({ sig }: Grant): string => Buffer.from(sig).toString('hex')
-/** Where the granter said this very grant. */
+/** The issuer's event that announced this grant. */
 export const announcementOf = (authority: Authority, grant: Grant): Place | undefined => authority.announced.get(sigOf(grant))
 
-/** The account's roots, the first one first. Of two successors of one root, the one with the lower digest holds. */
+/** The account's root keys, oldest first. If a root has two successors, the lower digest wins. */
 export function rootsOf(authority: Authority): readonly Root[] {
   if (authority.known.roots) return authority.known.roots
   const roots: Root[] = [{ did: authority.owner, commits: authority.commits ?? new Uint8Array() }]
@@ -116,7 +114,7 @@ const successionTo = (authority: Authority, index: number): Succession | undefin
   return index + 1 < roots.length ? successorOf(authority, roots.slice(0, index + 1)) : undefined
 }
 
-/** Where a device's or root's events end; undefined where they do not. A device that nobody granted has none. */
+/** The cutoff of a device or root, or undefined if it has none. A device without a grant has no valid events. */
 export function cutOf(authority: Authority, device: Did): Cut | undefined {
   const { cuts } = authority.known
   if (cuts.has(device)) return cuts.get(device)
@@ -134,7 +132,7 @@ function findCut(authority: Authority, device: Did): Cut | undefined {
   return grant ? cutUnder(authority, grant) : nothing
 }
 
-/** Where the events of the device end that acts under a grant. */
+/** The cutoff of the device that holds `grant`. */
 export function cutUnder(authority: Authority, grant: Grant): Cut | undefined {
   const roots = rootsOf(authority)
   const index = roots.findIndex(({ did }) => did === grant.issuer)
@@ -152,7 +150,7 @@ export function cutUnder(authority: Authority, grant: Grant): Cut | undefined {
     .reduce<Cut | undefined>((lowest, cut) => (lowest && compareCuts(lowest, cut) <= 0 ? lowest : cut), undefined)
 }
 
-/** Who is above the device of a grant: its granter, that one's, and so on, and every root. */
+/** The ancestors of a grant's device: its issuers, transitively, and every root. */
 export function lineOf(authority: Authority, grant: Grant): Did[] {
   const line = rootsOf(authority).map(({ did }) => did)
   for (let up: Grant | undefined = grant; up; up = authority.grants.get(up.issuer as Did)) {
@@ -162,13 +160,13 @@ export function lineOf(authority: Authority, grant: Grant): Did[] {
   return line
 }
 
-/** Whether an event counts: its device's chain is not cut before it. */
+/** Whether an event is valid, meaning not beyond its device's cutoff. */
 export function stands(authority: Authority, { device, seq, id }: Place): boolean {
   const cut = cutOf(authority, device)
   if (!cut || seq < cut.seq) return true
   return seq === cut.seq && cut.id !== null && Buffer.compare(cut.id, id) === 0
 }
 
-/** Negative where `a` ends a chain earlier. Of two ids under one number the lower holds. */
+/** Orders cutoffs by sequence number, then id. */
 const compareCuts = (a: Cut, b: Cut): number =>
   a.seq - b.seq || Buffer.compare(a.id ?? new Uint8Array(), b.id ?? new Uint8Array())

@@ -1,4 +1,4 @@
-/** The rules by which a log accepts an event (PROTOCOL.md, Events), over what was accepted before it. Pure. */
+/** Pure rules for accepting an event, given the events accepted so far (PROTOCOL.md, Events). */
 import { VivimError } from '../contract/errors.ts'
 import { capabilityFor, forkSchema, type Grant, grantSchema, revocationSchema, successionSchema } from '../contract/events.ts'
 import { type ChainId, chainIdOf, type Did } from '../contract/ids.ts'
@@ -7,7 +7,7 @@ import { type Authority, announcementOf, cutUnder, newAuthority, note, rootsOf, 
 import { digestOf, eventIdOf } from './cid.ts'
 import { compareHlc, type Envelope, type Hlc, type SignedEnvelope, verifyEnvelope } from './envelope.ts'
 
-/** Where one device's chain stands, or a part of one that was forked. */
+/** The head of a device's chain, or of one segment of a forked chain. */
 export interface ChainHead {
   seq: number
   id: Uint8Array
@@ -17,7 +17,7 @@ export interface ChainHead {
   /** Whether other events follow it already. */
   closed?: boolean
 }
-/** What a later event may name as its cause. */
+/** An event that later events may depend on. */
 export interface Cause {
   device: Did
   seq: number
@@ -26,11 +26,11 @@ export interface Cause {
   followed?: boolean
 }
 
-/** What was accepted so far of one owner's events. */
+/** The state built from an account's accepted events. */
 export interface Chains {
   readonly owner: Did
   readonly heads: Map<ChainId, ChainHead>
-  /** The parts of chains that were forked, but for those with which they begin. */
+  /** The segments of each forked chain, excluding the initial one. */
   readonly forked: Map<Did, ChainId[]>
   /** By id as hex. */
   readonly events: { get(id: string): Cause | undefined; set(id: string, cause: Cause): unknown }
@@ -47,11 +47,10 @@ export const emptyChains = (owner: Did): Chains => ({
 export const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex')
 
 /**
- * Throws unless the event continues what was accepted; `first` is the value of its first part. Answers the grant under
- * which its device acts. A void event, above its device's cut, is refused unless it is `carried`: by another device, that
- * took it in before it knew of the cut. Whoever built on it could not be followed without it; it has no effect.
- * The same holds for what forks its device's chain, and for what follows a fork (`event-fork`), but that it counts.
- * `verified`: whether the signature holds, where that was worked out before.
+ * Throws unless the event validly extends its chain. Returns its device's grant. `first` is the value of its first part.
+ * `carried`: another device relayed the event and may depend on it. It is then accepted even beyond a cutoff (without
+ * effect) or on a forked chain (with effect).
+ * `verified`: the signature check's result, if already known.
  * Errors: `event-not-granted`, `event-revoked`, `event-fork`, `event-signature`, `event-sequence`, `event-missing-cause`,
  * `event-schema`.
  */
@@ -89,13 +88,13 @@ export function checkNext(
   return grant
 }
 
-/** Where an event goes on: behind which part's end, and whether it forks the chain there. */
+/** The point at which an event attaches to its chain. */
 interface Before {
   /** Undefined for a chain's first event. */
   head: ChainHead | undefined
-  /** Whether another event stands in its place already. */
+  /** Whether another event already has the same predecessor. */
   forks: boolean
-  /** The part that it goes on with. */
+  /** The segment that the event extends. */
   part: ChainId | undefined
 }
 
@@ -104,7 +103,7 @@ const partsOf = ({ heads, forked }: Chains, device: Did): ChainId[] =>
 const headsOf = (chains: Chains, device: Did): ChainHead[] =>
   partsOf(chains, device).flatMap((part) => chains.heads.get(part) ?? [])
 
-/** Error: `event-sequence` where nothing of its chain that is known comes right before it. */
+/** Finds an event's predecessor. Error: `event-sequence` if it is unknown. */
 export function beforeOf(chains: Chains, { device, seq, prev }: Pick<Envelope, 'device' | 'seq' | 'prev'>): Before {
   const parts = partsOf(chains, device)
   if (seq === 1 && prev === null) return { head: undefined, forks: parts.length > 0, part: undefined }
@@ -124,7 +123,7 @@ export function beforeOf(chains: Chains, { device, seq, prev }: Pick<Envelope, '
   throw new VivimError('event-sequence', 'It does not name the event before it.')
 }
 
-/** Goes on behind an event, one that was refused too. `first` is the value of its first part, where it says anything. */
+/** Advances the chain past an event, even a rejected one. `first` is the value of its first part, if it should take effect. */
 export function follow(
   chains: Chains,
   signed: Pick<SignedEnvelope, 'envelope' | 'id'>,
@@ -151,7 +150,7 @@ function checkPeriod(grant: Grant, { time: [now] }: Envelope): void {
     throw new VivimError('event-not-granted', 'Its device’s grant does not hold at that time.')
 }
 
-/** A device's chain begins with its grant; the first root's, and the log, with the genesis; a later root's with its succession. */
+/** Validates a chain's first event: a grant for a device, the genesis for the first root, a succession for a later root. */
 function begin(
   authority: Authority,
   { envelope, id }: SignedEnvelope,
@@ -198,7 +197,7 @@ function checkSuccession(authority: Authority, device: Did, first: unknown): voi
     throw new VivimError('event-not-granted', 'The root’s chain does not begin with a succession by its successor.')
 }
 
-/** A fork is said where both tails are here: nobody ends another device by a word alone. */
+/** A fork report needs its branches to be stored, so that no device can disable another without evidence. */
 function checkFork({ events }: Chains, by: Did, first: unknown): void {
   const { data: fork } = forkSchema.safeParse(first)
   if (!fork) throw new VivimError('event-schema', 'device.forked')
@@ -214,7 +213,7 @@ function checkFork({ events }: Chains, by: Did, first: unknown): void {
     throw new VivimError('event-not-granted', 'It names as a fork what is none.')
 }
 
-/** What a device says of others: a grant is its own, and gives no more than it has itself. */
+/** Validates authority payloads. A device grants only in its own name and only capabilities that it has. */
 function checkSaid(owner: Did, { device, type, chunks }: Envelope, own: Grant | undefined, first: unknown): void {
   if (!type.startsWith('device.')) {
     if (type === 'account.created' || type === 'account.succeeded')
@@ -232,7 +231,7 @@ function checkSaid(owner: Did, { device, type, chunks }: Envelope, own: Grant | 
     throw new VivimError('event-not-granted', 'It gives what its device does not have, or in another’s name.')
 }
 
-/** Whether a grant gives nothing that its granter's does not. */
+/** Whether a grant stays within its issuer's capabilities and expiry. */
 export const within = (grant: Grant, granter: Grant): boolean =>
   grant.capabilities.every((one) => granter.capabilities.includes(one)) &&
   (granter.expires === null || (grant.expires !== null && grant.expires <= granter.expires))

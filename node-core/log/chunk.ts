@@ -1,7 +1,6 @@
 /**
- * Chunks: the parts of an event's payload, each of which can be deleted alone. A chunk is DAG-CBOR
- * `[16 random bytes, value]`, so that its digest confirms no guess; at rest it is compressed where that helps,
- * then sealed.
+ * Chunks are the individually deletable parts of an event's payload. Each is DAG-CBOR `[16 random bytes, value]`; the salt
+ * prevents guessing content from its digest. Stored chunks are compressed if that saves space, then encrypted.
  */
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import { chunkBytes } from '../contract/envelope.ts'
@@ -32,13 +31,13 @@ export const chunkOf = (encodedValue: Uint8Array, random: RandomBytes): Uint8Arr
 /** DAG-CBOR of a payload part. */
 export const encodeValue = (value: unknown): Uint8Array => encode(value)
 
-/** Seals a chunk for an account; `digest` is its own, where it is known. Error: `event-too-large`. */
+/** Encrypts a chunk. Pass `digest` if already computed. Error: `event-too-large`. */
 export function sealChunk(account: number, chunk: Uint8Array, sealer: Sealer, digest = digestOf(chunk)): SealedChunk {
   if (chunk.length > limits.chunkBytes) throw new VivimError('event-too-large', 'A part is over 256 KiB.')
   return { digest, size: chunk.length, sealed: sealer.seal(placeOf(account, digest), pack(chunk)) }
 }
 
-/** Opens a chunk and proves that it is the one named. Errors: `seal-broken`, `event-chunks`. */
+/** Decrypts a chunk and verifies its digest. Errors: `seal-broken`, `event-chunks`. */
 export function openChunk(account: number, digest: Uint8Array, sealed: Uint8Array, sealer: Sealer): Uint8Array {
   const chunk = unpack(sealer.open(placeOf(account, digest), sealed))
   if (Buffer.compare(digestOf(chunk), digest) !== 0) throw new VivimError('event-chunks')
@@ -62,7 +61,7 @@ export function valueIn(chunk: Uint8Array): unknown {
 /** Compresses where that saves something; {@link unpack} undoes it. Shared with projections' sealed columns. */
 export function pack(bytes: Uint8Array): Uint8Array {
   if (bytes.length >= COMPRESS_FROM) {
-    // without a size of its own each call takes 64 KiB for its answer
+    // Without `chunkSize`, each call allocates a 64 KiB output buffer.
     const small = zstdCompressSync(bytes, { params, chunkSize: bytes.length, pledgedSrcSize: bytes.length })
     if (small.length < bytes.length) return tagged(ZSTD, small)
   }
@@ -72,7 +71,7 @@ export function unpack(packed: Uint8Array): Uint8Array {
   const rest = packed.subarray(1)
   if (packed[0] !== ZSTD) return rest
   const size = contentSize(rest)
-  // one byte more than it takes, or a second answer is asked for
+  // One spare byte keeps zlib from allocating a second buffer.
   return size === undefined ? zstdDecompressSync(rest) : zstdDecompressSync(rest, { chunkSize: Math.max(64, size + 1) })
 }
 

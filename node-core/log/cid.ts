@@ -8,7 +8,7 @@ export { cidOf, digestIn } from '../contract/envelope.ts'
 
 /** SHA-256 of `bytes`, 32 bytes. */
 export const digestOf = (bytes: Uint8Array): Uint8Array => hash('sha256', bytes, 'buffer')
-/** SHA-256 of all bytes that come, 32 bytes. */
+/** SHA-256 of a byte stream. */
 export async function digestStream(bytes: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   const sum = createHash('sha256')
   for await (const piece of bytes) sum.update(piece)

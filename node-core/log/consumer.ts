@@ -1,13 +1,10 @@
-/**
- * Followers: work that happens after a commit, each with its own durable checkpoint. A follower sees every event at
- * least once, in order; waking it is only a hint that there is more.
- */
+/** Consumers process events after commit, each with a durable checkpoint. Delivery is in order and at least once. */
 import type { Sealer } from '../ports/sealer.ts'
 import type { Reader, Transactor } from '../ports/storage.ts'
 import type { StoredEvent } from './projection.ts'
 import { readEvents } from './read.ts'
 
-/** Hints that there is more, in this process. Losing one costs latency, never data. */
+/** In-process notifications of new events. A lost one costs latency, never data. */
 export interface Wakeups {
   wake(account: number): void
   /** Resolves at the next `wake` of the account after the call, or when the signal aborts. */
@@ -49,14 +46,14 @@ export interface Tail {
   wakeups: Wakeups
 }
 
-/** Every event after `position`, then new ones as they come, until the signal aborts. Pages stay in memory one at a time. */
+/** Yields every event after `position`, then new ones, until the signal aborts. Holds one page in memory. */
 export async function* follow(
   { reader, account, sealer, wakeups }: Tail,
   position: number,
   signal: AbortSignal,
 ): AsyncGenerator<StoredEvent> {
   for (let from = position; !signal.aborted; ) {
-    // asked for before reading, so that a commit between the two is not slept over
+    // Subscribe before reading, so that a commit in between is not missed.
     const more = new AbortController()
     const woken = wakeups.next(account, AbortSignal.any([signal, more.signal]))
     try {
@@ -73,13 +70,13 @@ export async function* follow(
   }
 }
 
-/** A named piece of work over the log. `handle` is idempotent: after a crash the last events come again. */
+/** A named event handler. `handle` must be idempotent, because events are redelivered after a crash. */
 export interface Consumer {
   readonly name: string
   handle(event: StoredEvent, signal: AbortSignal): Promise<void>
 }
 
-/** Runs a follower from its checkpoint until the signal aborts; the checkpoint is saved after each event that was handled. */
+/** Runs a consumer from its checkpoint until the signal aborts. Saves the checkpoint after each event. */
 export async function runConsumer(
   tail: Tail,
   storage: Pick<Transactor, 'transaction'>,

@@ -1,11 +1,10 @@
 /**
- * Reading DAG-CBOR: what `@ipld/dag-cbor` reads from the same bytes, several times as fast and without an object per
- * token. Whatever is rarer than JSON and bytes (links), or not as it should be, is left to it: it answers or refuses.
- * One difference: a text keeps the byte order mark that it may begin with.
+ * A DAG-CBOR decoder several times faster than `@ipld/dag-cbor`, with no allocation per token. Links and malformed input
+ * fall back to the library. The only difference is that strings keep a leading byte order mark.
  */
 import { decode as decodeAny } from '@ipld/dag-cbor'
 
-/** Texts up to so many bytes are mostly keys and names that come again and again: one string stands for all. */
+/** Strings up to this many bytes are interned: most are recurring keys and names. */
 const shortText = 24
 const slots = 2048
 
@@ -13,10 +12,10 @@ const slots = 2048
 const known: (string | undefined)[] = new Array(slots).fill(undefined)
 let bytes: Buffer = Buffer.alloc(0)
 let at = 0
-/** Thrown where the bytes need the whole library; never leaves this file. */
+/** Internal signal to fall back to the library. */
 const rare = new Error('rare')
 
-/** The value of bytes. Throws as the library does on what is not DAG-CBOR. */
+/** Decodes DAG-CBOR. Throws the library's errors on invalid input. */
 export function decode<T = unknown>(encoded: Uint8Array): T {
   bytes = Buffer.from(encoded.buffer, encoded.byteOffset, encoded.length)
   at = 0
@@ -56,7 +55,7 @@ function read(): unknown {
   }
 }
 
-/** The number that goes with a major type, in the fewest bytes that hold it. */
+/** Reads a major type's argument, which must be minimally encoded. */
 function argument(low: number): number {
   if (low < 24) return low
   const start = at
@@ -101,7 +100,7 @@ function simple(first: number): unknown {
   return value
 }
 
-/** Takes `length` bytes; answers where they end. */
+/** Checks that `length` more bytes exist and returns their end offset. */
 function taken(length: number): number {
   const end = at + length
   if (end > bytes.length) throw rare
@@ -158,7 +157,7 @@ function readMap(length: number): Record<string, unknown> {
     const first = bytes[at++] ?? 0
     if (first >>> 5 !== 3) throw rare
     const key = readText(argument(first & 31))
-    // keys that grow from one to the next, as they should, do not repeat
+    // Strictly ascending keys need no duplicate check.
     if (i > 0 && (key.length < before.length || (key.length === before.length && key <= before))) sorted = false
     if ((!sorted && Object.hasOwn(map, key)) || key === '__proto__') throw rare
     before = key

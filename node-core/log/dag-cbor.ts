@@ -1,22 +1,22 @@
 /**
- * DAG-CBOR of what events hold: the values of JSON, bytes and links. The same bytes as `@ipld/dag-cbor` writes, three
- * times as fast and without an object per value; what is rarer (big integers, keys beyond ASCII) is left to it.
+ * A DAG-CBOR encoder for JSON values, bytes and links. It writes the same bytes as `@ipld/dag-cbor`, three times as fast.
+ * Big integers and non-ASCII keys fall back to the library.
  */
 import { encode as encodeAny } from '@ipld/dag-cbor'
 import { CID } from 'multiformats/cid'
 
 /** Strings up to so many UTF-16 units are written here; longer ones by the runtime. */
 const shortString = 48
-/** Memory kept from one value to the next. */
+/** The largest buffer retained between calls. */
 const kept = 256 * 1024
 
 // Reused: encoding is synchronous, and calls do not nest.
 let out = Buffer.allocUnsafeSlow(16 * 1024)
 let at = 0
-/** Thrown where the value needs the whole library; never leaves this file. */
+/** Internal signal to fall back to the library. */
 const rare = new Error('rare')
 
-/** The bytes of a value. Throws as the library does on what the format does not have. */
+/** Encodes a value. Throws the library's errors on unsupported values. */
 export function encode(value: unknown): Uint8Array {
   at = 0
   try {
@@ -42,7 +42,7 @@ function write(value: unknown): void {
   else throw rare
 }
 
-/** Tag 42 on the link's bytes behind a zero. */
+/** Writes tag 42, then the CID prefixed with a zero byte. */
 function writeLink({ bytes }: CID): void {
   writeHead(0xc0, 42)
   writeHead(0x40, bytes.length + 1)
@@ -52,7 +52,7 @@ function writeLink({ bytes }: CID): void {
   at += bytes.length
 }
 
-/** A map of strings and nothing else; not a link, whose class has a prototype of its own. */
+/** True for plain objects, which excludes CIDs. */
 function isPlain(value: object): value is Record<string, unknown> {
   const prototype: unknown = Object.getPrototypeOf(value)
   return prototype === Object.prototype || prototype === null
@@ -150,7 +150,7 @@ function writeMap(map: Record<string, unknown>): void {
   }
 }
 
-/** By length, then by bytes: for keys of ASCII alone the same as by UTF-16 units. Most maps have few keys, nearly in order. */
+/** Sorts ASCII keys by length, then bytewise. Insertion sort suits the usual small, nearly sorted maps. */
 function sortKeys(keys: string[]): void {
   for (let i = 0; i < keys.length; i++) if (!isAscii(keys[i] as string)) throw rare
   if (keys.length > 32) {

@@ -1,6 +1,6 @@
 /**
- * Reading an envelope in the one form that it has: no object per token, and nothing encoded again to see whether it is
- * canonical. What is not exactly so is left to the slower way, which says what is wrong with it.
+ * Fast path for parsing canonical envelopes without re-encoding them. Other input goes to the general parser, which reports
+ * errors.
  */
 import type { Envelope, Head } from '../contract/envelope.ts'
 import { type Did, didPattern } from '../contract/ids.ts'
@@ -20,14 +20,14 @@ const names = Object.fromEntries(
     Buffer.concat([Buffer.of(0x60 + name.length), Buffer.from(name)]),
   ]),
 ) as Record<string, Buffer>
-/** A map of ten entries, and without `sig`. */
+/** CBOR map headers: ten entries with `sig`, nine without. */
 const SIGNED = 0xaa
 const UNSIGNED = 0xa9
 const SIG = 64
 const MOST_TYPE = 100
 const other = new Error('another form')
 
-/** Undefined where the bytes are not exactly an envelope's, or hold more than `most` links of a kind. */
+/** Returns undefined for non-canonical bytes, or for more than `most` dependencies or chunks. */
 export function readEnvelope(bytes: Uint8Array, most: number): ReadEnvelope | undefined {
   try {
     return new Reader(bytes).envelope(most)
@@ -76,7 +76,7 @@ class Reader {
     return { envelope: { owner, device, seq, prev, deps, time, type, chunks }, sig, unsigned }
   }
 
-  /** Causes are of other devices, each once, in order; no part is there twice. */
+  /** Dependencies must be sorted, unique and on other devices. Chunks must be unique. */
   #check(deps: readonly Head[], device: Did, chunks: readonly Uint8Array[]): void {
     for (const [n, dep] of deps.entries()) {
       const before = deps[n - 1]
@@ -109,7 +109,7 @@ class Reader {
     this.#at++
     return null
   }
-  /** A number in the fewest bytes that hold it; `major` is the type's first byte. */
+  /** Reads a minimally encoded integer; `major` is the type's first byte. */
   #number(major: number): number {
     const low = (this.#bytes[this.#at++] ?? 0xff) - major
     if (low >= 0 && low < 24) return low
@@ -126,7 +126,7 @@ class Reader {
     if (length > most) throw other
     const part = this.#take(length)
     const text = part.toString('latin1')
-    // anything but ASCII is the slower way's
+    // Leave non-ASCII text to the general parser.
     for (const byte of part) if (byte > 0x7f) throw other
     return text
   }

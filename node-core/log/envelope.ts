@@ -20,7 +20,7 @@ export { compareHlc, type Envelope, type Head, type Hlc, limits, nextHlc } from 
 export interface SignedEnvelope {
   envelope: Envelope
   id: Uint8Array
-  /** Empty where the event came without, in a run. */
+  /** Empty for an unsigned event within a run. */
   sig: Uint8Array
   bytes: Uint8Array
   /** What the signature covers: the envelope without `sig`. */
@@ -36,9 +36,8 @@ export function signEnvelope(envelope: Envelope, key: KeyObject): SignedEnvelope
 }
 
 /**
- * Parses received or stored bytes. Errors: `event-not-canonical` for bytes that are not exactly what an encoder
- * of this format writes, `event-too-large`. The signature is checked by {@link verifyEnvelope}.
- * `inRun`: there need be none, because a later event of the device proves it.
+ * Parses an envelope; {@link verifyEnvelope} checks the signature. `inRun` allows a missing signature, for events
+ * authenticated by a later one. Errors: `event-not-canonical`, `event-too-large`.
  */
 export function parseEnvelope(bytes: Uint8Array, { inRun = false } = {}): SignedEnvelope {
   if (!inRun && !isSigned(bytes)) throw new VivimError('event-not-canonical', 'It is not signed.')
@@ -55,10 +54,10 @@ export function parseEnvelope(bytes: Uint8Array, { inRun = false } = {}): Signed
 export const isSigned = (bytes: Uint8Array): boolean => bytes[0] !== UNSIGNED
 const UNSIGNED = 0xa9
 
-/** True where the signature is `device`'s own over exactly this envelope. */
+/** Whether the envelope has a valid signature by its device. */
 export const verifyEnvelope = ({ unsigned, sig, envelope }: Omit<SignedEnvelope, 'id' | 'bytes'>): boolean =>
   verifyFor('event', unsigned, sig, envelope.device)
-/** The same off this thread. */
+/** Like {@link verifyEnvelope}, on the thread pool. */
 export const verifyEnvelopeAside = ({ unsigned, sig, envelope }: Omit<SignedEnvelope, 'id' | 'bytes'>): Promise<boolean> =>
   verifyAsideFor('event', unsigned, sig, envelope.device)
 

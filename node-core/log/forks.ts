@@ -1,4 +1,4 @@
-/** Devices whose keys are in use twice, as the store shows it, and what is said of them (PROTOCOL.md, Events). */
+/** Finds and reports forked chains, which arise when a device key is used in two places (PROTOCOL.md, Events). */
 import type { Fork } from '../contract/events.ts'
 import { forkSchema } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
@@ -13,18 +13,18 @@ const selectParts = `SELECT id, did, part, parent, first, seq, head FROM device 
   WHERE account = ? AND EXISTS (SELECT 1 FROM device o WHERE o.account = d.account AND o.did = d.did AND o.part <> x'')
   ORDER BY did, part`
 
-/** Whether a device signed several events with one number. */
+/** Whether a device signed several events with the same sequence number. */
 export const isForked = async (reader: Reader, account: number, device: Did): Promise<boolean> =>
   (await reader.get("SELECT 1 FROM device WHERE account = ? AND did = ? AND part <> x''", [account, device])) !== undefined
 
-/** Whether nothing that a device signs from now on counts: it was revoked, or its key was in use twice. */
+/** Whether a device is revoked or forked, and so can no longer sign. */
 export const signsNoMore = async (reader: Reader, account: number, device: Did): Promise<boolean> =>
   (await reader.get("SELECT 1 FROM device WHERE account = ? AND did = ? AND (part <> x'' OR cut IS NOT NULL)", [
     account,
     device,
   ])) !== undefined
 
-/** Where a device ends that shall write no more, so that all that it wrote stays: of a forked chain both tails. */
+/** The cutoff that keeps all of a device's existing events valid, including every branch of a fork. */
 export async function endOfChain(reader: Reader, account: number, device: Did): Promise<Cut> {
   const parts = await reader.all<Pick<PartRow, 'part' | 'seq' | 'head'>>(
     'SELECT part, seq, head FROM device WHERE account = ? AND did = ? ORDER BY seq',
@@ -35,7 +35,7 @@ export async function endOfChain(reader: Reader, account: number, device: Did): 
   return parts.length > 1 ? { seq: last.seq + 1, id: null } : { seq: last.seq, id: last.head }
 }
 
-/** What is to be said of forks of other devices than the signer's own that nobody has said. */
+/** Builds `device.forked` changes for other devices' unreported forks. */
 export async function unreportedForks(
   reader: Reader,
   account: number,
@@ -56,7 +56,7 @@ export async function unreportedForks(
 }
 const nameOf = (device: string, first: Uint8Array): string => `${device}#${Buffer.from(first).toString('hex')}`
 
-/** A fork for each part that several others follow. */
+/** One fork per segment with several children. */
 function forksIn(rows: readonly PartRow[]): Fork[] {
   return rows.flatMap(({ id, did, seq, head }) => {
     const tails = rows.filter((row) => row.parent === id)

@@ -1,13 +1,10 @@
-/**
- * The names of events and chunks, which are digests: pages of chance. They are noted for many events at once, and
- * before anyone looks one up.
- */
+/** Indexes events and chunks by digest. Digest inserts hit random pages, so updates are batched and flushed before lookups. */
 import type { Transaction } from '../ports/storage.ts'
 import { chunksBetween } from './chunk-place.ts'
 
 const selectNamed = 'SELECT named FROM account WHERE id = ?'
 const selectNewest = 'SELECT max(position) AS position FROM event WHERE account = ?'
-// in the order of the index: neighbours share a page
+// Insert in index order for page locality.
 const nameEvents = `INSERT INTO event_name (account, id, position) SELECT account, id, position FROM event WHERE account = ? AND position > ?
   ORDER BY id ON CONFLICT DO NOTHING`
 const placeEvents = `INSERT INTO event_seq (account, device, seq, position) SELECT account, device, seq, position FROM event
@@ -15,7 +12,7 @@ const placeEvents = `INSERT INTO event_seq (account, device, seq, position) SELE
 const nameChunks = `INSERT INTO chunk_name (account, digest, chunk) SELECT account, digest, id FROM chunk WHERE id BETWEEN ? AND ?
   ORDER BY digest ON CONFLICT DO NOTHING`
 
-/** Notes the names of what has come since the last time. */
+/** Indexes everything stored since the last call. */
 export async function noteNames(tx: Transaction, account: number): Promise<void> {
   const named = (await tx.get<{ named: number }>(selectNamed, [account]))?.named ?? 0
   const newest = (await tx.get<{ position: number | null }>(selectNewest, [account]))?.position ?? 0
@@ -26,7 +23,7 @@ export async function noteNames(tx: Transaction, account: number): Promise<void>
   await tx.run('UPDATE account SET named = ? WHERE id = ?', [newest, account])
 }
 
-/** Local numbers of all chunks that digests name; what is not here is left out. */
+/** Chunk keys for the given digests. Unknown digests are skipped. */
 export async function chunksNamed(tx: Transaction, account: number, digests: readonly Uint8Array[]): Promise<number[]> {
   if (digests.length > 0) await noteNames(tx, account)
   const found: number[] = []
@@ -40,7 +37,7 @@ export async function chunksNamed(tx: Transaction, account: number, digests: rea
   return found
 }
 
-/** Where the event of an id stands in this store. */
+/** The log position of an indexed event. */
 export async function positionNamed(tx: Transaction, account: number, id: Uint8Array): Promise<number | undefined> {
   return (await tx.get<{ position: number }>('SELECT position FROM event_name WHERE account = ? AND id = ?', [account, id]))
     ?.position
@@ -48,7 +45,7 @@ export async function positionNamed(tx: Transaction, account: number, id: Uint8A
 
 const selectAt = `SELECT e.id, e.position, e.milliseconds, e.counter FROM event_seq s JOIN event e ON e.account = s.account AND e.position = s.position
   WHERE s.account = ? AND s.device = ? AND s.seq = ?`
-/** An event as its chain finds it. */
+/** An event's id, position and timestamp. */
 export interface PlacedEvent {
   id: Uint8Array
   position: number
@@ -56,7 +53,7 @@ export interface PlacedEvent {
   counter: number
 }
 
-/** A device's event by its number; `device` is its local number. */
+/** Looks up an event by local device id and sequence number. */
 export async function eventAt(tx: Transaction, account: number, device: number, seq: number): Promise<PlacedEvent | undefined> {
   const found = await tx.get<PlacedEvent>(selectAt, [account, device, seq])
   if (found) return found

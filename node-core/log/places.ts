@@ -1,10 +1,10 @@
-/** Events that were said again: what names their parts has to name them where they stand now. */
+/** Remaps references to events that were re-signed. */
 import { hexOf } from './chain.ts'
 
-/** Where parts stand now, by the ids of their events before, as hex; undefined for those that had been deleted. */
+/** Maps an old event id (hex) to its new id and part indexes. Deleted parts are undefined. */
 export type Places = Map<string, { id: Uint8Array; parts: readonly (number | undefined)[] }>
 
-/** Parts of events, `[event, part]`, by their present names. */
+/** Rewrites `[event, part]` references and drops those to deleted parts. */
 export const presentParts = (named: readonly [Uint8Array, number][], places: Places): [Uint8Array, number][] =>
   named.flatMap(([id, part]): [Uint8Array, number][] => {
     const place = places.get(hexOf(id))

@@ -1,4 +1,4 @@
-/** What the log asks of a projection, and how a projection reads an event. */
+/** The projection interface and its view of events. */
 import type { Did } from '../contract/ids.ts'
 import type { Transaction } from '../ports/storage.ts'
 import type { Hlc } from './envelope.ts'
@@ -10,10 +10,10 @@ export interface StoredPart {
   readonly digest: Uint8Array
   /** The decoded value; undefined where a tombstone dropped it. */
   value(): unknown
-  /** What its type's schema made of the value, where that was asked already. */
+  /** The schema-parsed value, if already validated. */
   readonly parsed?: unknown
 }
-/** An event as projections and followers see it. */
+/** An event as passed to projections and consumers. */
 export interface StoredEvent {
   readonly account: number
   readonly owner: Did
@@ -25,17 +25,16 @@ export interface StoredEvent {
   readonly type: string
   readonly parts: readonly StoredPart[]
   /**
-   * What the event's maker worked out beforehand with the projection's own pure functions, off the writer's
-   * thread. A projection may use it, must be able to do without it (a rebuild has none), and never trusts it
-   * where the store has moved on since.
+   * Data precomputed off the writer thread with the projection's pure functions. It is only an optimization: it is absent in
+   * rebuilds and must be ignored if the store has since changed.
    */
   readonly prepared?: unknown
-  /** True where bytes of a part came after the event: the parts without a value were applied before, or are awaited. */
+  /** True if a part arrived after its event. Parts without a value were already applied or are still missing. */
   readonly refilled?: boolean
-  /** True in a rebuild: bytes that are here were not dropped by any event, later ones included. */
+  /** True during a rebuild. Any part still present was not deleted by any event, including later ones. */
   readonly again?: boolean
 }
-/** Several events being applied in one transaction; what they come to stands when `end` has been called. */
+/** Applies several events in one transaction. The result is complete only after `end`. */
 export interface Together {
   apply(tx: Transaction, event: StoredEvent): Promise<void>
   end(tx: Transaction): Promise<void>
@@ -48,7 +47,7 @@ export interface Projection {
   readonly name: string
   readonly version: number
   apply(tx: Transaction, event: StoredEvent): Promise<void>
-  /** The same for several events of one transaction, where some of the work is best done once for all, at their end. */
+  /** Optional batched `apply`, for work that is cheaper once per transaction. */
   together?(): Together
   /** Removes all that `apply` made for an account. */
   clear(tx: Transaction, account: number): Promise<void>

@@ -33,11 +33,11 @@ const countChanges = `SELECT count(*) AS count FROM event e JOIN device d ON d.a
   WHERE e.account = ? AND d.did = ? AND e.seq > d.cut AND e.type NOT IN (${authorityTypes.map((type) => `'${type}'`).join()})`
 const selectChunks = 'SELECT id, digest, sealed FROM chunk WHERE id BETWEEN ? AND ? ORDER BY id'
 
-/** Events that stand after `position`, oldest first, at most `limit`. Payload parts are opened when their value is asked for. */
+/** Up to `limit` valid events after `position`, oldest first. Payload parts are decrypted lazily. */
 export const readEvents = async (reader: Reader, account: number, sealer: Sealer, position: number, limit = PAGE) =>
   await withParts(reader, account, sealer, await reader.all<Row>(selectEvents, [account, position, limit]))
 
-/** The same of a device's events that are void. */
+/** Like {@link readEvents}, for a device's events beyond its revocation cutoff. */
 export const readVoid = async (
   reader: Reader,
   account: number,
@@ -45,7 +45,7 @@ export const readVoid = async (
   { device, position, limit }: { device: Did; position: number; limit: number },
 ) => await withParts(reader, account, sealer, await reader.all<Row>(selectVoid, [account, position, device, limit]))
 
-/** How many events of a device are void, without those that say something of devices. */
+/** Counts a device's void events, excluding authority events. */
 export const countVoid = async (reader: Reader, account: number, device: Did): Promise<number> =>
   (await reader.get<{ count: number }>(countChanges, [account, device]))?.count ?? 0
 

@@ -1,6 +1,6 @@
 /**
- * Rebuilding projections from the log: when a projection's version has grown, or when a person asks the doctor to.
- * Invariant: a rebuild that is cut off goes on where it stopped; until it is done the node is not ready.
+ * Rebuilds projections from the log, after a version change or on request.
+ * Invariant: an interrupted rebuild resumes where it stopped. The node is not ready until it finishes.
  */
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
@@ -8,10 +8,10 @@ import type { Transaction, Transactor } from '../ports/storage.ts'
 import type { Projection } from './projection.ts'
 import { readEvents } from './read.ts'
 
-/** Events per transaction: short enough to let others in between. */
+/** Events per transaction, kept small so that other writers can run. */
 const STEP = 20
 
-/** Told now and then how far it is. */
+/** Called after each batch. */
 export type RebuildProgress = (projection: string, position: number) => void
 
 /** Which projections of an account are missing, of another version, or half rebuilt. */
@@ -26,7 +26,7 @@ export async function outdated(storage: Transactor, account: number, projections
   })
 }
 
-/** Those that no rebuild is to come over: events are applied to them. A rebuild comes to the events by itself. */
+/** The up-to-date projections, which receive new events. The others catch up during their rebuild. */
 export async function currentOf(tx: Transaction, account: number, projections: readonly Projection[]): Promise<Projection[]> {
   const rows = await tx.all<{ name: string; version: number; position: number | null }>(
     'SELECT name, version, position FROM projection WHERE account = ?',
@@ -38,7 +38,7 @@ export async function currentOf(tx: Transaction, account: number, projections: r
   })
 }
 
-/** Clears a projection and applies every event again. Errors: the store's, `seal-broken`. */
+/** Clears a projection and replays every event. Errors: storage errors, `seal-broken`. */
 export async function rebuild(
   storage: Transactor,
   account: number,
@@ -79,7 +79,7 @@ export async function rebuild(
   }
 }
 
-/** Notes that an account's projections stand at their present versions (a new, empty account). */
+/** Marks a new, empty account's projections as up to date. */
 export async function markCurrent(storage: Transactor, account: number, projections: readonly Projection[]): Promise<void> {
   await storage.transaction(async (tx) => {
     for (const projection of projections) await tx.run(saveState, [account, projection.name, projection.version, null])

@@ -1,8 +1,8 @@
-/** Where chains end once events behind a moment are taken out of the log. What is here must have been named. */
+/** Truncates chains when future-dated events are removed. The digest index must be up to date. */
 import type { Did } from '../contract/ids.ts'
 import type { Transaction } from '../ports/storage.ts'
 
-/** Chains as they were before, and parts of them, by their local numbers. */
+/** Chain segments as they were before truncation, by local id. */
 export type EndedChains = ReadonlyMap<number, { did: Did; cut: number | null }>
 interface ChainRow {
   id: number
@@ -18,7 +18,7 @@ const selectBytes = `SELECT coalesce(sum(length(k.sealed)), 0) AS bytes FROM eve
   JOIN chunk k ON k.id BETWEEN (e.account << 40) + (e.position << 10) AND (e.account << 40) + (e.position << 10) + 1023
   WHERE e.account = ? AND e.device = ? AND e.milliseconds > ?`
 
-/** Ends each chain at its newest event that is no later than `latest`; one without such an event is there no more. */
+/** Truncates each chain to its last event at or before `latest`. Deletes chains that become empty. */
 export async function endChains(tx: Transaction, account: number, latest: number): Promise<EndedChains> {
   const rows = await tx.all<ChainRow>('SELECT id, did, cut, milliseconds FROM device WHERE account = ?', [account])
   for (const { id } of rows.filter(({ milliseconds }) => milliseconds > latest)) {
@@ -26,7 +26,7 @@ export async function endChains(tx: Transaction, account: number, latest: number
       selectEnd,
       [account, id, latest],
     )
-    // their numbers are given out anew
+    // These sequence numbers will be reused.
     await tx.run('DELETE FROM event_seq WHERE account = ? AND device = ? AND seq > ?', [account, id, end?.seq ?? 0])
     const late = await tx.get<{ bytes: number }>(selectBytes, [account, id, latest])
     if (end)
@@ -43,7 +43,7 @@ export async function endChains(tx: Transaction, account: number, latest: number
 const selectLone = `SELECT id, parent FROM device d WHERE account = ? AND parent IS NOT NULL
   AND NOT EXISTS (SELECT 1 FROM device o WHERE o.account = d.account AND o.parent = d.parent AND o.id <> d.id) LIMIT 1`
 
-/** Where of a fork one tail alone is left there is none: what {@link forkChain} had parted becomes one chain again. */
+/** Undoes {@link forkChain} for forks with only one branch left. */
 export async function joinTails(tx: Transaction, account: number): Promise<void> {
   for (;;) {
     const lone = await tx.get<{ id: number; parent: number }>(selectLone, [account])

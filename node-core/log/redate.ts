@@ -1,7 +1,7 @@
 /**
- * Saying anew what was signed while a clock was ahead (PROTOCOL.md, Events). Times grow along causes: what is dated far ahead
- * is the end of a log, and the rest is sound without it. So it is taken out, and this node's device says it again as of now.
- * That goes for what other devices gave this node as well: nobody else took it, and they may never come again.
+ * Re-signs events created while a clock was ahead (PROTOCOL.md, Events). Timestamps increase along dependencies, so
+ * future-dated events form a suffix that can be removed safely. This device then appends them again at the current time.
+ * Other devices' events are included, because no other node accepted them and their authors may never reconnect.
  */
 import { VivimError } from '../contract/errors.ts'
 import { type EventType, eventTypes } from '../contract/events.ts'
@@ -20,12 +20,12 @@ import { endOfPeriod } from './run.ts'
 import { isAuthority, settleCuts } from './stored-authority.ts'
 
 export interface RedateDeps {
-  /** Milliseconds: what is dated later is said anew, but for what lies in the same five minutes. */
+  /** Epoch milliseconds. Events after the five-minute period containing this time are re-signed. */
   latest: number
   /** This node's device. */
   signer: { did: Did; sealer: Sealer }
   random: RandomBytes
-  /** Appends an event of that device to the log; answers its id. */
+  /** Appends an event as this device and returns its id. */
   say(change: { type: EventType; chunks: SealedChunk[] }): Promise<Uint8Array>
 }
 interface LateEvent {
@@ -49,25 +49,25 @@ const selectFirst =
   'SELECT position, id, device, seq, type FROM event WHERE account = ? AND milliseconds > ? AND device = ? AND seq = 1'
 
 /**
- * Answers how many events were taken out. All happens in one transaction, however long: what a person wrote is in the log at
- * every moment. Projections are marked to be made anew. Errors: those of an append, `seal-broken`.
+ * Returns the number of events removed. Uses one transaction, however long, so that user data is never absent from the log.
+ * Marks projections for rebuild. Errors: as for `append`, and `seal-broken`.
  */
 export async function reSign(tx: Transaction, account: number, parts: RedateDeps): Promise<number> {
   const { signer, say } = parts
-  // there every chain has a signature to end with
+  // Every chain has a signed event at the end of a period.
   const latest = endOfPeriod(parts.latest)
   if (!(await tx.get('SELECT 1 FROM device WHERE account = ? AND milliseconds > ?', [account, latest]))) return 0
   await noteNames(tx, account)
   const top = (await tx.get<{ named: number }>('SELECT named FROM account WHERE id = ?', [account]))?.named ?? 0
   const chains = await endChains(tx, account, latest)
-  // version 0 is no projection's
+  // No projection has version 0, so this forces a rebuild.
   await tx.run('UPDATE projection SET version = 0, position = NULL WHERE account = ?', [account])
   const places: Places = new Map()
   let count = 0
   const again = async (event: LateEvent): Promise<void> => {
     const { did, cut = null } = chains.get(event.device) ?? {}
     const own = did === signer.did
-    // each device speaks of others for itself, and a fork is found again where there still is one
+    // Skip other devices' authority events, and fork reports: a remaining fork is detected again.
     const speaks = !isAuthority(event.type) || (own && event.type !== 'device.forked')
     const chunks = speaks && (cut === null || event.seq <= cut) ? await chunksOf(tx, account, event, own, places, parts) : []
     await drop(tx, account, event)
@@ -78,7 +78,7 @@ export async function reSign(tx: Transaction, account: number, parts: RedateDeps
     let part = 0
     places.set(hexOf(event.id), { id, parts: chunks.map((chunk) => chunk && part++) })
   }
-  // a chain begins with its grant, whatever had come here before it
+  // The grant must be the chain's first event, regardless of log position.
   const first = await tx.get<LateEvent>(selectFirst, [account, latest, ownIn(chains, signer.did)])
   if (first) await again(first)
   for (let from = 0; ; ) {
@@ -97,7 +97,7 @@ export async function reSign(tx: Transaction, account: number, parts: RedateDeps
 
 const ownIn = (chains: EndedChains, device: Did): number | null => [...chains].find(([, { did }]) => did === device)?.[0] ?? null
 
-/** An event's parts, ready to be said again. Those of this device stay as they are, but for those that name what is gone. */
+/** Prepares an event's chunks for re-signing. This device's chunks are reused unless they reference events. */
 async function chunksOf(
   tx: Transaction,
   account: number,
@@ -112,14 +112,14 @@ async function chunksOf(
     else if (own && !naming.includes(type)) chunks.push({ digest, size, sealed })
     else {
       const value = await renamed(tx, account, type, valueIn(openChunk(account, digest, sealed, sealer)), places)
-      // another node may say the same: a tombstone finds each by a digest of its own
+      // Use a fresh salt: another node may re-sign the same content, and tombstones need distinct digests.
       chunks.push(sealChunk(account, chunkOf(encodeValue(value), random), sealer))
     }
   }
   return chunks
 }
 
-/** Types whose parts name events. */
+/** Event types whose payloads reference other events. */
 const naming: readonly EventType[] = ['imports.vouched', 'device.revoked']
 
 async function renamed(tx: Transaction, account: number, type: EventType, value: unknown, places: Places): Promise<unknown> {

@@ -1,4 +1,4 @@
-/** Parts whose bytes were not here when their events came: what is awaited, and what becomes of one that comes. */
+/** Tracks chunks that were missing when their events arrived, and applies them once received. */
 import { isVivimError } from '../contract/errors.ts'
 import { type EventType, eventTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
@@ -18,24 +18,24 @@ const selectAwaited = `SELECT k.id, k.digest FROM chunk_awaited a JOIN chunk k O
   -- a projection that is made anew awaits everything until it has met the tombstones
   AND NOT EXISTS (SELECT 1 FROM projection p WHERE p.account = ? AND (p.position IS NOT NULL OR p.version = 0))
   ORDER BY a.chunk LIMIT ?`
-/** Counting ends here. */
+/** Cap on the count of missing chunks. */
 const MANY = 1000
 const countAwaited = `SELECT count(*) AS count FROM (SELECT 1 FROM chunk_awaited WHERE chunk BETWEEN ? AND ? LIMIT ${MANY})`
 
-/** Digests of awaited parts behind a local number, at most `limit`, with theirs. */
+/** Keys and digests of up to `limit` missing chunks after the key `after`. */
 export const awaitedChunks = (reader: Reader, account: number, after: number, limit: number) =>
   reader.all<{ id: number; digest: Uint8Array }>(selectAwaited, [...chunksOfAccount(account), after, account, limit])
 
-/** How many parts are awaited, up to a thousand. */
+/** Counts missing chunks, up to 1,000. */
 export const awaitedCount = async (reader: Reader, account: number): Promise<number> =>
   (await reader.get<{ count: number }>(countAwaited, chunksOfAccount(account)))?.count ?? 0
 
-// one part may stand in several events, and its bytes in some of them
+// Several events may share a chunk. Prefer a row that has the bytes.
 const selectNamed = `SELECT k.digest, k.sealed FROM chunk_name n JOIN chunk k ON k.id = n.chunk
   WHERE n.account = ? AND n.digest = ? ORDER BY k.sealed IS NULL LIMIT 1`
 const selectUnnamed = 'SELECT digest, sealed FROM chunk WHERE id BETWEEN ? AND ? AND digest = ?'
 
-/** The bytes of a part as it was signed; undefined where they are not here. Errors: `seal-broken`, `event-chunks`. */
+/** A chunk's plaintext bytes, or undefined if missing. Errors: `seal-broken`, `event-chunks`. */
 export async function chunkBytes(
   reader: Reader,
   account: number,
@@ -74,10 +74,7 @@ const selectEvent = `SELECT e.position, e.id, d.did, a.did AS owner, e.device, e
   JOIN device d ON d.account = e.account AND d.id = e.device JOIN account a ON a.id = e.account
   WHERE k.id = ? AND EXISTS (SELECT 1 FROM chunk_awaited w WHERE w.chunk = k.id)`
 
-/**
- * Stores the bytes of awaited parts, and applies what they say. Answers how many it took; what is not awaited, or is no
- * part of its event's type, is left alone. Error: `quota-exceeded`.
- */
+/** Stores and applies missing chunks, and returns how many. Ignores unrequested or invalid ones. Error: `quota-exceeded`. */
 export async function refill(
   storage: Transactor,
   account: number,
@@ -100,7 +97,7 @@ async function refillOne(
   projections: readonly Projection[],
   bytes: Uint8Array,
 ): Promise<boolean> {
-  // a rebuild may have passed its event
+  // A running rebuild may already be past this chunk's event.
   if ((await currentOf(tx, account, projections)).length < projections.length) return false
   let taken = false
   for (const chunk of await chunksNamed(tx, account, [digestOf(bytes)])) {
@@ -137,7 +134,7 @@ async function refillAt(
   return true
 }
 
-/** Undefined where the bytes are no part. */
+/** Returns undefined for a malformed chunk. */
 function attempt(read: () => unknown): unknown {
   try {
     return read()

@@ -1,27 +1,25 @@
 /**
- * Which signatures of received events are looked at (PROTOCOL.md, Events). Each event names the one before it by its hash:
- * a device that signed the newest one of a run has said all of them. So of each run one signature is worked out, and the
- * others, which nobody looked at, are not kept.
- *
- * Invariant: in each {@link endOfPeriod period} the last event of a device has its signature. So a log may end there, and what was
- * before it is proved as well as before.
+ * Verifies one signature per run of consecutive events (PROTOCOL.md, Events). Each event includes its predecessor's hash, so
+ * the last signature authenticates the whole run. Unverified signatures are discarded.
+ * Invariant: a device's last event in each {@link endOfPeriod period} keeps its signature, so a log truncated there is still
+ * verifiable.
  */
 import type { ReadyEvent } from './accept-check.ts'
 import { hexOf } from './chain.ts'
 import { limits, verifyEnvelopeAside } from './envelope.ts'
 import { isAuthority } from './stored-authority.ts'
 
-/** The last millisecond of the five minutes, counted from 1970 on, in which a moment lies. */
+/** The last millisecond of the epoch-aligned five-minute period containing a time. */
 export const endOfPeriod = (milliseconds: number): number =>
   milliseconds - (milliseconds % limits.clockAheadMs) + limits.clockAheadMs - 1
 
 /**
- * Works out, elsewhere than in this thread, what the events' `proof` says: by the signature of the newest event of each run
- * or, where that does not hold, of the one before it. What says who may sign is always looked at by itself, and so are
- * the last event of a period; those that are `barred` are not to be stored, and prove nothing.
+ * Sets each event's `proof`, using the thread pool. Checks the last signature of each run and steps back while it is
+ * invalid. Authority events and each period's last event are always checked individually. `barred` events will not be
+ * stored, so they authenticate no others.
  */
 export async function prove(events: readonly ReadyEvent[], barred: ReadonlySet<ReadyEvent> = new Set()): Promise<void> {
-  // by the event that it names: where a chain was forked, two tails may come mixed
+  // Keyed by predecessor id, because the branches of a fork may be interleaved.
   const followers = new Map<string, ReadyEvent>()
   const backwards = events.toReversed()
   for (const event of backwards) {
@@ -50,6 +48,6 @@ async function proveAlone({ proof, signed }: ReadyEvent): Promise<void> {
 const continues = ({ signed: { envelope: before } }: ReadyEvent, { signed: { envelope } }: ReadyEvent): boolean =>
   envelope.device === before.device && envelope.seq === before.seq + 1
 
-/** Whether each of the events that is to be stored stands in a run of theirs that ends in a signature that was looked at. */
+/** Whether every event belongs to a run, within the set, that ends in a checked signature. */
 export const provesItself = (events: ReadonlySet<ReadyEvent>): boolean =>
   [...events].every(({ proof: { own, next } }) => own || (next !== undefined && events.has(next)))

@@ -1,6 +1,6 @@
 /**
- * A chain that was forked, as it is stored: the part before the fork, and a part for each event that follows there. Which
- * parts there are, and what each is called, follows from the set of events alone.
+ * Stores a forked chain as segments: one before the fork and one per branch. Segments and their ids are independent of
+ * arrival order.
  */
 import type { Sealer } from '../ports/sealer.ts'
 import type { Transaction } from '../ports/storage.ts'
@@ -20,10 +20,7 @@ const selectAt = `SELECT e.id, e.position, e.milliseconds, e.counter FROM event_
 const selectNext = 'SELECT max(id) AS most FROM device WHERE account = ?'
 const nobody: EventRow = { id: new Uint8Array(), position: 0, milliseconds: 0, counter: 0 }
 
-/**
- * Makes the part that begins with an event, which forks its device's chain and is about to be stored. What is known of
- * devices must have been saved before; answers it as it stands then.
- */
+/** Creates the segment for a forking event that is about to be stored. Save device state first. Returns the reloaded chains. */
 export async function forkChain(
   tx: Transaction,
   account: number,
@@ -46,7 +43,7 @@ export async function forkChain(
   return await loadChains(tx, account, sealer, undefined)
 }
 
-/** Adds the row of a part that begins with an event that is about to be stored. Its place is saved with its events. */
+/** Inserts an empty segment. Its position is saved with its first event. */
 async function addPart(
   tx: Transaction,
   account: number,
@@ -58,10 +55,7 @@ async function addPart(
   await tx.run(insertPart, [account, id, did, part, parent.id, seq, seq - 1, head, 0, milliseconds, counter, 0])
 }
 
-/**
- * Cuts a part in two behind its event of number `seq`, which may be the one before its first where that is 1. What came
- * behind becomes a part of its own, with all parts that follow it.
- */
+/** Splits a segment after `seq` (0 for a fork at the start). Later events and child segments move to a new segment. */
 async function splitPart(tx: Transaction, account: number, device: StoredDevice, seq: number): Promise<void> {
   await noteNames(tx, account)
   const at = async (number: number) => (await tx.get<EventRow>(selectAt, [account, device.id, number])) ?? nobody

@@ -1,7 +1,4 @@
-/**
- * What the store keeps of who may sign: where the events stand that say so, and up to which event each device's chain
- * counts. Both in the transaction that stores the events.
- */
+/** Persists the positions of authority events and each device's cutoff, in the transaction that stores the events. */
 import { authorityTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
@@ -12,7 +9,7 @@ import { chunkAt } from './chunk-place.ts'
 import { type Envelope, parseEnvelope } from './envelope.ts'
 import { noteNames, positionNamed } from './names.ts'
 
-/** One event that says something of devices, with the value of its part. */
+/** An authority event with its decoded payload. */
 export interface Said {
   id: Uint8Array
   position: number
@@ -21,10 +18,10 @@ export interface Said {
 }
 
 const types: readonly string[] = authorityTypes
-/** Whether events of a type are among those that {@link saidOf} reads. */
+/** Whether an event type concerns the account's devices or root keys. */
 export const isAuthority = (type: string): boolean => types.includes(type)
 
-/** Notes where such an event stands. */
+/** Records an authority event's position. */
 export const notePlace = (tx: Transaction, account: number, position: number): Promise<unknown> =>
   tx.run('INSERT INTO authority (account, position) VALUES (?, ?)', [account, position])
 
@@ -36,7 +33,7 @@ interface Row {
 const selectSaid = `SELECT e.id, e.position, e.envelope FROM authority a JOIN event e ON e.account = a.account AND e.position = a.position
   WHERE a.account = ? ORDER BY a.position`
 
-/** Every event of an account that says something of its devices, as they came. There are few. Errors: `seal-broken`, `event-chunks`. */
+/** Reads an account's few authority events in log order. Errors: `seal-broken`, `event-chunks`. */
 export async function saidOf(reader: Reader, account: number, sealer: Sealer): Promise<Said[]> {
   const said: Said[] = []
   for (const { id, position, envelope } of await reader.all<Row>(selectSaid, [account])) {
@@ -50,7 +47,7 @@ export async function saidOf(reader: Reader, account: number, sealer: Sealer): P
   return said
 }
 
-/** Who may sign, by what was said. */
+/** Builds the authorization state from authority events. */
 export function authorityFrom(owner: Did, said: readonly Said[]): Authority {
   const authority = newAuthority(owner)
   for (const one of said) if (one.value !== undefined) note(authority, one, one.value)
@@ -64,10 +61,7 @@ interface DeviceRow {
   cut: number | null
 }
 
-/**
- * Works out anew where each device's chain is cut. Where events are void now that counted before, projections are marked
- * to be made anew. Answers whether there were such.
- */
+/** Recomputes every device's cutoff. If valid events became void, marks projections for rebuild and returns true. */
 export async function settleCuts(tx: Transaction, account: number, sealer: Sealer): Promise<boolean> {
   const owner = await tx.get<{ did: Did }>('SELECT did FROM account WHERE id = ?', [account])
   if (!owner) return false
@@ -81,12 +75,12 @@ export async function settleCuts(tx: Transaction, account: number, sealer: Seale
     await tx.run('UPDATE device SET cut = ? WHERE account = ? AND id = ?', [after, account, id])
     voided ||= after !== null && after < Math.min(seq, before ?? seq)
   }
-  // version 0 is no projection's: it is rebuilt without the void events
+  // No projection has version 0, so this forces a rebuild without the void events.
   if (voided) await tx.run('UPDATE projection SET version = 0, position = NULL WHERE account = ?', [account])
   return voided
 }
 
-/** The number of the last event that stands: one less than the cut's where another event has that number here. */
+/** The last valid sequence number: one below the cutoff if a different event is stored at that number. */
 async function numberOf(
   tx: Transaction,
   account: number,

@@ -1,4 +1,4 @@
-/** The log's own tables. Positions are local to this store; what orders events between devices is in their envelopes. */
+/** The log's tables. Positions are local to this store; envelopes define the order across devices. */
 export const logMigration = `
 -- One row per account of this node. Invariant: its keys are in the keychain under the same DID, or recovery is needed.
 CREATE TABLE account (

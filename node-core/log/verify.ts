@@ -1,7 +1,6 @@
 /**
- * Verification of a whole log from its bytes alone: what a stranger who holds the envelopes could check, plus, with
- * the keys, every payload. Pure but for reading; trusts nothing that a projection says, nor the columns beside an
- * envelope, which projections are made from.
+ * Read-only verification of a whole log: signatures, chains and payloads. Trusts only the envelopes, not projections or
+ * denormalized columns.
  */
 import { type ErrorCode, isVivimError, VivimError } from '../contract/errors.ts'
 import { type EventType, eventTypes, isTombstone } from '../contract/events.ts'
@@ -16,11 +15,11 @@ import { eventIdOf } from './cid.ts'
 import { parseEnvelope, type SignedEnvelope } from './envelope.ts'
 import { isAuthority } from './stored-authority.ts'
 
-/** What a verification found. `problems` is empty for a sound log; the first thousand are kept. */
+/** The verification result. At most 1,000 problems are kept. */
 export interface Verification {
   events: number
   chunks: number
-  /** Chunks that are gone under a tombstone that names them, or of what is void. */
+  /** Chunks that are legitimately absent: tombstoned, or part of a void event. */
   dropped: number
   problems: Problem[]
 }
@@ -47,9 +46,9 @@ interface ChunkRow {
   digest: Uint8Array
   sealed: Uint8Array | null
 }
-/** Where a run began whose events no signature has proved yet, by the id of the newest of them: what follows that one may. */
+/** The start of each run not yet covered by a signature, keyed by the id of its latest event. */
 type Unproved = Map<string, { position: number; event: string }>
-/** What the walk remembers of payloads: those that are gone, and those that tombstones name. */
+/** Missing chunks, and the chunks listed in tombstones. */
 interface Payloads {
   missing: Map<string, { position: number; made: { id: Uint8Array; device: Did; seq: number } }>
   named: Set<string>
@@ -63,7 +62,7 @@ const selectChunks = 'SELECT part, digest, sealed FROM chunk WHERE id BETWEEN ? 
 const selectStray = `SELECT count(*) AS stray FROM chunk k WHERE k.id BETWEEN ? AND ?
   AND NOT EXISTS (SELECT 1 FROM event e WHERE e.account = k.account AND e.position = k.position)`
 
-/** Walks an account's log. Long; tells `onProgress` now and then how many events it has checked. */
+/** Verifies an account's log. Slow; reports the number of checked events to `onProgress`. */
 export async function verifyLog(
   reader: Reader,
   account: { id: number; did: Did },
@@ -93,7 +92,7 @@ export async function verifyLog(
     onProgress?.(result.events)
   }
   for (const [digest, { position, made }] of payloads.missing) {
-    // what a revoked device said above its cut is void, and so is what it dropped of that: its tombstone need not be here
+    // A void event may lack chunks without a tombstone, since the tombstone would be void too.
     if (payloads.named.has(digest) || !stands(chains.authority, made)) result.dropped++
     else
       report({
@@ -111,7 +110,7 @@ export async function verifyLog(
   return result
 }
 
-/** Everything wrong with one event. What can be gone on from is, so that one fault is not reported for all that follow it. */
+/** Yields every problem with one event. Advances the chain where possible, so that one fault does not cascade. */
 function* faultsOf(
   account: number,
   row: EventRow,
@@ -146,7 +145,7 @@ function* faultsOf(
   try {
     const alone = signed.sig.length > 0 || isAuthority(envelope.type)
     grant = checkNext(chains, signed, values[0], { carried: true, ...(alone ? {} : { verified: true }) })
-    // it names the one before it, and so on: what it signs is all of them
+    // Through the hash chain, a signature covers all earlier events of the run.
     const before = hexOf(envelope.prev ?? new Uint8Array())
     const begun = unproved.get(before) ?? { position: row.position, event: eventIdOf(row.id) }
     unproved.delete(before)
@@ -189,7 +188,7 @@ function openAll(account: number, signed: SignedEnvelope, chunks: readonly Chunk
   })
 }
 
-/** A log that was cut short at its end is sound in itself: only the record of its newest events tells. */
+/** Compares chains with their recorded heads, the only way to detect a truncated log. */
 async function headFaults(reader: Reader, account: number, { heads, forked, events }: Chains): Promise<string[]> {
   const rows = await reader.all<{ did: Did; seq: number; head: Uint8Array; closed: number }>(selectHeads, [account])
   const faults: string[] = []
@@ -202,7 +201,7 @@ async function headFaults(reader: Reader, account: number, { heads, forked, even
   }
   return faults
 }
-// of a chain that was forked, a part that others follow ends before the chain does
+// A segment with children is `closed`: it ends before its chain does.
 const selectHeads = `SELECT did, seq, head, EXISTS (SELECT 1 FROM device p WHERE p.account = d.account AND p.parent = d.id) AS closed
   FROM device d WHERE account = ?`
 

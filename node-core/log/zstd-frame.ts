@@ -1,10 +1,10 @@
-/** What a Zstandard frame says of itself (RFC 8878, 3.1.1.1). */
+/** Parses Zstandard frame headers (RFC 8878, 3.1.1.1). */
 
 const magic = [0x28, 0xb5, 0x2f, 0xfd]
-/** A frame that claims more is given memory as it grows. */
+/** Larger declared sizes are not preallocated. */
 const most = 64 * 1024 * 1024
 
-/** Bytes that a frame holds; undefined where it does not say, is no frame, or says more than {@link most}. */
+/** The declared content size; undefined if it is absent, invalid or above {@link most}. */
 export function contentSize(frame: Uint8Array): number | undefined {
   if (magic.some((byte, i) => frame[i] !== byte)) return undefined
   const descriptor = frame[4] ?? 0

@@ -5,20 +5,17 @@
 import type { BlobId, Did } from '../contract/ids.ts'
 
 export interface Blobs {
-  /**
-   * Stores a stream durably, one copy for equal bytes of one account, and answers its id, its size in bytes, and the
-   * bytes on disk that it took: 0 where it was there already.
-   */
+  /** Stores a stream durably, deduplicated per account. Returns its id, size and added disk bytes (0 for a duplicate). */
   put(account: Did, bytes: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<{ id: BlobId; size: number; added: number }>
   /** Size in bytes, or undefined where this account has no such blob. */
   size(account: Did, id: BlobId): Promise<number | undefined>
-  /** The bytes from `start` up to but without `end`; every frame is authenticated before it is handed on. */
+  /** Reads the range [start, end). Each frame is authenticated before it is yielded. */
   read(account: Did, id: BlobId, range?: { start: number; end: number }, signal?: AbortSignal): AsyncIterable<Uint8Array>
-  /** Removes the bytes; absent already is fine. */
+  /** Deletes a blob. Idempotent. */
   delete(account: Did, id: BlobId): Promise<void>
   /**
-   * Removes what is not among `keep` and was last put before `before` (milliseconds since 1970), for as long as
-   * `goOn` says so. Answers how many.
+   * Deletes blobs not in `keep` that were last stored before `before` (epoch milliseconds), while `goOn` returns true.
+   * Returns the count.
    */
   sweep(account: Did, keep: ReadonlySet<BlobId>, before: number, goOn?: () => boolean): Promise<number>
   /** Bytes on disk of one account. */

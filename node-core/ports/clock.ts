@@ -1,4 +1,4 @@
-/** Time and chance, so that tests own both. Adapters: `adapters/clock.ts` (the machine's), `tests/kit/clock.ts` (a test's). */
+/** Injectable time and randomness. Implementations: `adapters/clock.ts` and `tests/kit/clock.ts`. */
 export interface Clock {
   /** Milliseconds since 1970-01-01T00:00Z. */
   now(): number

@@ -1,11 +1,11 @@
-/** The search index as those see it who have something to be found: written inside their own transaction. */
+/** The write side of the search index. Runs inside the caller's transaction. */
 import type { Transaction } from './storage.ts'
 
-/** What a document is, beyond the roles of messages (0 to 3). */
+/** Document kinds in addition to the message roles (0 to 3). */
 export const documentRoles = { title: 4, note: 5 } as const
 
 export interface SearchDocument {
-  /** The conversation's local number; 0 for a note on its own. */
+  /** Local conversation id; 0 for a standalone note. */
   conversation: number
   /** The document's number inside its conversation; never used twice. */
   ordinal: number

@@ -1,7 +1,7 @@
-/** Where the importer hands over what it reads: the library's side of an import. */
+/** The interface through which the importer writes to the library. */
 import type { Conversation, Source } from '../contract/content.ts'
 
-/** What a person had said of a conversation, out of an export of this product. */
+/** The user's edits, tags and notes, read from a VIVIM export. */
 export interface PersonalRecord {
   conversation?: { source: Source; key: string }
   edits?: { title?: string; archived?: boolean; starred?: boolean }
@@ -18,7 +18,7 @@ export interface PersonalRecord {
   }[]
 }
 
-/** What has become of the conversations of an import, by the store's own count. */
+/** Import totals as counted by the store. */
 export interface IntakeCounts {
   conversations: { imported: number; updated: number; unchanged: number }
   /** Messages that were new. */
@@ -26,28 +26,28 @@ export interface IntakeCounts {
   documents: number
 }
 
-/** A stored conversation as far as a format may need it to find its place in: its messages without what they say. */
+/** A stored conversation's structure without content, used to merge new messages into it. */
 export interface KeptThread {
   key: string
   messages: readonly KeptMessage[]
 }
 export interface KeptMessage {
   id: string
-  /** As the provider or the format named it; null for a root. */
+  /** The parent's id in the source format; null for a root. */
   parent: string | null
   /** Milliseconds since 1970. */
   time?: number
 }
 
 export interface Intake {
-  /** Takes a conversation; it is stored with the next batch. Waits while too much is on its way. */
+  /** Queues a conversation for the next batch. Applies backpressure. */
   add(conversation: Conversation): Promise<void>
   personal(record: PersonalRecord): Promise<void>
-  /** Stored threads put together by us, of one source, that hold one of these messages; shown ones only. */
+  /** Visible inferred threads from `source` that contain any of these messages. */
   holding(source: Source, messages: readonly string[]): Promise<KeptThread[]>
-  /** Resolves when all that was taken is durable. */
+  /** Resolves when everything queued is durable. */
   flush(): Promise<void>
   counts(): Promise<IntakeCounts>
-  /** After a failure: drops what was not sent yet, and resolves when nothing is on its way any more. */
+  /** After a failure, drops queued items and waits for in-flight writes. */
   abandon(): Promise<void>
 }

@@ -1,13 +1,11 @@
 /**
- * Where the secrets that open a store are kept while the node is not running.
- * Acceptance suite: `tests/acceptance/keychain.ts`.
+ * Persistent storage for the secrets that unlock a store. Acceptance suite: `tests/acceptance/keychain.ts`.
  * Errors: `keychain-unavailable` (no backend, locked), `keychain-wrong-passphrase`, `keychain-corrupt`.
- *
- * Invariant: `get` answers undefined only when the backend positively said that it has no such entry; a backend
- * that cannot answer throws. Callers never make a new key over an existing store on undefined alone.
+ * Invariant: `get` returns undefined only if the backend confirms that the entry is absent; otherwise it throws. Undefined
+ * alone never justifies generating a new key for an existing store.
  */
 export interface Keychain {
-  /** For people: `Secret Service`, `macOS Keychain`, `Windows Credential Manager`, `passphrase file`. */
+  /** Display name: `Secret Service`, `macOS Keychain`, `Windows Credential Manager` or `passphrase file`. */
   readonly name: string
   get(entry: string): Promise<Uint8Array | undefined>
   /** Durable when it resolves. At most 2 KiB: the smallest limit among the backends. */
@@ -18,18 +16,17 @@ export interface Keychain {
 /** The system's keychain, or a key file that a passphrase opens. */
 export type KeysPlace = 'os' | 'file'
 
-/** A keychain that can be brought to another place while a node works with it. */
+/** A keychain that can switch backends while the node runs. */
 export interface MovableKeychain extends Keychain {
   readonly place: KeysPlace
-  /** Both are filled with zeros. Errors: `keychain-wrong-passphrase`, `keychain-unavailable` where no passphrase of ours seals it. */
+  /** Zeroes both arguments. Errors: `keychain-wrong-passphrase`; `keychain-unavailable` if no key file is in use. */
   changePassphrase(current: Uint8Array, next: Uint8Array): Promise<void>
-  /** Error: `keychain-wrong-passphrase`. Where no passphrase of ours seals it: `keychain-unavailable`. */
+  /** Errors: `keychain-wrong-passphrase`; `keychain-unavailable` if no key file is in use. */
   checkPassphrase(passphrase: Uint8Array): Promise<void>
   /**
-   * Writes everything to the new place, reads it back, goes over to it, and only then deletes it at the old one. What is cut
-   * off in between opens as before or as after.
-   * @param entries every name that the store may have put into the system's keychain, which cannot list them
-   * @param passphrase the new one for a key file, the present one to leave it; filled with zeros
+   * Copies all entries to the new backend, verifies them, switches over, then deletes the originals. Safe to interrupt.
+   * @param entries every possible entry name, because the system keychain cannot list them
+   * @param passphrase the passphrase of the key file being created or left; zeroed after use
    */
   moveTo(place: KeysPlace, entries: readonly string[], passphrase: Uint8Array): Promise<void>
 }

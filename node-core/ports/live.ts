@@ -1,12 +1,12 @@
-/** Live connections as features see them: each registers a channel, and every connection may use it. */
+/** WebSocket channels. Each feature registers a channel that any connection can use. */
 import type { Did } from '../contract/ids.ts'
 import type { Capability, SessionId } from '../contract/method.ts'
 
-/** Who is connected, as the door has proved it. */
+/** The authenticated caller of a connection. */
 export interface LiveCaller {
   readonly account: Did
   readonly session: SessionId
-  /** The device that proved itself; absent where the session came of a link. */
+  /** The authenticated device; absent for sessions created from a sign-in link. */
   readonly device?: Did
   readonly capabilities: readonly Capability[]
 }
@@ -17,51 +17,51 @@ export interface LiveLink {
   /** Aborted when the caller goes away, its session ends, or the node stops. */
   readonly signal: AbortSignal
   /**
-   * Sends a message of the channel (what JSON holds, and bytes). Nothing waits: a connection that has too much unsent is
-   * closed, and its caller catches up when it comes again. One object sent to many is encoded once: do not change it.
+   * Sends JSON values and bytes without blocking. A connection with too large a backlog is closed and catches up on
+   * reconnect. Do not mutate `payload`: its encoding is cached across recipients.
    */
   send(payload: object, id?: number): void
   /** Resolves when what was sent has left this process, or the connection is gone. */
   drained(): Promise<void>
 }
 
-/** What a channel does for one connection. */
+/** A channel's handler for one connection. */
 export interface LiveEnd {
-  /** Messages come one at a time. What is thrown is answered as an `error` message; the connection stays. */
+  /** Called for one message at a time. A thrown error is sent as an `error` message and the connection stays open. */
   receive(payload: unknown, id: number | undefined): void | Promise<void>
-  /** The connection is gone. */
+  /** Called when the connection closes. */
   close?(): void
 }
 
-/** One kind of messages. */
+/** Handles one message type. */
 export interface LiveChannel {
-  /** As in the messages: lower-case letters and hyphens. */
+  /** The message `type`: lower-case letters and hyphens. */
   readonly type: string
-  /** What a caller needs for it. */
+  /** The capability required to use the channel. */
   readonly capability: Capability
   /** Called at a connection's first message of this kind. */
   open(link: LiveLink): LiveEnd
 }
 
-/** A connection to a node that this one follows, as one channel sees it. */
+/** One channel's view of an outgoing replication connection. */
 export interface FollowedLink {
   readonly account: number
   /** Aborted once the connection is gone. */
   readonly signal: AbortSignal
-  /** A number that no other message of the connection has. */
+  /** Returns a message id that is unique within the connection. */
   number(): number
-  /** Nothing waits: a connection that has too much unsent is closed, and another one opened. */
+  /** Never blocks. A connection with too large a backlog is closed and reopened. */
   send(payload: object, id?: number): void
 }
 
-/** What a channel does for one such connection. What is thrown closes it. */
+/** A channel's handler for one outgoing connection. Throwing closes the connection. */
 export interface FollowedEnd {
   receive(payload: unknown): void
-  /** The node did not take the message with this number, which may be another channel's. */
+  /** Called when the peer rejects a message. The id may belong to another channel. */
   refused(id: number): void
 }
 
-/** One kind of messages with nodes that this one follows. */
+/** Handles one message type on outgoing replication connections. */
 export interface FollowedChannel {
   readonly type: string
   open(link: FollowedLink): FollowedEnd

@@ -1,7 +1,7 @@
-/** What of an account’s conversations a device wants to hold, where it does not want everything. */
+/** Resolves partial-sync scopes to chunks. */
 import type { SyncScope } from '../contract/api/sync.ts'
 
 export interface Scopes {
-  /** The places (`log/chunk-place.ts`) of the parts of imports that lie in a scope, as of now. */
+  /** Keys (`log/chunk-place.ts`) of the imported chunks currently in scope. */
   partsIn(account: number, scope: SyncScope): Promise<ReadonlySet<number>>
 }

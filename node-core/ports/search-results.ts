@@ -1,11 +1,11 @@
-/** What search needs to know of what it found: the library answers. */
+/** Lets search filter and load its matches. Implemented by the library. */
 import type { Role, Source } from '../contract/content.ts'
 import type { ConversationId, ImportId, MessageId, NoteId, UnitId } from '../contract/ids.ts'
 
-/** Filters that only the library can decide. Absent ones hold for everything. */
+/** Filters evaluated by the library. An absent filter matches everything. */
 export interface FoundFilter {
   source?: readonly Source[] | undefined
-  /** Of messages the index knows the model itself; titles and notes are found where the conversation has it. */
+  /** The index filters messages by model itself. Titles and notes match if their conversation uses the model. */
   model?: readonly string[] | undefined
   project?: readonly string[] | undefined
   tag?: readonly string[] | undefined
@@ -15,7 +15,7 @@ export interface FoundFilter {
   import?: ImportId | undefined
   conversation?: ConversationId | undefined
 }
-/** A document as it stands now. */
+/** A matched document's current content. */
 export interface FoundDocument {
   conversation: { id: ConversationId; title: string | null; source: Source } | null
   kind: 'message' | 'title' | 'note'
@@ -24,15 +24,15 @@ export interface FoundDocument {
   role: Role | null
   time: number | null
   text: string
-  /** The unit in which `excerpt`, a piece of the text, stands. */
+  /** The unit that contains `excerpt`. */
   unitWith(excerpt: string): UnitId | undefined
 }
 export interface FoundTexts {
   /**
-   * Which conversations (by local number; 0: none) may be found; undefined where all may, which spares a look at every
-   * match. Error: `not-found` for a conversation that is not there.
+   * Returns a predicate over local conversation ids (0: no conversation), or undefined if everything matches. Error:
+   * `not-found` for an unknown conversation.
    */
   allowed(account: number, filter: FoundFilter): Promise<((conversation: number) => boolean) | undefined>
-  /** Undefined for a document that is gone by now. */
+  /** Undefined if the document has been deleted. */
   document(account: number, place: { conversation: number; ordinal: number; role: number }): Promise<FoundDocument | undefined>
 }

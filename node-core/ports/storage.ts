@@ -16,7 +16,7 @@ export interface Query {
   readonly parameters: readonly Value[]
 }
 
-/** Reading; a different type from writing, so that a reader cannot be handed to code that writes by mistake. */
+/** Read-only access. A separate type, so that it cannot be passed to code that writes. */
 export interface Reader {
   /** All rows. The caller names the row's shape, which its own migration defines. */
   all<Row>(sql: string, parameters?: readonly Value[]): Promise<Row[]>
@@ -28,11 +28,11 @@ export interface Reader {
 
 /** Inside a transaction: its own writes are visible to its reads. */
 export interface Transaction extends Reader {
-  /** Runs a statement that changes rows; answers how many, and the last integer key given. */
+  /** Runs a write statement. Returns the number of changed rows and the last inserted id. */
   run(sql: string, parameters?: readonly Value[]): Promise<{ changes: number; lastId: number }>
 }
 
-/** Writing. */
+/** Read-write access. */
 export interface Transactor extends Reader {
   /**
    * Runs `work` in one transaction: all of it becomes durable (synced to disk) before the promise resolves, or
@@ -42,16 +42,16 @@ export interface Transactor extends Reader {
 }
 
 /**
- * One step of the schema, run once in a transaction of its own. The composition root puts the slices' steps together
- * and numbers them without gaps; the first begins a store. A step that was released never changes.
- * Invariant: every table is STRICT; the adapter refuses a step that leaves another.
+ * A schema migration, run once in its own transaction. The composition root numbers migrations consecutively; the first
+ * creates the store. Released migrations never change.
+ * Invariant: every table is STRICT, which the adapter enforces.
  */
 export type Migration = { readonly version: number; readonly name: string } & (
   | { readonly sql: string }
   | { readonly run: (tx: Transaction) => Promise<void> }
 )
 
-/** Figures for status, doctor and quotas. */
+/** Statistics for status, diagnostics and quotas. */
 export interface StorageFacts {
   /** Bytes of all files of the store. */
   bytes: number
@@ -65,10 +65,10 @@ export interface StorageFacts {
 /** A whole store, opened for writing by the one process that holds its lock. */
 export interface Storage extends Transactor, AsyncDisposable {
   facts(): Promise<StorageFacts>
-  /** Every damage that the engine finds, as sentences; none means sound. Long on large stores. */
+  /** Runs the database integrity check and returns any problems. Slow on large stores. */
   check(signal?: AbortSignal): Promise<string[]>
-  /** Gives freed pages back to the disk and empties the write-ahead log, in steps that do not hold writers up. */
+  /** Releases free pages and truncates the write-ahead log, in steps that do not block writers. */
   shrink(signal?: AbortSignal): Promise<void>
-  /** Copies the store, consistent as of one moment, to a new file while it is in use. */
+  /** Writes a consistent snapshot to a new file while the store is in use. */
   copyTo(path: string, signal?: AbortSignal): Promise<void>
 }

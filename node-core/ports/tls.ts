@@ -1,4 +1,4 @@
-/** What the door needs to speak TLS: a certificate that changes while it listens. */
+/** A TLS key and certificate, which may be replaced while the server runs. */
 export interface TlsPair {
   /** PEM. */
   readonly key: string
@@ -6,11 +6,11 @@ export interface TlsPair {
 }
 export interface Tls {
   readonly pair: TlsPair
-  /** Which names and addresses it is for at present, in lower case; one may begin with `*.`. */
+  /** The host names and addresses currently covered, in lower case. May include `*.` wildcards. */
   readonly names: readonly string[]
-  /** Calls `changed` with every pair that comes after; nothing needs to be called off: it lasts as long as the node. */
+  /** Calls `changed` on each renewal, for the lifetime of the node. */
   follow(changed: (pair: TlsPair) => void): void
-  /** The root that people install on their machines; absent where the certificate comes from elsewhere. */
+  /** The root certificate for users to install; absent if the certificate was issued externally. */
   readonly root?: TlsRoot
 }
 export interface TlsRoot {

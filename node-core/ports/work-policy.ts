@@ -1,25 +1,25 @@
 /**
- * How much the node does by itself, as the machine has it at present: on battery, on a network that costs, about to sleep,
- * or because a person paused it. What a person asks for is never held back. Adapter: `features/admin/work-policy.ts`.
+ * Limits background work on battery, on metered networks, before sleep or while paused. User requests are never delayed.
+ * Implementation: `features/admin/work-policy.ts`.
  */
 
-/** `saving`: events go on, files and tidying wait. `paused`: nothing is begun. */
+/** `saving`: events sync, but file transfers and maintenance wait. `paused`: no work starts. */
 export type PaceLevel = 'normal' | 'saving' | 'paused'
 export interface PaceSet {
   readonly level: PaceLevel
-  /** Whether it exchanges with other nodes: a person may have paused that. */
+  /** False if the user paused sync. */
   readonly sync: boolean
 }
 
-/** `sync`: events to and from other nodes; `files`: what they name; `upkeep`: tidying that can wait. */
+/** `sync`: event exchange. `files`: file transfers. `upkeep`: maintenance. */
 export type PacedWork = 'sync' | 'files' | 'upkeep'
 
 export interface Pace {
   allows(work: PacedWork): boolean
-  /** Resolves when the work may be done, at once where it may be now, or when the signal aborts. */
+  /** Resolves as soon as the work is allowed or the signal aborts. */
   when(work: PacedWork, signal: AbortSignal): Promise<void>
-  /** Aborts when the work may not be done any more; aborted where it may not be now. */
+  /** Returns a signal that aborts as soon as the work is disallowed, possibly at once. */
   during(work: PacedWork): AbortSignal
-  /** Calls `listener` when other nodes should be asked at once: after a sleep, on another network. */
+  /** Calls `listener` when peers should be polled immediately: after sleep or a network change. */
   onLook(listener: () => void): void
 }
