@@ -13,12 +13,12 @@ jobs:
   tests:
     name: ${{ matrix.os }}, Node ${{ matrix.node }}
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 30
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, macos-15, windows-2025]
-        # What the machine brings; everything runs on the pinned Node either way.
+        # The system Node only starts the scripts; tests run on the pinned Node.
         node: [20, 24]
     steps:
       - run: git config --global core.autocrlf false
@@ -29,10 +29,8 @@ jobs:
       - if: runner.os == 'Linux'
         run: sh resources/scripts/ci-debian.sh
       - run: npm test
-        env:
-          # schedules of the sync simulator
-          SYNC_SCHEDULES: ${{ runner.os == 'Linux' && matrix.node == 24 && '10000' || '400' }}
+      - run: npm run test:full
       - run: npm run check
-      # Networks of a test's own take root, and are left out above.
+      # Network namespaces need root, so these tests were skipped above.
       - if: runner.os == 'Linux'
-        run: sudo env CI=true "PATH=$PATH" node resources/scripts/run.mjs test tests/e2e/local-network
+        run: sudo env CI=true "PATH=$PATH" node resources/scripts/run.mjs test tests/e2e/local-network tests/network

@@ -1,8 +1,9 @@
 // @ts-check
 // `npm run check`: format and lint, types of each environment, import layers, dead code, and the meta tests. Every
-// step runs, whatever the ones before it said.
+// step runs, even if another fails.
+import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { root, runNode, say } from './runtime.mjs'
+import { cache, root, runNode, say } from './runtime.mjs'
 
 const bin = (/** @type {string} */ path) => join(root, 'node_modules', path)
 const steps = {
@@ -19,11 +20,22 @@ const steps = {
 
 /** @returns {Promise<number>} the exit code: 1 when any step failed */
 export async function check() {
+  mkdirSync(cache, { recursive: true })
+  /** @type {string[]} */
   const failed = []
-  for (const [name, args] of Object.entries(steps)) {
-    say(`\n— ${name}`)
-    if ((await runNode(args)) !== 0) failed.push(name)
+  // Two workers take steps from one iterator. Each step's output is printed when it ends.
+  const queue = Object.entries(steps).values()
+  const work = async (/** @type {number} */ worker) => {
+    const log = join(cache, `check-${process.pid}-${worker}.log`)
+    for (const [name, args] of queue) {
+      const output = openSync(log, 'w')
+      if ((await runNode(args, { stdio: ['ignore', output, output] })) !== 0) failed.push(name)
+      closeSync(output)
+      say(`\n— ${name}\n${readFileSync(log, 'utf8').trimEnd()}`)
+      rmSync(log)
+    }
   }
+  await Promise.all([1, 2].map(work))
   say(failed.length ? `\nCheck failed: ${failed.join('; ')}.` : '\nCheck passed.')
   return failed.length ? 1 : 0
 }

@@ -1,6 +1,7 @@
 // @ts-check
-// What every npm script starts. Runs on any Node from 20 on with nothing installed: it installs and builds what is
-// missing, then goes on with the pinned Node. Usage: node run.mjs COMMAND [ARGUMENT…]
+// Entry point of every npm script. Runs on Node 20 or newer with nothing installed: it installs and builds what is
+// missing, then continues on the pinned Node. Usage: node run.mjs COMMAND [ARGUMENT…]
+import { randomInt } from 'node:crypto'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { ensureBuilt } from './build.mjs'
@@ -19,7 +20,17 @@ const commands = {
   },
   async test(args) {
     await ensureBuilt()
-    return await test(args)
+    return await test(args, { suite: 'quick' })
+  },
+  async 'test:full'(args) {
+    await ensureBuilt()
+    return await test(args, { suite: 'full' })
+  },
+  async 'test:soak'(args) {
+    await ensureBuilt()
+    const seed = process.env['VIVIM_TEST_SEED'] ?? String(randomInt(1_000_000))
+    say(`Repeat this run with VIVIM_TEST_SEED=${seed}`)
+    return await test(args, { environment: { VIVIM_SOAK: '1', VIVIM_TEST_SEED: seed } })
   },
   async 'test:desktop'(args) {
     await ensureBuilt()

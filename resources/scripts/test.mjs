@@ -1,61 +1,70 @@
 // @ts-check
-// `npm test`: every test, then what was left out and why, then the counts alone on the last line.
+// Runs a test suite, lists skipped tests with their reasons, and prints the counts on the last line.
 import { mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { cache, root, runNode } from './runtime.mjs'
 
 /** @typedef {import('../../tests/kit/counts-reporter.ts').Counts} Counts */
 
-/** Tests that look at a real browser, where a machine that others use too can be too slow for one look. */
+/** Browser tests, which can fail because the machine is busy. */
 const browsers = /^tests\/(e2e|desktop)\//
-/** More failures than these are no chance. */
-const mostFiles = 3
+/** If more files fail than this, none is retried. */
+const maxRetriedFiles = 3
 
 /**
- * @param {string[]} args handed on to vitest
- * @param {{ projects?: string[] }} [options]
+ * @param {string[]} args passed to vitest; a file filter among them overrides the suite
+ * @param {{ suite?: 'quick' | 'full', projects?: string[], environment?: Record<string, string> }} [options]
  * @returns {Promise<number>} the exit code
  */
-export async function test(args, { projects = ['unit', 'node'] } = {}) {
+export async function test(args, { suite, projects = ['unit', 'node'], environment } = {}) {
   mkdirSync(cache, { recursive: true })
   const chosen = projects.flatMap((project) => ['--project', project])
-  const first = await run([...chosen, ...args])
+  const variables = { ...environment, VIVIM_SUITE: suite && !hasFileFilter(args) ? suite : '' }
+  const first = await run([...chosen, ...args], variables)
   const ci = process.env['CI'] === 'true'
-  const again = ci ? secondLook(first.counts) : []
-  const second = again.length > 0 ? await run([...chosen, '--maxWorkers=1', ...again]) : undefined
-  const stood = second?.code === 0 && second.counts.failed === 0
+  const again = ci ? filesToRetry(first.counts) : []
+  const second = again.length > 0 ? await run([...chosen, '--maxWorkers=1', ...again], variables) : undefined
+  const recovered = second?.code === 0 && second.counts.failed === 0
   const { counts } = first
   for (const [reason, number] of Object.entries(counts.reasons)) {
-    console.log(`Left out: ${number} ${number === 1 ? 'test' : 'tests'}: ${reason}`)
+    console.log(`Skipped: ${number} ${number === 1 ? 'test' : 'tests'}: ${reason}`)
   }
   const incomplete = ci && process.platform === 'linux' && counts.skipped > counts.excused
-  if (incomplete) console.log('CI=true, where no test may be left out that could be run: this run has failed.')
-  for (const [file, names] of stood ? Object.entries(counts.failures) : [])
+  if (incomplete) console.log('This run failed: with CI=true, a test that could run must not be skipped.')
+  for (const [file, names] of recovered ? Object.entries(counts.failures) : [])
     for (const name of names) console.log(`Failed, and passed when its file was run again alone: ${file} > ${name}`)
-  const failed = stood ? 0 : counts.failed
+  const failed = recovered ? 0 : counts.failed
   console.log(`${counts.passed + counts.failed - failed} passed, ${failed} failed, ${counts.skipped} skipped`)
-  const code = stood ? 0 : first.code
+  const code = recovered ? 0 : first.code
   return code !== 0 ? code : failed > 0 || incomplete ? 1 : 0
 }
 
 /**
- * The files of a run's failures, where all of them are tests in a browser and few: these are run once more, alone.
- * Whatever else fails has failed.
+ * Whether an argument selects files, as opposed to being an option or an option's value.
+ * @param {string[]} args
+ */
+function hasFileFilter(args) {
+  return args.some((arg, index) => !arg.startsWith('-') && (/[/\\]|\.test/.test(arg) || !/^-[^=]*$/.test(args[index - 1] ?? '')))
+}
+
+/**
+ * The failed files, if they are few and all are browser tests. They are run once more, one at a time.
  * @param {Counts} counts
  */
-function secondLook({ failures, unhandled }) {
+function filesToRetry({ failures, unhandled }) {
   const files = Object.keys(failures)
-  return unhandled === 0 && files.length <= mostFiles && files.every((file) => browsers.test(file)) ? files : []
+  return unhandled === 0 && files.length <= maxRetriedFiles && files.every((file) => browsers.test(file)) ? files : []
 }
 
 /**
  * @param {string[]} args
+ * @param {Record<string, string>} variables
  * @returns {Promise<{ code: number, counts: Counts }>}
  */
-async function run(args) {
+async function run(args, variables) {
   const path = join(cache, `counts-${process.pid}.json`)
   const vitest = join(root, 'node_modules/vitest/vitest.mjs')
-  const code = await runNode([vitest, 'run', ...args], { more: { VIVIM_TEST_COUNTS: path } })
+  const code = await runNode([vitest, 'run', ...args], { more: { ...variables, VIVIM_TEST_COUNTS: path } })
   const counts = read(path)
   rmSync(path, { force: true })
   return { code, counts }

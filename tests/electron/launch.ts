@@ -1,6 +1,7 @@
 /** Starts the built app in the stand-in for Electron and drives it; see `launched.ts` for what a test gets. */
 import { join } from 'node:path'
 import { chromiumProgram } from '../kit/chromium.ts'
+import { compileCache } from '../kit/compile-cache.ts'
 import { pack, unpack } from './clone.ts'
 import { drivenBy, type Running, start, until } from './driven.ts'
 import { pagesAt } from './pages.ts'
@@ -28,7 +29,7 @@ export async function standIn({ storage = 'unavailable', languages = ['en-US'], 
   const setup: Setup = { program: await chromiumProgram(headless), storage, languages: [...languages], script }
   return {
     args: ['--disable-warning=ExperimentalWarning', '--import', register],
-    environment: { VIVIM_STAND_IN: JSON.stringify(setup) },
+    environment: { ...compileCache, VIVIM_STAND_IN: JSON.stringify(setup) },
   }
 }
 

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { verifyLog } from '../../node-core/log/verify.ts'
 import { rootOf } from './in-step.ts'
 import { dumpRows, dumpShown } from './library-dump.ts'
+import { sized } from './soak.ts'
 import type { TestStore } from './store.ts'
 import { type Family, makeFamily } from './sync-family.ts'
 import { idsOf, partsIn, runSchedule } from './sync-simulator.ts'
@@ -55,7 +56,7 @@ async function checkSchedule(family: Family, seed: number): Promise<void> {
  * they begin.
  */
 export function schedulesTest(half: 0 | 1): void {
-  const schedules = Number(process.env['SYNC_SCHEDULES'] ?? 400)
+  const schedules = Number(process.env['SYNC_SCHEDULES'] ?? sized(48, 10_000))
   const first = Number(process.env['SYNC_SEED'] ?? 1)
   const seeds = Array.from({ length: schedules }, (_, n) => first + n).filter((seed) => seed % 2 === half)
   const block = 250

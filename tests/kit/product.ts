@@ -8,6 +8,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
+import { compileCache } from './compile-cache.ts'
 import { writeQuickKeychain } from './quick-keychain.ts'
 
 const program = join(import.meta.dirname, '../../out/node/vivim.js')
@@ -85,6 +86,7 @@ export async function newMachine({ place = (line) => [...line], bare = false }: 
   for (const path of [home, runtime, temporary]) await mkdir(path, { mode: 0o700 })
   const { PATH = '', SystemRoot } = process.env
   const environment: Record<string, string> = {
+    ...compileCache,
     PATH,
     HOME: home,
     TMPDIR: temporary,

@@ -1,0 +1,27 @@
+/** Assigns each test file to one suite, and decides whether it needs its own process. */
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+
+const root = join(import.meta.dirname, '../..')
+
+/** The browser tests of the quick suite. */
+const journeys: readonly string[] = ['tests/e2e/sharing.test.ts', 'tests/e2e/first-page.test.ts', 'tests/e2e/notes.test.ts']
+
+const colocated = (file: string): boolean => !file.startsWith('tests/')
+
+export const suiteOf = (file: string): 'quick' | 'full' =>
+  colocated(file) || /^tests\/(social|compat|meta)\//.test(file) || journeys.includes(file) ? 'quick' : 'full'
+
+/** Source text of a test that may change state for the whole process. */
+const globalChange = /\bvi\.(mock|doMock|stub|useFakeTimers|setSystemTime)|fake-indexeddb|globalThis|process\.(env|chdir|umask)/
+
+/** The files of a suite, or of both suites if none is given, split by whether they can share a process. */
+export function testFiles(suite?: string): { shared: string[]; isolated: string[] } {
+  const files = globSync('{node-core,main,preload,renderer,tests}/**/*.test.{ts,tsx}', { cwd: root })
+    .map((file) => file.replaceAll('\\', '/'))
+    .filter((file) => !suite || suiteOf(file) === suite)
+  const { shared = [], isolated = [] } = Object.groupBy(files, (file) =>
+    colocated(file) && !globalChange.test(readFileSync(join(root, file), 'utf8')) ? 'shared' : 'isolated',
+  )
+  return { shared, isolated }
+}

@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest'
+import { sampled, sized } from '../kit/soak.ts'
+import { suiteOf, testFiles } from '../kit/suites.ts'
+
+const filesOf = (suite?: string): string[] => Object.values(testFiles(suite)).flat()
+
+it('puts every test file in exactly one suite', () => {
+  expect(filesOf('quick')).toContain('tests/meta/suites.test.ts')
+  expect([...filesOf('quick'), ...filesOf('full')].sort()).toEqual([...new Set(filesOf())].sort())
+})
+
+it('assigns new files by their folder', () => {
+  for (const folder of ['node-core/new', 'tests/social', 'tests/compat']) expect(suiteOf(`${folder}/a.test.ts`)).toBe('quick')
+  for (const folder of ['tests/e2e', 'tests/network', 'tests/new']) expect(suiteOf(`${folder}/a.test.ts`)).toBe('full')
+})
+
+it('samples the same items each time, in order', () => {
+  const items = Array.from({ length: 50 }, (_, index) => index)
+  const chosen = sampled(items, 5)
+  expect(chosen).toHaveLength(sized(5, 50))
+  expect(sampled(items, 5)).toEqual(chosen.toSorted((a, b) => a - b))
+})
