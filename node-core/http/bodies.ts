@@ -1,4 +1,4 @@
-/** Bodies that are streams of bytes: uploads in, downloads out. */
+/** Streaming uploads and downloads. */
 import { Readable } from 'node:stream'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { VivimError } from '../contract/errors.ts'
@@ -23,7 +23,7 @@ export function filesOf(request: FastifyRequest, limit: number): FilesBody {
   return { files: filesIn(bounded(request.raw, limit), boundary) }
 }
 
-/** The body's bytes, where the caller said so. Errors: `unsupported-media-type` where it is packed, `too-large`. */
+/** The declared body size, if any. Errors: `unsupported-media-type` for a compressed body, `too-large`. */
 function sizeOf({ headers }: FastifyRequest, limit: number): number | undefined {
   const encoding = headers['content-encoding'] ?? 'identity'
   if (encoding !== 'identity') throw new VivimError('unsupported-media-type', 'Send it without a content encoding.')
@@ -36,7 +36,7 @@ function sizeOf({ headers }: FastifyRequest, limit: number): number | undefined 
 async function* bounded(body: Readable, limit: number): AsyncGenerator<Uint8Array, void, undefined> {
   let seen = 0
   try {
-    // The stream is left open at the end: the answer still has to go out on its connection.
+    // Keep the stream open, since the response uses the same connection.
     for await (const chunk of body.iterator({ destroyOnReturn: false })) {
       seen += (chunk as Uint8Array).length
       if (seen > limit) throw new VivimError('too-large')
@@ -48,7 +48,7 @@ async function* bounded(body: Readable, limit: number): AsyncGenerator<Uint8Arra
   }
 }
 
-/** Sends a download, or the range of it that was asked for. Whatever fails before the first byte is a proper problem. */
+/** Sends a download or the requested range. Errors before the first byte become problem responses. */
 export async function sendDownload(
   request: FastifyRequest,
   reply: FastifyReply,
@@ -82,7 +82,7 @@ function wanted<T>(reply: FastifyReply, size: number, range: () => T): T {
   }
 }
 
-/** The stream of `bytes` once its first chunk is there. */
+/** Waits for the first chunk, then returns the whole stream. */
 async function flowing(bytes: AsyncIterable<Uint8Array>): Promise<Readable> {
   const iterator = bytes[Symbol.asyncIterator]()
   const first = await iterator.next()

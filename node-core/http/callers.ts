@@ -1,14 +1,14 @@
-/** Who asks: what the door can prove of a request before its body is read. */
+/** Authenticates a request before its body is read. */
 import type { FastifyRequest } from 'fastify'
 import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Capability, SessionId } from '../contract/method.ts'
 
-/** What the door needs of the sessions. */
+/** The session operations that the HTTP server needs. */
 export interface TokenCheck {
   /** Throws `unauthenticated` or `session-expired`. A promise only for tokens not seen before. */
   verify(token: string): ProvenSession | Promise<ProvenSession>
-  /** Whether a session has not ended, nor run out. */
+  /** Whether a session is still active. */
   lasts(session: SessionId): boolean
 }
 export interface ProvenSession {
@@ -19,7 +19,7 @@ export interface ProvenSession {
   readonly ended: AbortSignal
 }
 
-/** Which account a local caller means: `vivim-account`, else the only one. */
+/** A local caller's account: the `vivim-account` header, or the only account. */
 function localAccount(request: FastifyRequest, accounts: readonly Did[]): Did | undefined {
   const asked = request.headers['vivim-account']
   if (asked === undefined) {
@@ -36,8 +36,8 @@ function localAccount(request: FastifyRequest, accounts: readonly Did[]): Did | 
 }
 
 /**
- * Sets the request's caller. A token counts wherever it comes from: over the local socket too it makes the caller
- * a session, which may do less.
+ * Sets the request's caller. A bearer token takes precedence even on the local socket, limiting the caller to that session's
+ * capabilities.
  */
 export function identify(
   request: FastifyRequest,

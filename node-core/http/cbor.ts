@@ -1,4 +1,4 @@
-/** Bodies and answers in CBOR beside JSON, for methods that carry bytes. */
+/** CBOR requests and responses, for methods that carry binary data. */
 import { decode, encode } from '@ipld/dag-cbor'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { VivimError } from '../contract/errors.ts'
@@ -6,10 +6,10 @@ import type { Answer } from '../dispatch.ts'
 import { commonHeaders } from './headers.ts'
 
 const mediaType = 'application/cbor'
-/** Bytes of a body: the largest event fits (1,000 parts of 256 KiB), in CBOR. */
+/** Body limit in bytes. Fits the largest event (1,000 chunks of 256 KiB) in CBOR. */
 export const largeBody = 272 * 1024 * 1024
 
-/** Takes CBOR at the routes of `app`. */
+/** Registers the CBOR body parser. */
 export function cborBodies(app: FastifyInstance): void {
   app.addContentTypeParser(mediaType, { parseAs: 'buffer' }, (_request, body, done) => {
     try {
@@ -20,7 +20,7 @@ export function cborBodies(app: FastifyInstance): void {
   })
 }
 
-/** Whether a request came in CBOR, and wants its answer so. */
+/** Whether the request is CBOR, in which case the response is too. */
 export const isCbor = ({ headers }: FastifyRequest): boolean => headers['content-type']?.split(';')[0]?.trim() === mediaType
 
 export function sendCbor(reply: FastifyReply, answer: Answer): FastifyReply {

@@ -1,4 +1,4 @@
-/** Event streams (text/event-stream): sent as they come, kept alive, ended with the session. */
+/** Server-sent event streams, with heartbeats. A stream ends with its session. */
 import { once } from 'node:events'
 import type { FastifyReply } from 'fastify'
 import { isVivimError, toProblem } from '../contract/errors.ts'
@@ -6,13 +6,13 @@ import { toJson } from './cbor.ts'
 import { commonHeaders } from './headers.ts'
 import { toVivimError } from './problems.ts'
 
-/** Runs `run` after so many milliseconds, once; answers how to call it off. */
+/** Schedules `run` once and returns a cancel function. */
 export type After = (milliseconds: number, run: () => void) => () => void
 
 export const heartbeat = 15_000
-/** So long a stream may take to fail before its head is sent and the failure must travel as an event. */
+/** Milliseconds to hold back the headers, so an early failure can be an HTTP error. */
 const patience = 250
-/** So long a stream that was ended may take to send what is on its way to somebody who reads slowly. */
+/** Milliseconds an aborted stream gets to flush to a slow client. */
 export const parting = 1000
 
 interface Sent {
@@ -47,7 +47,7 @@ export async function sendEvents(
       }
       if (arrived instanceof Failure) raw.write(format({ event: 'error', data: toProblem(toVivimError(arrived.error)) }))
       if (arrived instanceof Failure || arrived.done) return
-      // Sources yield what their method's output says; `dispatch` checks it in tests.
+      // Events match the method's output schema; `dispatch` checks this in tests.
       const room = raw.write(format(arrived.value as Sent))
       if (!room) await once(raw, 'drain', { signal }).catch(() => {})
       source.ask()
@@ -72,7 +72,7 @@ class Failure {
 }
 type Arrived = IteratorResult<unknown> | Failure | 'silence' | 'stopped'
 
-/** One iterator, asked ahead; waiting for it leaves nothing behind, however often silence ends the wait. */
+/** Reads one item ahead from an iterator. Waits that time out leak no listeners. */
 class Source {
   readonly #iterator: AsyncIterator<unknown>
   readonly #signal: AbortSignal
@@ -111,7 +111,7 @@ class Source {
     })
   }
 
-  /** Not waited for: a source that is asleep wakes by the signal. */
+  /** Not awaited: the abort signal wakes an idle source. */
   close(): void {
     this.#iterator.return?.().catch(() => {})
   }

@@ -1,9 +1,9 @@
-/** What every answer says about how it may be used. */
+/** Security and caching headers. */
 import { createHash } from 'node:crypto'
 
 /**
- * On every answer. `no-store`: nothing of the library may come to rest in a browser's profile.
- * There are no CORS headers at all: pages of other sites get nothing.
+ * Sent on every response. `no-store` keeps library data out of the browser's cache. CORS headers are deliberately absent, so
+ * other sites cannot read responses.
  */
 export const commonHeaders = {
   'cache-control': 'no-store',
@@ -14,14 +14,14 @@ export const commonHeaders = {
   'x-content-type-options': 'nosniff',
 } as const
 
-/** For stored files, which are somebody else's bytes: even opened as a page they can do nothing. */
+/** CSP for stored files, which are untrusted and must be inert if opened as a page. */
 export const filePolicy = "default-src 'none'; sandbox; frame-ancestors 'none'"
 
-/** For a page without scripts whose one `<style>` is given. */
+/** CSP for a page with no scripts and one inline `<style>`. */
 export const stylePolicy = (style: string): string =>
   `default-src 'none'; style-src 'sha256-${createHash('sha256').update(style).digest('base64')}'; frame-ancestors 'none'`
 
-/** `Content-Disposition` that offers a file under its name: plain for old clients, whole for others (RFC 6266). */
+/** Builds `Content-Disposition` with a UTF-8 file name and an ASCII fallback (RFC 6266). */
 export function attachment(filename: string | undefined): string {
   if (!filename) return 'attachment'
   const whole = filename.toWellFormed().replaceAll(/[\p{Cc}\p{Cf}/\\]/gu, '_')

@@ -1,35 +1,32 @@
-/**
- * Which names the node answers to, and whose pages may ask. A page of another site that points its own name at
- * this machine (DNS rebinding) is refused by the name, and one that simply asks by its origin.
- */
+/** Validates the Host header against DNS rebinding, and the Origin header against cross-site requests. */
 import { networkInterfaces } from 'node:os'
 import { VivimError } from '../contract/errors.ts'
 
 export interface Hosts {
-  /** The name and port under which this machine itself reaches the node. */
+  /** The host and port for reaching the node from this machine. */
   readonly own: string
   /** Throws `foreign-host` or `foreign-origin`. `secure`: the browser's connection is encrypted, as far as is known. */
   check(host: string | undefined, origin: string | undefined, secure?: boolean): void
-  /** True for a name that is answered to. */
+  /** Whether `host` is allowed. */
   knows(host: string | undefined): boolean
-  /** True for the names of this very machine; a proxy in front has another name. */
+  /** Whether `host` is a loopback name. A reverse proxy's name is not. */
   isLoopback(host: string | undefined): boolean
 }
 
 export interface HostNames {
-  /** Further names, each `host` or `host:port` as browsers send it. */
+  /** Extra allowed hosts, each `host` or `host:port` as browsers send it. */
   readonly names: readonly string[]
   /** The address listened on. */
   readonly host?: string
-  /** The origin by which others reach the node: its name is answered to, from its own pages alone. */
+  /** The node's public origin. Its host is allowed for same-origin requests. */
   readonly publicUrl?: string | undefined
-  /** What the node's certificate is for at present: answered to over encrypted connections alone. */
+  /** The current certificate's names, allowed only over TLS. */
   readonly certified?: () => readonly string[]
 }
 
 /**
- * A page cannot point an address at another machine as it can a name, so the addresses listened on are answered to; and over
- * TLS whatever the certificate is for, at any port: a container or a router may map it.
+ * Listening IP addresses are allowed, since they cannot be rebound. Over TLS, certificate names are allowed on any port,
+ * since a container or router may remap it.
  */
 export function createHosts(port: number, { names, host = '127.0.0.1', publicUrl, certified = () => [] }: HostNames): Hosts {
   const loopback = new Set([`127.0.0.1:${port}`, `localhost:${port}`, `[::1]:${port}`])
@@ -38,7 +35,7 @@ export function createHosts(port: number, { names, host = '127.0.0.1', publicUrl
   const others = new Set(names.map((name) => name.toLowerCase()))
   const own = publicUrl === undefined ? undefined : new URL(publicUrl)
   let addresses = every ? machineAddresses() : [host]
-  /** Browsers leave out the port that is their scheme's own. */
+  /** Browsers omit the scheme's default port. */
   const listened = (name: string, secure: boolean): boolean => {
     const whole = port === (secure ? 443 : 80) && !/:\d+$/.test(name) ? `${name}:${port}` : name
     return addresses.some((one) => literal(one) === whole) || (secure && certified().some((one) => covers(one, name)))
@@ -56,10 +53,10 @@ export function createHosts(port: number, { names, host = '127.0.0.1', publicUrl
       const name = host?.toLowerCase() ?? ''
       const local = loopback.has(name)
       if (!known(name, secure)) throw new VivimError('foreign-host')
-      // Only the page that came from this very name, as no other name's page has a reason to ask.
+      // Allow only same-origin requests.
       if (origin === undefined || origin === `${secure ? 'https' : 'http'}://${name}`) return
       if (name === own?.host && origin === own.origin) return
-      // A proxy ends TLS and does not say so.
+      // A proxy may terminate TLS without sending forwarding headers.
       if (!secure && !local && others.has(name) && origin === `https://${name}`) return
       throw new VivimError('foreign-origin')
     },
@@ -68,7 +65,7 @@ export function createHosts(port: number, { names, host = '127.0.0.1', publicUrl
   }
 }
 
-/** The socket of the node's own user: no browser can reach it, so whatever comes from one is refused. */
+/** Rules for the local socket. Browsers cannot reach it, so any request with an Origin is rejected. */
 export const localHosts: Hosts = {
   own: 'localhost',
   check(host, origin) {
@@ -79,7 +76,7 @@ export const localHosts: Hosts = {
   isLoopback: () => false,
 }
 
-/** Whether what a certificate is for covers a name as browsers send it, with or without a port. */
+/** Whether a certificate name matches a Host header, ignoring the port. */
 function covers(certified: string, sent: string): boolean {
   const name = sent.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1')
   return certified === name || (certified.startsWith('*.') && name.replace(/^[^.]+/, '*') === certified)
@@ -88,7 +85,7 @@ function covers(certified: string, sent: string): boolean {
 const machineAddresses = (): string[] =>
   Object.values(networkInterfaces()).flatMap((all) => (all ?? []).map(({ address }) => address))
 
-/** Whether listening there reaches every network that the machine is in. */
+/** Whether `host` is a wildcard address (all interfaces). */
 export const isEveryAddress = (host: string): boolean => host === '0.0.0.0' || host === '::'
 
 const loopbackAddress = /^(127\.\d+\.\d+\.\d+|::1|::ffff:127\.\d+\.\d+\.\d+)$/

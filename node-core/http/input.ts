@@ -1,4 +1,4 @@
-/** A request's path, query and body as the one input object of its method. */
+/** Merges a request's path, query and body into one input object. */
 import type { IncomingHttpHeaders } from 'node:http'
 import { z } from 'zod'
 import { VivimError } from '../contract/errors.ts'
@@ -12,7 +12,7 @@ export interface InputDeps {
 }
 type Coerce = (value: unknown) => unknown
 
-/** Prepares, once, how a method's input is gathered; the result goes to `dispatch`, which parses it. */
+/** Builds a method's input reader. `dispatch` validates the result. */
 export function inputReader(method: Method): (parts: InputDeps) => Record<string, unknown> {
   const { pathFields, rest } = addressOf(method)
   const coercions = new Map(Object.entries(method.input.shape).map(([field, type]) => [field, coercion(type)]))
@@ -40,7 +40,7 @@ const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 const entriesOf = (value: unknown): [string, unknown][] => (isObject(value) ? Object.entries(value) : [])
 
-/** A query has only words; the schema says which of them are numbers, truth values or lists. */
+/** Converts query strings to numbers, booleans or arrays according to the schema. */
 function coercion(type: unknown): Coerce {
   if (type instanceof z.ZodOptional || type instanceof z.ZodDefault || type instanceof z.ZodNullable)
     return coercion(type.unwrap())

@@ -1,4 +1,4 @@
-/** Servers of node:http, over TCP and over local sockets, and one port for what is encrypted and what is not. */
+/** Creates HTTP and HTTPS servers, and a port that serves both. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { createServer as createSecureServer, type Server as SecureServer } from 'node:https'
 import { createServer as createNetServer, type Server as NetServer, type Socket } from 'node:net'
@@ -9,7 +9,7 @@ import { faultOf, type Logger, toVivimError } from './problems.ts'
 
 type Handler = (request: IncomingMessage, response: ServerResponse) => void
 
-/** Uploads last as long as they last, so requests have no time limit; their heads do, and idle sockets. */
+/** Requests have no timeout because uploads can be slow. Headers and idle sockets do. */
 export function newServer(handler: Handler, stopping: AbortSignal): Server {
   return createServer({ requestTimeout: 0, headersTimeout: 30_000, keepAliveTimeout: 30_000 }, (request, response) => {
     if (stopping.aborted) response.setHeader('connection', 'close')
@@ -19,7 +19,7 @@ export function newServer(handler: Handler, stopping: AbortSignal): Server {
 
 export const tlsLimits = { minVersion: 'TLSv1.2' } as const
 
-/** The same over TLS, with the certificate that is there now; it changes by `setSecureContext`. */
+/** Like {@link newServer}, over TLS. Replace the certificate with `setSecureContext`. */
 export function newSecureServer(handler: Handler, stopping: AbortSignal, pair: TlsPair): SecureServer {
   const options = { ...pair, ...tlsLimits, requestTimeout: 0, headersTimeout: 30_000, keepAliveTimeout: 30_000 } as const
   return createSecureServer(options, (request, response) => {
@@ -28,13 +28,13 @@ export function newSecureServer(handler: Handler, stopping: AbortSignal, pair: T
   })
 }
 
-/** So long a connection may say nothing at all, in milliseconds. */
+/** Timeout for a connection's first byte, in milliseconds. */
 const silence = 30_000
 const handshake = 0x16
 
 /**
- * One port for several servers: `choose` sees each connection and whether its first byte begins TLS. What the servers do
- * with their connections is theirs; this one only listens.
+ * Shares one port between servers. `choose` picks a server for each connection, given whether it starts with a TLS
+ * handshake. That server then owns the connection.
  */
 export function newSharedPort(choose: (socket: Socket, encrypted: boolean) => Server | SecureServer): NetServer {
   return createNetServer((socket) => {
@@ -48,13 +48,13 @@ export function newSharedPort(choose: (socket: Socket, encrypted: boolean) => Se
       socket.pause()
       socket.unshift(first)
       choose(socket, first[0] === handshake).emit('connection', socket)
-      // The servers read by themselves; TLS does not begin before it is told to.
+      // The TLS handshake does not start until the socket resumes.
       process.nextTick(() => socket.resume())
     })
   })
 }
 
-/** Resolves when `server` listens at `place`, which is for people; `cannot-listen` where it cannot. Later troubles of taking connections are logged. */
+/** Resolves once `server` is listening, or throws `cannot-listen` naming `place`. Later accept errors are logged. */
 export function listening(server: Server | NetServer, logger: Logger, place: string, start: () => void): Promise<void> {
   return new Promise((resolve, reject) => {
     const failed = (cause: Error) =>
@@ -78,7 +78,7 @@ const reasons: Readonly<Record<string, string>> = {
 }
 const codeOf = (cause: Error): string => ('code' in cause && typeof cause.code === 'string' ? cause.code : '')
 
-/** What is not HTTP never reaches a route. */
+/** Responds with 400 to malformed HTTP, which never reaches a route. */
 export function refuseMalformed(_error: Error, socket: Duplex): void {
   if (!socket.writable) return void socket.destroy()
   const body = JSON.stringify(toProblem(new VivimError('bad-request')))

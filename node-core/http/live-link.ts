@@ -1,4 +1,4 @@
-/** One live connection: messages in turn to their channels, and out as far as its caller keeps up. */
+/** One WebSocket connection: routes messages to channels in order and limits buffered output. */
 import type { Duplex } from 'node:stream'
 import { decode, encode } from '@ipld/dag-cbor'
 import type { RawData, WebSocket } from 'ws'
@@ -9,25 +9,25 @@ import { toJson } from './cbor.ts'
 import type { After } from './events.ts'
 import { toVivimError } from './problems.ts'
 
-/** Bytes that may wait to be read by the caller: two of the largest messages. */
+/** Send buffer limit in bytes: two maximum-size messages. */
 const MOST_UNSENT = 2 * liveMessageBytes
-/** Milliseconds that a caller has to answer that it closes too. */
+/** Timeout for the closing handshake, in milliseconds. */
 const PARTING = 1000
 
 export type Encoding = 'json' | 'cbor'
 export interface LinkNeeds {
   readonly socket: WebSocket
-  /** What the connection is made of. */
+  /** The underlying socket. */
   readonly stream: Pick<Duplex, 'cork' | 'uncork'>
   readonly caller: LiveCaller
   readonly encoding: Encoding
   readonly channels: ReadonlyMap<string, LiveChannel>
   readonly after: After
-  /** Told of what is a fault of the node. */
+  /** Called for server-side errors. */
   readonly onFault: (type: string, error: VivimError) => void
 }
 
-/** Serves a connection until it closes; answers how to check that it lives, and how to end it. */
+/** Serves a connection until it closes. Returns its heartbeat and close functions. */
 export function serveLink({ socket, stream, caller, encoding, channels, after, onFault }: LinkNeeds) {
   const gone = new AbortController()
   const ends = new Map<string, LiveEnd>()
@@ -43,7 +43,7 @@ export function serveLink({ socket, stream, caller, encoding, channels, after, o
     socket.once('close', cancelTimer)
   }
   let together = false
-  /** What is sent in one turn of the event loop leaves in one piece: each by itself would cost the system more than all else. */
+  /** Batches one tick's messages into a single write, since system calls dominate the cost. */
   const gather = (): void => {
     if (together) return
     together = true
@@ -98,7 +98,7 @@ export function serveLink({ socket, stream, caller, encoding, channels, after, o
   socket.on('message', (data: RawData, binary: boolean) => {
     alive = true
     if (binary !== (encoding === 'cbor')) return end(new VivimError('bad-request'))
-    // one at a time, and nothing is read ahead of them: whoever sends faster waits
+    // Handle one message at a time, pausing the socket for backpressure.
     if (waiting++ === 0) socket.pause()
     turn = turn
       .then(() => take(bytesOf(data)))
@@ -118,7 +118,7 @@ export function serveLink({ socket, stream, caller, encoding, channels, after, o
 
   return {
     end,
-    /** Ends a connection that did not answer the last one, and asks again. */
+    /** Sends a ping, or terminates the connection if the last one went unanswered. */
     beat(): void {
       if (!alive && waiting === 0) {
         socket.terminate()
@@ -136,7 +136,7 @@ const nothing = {}
 const encoded = (encoding: Encoding, message: object): string | Uint8Array =>
   encoding === 'cbor' ? encode(message) : toJson(message)
 
-/** What goes to many connections alike is encoded once for all of them. */
+/** Caches encoded payloads, so a broadcast is encoded once. */
 const known = {
   json: new WeakMap<object, Map<string, string | Uint8Array>>(),
   cbor: new WeakMap<object, Map<string, string | Uint8Array>>(),
@@ -149,7 +149,7 @@ function encodeOnce(encoding: Encoding, type: string, payload: object): string |
   return bytes
 }
 
-/** Undefined where the bytes are no message. */
+/** Returns undefined if the bytes cannot be decoded. */
 function read(encoding: Encoding, bytes: Uint8Array): unknown {
   try {
     return encoding === 'cbor' ? decode(bytes) : JSON.parse(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString())
@@ -169,7 +169,7 @@ function drained(socket: WebSocket, gone: AbortSignal): Promise<void> {
       resolve()
     }
     gone.addEventListener('abort', go, { once: true })
-    // an empty ping is sent behind all that waits, and says when it has left
+    // The ping queues behind pending data, so its callback signals that the buffer has drained.
     socket.ping(undefined, undefined, go)
   })
 }

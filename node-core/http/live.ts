@@ -1,4 +1,4 @@
-/** Live connections (`GET /ws`): proved before they open, bounded in number, closed with their session. */
+/** WebSocket connections (`GET /ws`): authenticated before the upgrade, limited in number and closed with their session. */
 import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { WebSocketServer } from 'ws'
@@ -32,7 +32,7 @@ export function createLive({ channels, sessions, check, stopping, after, logger,
     noServer: true,
     clientTracking: false,
     maxPayload: liveMessageBytes,
-    // zlib keeps a window per connection, and what is worth it is compressed already
+    // zlib costs memory per connection, and large payloads are already compressed.
     perMessageDeflate: false,
     handleProtocols: (offered) => [liveProtocols.json, liveProtocols.cbor].find((one) => offered.has(one)) ?? false,
   })
@@ -93,7 +93,7 @@ export function createLive({ channels, sessions, check, stopping, after, logger,
   }
 }
 
-/** Closes the link when its session ends, and forgets it when it closed before. */
+/** Closes the connection when its session ends. */
 function endWith(ended: ProvenSession['ended'], link: ServedLink, socket: { once(event: 'close', run: () => void): unknown }) {
   const over = () => link.end(new VivimError('session-expired'))
   if (ended.aborted) return over()
@@ -101,7 +101,7 @@ function endWith(ended: ProvenSession['ended'], link: ServedLink, socket: { once
   socket.once('close', () => ended.removeEventListener('abort', over))
 }
 
-/** The token that a request brings, and what it wants to speak. */
+/** Reads the token and encoding from an upgrade request. */
 function offeredBy({ headers }: IncomingMessage): { token: string | undefined; encoding: Encoding } {
   const offered = (headers['sec-websocket-protocol'] ?? '').split(',').map((one) => one.trim())
   const bearer = /^Bearer ([\w.-]+)$/i.exec(headers.authorization ?? '')?.[1]
@@ -110,7 +110,7 @@ function offeredBy({ headers }: IncomingMessage): { token: string | undefined; e
   return { token: bearer ?? token, encoding }
 }
 
-/** Answers in HTTP what never became a connection. */
+/** Rejects an upgrade with an HTTP problem response. */
 function refuse(socket: Duplex, error: VivimError): void {
   if (!socket.writable) return void socket.destroy()
   const body = JSON.stringify(toProblem(error))

@@ -1,4 +1,4 @@
-/** Where the socket is that only the node's own user can open, and that it really is so. */
+/** Locates the local socket and ensures that only the node's OS user can open it. */
 import { createHash } from 'node:crypto'
 import { lstat, mkdir, unlink } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
@@ -8,8 +8,8 @@ import { VivimError } from '../contract/errors.ts'
 const longest = 100
 
 /**
- * The socket's path, the same for the node and for who calls it: in the data directory, or where that name would be
- * too long, in `shortDirectory` (XDG_RUNTIME_DIR, else the system's directory for temporary files). On Windows a pipe.
+ * The socket path, shared by the node and its clients. Uses the data directory, or `shortDirectory` (XDG_RUNTIME_DIR or the
+ * temp directory) if that path is too long. On Windows it is a named pipe.
  */
 export function localAddress({
   dataDirectory,
@@ -28,7 +28,7 @@ export function localAddress({
 
 const isPipe = (address: string): boolean => address.startsWith('\\\\.\\pipe\\')
 
-/** Makes the socket's directory and takes away what a killed node left. Only the node that holds the store's lock may. */
+/** Creates the socket's directory and removes a stale socket. The caller must hold the store's lock. */
 export async function prepareLocal(address: string): Promise<void> {
   if (isPipe(address)) return
   await mkdir(dirname(address), { recursive: true, mode: 0o700 })
@@ -38,14 +38,14 @@ export async function prepareLocal(address: string): Promise<void> {
 }
 
 /**
- * Throws `forbidden` unless the socket's directory is this user's alone: a directory for temporary files is
- * everybody's, and another could stand there first. Callers check before they talk. Windows guards its pipes itself.
+ * Throws `forbidden` unless the socket's directory is private to this user, since another user could create it first in a
+ * shared temp directory. Clients call this before connecting. Windows enforces pipe access itself.
  */
 export async function checkLocal(address: string): Promise<void> {
   if (isPipe(address)) return
   const directory = await lstat(dirname(address)).catch(() => undefined)
   if (!directory) throw new VivimError('unavailable')
-  // The number, not the name: in a container the user may be in no table of users.
+  // Compare UIDs, since a container user may have no passwd entry.
   const own = directory.isDirectory() && directory.uid === process.geteuid?.() && (directory.mode & 0o077) === 0
   if (!own) throw new VivimError('forbidden', 'The directory of the node’s local socket is not its user’s alone.')
 }

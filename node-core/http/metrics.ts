@@ -1,13 +1,13 @@
-/** Figures for Prometheus: by method name only, never by address, account or content. */
+/** Prometheus metrics. Labels never contain addresses, accounts or content. */
 import { Counter, collectDefaultMetrics, Histogram, Registry } from 'prom-client'
 
 export type Metrics = ReturnType<typeof createMetrics>
-/** Counts one answered request; `seconds` from its arrival to its end. */
+/** Records a completed request and its duration. */
 export type Meter = (status: number, seconds: number) => void
 
 export function createMetrics() {
   const registry = new Registry()
-  // It looks at the loop by a timer: a hundred times a second, as is usual, a machine at rest would never sleep.
+  // The default 10 ms event-loop sampling would keep an idle machine awake.
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 1000 })
   const requests = new Counter({
     name: 'vivim_http_requests_total',
@@ -23,9 +23,9 @@ export function createMetrics() {
     registers: [registry],
   })
   return {
-    /** Others may add their own figures. */
+    /** Other modules can register their metrics here. */
     registry,
-    /** A meter for one method; `timed` is false where a request lasts as long as its caller likes. */
+    /** Creates a method's meter. Set `timed` to false if the client controls the request's duration. */
     meter(method: string, timed: boolean): Meter {
       const duration = durations.labels(method)
       const byStatus = new Map<number, Counter.Internal>()

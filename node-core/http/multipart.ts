@@ -1,26 +1,26 @@
-/** Files of a form as they come in: `multipart/form-data` after RFC 7578, with file names as browsers write them. */
+/** Streaming parser for `multipart/form-data` files (RFC 7578), with browser-style file name escaping. */
 import { VivimError } from '../contract/errors.ts'
 import type { UploadedFile } from '../contract/method.ts'
 
-/** Bytes of one part's header fields. */
+/** Size limit for a part's headers, in bytes. */
 const headLimit = 16 * 1024
 const lineEnd = Buffer.from('\r\n')
 const headEnd = Buffer.from('\r\n\r\n')
 
-/** What parts the files, out of the media type; undefined where that is another one. */
+/** Extracts the boundary from a Content-Type. Returns undefined for other media types. */
 export function boundaryOf(mediaType: string | undefined): string | undefined {
   const found = /^multipart\/form-data\s*;(?:.*;)?\s*boundary=(?:"([^"]{1,70})"|([^\s;"]{1,70}))\s*(?:;|$)/i.exec(mediaType ?? '')
   return found?.[1] ?? found?.[2]
 }
 
 /**
- * The form's files in their order, never more than one piece of the body held. What of a file is not read is skipped
- * when the next one is asked for. Errors: `bad-request` for what is no form of files or breaks off, and the body's own.
+ * Yields files in order, buffering one body chunk at a time. Advancing skips a file's unread bytes.
+ * Errors: `bad-request` for a malformed or truncated form, and the body stream's errors.
  */
 export async function* filesIn(body: AsyncIterable<Uint8Array>, boundary: string): AsyncGenerator<UploadedFile, void, undefined> {
   const pieces = body[Symbol.asyncIterator]()
   const delimiter = Buffer.from(`\r\n--${boundary}`)
-  // The first boundary stands at the very beginning: as if a line ended before it.
+  // Prepend a CRLF, so the first boundary matches like the others.
   let held: Buffer = lineEnd
   const more = async (): Promise<void> => {
     const { value, done } = await pieces.next()
@@ -33,11 +33,11 @@ export async function* filesIn(body: AsyncIterable<Uint8Array>, boundary: string
     return taken
   }
 
-  /** The bytes up to the next boundary, which stays held. */
+  /** Yields the bytes before the next boundary, leaving the boundary buffered. */
   async function* content(): AsyncGenerator<Uint8Array, void, undefined> {
     for (;;) {
       const end = held.indexOf(delimiter)
-      // what may be the beginning of a boundary waits for the rest
+      // Hold back bytes that could be the start of a boundary.
       const sure = end === -1 ? held.length - delimiter.length + 1 : end
       if (sure > 0) yield take(sure)
       if (end !== -1) return
@@ -60,25 +60,25 @@ export async function* filesIn(body: AsyncIterable<Uint8Array>, boundary: string
     const bytes = content()
     yield { name, bytes }
     for await (const _ of rest(bytes)) {
-      // nobody wanted it
+      // Discard unread bytes.
     }
   }
-  // What may follow the last boundary says nothing.
+  // Ignore the epilogue.
   for (let next = await pieces.next(); !next.done; next = await pieces.next());
 
-  /** What is left of a file; a reader that stopped early has ended its generator. */
+  /** The rest of a file, even if its reader closed the generator early. */
   async function* rest(bytes: AsyncGenerator<Uint8Array, void, undefined>): AsyncGenerator<Uint8Array, void, undefined> {
     yield* bytes
     yield* content()
   }
 }
 
-/** The file name that a part's head gives. Error: `bad-request` where it gives none. */
+/** Reads the file name from a part's headers. Throws `bad-request` if it is missing. */
 function nameIn(head: string): string {
-  // by lines of HTTP: a name may hold what other texts break at
+  // Split only on CRLF, since names can contain other line separators.
   const disposition = head.split('\r\n').find((line) => /^content-disposition:/i.test(line)) ?? ''
   const quoted = /;\s*filename="((?:\\"|[^"])*)"/i.exec(disposition)?.[1]
   if (quoted === undefined) throw new VivimError('bad-request', 'Every part of the form must be a file with a name.')
-  // Browsers write these three so; other programs put a backslash before a quotation mark.
+  // Browsers percent-encode these three characters; other clients backslash-escape quotes.
   return quoted.replaceAll('\\"', '"').replaceAll('%22', '"').replaceAll('%0D', '\r').replaceAll('%0A', '\n')
 }

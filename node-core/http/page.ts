@@ -1,6 +1,6 @@
 /**
- * The interface's built page. Its files' names hold hashes, so they are kept for ever; the page itself never.
- * Invariant: only regular files below `directory` are served, by names whose every part is plain.
+ * Serves the built UI. Assets have hashed names and are cached indefinitely; the HTML is never cached.
+ * Invariant: only regular files under `directory` with safe path segments are served.
  */
 import { constants, open } from 'node:fs/promises'
 import { extname, join } from 'node:path'
@@ -23,7 +23,7 @@ const types: Readonly<Record<string, string>> = {
   '.wasm': 'application/wasm',
 }
 
-/** Answers `path` with a file, or with the page itself where the path names no file: the page finds its way by it. */
+/** Serves a file. Paths without an extension get `index.html` for client-side routing. */
 export async function sendPage(reply: FastifyReply, directory: string | undefined, path: string): Promise<FastifyReply> {
   if (!directory) throw new VivimError('not-found')
   const extension = extname(path)

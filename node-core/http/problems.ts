@@ -1,8 +1,8 @@
-/** Every failure leaves as a problem document (RFC 9457); what is particular about it stays in the log. */
+/** Turns errors into problem documents (RFC 9457). Internal details go only to the log. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { type ErrorCode, isVivimError, toProblem, VivimError } from '../contract/errors.ts'
 
-/** The part of a pino logger that the door uses. */
+/** The subset of a pino logger that the HTTP server uses. */
 export interface Logger {
   info(facts: object, message: string): void
   error(facts: object, message: string): void
@@ -14,14 +14,14 @@ const byFrameworkCode: Readonly<Record<string, ErrorCode>> = {
   FST_ERR_NOT_FOUND: 'not-found',
 }
 
-/** The catalogue's error for anything that was thrown. */
+/** Converts any thrown value to a `VivimError`. */
 export function toVivimError(error: unknown): VivimError {
   if (isVivimError(error)) return error
   if (error instanceof Error) {
     const { code, statusCode } = error as Error & { code?: unknown; statusCode?: unknown }
     const known = typeof code === 'string' ? byFrameworkCode[code] : undefined
     if (known) return new VivimError(known, undefined, { cause: error })
-    // The framework's own complaints about a request; a handler's errors have no status.
+    // Fastify's own client errors. Handler errors have no `statusCode`.
     if (typeof statusCode === 'number' && statusCode < 500 && typeof code === 'string' && code.startsWith('FST_')) {
       return new VivimError('bad-request', undefined, { cause: error })
     }
@@ -30,7 +30,7 @@ export function toVivimError(error: unknown): VivimError {
   return new VivimError('internal', undefined, { cause: error })
 }
 
-/** Sends the problem document; logs what went wrong inside. */
+/** Sends the problem document and logs server errors. */
 export function sendProblem(request: FastifyRequest, reply: FastifyReply, thrown: unknown, logger: Logger): void {
   const error = toVivimError(thrown)
   if (error.status >= 500) logger.error(faultOf(request.methodName, request.id, error), 'request failed')
@@ -38,11 +38,11 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, thrown
     reply.raw.destroy()
     return
   }
-  // What was said of an answer that did not come to be.
+  // Remove headers set for the response that failed.
   for (const name of ['content-length', 'content-disposition', 'etag', 'accept-ranges']) reply.removeHeader(name)
   if (error.status === 401) reply.header('www-authenticate', 'Bearer')
   if (error.status === 429) reply.header('retry-after', '1')
-  // A body that nobody read is not waited for.
+  // Close the connection instead of draining an unread body.
   if (!request.raw.complete && announcesBody(request)) reply.header('connection', 'close')
   reply
     .code(error.status)
@@ -54,7 +54,7 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, thrown
 const announcesBody = ({ headers }: FastifyRequest): boolean =>
   headers['transfer-encoding'] !== undefined || (headers['content-length'] ?? '0') !== '0'
 
-/** For the log: where, never what. Messages of foreign errors may quote what a person wrote, so only their places are kept. */
+/** Describes an error for the log. Keeps stack frames but omits messages, which may contain user content. */
 export function faultOf(method: string, id: string, error: VivimError): object {
   const causes: { name: string; code?: string; at: string[] }[] = []
   let cause: unknown = error

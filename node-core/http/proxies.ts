@@ -1,9 +1,9 @@
-/** What a request says of how it came, and whose word on that counts: only that of proxies which were named. */
+/** Reads forwarding headers, from trusted proxies only. */
 
 import type { IncomingHttpHeaders } from 'node:http'
 import { BlockList, isIP } from 'node:net'
 
-/** A check for addresses in a list of addresses and ranges (`10.0.0.0/8`), IPv4 in IPv6 included. */
+/** Builds a matcher for IP addresses and CIDR ranges. Handles IPv4-mapped IPv6. */
 export function addressList(ranges: readonly string[]): (address: string | undefined) => boolean {
   const list = new BlockList()
   for (const range of ranges) {
@@ -27,13 +27,13 @@ export function isAddressRange(text: string): boolean {
   return bits === undefined || (/^\d{1,3}$/.test(bits) && Number(bits) <= (version === 6 ? 128 : 32))
 }
 
-/** A request's name and whether it came encrypted, as its browser sees it. */
+/** A request's host and TLS status from the client's point of view. */
 export interface Seen {
   readonly host: string | undefined
   readonly secure: boolean
 }
 
-/** `trusted` says whose `X-Forwarded-…` counts; the last of several is what the nearest proxy said. */
+/** Applies `X-Forwarded-*` if the sender is trusted. Uses the last value, which the nearest proxy set. */
 export function seenBy(
   headers: IncomingHttpHeaders,
   socket: { readonly remoteAddress?: string | undefined; readonly encrypted?: boolean },

@@ -1,4 +1,4 @@
-/** What the door answers without a method: the documents, health, figures, and the interface's page. */
+/** Routes outside the API contract: docs, DID documents, health checks, metrics and the UI. */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { FastifyInstance, FastifyRequest, RouteHandlerMethod } from 'fastify'
 import { webDocument } from '../contract/did-document.ts'
@@ -16,25 +16,24 @@ import { sendPage } from './page.ts'
 export interface PublicNeeds {
   readonly methods: Readonly<Record<string, Method>>
   readonly version: string
-  /** Whether the node can answer for its data. */
+  /** Whether the node is ready to serve data. */
   readonly ready: () => boolean
   readonly metrics: Metrics
-  /** With it, `/metrics` may be read from anywhere; without it, only from this machine. */
+  /** Bearer token for remote access to `/metrics`, which is otherwise local only. */
   readonly metricsToken: string | undefined
   readonly isLoopbackName: (request: FastifyRequest) => boolean
   readonly isLocal: (request: FastifyRequest) => boolean
-  /** Where the built page is. */
+  /** Directory of the built UI. */
   readonly page: string | undefined
-  /** The node's own DID, and the accounts that it hosts. */
+  /** The node's DID. */
   readonly instance: Did
   readonly accounts: () => readonly Did[]
-  /** The key that signs for an account now: its own DID until that was replaced. */
+  /** The account's current root key, which is its DID until rotated. */
   readonly rootOf: (account: Did) => Did
-  /** Where the node is reached from everywhere. */
   readonly publicUrl: string | undefined
-  /** What an account says of itself to others. Error: `not-found`. */
+  /** An account's public record. Error: `not-found`. */
   readonly recordOf: (account: Did) => Promise<object>
-  /** Throws what an address that is no method's answers. */
+  /** Throws the error for an unmatched API route. */
   readonly refuse: (request: FastifyRequest) => Promise<never>
 }
 
@@ -71,7 +70,7 @@ export function addPublicRoutes(app: FastifyInstance, needs: PublicNeeds): void 
     return openRoutes.readyz.example
   })
   const isHere = (did: unknown): did is Did => needs.accounts().some((one) => one === did)
-  // the name was checked to be one of the node's before anything was answered
+  // The `onRequest` hook has already validated `hostName`.
   route('did', async (request) => webDocument(request.hostName, needs.instance, { url: needs.publicUrl }))
   route('actor-did', async (request) => {
     const { did } = request.params as { did?: unknown }
@@ -94,7 +93,7 @@ export function addPublicRoutes(app: FastifyInstance, needs: PublicNeeds): void 
   })
 }
 
-/** A proxy on this machine makes every caller look local: its name or its headers give it away. */
+/** A local proxy makes every client appear to be loopback, so also check the Host and forwarding headers. */
 function mayRead(request: FastifyRequest, { metricsToken, isLoopbackName, isLocal }: PublicNeeds): boolean {
   const { authorization, forwarded, 'x-forwarded-for': forwardedFor } = request.headers
   if (metricsToken !== undefined && authorization !== undefined && equal(authorization, `Bearer ${metricsToken}`)) return true

@@ -1,15 +1,15 @@
-/** `Range` and `If-Range` as RFC 9110 section 14 has them; one range at a time, which a server may choose. */
+/** Parses `Range` and `If-Range` (RFC 9110, section 14). Supports single ranges only, as the RFC permits. */
 import { VivimError } from '../contract/errors.ts'
 
 export interface ByteRange {
   readonly start: number
-  /** Not included. */
+  /** Exclusive. */
   readonly end: number
 }
 
 /**
- * The range to answer with, or undefined for the whole: no range was asked for, one in a form that is to be ignored,
- * several, or one under another `If-Range`. Throws `range-not-satisfiable`.
+ * The range to send. Returns undefined (send everything) for a missing, malformed or multiple range, or an `If-Range`
+ * mismatch. Throws `range-not-satisfiable`.
  */
 export function rangeOf(
   size: number,

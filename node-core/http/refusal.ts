@@ -1,9 +1,12 @@
-/** What addresses answer that are no method's. */
+/** Handles requests that match no route. */
 import type { FastifyRequest } from 'fastify'
 import { VivimError } from '../contract/errors.ts'
 import { addressOf, type Method } from '../contract/method.ts'
 
-/** Throws `unauthenticated` for whoever has no session, else `not-found`, or `method-not-allowed` where only the verb is wrong. */
+/**
+ * The handler throws `unauthenticated` without a session, `method-not-allowed` if only the verb is wrong, and otherwise
+ * `not-found`.
+ */
 export function refusal(methods: Readonly<Record<string, Method>>, prove: (request: FastifyRequest) => void | Promise<void>) {
   const addresses = Object.values(methods).map((method) => {
     const { path, verb } = addressOf(method)

@@ -1,24 +1,24 @@
-/** What the door keeps of each request beside Fastify's own. */
+/** Per-request state added to Fastify's request. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Caller } from '../dispatch.ts'
 import type { Meter } from './metrics.ts'
 
 declare module 'fastify' {
   interface FastifyRequest {
-    /** Who asks; `open` until proved otherwise. */
+    /** `open` until authenticated. */
     caller: Caller
-    /** Aborted when the session that asks ends; null for others. */
+    /** Aborts when the caller's session ends. Null without a session. */
     sessionEnded: AbortSignal | null
-    /** Counts it; set by its route. */
+    /** Records the request's metrics. Set by its route. */
     meter: Meter | null
     /** The method's name, for logs. */
     methodName: string
-    /** The name that the browser asked for, in lower case; it was checked to be one of the node's. */
+    /** The validated host, in lower case. */
     hostName: string
   }
 }
 
-/** The call's signal is made only where a handler asks for it: most answers are there before anyone could go away. */
+/** Creates the abort signal lazily, since most handlers never use it. */
 export class RequestCircumstances {
   readonly #request: FastifyRequest
   readonly #reply: FastifyReply

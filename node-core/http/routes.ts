@@ -30,7 +30,7 @@ export function addRoutes(app: FastifyInstance, needs: RouteNeeds): void {
     for (const [name, method] of methods) if (method.cbor) addRoute(mixed, name, method, needs)
   })
   app.register(async (uploads) => {
-    // Bytes of any media type, handed on as they come.
+    // Stream bodies of any media type without parsing.
     uploads.removeAllContentTypeParsers()
     uploads.addContentTypeParser('*', (_request, _body, done) => done(null))
     for (const [name, method] of methods) if (takesBytes(method)) addRoute(uploads, name, method, needs)
@@ -47,7 +47,7 @@ function addRoute(app: FastifyInstance, name: string, method: Method, needs: Rou
     url: path.replaceAll(/\{(\w+)\}/g, ':$1'),
     exposeHeadRoute: false,
     ...(method.cbor ? { bodyLimit: largeBody } : {}),
-    // Before a byte of the body is read.
+    // Authorize before reading the body.
     onRequest(request, _reply, done) {
       request.meter = meter
       request.methodName = name
@@ -110,7 +110,7 @@ function handlerOf(name: string, method: Method, needs: RouteNeeds) {
     case 'download':
       return async (request: FastifyRequest, reply: FastifyReply) => {
         const requestContext = new RequestCircumstances(request, reply, stopping)
-        // `createDispatch` pairs download methods with handlers that answer a Download.
+        // `createDispatch` ensures that download handlers return a Download.
         const download = (await ask(request, requestContext)) as Download
         return sendDownload(request, reply, download, requestContext.signal)
       }
@@ -133,7 +133,7 @@ function sendJson(request: FastifyRequest, reply: FastifyReply, answer: Answer):
   const json = answer instanceof Encoded ? answer.json : JSON.stringify(answer)
   const etag = answer instanceof Encoded ? answer.etag : undefined
   const unchanged = etag !== undefined && request.headers['if-none-match'] === `"${etag}"`
-  // Written past the framework's own reply, which would take a third of the time that a page of units needs.
+  // Bypass Fastify's reply, which would take a third of the time needed to serve a page of units.
   const { raw } = reply.hijack()
   const headers = [...jsonHeaders, 'content-length', String(Buffer.byteLength(json))]
   if (etag !== undefined) headers.push('etag', `"${etag}"`)
@@ -144,7 +144,7 @@ function sendJson(request: FastifyRequest, reply: FastifyReply, answer: Answer):
 
 const jsonHeaders = [...Object.entries(commonHeaders).flat(), 'content-type', 'application/json; charset=utf-8']
 
-/** Counts open streams, so that nobody can hold all of them; answers how to leave. */
+/** Limits open streams per session and in total. Acquiring a slot returns its release function. */
 function streamGate({ streams, streamsOfSession }: { streams: number; streamsOfSession: number }) {
   const open = new Map<string, number>()
   let all = 0

@@ -1,6 +1,6 @@
 /**
- * The HTTP door: the contract's methods as routes, over TCP for browsers and programs, and over a socket that only
- * the node's own user can open. It proves who asks and parses what is asked; everything else is `dispatch`'s.
+ * The HTTP server. Serves the API over TCP and over a local socket private to the node's OS user. It authenticates and
+ * parses requests, then passes them to `dispatch`.
  */
 
 import { chmod } from 'node:fs/promises'
@@ -30,21 +30,21 @@ import { addRoutes } from './routes.ts'
 import { newSetupServer } from './setup-page.ts'
 
 export interface HttpConfig {
-  /** The address to listen on, and the port (0: any that is free). */
+  /** The address to listen on. Port 0 picks a free port. */
   readonly host: string
   readonly port: number
-  /** Further names that the node answers to, as browsers send them: a proxy's or a tunnel's. */
+  /** Extra allowed Host values, for example a proxy's or tunnel's. */
   readonly names: readonly string[]
   /** The origin under which others reach the node: `https://vivim.example.org`. */
   readonly publicUrl?: string | undefined
-  /** Addresses and ranges of proxies whose `X-Forwarded-…` counts. */
+  /** Addresses and ranges of proxies whose `X-Forwarded-*` headers are trusted. */
   readonly trustedProxies?: readonly string[]
   readonly metricsToken?: string | undefined
-  /** Bytes of an uploaded file. */
+  /** Maximum upload size in bytes. */
   readonly uploadLimit: number
-  /** Whether answers that went well are logged too. */
+  /** Whether to log successful requests too. */
   readonly logRequests: boolean
-  /** Where the built page is; without it only the methods are served. */
+  /** Directory of the built UI. Omit to serve only the API. */
   readonly page?: string
   readonly version: string
 }
@@ -57,34 +57,33 @@ export interface HttpNeeds {
   readonly instance: Did
   /** The accounts that this node hosts. */
   readonly accounts: () => readonly Did[]
-  /** The key that signs for an account now: its own DID until that was replaced. */
+  /** The account's current root key, which is its DID until rotated. */
   readonly rootOf: (account: Did) => Did
-  /** What an account says of itself to others. Error: `not-found`. */
+  /** An account's public record. Error: `not-found`. */
   readonly recordOf: (account: Did) => Promise<object>
-  /** Whether the node can answer for its data. */
+  /** Whether the node is ready to serve data. */
   readonly ready: () => boolean
-  /** With it, the port speaks TLS to everybody but this machine and trusted proxies. */
+  /** If set, TLS is required except for loopback clients and trusted proxies. */
   readonly tls?: Tls
   readonly clock: Clock
   readonly logger: Logger
-  /** What live connections may be used for. */
+  /** WebSocket channels. */
   readonly live?: readonly LiveChannel[]
-  /** Timers; the machine's unless a test owns them. */
+  /** Timer override for tests. */
   readonly after?: After
 }
 
 export interface Http extends AsyncDisposable {
-  /** For further figures. */
   readonly metrics: Metrics
-  /** Answers where this machine reaches it: `http://127.0.0.1:4747`. Fails with `unavailable` where the address is taken. */
+  /** Starts listening and returns the local URL, such as `http://127.0.0.1:4747`. Error: `cannot-listen`. */
   listen(): Promise<{ url: string; port: number }>
-  /** Listens on the user's own socket as well ({@link localAddress}). */
+  /** Also listens on the local socket ({@link localAddress}). */
   listenLocal(address: string): Promise<void>
-  /** Takes no more requests, ends streams, and lets the others finish for `grace` milliseconds. */
+  /** Stops accepting requests, ends streams and gives other requests `grace` milliseconds to finish. */
   close(grace?: number): Promise<void>
 }
 
-/** JSON bodies: a note of 100,000 characters fits. */
+/** JSON body limit. Fits a note of 100,000 characters. */
 const bodyLimit = 1 << 20
 const realAfter: After = (milliseconds, run) => {
   const timer = setTimeout(run, milliseconds).unref()
@@ -121,7 +120,7 @@ export async function createHttp(needs: HttpNeeds): Promise<Http> {
   const app = fastify({
     bodyLimit,
     exposeHeadRoutes: false,
-    // Addresses are matched as they are written.
+    // Match paths exactly.
     routerOptions: { caseSensitive: true, ignoreTrailingSlash: false, maxParamLength: 200 },
     serverFactory(handler) {
       web = newServer(handler, stopping.signal)
@@ -175,11 +174,11 @@ export async function createHttp(needs: HttpNeeds): Promise<Http> {
     } catch (error) {
       return done(error instanceof Error ? error : new VivimError('internal'))
     }
-    // Before its body is read, which nobody wants.
+    // Reject unknown routes before reading the body.
     if (request.is404) refuse(request).catch(done)
     else done()
   })
-  // Every answer but those that routes.ts and events.ts write themselves, with the same headers.
+  // routes.ts and events.ts bypass this hook and set the same headers themselves.
   app.addHook('onSend', (_request, reply, payload, done) => {
     for (const [name, value] of Object.entries(commonHeaders)) if (!reply.hasHeader(name)) reply.header(name, value)
     done(null, payload)
@@ -229,7 +228,7 @@ export async function createHttp(needs: HttpNeeds): Promise<Http> {
       if (!web) throw new VivimError('internal')
       const plain = web
       const setup = newSetupServer({ root: needs.tls?.root, secureUrl: (request) => secureUrl(request) })
-      /** Where the node has TLS, this machine alone is spoken to without, as it is a secure context there, and proxies that were named. */
+      /** With TLS on, only loopback clients (a secure context) and trusted proxies get the API over plain HTTP. */
       const shared =
         secure &&
         newSharedPort((socket, encrypted) => {
@@ -246,7 +245,7 @@ export async function createHttp(needs: HttpNeeds): Promise<Http> {
       if (shared && secure) {
         servers.push(secure, setup)
         ports.push(shared)
-        // with this a server begins to keep count of its connections and of how long heads take: they listen by the shared port
+        // These servers never call listen(), so emit the event that starts connection tracking and header timeouts.
         for (const server of [plain, secure, setup]) server.emit('listening')
       }
       const address = door.address()

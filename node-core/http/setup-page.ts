@@ -1,6 +1,6 @@
 /**
- * What a machine of the network gets without encryption, where the node has TLS: a page that helps it to the encrypted
- * address, and the root certificate. Nothing here knows of the node's data, and nothing that is sent is read.
+ * Serves the root certificate and setup instructions to plain-HTTP clients when TLS is on. Has no access to node data and
+ * ignores request bodies.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { TlsRoot } from '../ports/tls.ts'
@@ -10,9 +10,9 @@ import { type System, setupWords, systems } from './setup-words.ts'
 export const rootPath = '/vivim-root.crt'
 
 export interface SetupNeeds {
-  /** Absent where the certificate comes from elsewhere: then there is only the way to the encrypted address. */
+  /** Undefined for an external certificate, in which case the page redirects to HTTPS. */
   readonly root: TlsRoot | undefined
-  /** `https://…`, for the address or name under which the request came. */
+  /** The HTTPS URL for the host the request used. */
   readonly secureUrl: (request: IncomingMessage) => string
 }
 
@@ -47,7 +47,7 @@ function answer(
   response.end(request.method === 'HEAD' ? undefined : body)
 }
 
-/** The first language that the page has, in the order in which the browser names them. */
+/** The first supported language in `Accept-Language`. */
 function languageOf(header: string | undefined): string {
   const asked = (header ?? '').slice(0, 200).split(',')
   const known = asked.map((one) => one.trim().slice(0, 2).toLowerCase()).find((one) => Object.hasOwn(setupWords, one))

@@ -1,4 +1,4 @@
-/** The words of the page on which a machine gets the node's root certificate: nothing else of the interface is there yet. */
+/** Translations for the certificate setup page, which is shown before the UI can load. */
 
 export interface SetupWords {
   readonly title: string
@@ -8,7 +8,7 @@ export interface SetupWords {
   readonly after: string
   readonly open: string
   readonly only: string
-  /** How it is installed, by system; each step a sentence. */
+  /** Installation steps for each operating system. */
   readonly steps: Readonly<Record<System, readonly string[]>>
 }
 export const systems = ['Android', 'iPhone, iPad', 'Windows', 'macOS', 'Linux'] as const

@@ -1,6 +1,6 @@
 /**
- * Bringing this node and another of the same person to the same state, both ways. What either holds is said by its
- * vector clock each time: a sync that broke off goes on where it was, and one that is repeated does nothing.
+ * Two-way sync with another node of the same account. Each exchange carries vector clocks, so sync is resumable and
+ * idempotent.
  */
 import type { SignedEvent, SyncAnswer, SyncPosition, Times, VectorClock } from '../../contract/api/sync.ts'
 import { type ErrorCode, isVivimError } from '../../contract/errors.ts'
@@ -20,52 +20,51 @@ export interface OutboundDeps {
   account: Account
   accept(account: number, events: readonly Incoming[], makers: EventOrigin): Promise<Outcome[]>
   peer: SyncPeer
-  /** What this node says of its time, and what it makes of the other's: answers whether events here are others since. */
+  /** Exchanges clock readings. `heard` returns true if local events were re-signed as a result. */
   clocks: { times(): Promise<Times>; heard?(theirs: Times): Promise<boolean> }
-  /** Brings what events name: beside the events, which never wait for it. */
+  /** Transfers missing chunks and blobs in the background, without blocking events. */
   filling?: {
-    /** How much is lacking here. */
+    /** Number of chunks and blobs missing locally. */
     count(): Promise<number>
     once(signal: AbortSignal): Promise<FillReport>
   }
 }
-/** An event that one of the two did not take. */
+/** An event that either node rejected. */
 export interface Refused {
-  /** Who did not. */
+  /** The node that rejected it. */
   by: 'here' | 'there'
   event: EventId | null
   code: ErrorCode
 }
-/** What a sync came to. */
 export interface SyncReport {
   pulled: number
   pushed: number
   refused: Refused[]
-  /** Whether both hold the same: their roots are equal. */
+  /** Whether both nodes have the same Merkle root. */
   equal: boolean
-  /** What the other lacks of what its events name: {@link fillOnce} gives it. */
+  /** Number of chunks and blobs the peer is missing. {@link fillOnce} sends them. */
   lacks: number
-  /** Where two chains of one device parted. Both nodes hold both of them since, but what one of them did not take. */
+  /** Where a device's chain forked. Both nodes now have both branches, except for rejected events. */
   fork?: Parting
 }
 
-/** What is remembered of another node between two syncs. All of it may be lost. */
+/** Peer state cached between syncs. Safe to lose. */
 export interface PeerState {
   cursor: SyncPosition | null
-  /** What it holds; undefined until it said so. */
+  /** The peer's vector clock. Undefined before its first response. */
   clock: VectorClock | undefined
 }
 export const unknownPeer = (): PeerState => ({ cursor: null, clock: undefined })
 
-/** Exchanges events until neither lacks what the other can give. Errors: the peer's, the store's. */
+/** Exchanges events until neither node has more to send. Throws peer and storage errors. */
 export async function syncOnce(parts: OutboundDeps, state: PeerState, signal: AbortSignal): Promise<SyncReport> {
   const { reader, account, peer, clocks } = parts
   const report: SyncReport = { pulled: 0, pushed: 0, refused: [], equal: false, lacks: 0 }
-  /** Devices of which the other refused an event: what follows would be refused as well. */
+  /** Chains with an event the peer rejected. Their later events would be rejected too. */
   const stuck = new Set<ChainId>()
-  /** Chains that are known to part. */
+  /** Chains with a known fork. */
   const parted = new Set<ChainId>()
-  /** What is asked for again of a chain that parts: everything from there on. */
+  /** A fork point from which to request the chain again. */
   let again: Parting | undefined
   for (;;) {
     signal.throwIfAborted()
@@ -90,12 +89,12 @@ export async function syncOnce(parts: OutboundDeps, state: PeerState, signal: Ab
     }
     report.pushed += changes.length - first.rejected.length
     const advanced = state.clock === undefined || grew(state.clock, first.vectorClock)
-    // also where what follows breaks off: what it has taken is not given again
+    // Save now, so accepted events are not resent if the download fails.
     state.clock = first.vectorClock
     const { answer, took } = await takePages(parts, first, counted, report, signal)
     state.clock = answer.vectorClock
     report.lacks = answer.lacks ?? 0
-    // what was refused here is asked for again the next time: by the clock, behind which it still lies
+    // Locally rejected events are not in our vector clock, so the next sync requests them again.
     const lost = report.refused.some(({ by }) => by === 'here')
     state.cursor = answer.newCursor
     const moved = took > 0 || (changes.length > 0 && advanced)
@@ -105,22 +104,21 @@ export async function syncOnce(parts: OutboundDeps, state: PeerState, signal: Ab
     if (lost) state.cursor = null
     report.equal = Buffer.compare(merkleRoot(held.heads), answer.merkleRoot) === 0
     if (report.equal) return report
-    // the clocks say that nothing is missing: one number, two events; or a cursor that ran ahead
+    // Roots differ although the clocks show nothing missing: either a fork, or the cursor skipped events.
     state.cursor = null
     again = await partingOf(reader, account.id, held, peer, signal, parted)
     if (!again) return report
     report.fork = again
     parted.add(again.device)
-    // both tails go both ways, and what was built on them
+    // Exchange both branches and the events that depend on them.
     state.clock = upTo(answer.vectorClock, again)
     stuck.clear()
   }
 }
 
 /**
- * Stores an answer's events and those of all pages behind it: one is on its way, and one waits at the store, while the one before
- * them is written. `counted`: the clock by which they are asked for. Answers the last page, and how many events were new. When it
- * ends, in whatever way, nothing waits at the store any more.
+ * Stores this page and all later ones, downloading the next while the previous is written. `counted` gives the vector clock
+ * to send. Returns the last page and the number of new events. Always waits for pending writes, even on failure.
  */
 async function takePages(
   parts: OutboundDeps,
@@ -133,7 +131,7 @@ async function takePages(
   const storing: Promise<number>[] = []
   const store = ({ events }: SyncAnswer): void => {
     const taken = takeIn(parts, events, report)
-    // it may fail before it is waited for
+    // Avoid an unhandled rejection before this is awaited.
     taken.catch(() => {})
     storing.push(taken)
   }
@@ -143,7 +141,7 @@ async function takePages(
     store(first)
     while (answer.more) {
       signal.throwIfAborted()
-      // the newest clock: the other looks through all that a clock does not count
+      // Send the latest clock, since the peer scans every event the clock does not cover.
       const vectorClock = counted(await readHeld(reader, account.id))
       answer = await peer.exchange({ cursor: answer.newCursor, vectorClock, changes: [] }, signal)
       store(answer)
@@ -155,7 +153,7 @@ async function takePages(
   }
 }
 
-/** Takes what the other has, and gives nothing, until `enough` or there is no more. Errors: the peer's, the store's. */
+/** Pulls, without pushing, until `enough` is true or no events remain. Throws peer and storage errors. */
 export async function takeUntil(parts: OutboundDeps, enough: () => Promise<boolean>, signal: AbortSignal): Promise<void> {
   const report: SyncReport = { pulled: 0, pushed: 0, refused: [], equal: false, lacks: 0 }
   const vectorClock = clockOf(await readHeld(parts.reader, parts.account.id))
@@ -166,18 +164,18 @@ export async function takeUntil(parts: OutboundDeps, enough: () => Promise<boole
   }
 }
 
-/** Whether a clock counts what it did not count before. */
+/** Whether any entry of a vector clock advanced. */
 const grew = (before: VectorClock, after: VectorClock): boolean =>
   (Object.keys(after) as ChainId[]).some((chain) => (after[chain] ?? 0) > (before[chain] ?? 0))
 
-/** A clock that counts nothing of a chain from where it parts. */
+/** Rewinds a vector clock to just before a fork. */
 function upTo(clock: VectorClock, parting: Parting | undefined): VectorClock {
   if (!parting) return clock
   const { [parting.device]: _, ...rest } = clock
   return parting.seq > 1 ? { ...rest, [parting.device]: parting.seq - 1 } : rest
 }
 
-/** Stores what the other gave; answers how many events were new. */
+/** Stores received events and returns how many were new. */
 export async function takeIn(
   { account, accept }: OutboundDeps,
   events: readonly SignedEvent[],
@@ -193,35 +191,35 @@ export async function takeIn(
   return took
 }
 
-/** Whether something is held that a clock does not count and may be sent. */
+/** Whether there are local events beyond `clock`, ignoring the chains in `without`. */
 export const lacks = ({ heads }: Held, clock: VectorClock, without: ReadonlySet<ChainId>): boolean =>
   heads.some(({ device, seq }) => seq > (clock[device] ?? 0) && !without.has(device))
 
-/** When to sync again. */
+/** Scheduling hooks and callbacks for the sync loop. */
 export interface Pace {
-  /** Resolves when there is something new here, or the signal aborts. */
+  /** Resolves on the next local change or when the signal aborts. */
   changed(signal: AbortSignal): Promise<void>
-  /** Resolves after so many milliseconds, or when the signal aborts. */
+  /** Resolves after the delay or when the signal aborts. */
   wait(milliseconds: number, signal: AbortSignal): Promise<void>
-  /** What to do from one sync to the next, in the place of waiting for something new here, or for the time. */
+  /** Runs between syncs, replacing the default wait for a change or timeout. */
   meanwhile?(state: PeerState, report: SyncReport, signal: AbortSignal): Promise<void>
-  /** A number from 0 up to 1, by chance. */
+  /** A random number in [0, 1). */
   chance(): number
-  /** Told what each sync came to. */
+  /** Called after each sync. */
   onReport?(report: SyncReport): void
-  /** Told what each filling came to. */
+  /** Called after each transfer of missing chunks and blobs. */
   onFilled?(report: FillReport): void
   onError?(error: unknown): void
 }
 /**
- * Milliseconds between two syncs where nothing new is here; and after failures, doubled each time up to the most: a machine that
- * was off for a night is up to date within a minute, and asking costs next to nothing.
+ * The idle polling interval and the bounds of the exponential backoff, in milliseconds. Polling is cheap, so the cap is low:
+ * a node that comes back online catches up within a minute.
  */
 export const pace = { idle: 30_000, first: 1_000, most: 60_000 } as const
 
 /**
- * Syncs at every change here, every half minute without one, and after failures ever later, until the signal aborts. What the
- * other said stands in `state`.
+ * Syncs on each local change and every 30 seconds, backing off after failures, until the signal aborts. Updates `state` in
+ * place.
  */
 export async function followPeer(
   parts: OutboundDeps,
@@ -244,7 +242,7 @@ export async function followPeer(
   for (let failures = 0; !signal.aborted; ) {
     const rest = new AbortController()
     const either = AbortSignal.any([signal, rest.signal])
-    // asked for before the sync, so that what changes meanwhile is not slept over
+    // Subscribe first, so changes made during the sync are not missed.
     const news = changed(either)
     try {
       const report = await syncOnce(parts, state, signal)
@@ -257,7 +255,7 @@ export async function followPeer(
       if (!isVivimError(error, 'unavailable')) Object.assign(state, unknownPeer())
       onError?.(error)
       const delay = Math.min(pace.most, pace.first * 2 ** failures++)
-      // all nodes of a person lose the same one at the same moment: they come back one by one
+      // Add jitter, so nodes that lost the same peer do not all reconnect at once.
       await wait(delay * (0.5 + chance() / 2), signal)
     } finally {
       rest.abort()

@@ -1,4 +1,4 @@
-/** Signing in at another node as a device of its account, and staying so (PROTOCOL.md, Signing in). */
+/** Signs in to another node as a device and keeps the token fresh (PROTOCOL.md, Signing in). */
 import type { KeyObject } from 'node:crypto'
 import { encode } from '@ipld/dag-cbor'
 import type { z } from 'zod'
@@ -16,17 +16,17 @@ export interface PeerIdentity {
   account: Did
   device: Did
   deviceKey: KeyObject
-  /** The other node's own DID, as it was when this node was paired with it. */
+  /** The peer's node DID, pinned at pairing. */
   instance: Did
-  /** This device's first event: a node that does not know the device may let it in by that. */
+  /** This device's first event, which proves its grant to a node that has not seen it. */
   first?(): Promise<SignedEvent | undefined>
-  /** Told which device the other node is, with a token for it, before anything else is said there. Rejects where that is none to talk to. */
+  /** Checks the peer's device right after sign-in, before any other request. Rejects if it is not trusted. */
   meets?(host: Did, token: string): Promise<void>
 }
-/** A token is renewed so long before it ends, in milliseconds. */
+/** How long before expiry a token is refreshed, in milliseconds. */
 const EARLY = 60_000
 
-/** Asks an open method of another node. Errors: its own, `unavailable` for what is no answer of a node. */
+/** Calls an unauthenticated method on a peer. Throws the peer's error, or `unavailable` for an invalid response. */
 export async function askOpen<Output extends z.ZodType>(
   peer: PeerAddress,
   method: Method & { output: Output },
@@ -37,8 +37,8 @@ export async function askOpen<Output extends z.ZodType>(
 }
 
 /**
- * Gives the present access token; `refused` names one that does not work any more. Errors: `unauthenticated` where the
- * device has no grant there, `other-node` where it is another node than the one that was paired, the peer's, those of `meets`.
+ * Returns a function that provides a valid access token. Pass it a rejected token to force a refresh.
+ * Errors: `unauthenticated` (no grant on the peer), `other-node` (not the paired node), and those of the peer and `meets`.
  */
 export function peerTokens(peer: PeerAddress, who: PeerIdentity, clock: Clock, signal: AbortSignal) {
   let held: DeviceToken | undefined
@@ -47,7 +47,7 @@ export function peerTokens(peer: PeerAddress, who: PeerIdentity, clock: Clock, s
   async function signIn(first?: SignedEvent): Promise<DeviceToken> {
     const { account, device, deviceKey, instance } = who
     const { challenge, audience } = await askOpen(peer, auth['auth.challenge'], { did: account }, signal)
-    // a signature for another node would let whoever stands there sign in at this one's
+    // Signing for another audience would let the peer replay the signature to sign in there.
     if (audience !== instance) throw new VivimError('other-node')
     const signed = encode([challenge, audience, account])
     const proof = signFor('challenge', signed, deviceKey)
@@ -70,7 +70,7 @@ export function peerTokens(peer: PeerAddress, who: PeerIdentity, clock: Clock, s
   }
   async function renew(): Promise<DeviceToken> {
     const refreshToken = held?.refreshToken
-    // each works once: whatever becomes of the request, it is not sent again
+    // Refresh tokens are single-use, so never resend one, even after a failure.
     held = undefined
     if (refreshToken === undefined) return await signInOrIntroduce()
     try {
@@ -90,7 +90,7 @@ export function peerTokens(peer: PeerAddress, who: PeerIdentity, clock: Clock, s
   }
 }
 
-/** An event as JSON carries it. */
+/** Encodes an event for JSON. */
 function shownAs(first: SignedEvent | undefined) {
   const text = (bytes: Uint8Array): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64url')
   return first ? { first: { envelope: text(first.envelope), chunks: first.chunks.map((chunk) => chunk && text(chunk)) } } : {}

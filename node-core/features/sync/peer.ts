@@ -1,4 +1,4 @@
-/** The sync methods of another node. */
+/** Client for another node's sync API. */
 import { decode, encode } from '@ipld/dag-cbor'
 import type { z } from 'zod'
 import {
@@ -18,7 +18,7 @@ import { addressOf } from '../../contract/method.ts'
 import { toRequest } from '../../contract/request.ts'
 import type { PeerTransport } from '../../ports/peer-transport.ts'
 
-/** Errors: the other node's as it names them; `unavailable` for what is no answer of a node. */
+/** Methods throw the peer's error code, or `unavailable` for an invalid response. */
 export interface SyncPeer {
   exchange(request: SyncRequest, signal: AbortSignal): Promise<SyncAnswer>
   fill(request: FillRequest, signal: AbortSignal): Promise<FillAnswer>
@@ -44,7 +44,7 @@ export function syncPeer(door: PeerTransport): SyncPeer {
 
 const fromJson = (bytes: Uint8Array): unknown => JSON.parse(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString())
 
-/** What an answer holds. Errors: the other node’s as it names them; `unavailable` for what is no answer of a node. */
+/** Parses a response. Throws the peer's error code, or `unavailable` if the response is invalid. */
 export function answerOf<T extends z.ZodType>(
   type: T,
   { status, body }: { status: number; body: Uint8Array },

@@ -1,4 +1,4 @@
-/** Reading stored events as they travel. */
+/** Reads stored events in their wire format. */
 import type { SignedEvent } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { openChunk } from '../../log/chunk.ts'
@@ -6,7 +6,7 @@ import { chunksBetween } from '../../log/chunk-place.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 
-/** Events that stand side by side are read so many at a time: an event's parts may be large. */
+/** Consecutive events read per query. Small, because chunks can be large. */
 const SPAN = 16
 
 const selectEnvelopes =
@@ -27,7 +27,7 @@ interface ChunkRow {
   sealed: Uint8Array | null
 }
 
-/** The events that stand at given places, in order. `within`: the places of the parts of imports that are given. */
+/** Yields the events at `positions` in order. `within` limits import events to the chunks with those IDs. */
 export async function* readEvents(
   reader: Reader,
   { id, sealer, within }: { id: number; sealer: Sealer; within?: ReadonlySet<number> | undefined },
@@ -55,5 +55,5 @@ export async function* readEvents(
   }
 }
 
-/** What is encoded knows bytes as `Uint8Array` alone. */
+/** Views a Buffer as a plain `Uint8Array`, which the encoder requires. */
 export const plain = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)

@@ -1,4 +1,4 @@
-/** What a store holds of an account's events, and what of it another node lacks. */
+/** Reads an account's chain heads and the events a peer is missing. */
 import { type SignedEvent, SYNC_CHANGES, SYNC_PARTS, type SyncPosition, type VectorClock } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type ChainId, chainIdOf, type Did } from '../../contract/ids.ts'
@@ -8,49 +8,49 @@ import type { Sealer } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { plain, readEvents } from './read-events.ts'
 
-/** The newest event of a device, or of a part of its chain where that was forked. */
+/** The newest event of a device's chain, or of one branch of a forked chain. */
 export interface ChainEnd {
   device: ChainId
   seq: number
   id: Uint8Array
 }
-/** One with its local number and place, and where it begins: behind which other, and with which number. */
+/** A head with its local chain ID, parent branch, first sequence number and log position. */
 export interface StoredHead extends ChainEnd {
   local: number
   parent: number | null
   first: number
   position: number
 }
-/** What a store holds, as of one moment. */
+/** A snapshot of the local chain heads. */
 export interface Held {
   heads: StoredHead[]
-  /** The newest event's place; 0 where there is none. */
+  /** The newest event's log position, or 0 if the log is empty. */
   position: number
 }
 export interface Account {
   id: number
   sealer: Sealer
-  /** Looks up the places of the parts of imports that are given; all are where it is absent. Asked only where something is lacking. */
+  /** Returns the IDs of the import chunks to send; omit to send all. Called only if the peer is missing events. */
   within?: (() => Promise<ReadonlySet<number>>) | undefined
 }
 /**
- * Events to be sent, causes first. Those that have no signature of their own stand before one of their device's that has: a
- * page ends where the last one of each device is signed.
+ * Events to send, in causal order. An unsigned event is authenticated by a later signed one, so each device's last event in
+ * a page must be signed.
  */
 export interface Page {
   events: SignedEvent[]
-  /** Of which chain each of them is, and under which number. */
+  /** Each event's chain and sequence number. */
   places: { device: ChainId; seq: number }[]
-  /** Up to here the other node holds everything once it has taken these. */
+  /** The log position the peer reaches by accepting this page. */
   position: number
   more: boolean
 }
 
-/** Bytes of payload and envelopes in one page; one run of events may be larger. */
+/** Target page size, counting envelopes and payloads. A single signed run may exceed it. */
 const PAGE_BYTES = 1024 * 1024
-/** A run is no longer, because it came in one request; nor is a page. */
+/** Maximum length of a page, and of a signed run, which arrives in one request. */
 const PLACES = SYNC_CHANGES
-/** One less: whether the last run of a page ends in it is seen by what follows. */
+/** Leaves one event of lookahead to find the end of the last run. */
 const PAGE_EVENTS = PLACES - 1
 
 const selectHeads =
@@ -73,20 +73,20 @@ export async function readHeld(reader: Reader, account: number): Promise<Held> {
   return { heads, position: heads.reduce((most, head) => Math.max(most, head.position), 0) }
 }
 
-/** `{device: seq}` of what is held. */
+/** The local vector clock: `{device: seq}`. */
 export const clockOf = ({ heads }: Held): VectorClock => Object.fromEntries(heads.map(({ device, seq }) => [device, seq]))
 
-/** The epoch of an account's positions: random, new whenever the store's order is another. */
+/** An account's log epoch: a random value that changes whenever log positions become invalid. */
 export async function epochOf(reader: Reader, account: number): Promise<Uint8Array> {
   const row = await reader.get<{ epoch: Uint8Array }>('SELECT epoch FROM account WHERE id = ?', [account])
   return plain(row?.epoch ?? new Uint8Array(16))
 }
 
-/** Where reading goes on: behind a position that was given here, else, by the clock alone, from the beginning. */
+/** The position to resume after: the cursor if valid for this log, otherwise 0. */
 export const floorOf = (cursor: SyncPosition | null, epoch: Uint8Array, held: Held): number =>
   cursor && Buffer.compare(cursor.epoch, epoch) === 0 && cursor.seq <= held.position ? cursor.seq : 0
 
-/** The next events of `held` behind `floor` that the clock, where there is one, does not count. A device in `without` is left out. */
+/** Reads the next page of events after `floor` that `clock` does not cover. Skips the chains in `without`. */
 export async function readLacking(
   reader: Reader,
   { within, ...account }: Account,
@@ -109,10 +109,10 @@ export async function readLacking(
   const places: Page['places'] = []
   const names = new Map(held.heads.map(({ local, device }) => [local, device]))
   let size = 0
-  /** Parts of chains whose newest event of the page is proved by none of it. What begins a part goes on with another. */
+  /** Branches whose last event in the page is unsigned. A branch's first event continues its parent's run. */
   const open = new Set<number>()
   const starts = new Map(held.heads.map(({ local, first, parent }) => [local, { first, parent }]))
-  /** Up to where the page holds whole runs. */
+  /** The longest prefix of the page that has only complete signed runs. */
   let whole = { count: 0, position: floor }
   for await (const { position: next, local, seq, ...event } of readEvents(reader, given, positions)) {
     if (whole.count > 0 && (events.length >= PAGE_EVENTS || size >= PAGE_BYTES)) {
@@ -134,7 +134,7 @@ export async function readLacking(
   return { events, places, position: more ? (positions.at(-1) ?? floor) : held.position, more }
 }
 
-/** Places of the first events of devices behind given numbers; some more than a page holds, where there are. */
+/** Positions of the earliest events after each chain's sequence number in `lagging`: one page plus lookahead. */
 async function positionsOf(
   reader: Reader,
   account: number,
@@ -142,7 +142,7 @@ async function positionsOf(
   lagging: ReadonlyMap<number, number>,
   floor: number,
 ): Promise<number[]> {
-  // asked first: what is placed in between is then found twice, and not missed
+  // Read first, so an event indexed concurrently is found twice instead of missed.
   const named = await namedUpTo(reader, account)
   const found = new Set<number>()
   for (const [local, seq] of lagging) {
@@ -162,7 +162,7 @@ async function namedUpTo(reader: Reader, account: number): Promise<number> {
   return (await reader.get<{ named: number }>('SELECT named FROM account WHERE id = ?', [account]))?.named ?? 0
 }
 
-/** The digests of parts that are here, by their places in order behind `after`; where the list goes on, null at its end. */
+/** Pages through the digests of stored chunks in ID order. `next` is null on the last page. */
 export async function readParts(
   reader: Reader,
   places: ReadonlySet<number>,
@@ -178,7 +178,7 @@ export async function readParts(
   return { parts, next: sorted.length > page.length ? (page.at(-1) ?? null) : null }
 }
 
-/** The event with which a device's chain begins; undefined where it has none, or was forked. */
+/** A device's first event, or undefined if it has none or its chain forked. */
 export async function readFirst(reader: Reader, account: Omit<Account, 'within'>, device: Did): Promise<SignedEvent | undefined> {
   const held = await readHeld(reader, account.id)
   const head = held.heads.find((one) => one.device === device)
@@ -188,7 +188,7 @@ export async function readFirst(reader: Reader, account: Omit<Account, 'within'>
   return undefined
 }
 
-/** The id of a device's event by its number. */
+/** Looks up an event ID by chain and sequence number. */
 export async function readId(
   reader: Reader,
   account: number,

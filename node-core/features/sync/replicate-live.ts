@@ -1,6 +1,6 @@
 /**
- * Between two syncs with another node: it says at once what is new there, and is told at once what is new here. Whatever
- * does not fit in, from a large event to a connection that breaks, is left to the next sync.
+ * Pushes and receives events over a live connection between syncs. Anything it cannot handle, such as a large event or a
+ * dropped connection, is left to the next sync.
  */
 import { z } from 'zod'
 import { type SyncAnswer, type SyncRequest, syncAnswer } from '../../contract/api/sync.ts'
@@ -14,18 +14,18 @@ import { type Said, type SharedLink, shareLink } from './shared-link.ts'
 
 export interface LiveDeps extends OutboundDeps {
   door: LiveDoor
-  /** What else is said over the connection. */
+  /** Other channels that share the connection. */
   channels?: readonly FollowedChannel[]
 }
 type LivePace = Pick<Pace, 'changed' | 'wait' | 'onReport'> & {
-  /** Told when the connection opens and when it is gone. */
+  /** Called when the connection opens or closes. */
   onLive?(live: boolean): void
 }
 const nobody: ReadonlySet<never> = new Set()
 
 /**
- * For {@link followPeer}: what to do between two syncs. It resolves when the next one is due; the connection stays until it
- * breaks or `ends` aborts.
+ * Creates the between-syncs step for {@link followPeer}, which resolves when the next sync is due. The connection stays open
+ * until it drops or `ends` aborts.
  */
 export function liveMeanwhile(
   parts: LiveDeps,
@@ -39,7 +39,7 @@ export function liveMeanwhile(
   }
   return async (state, report, signal) => {
     const news = () => changed(signal)
-    // what was refused would come again at once, and be refused again; but where a fork was found meanwhile, and mended
+    // Rejected events would be resent and rejected in a loop, unless they came from a fork that is now resolved.
     const stuck = report.refused.length > 0 && !(report.fork && report.equal)
     if (stuck || link?.gone.aborted) end()
     if (!stuck && !link) {
@@ -61,13 +61,13 @@ export function liveMeanwhile(
       await talk.begin()
       const idle = wait(pace.idle, signal).then(() => 'idle' as const)
       let fresh = news().then(() => 'news' as const)
-      // what came between the sync and here
+      // Push changes made since the sync.
       if (!(await talk.tell())) return
       for (;;) {
         const what = await Promise.race([incoming, fresh, idle])
         if (what === undefined || signal.aborted) {
           end()
-          // a door that closes at once is not run against
+          // Wait, to avoid a reconnect loop if the peer closes immediately.
           await Promise.race([fresh, wait(pace.first, signal)])
           return
         }
@@ -90,12 +90,12 @@ export function liveMeanwhile(
   }
 }
 
-/** What is said over one connection. Each answers whether to go on. */
+/** The sync protocol on one connection. Methods return false to fall back to a full sync. */
 function createTalk(parts: LiveDeps, state: PeerState, link: SharedLink, onReport: ((report: SyncReport) => void) | undefined) {
   const { reader, account } = parts
-  /** The question that is not answered yet; one at a time. */
+  /** ID of the single pending request. */
   let open: number | undefined
-  /** Until the first is answered, what is said belongs to what was said before, and may lack its beginning. */
+  /** Pushes before the first response belong to the previous subscription and may have gaps. */
   let isBegun = false
   let pushed = 0
   let again = false
@@ -108,11 +108,11 @@ function createTalk(parts: LiveDeps, state: PeerState, link: SharedLink, onRepor
     return true
   }
   return {
-    /** Says what is held here: from now on the node says what is new. */
+    /** Sends the local vector clock, which subscribes to new events. */
     async begin(): Promise<void> {
       ask({ cursor: state.cursor, vectorClock: clockOf(await readHeld(reader, account.id)), changes: [] })
     },
-    /** Gives the node what it lacks. */
+    /** Sends the events the peer is missing. */
     async tell(): Promise<boolean> {
       if (open !== undefined) {
         again = true
@@ -124,7 +124,7 @@ function createTalk(parts: LiveDeps, state: PeerState, link: SharedLink, onRepor
       again = more
       return ask({ cursor: state.cursor, vectorClock: clockOf(held), changes: events })
     },
-    /** Takes what the node says. */
+    /** Handles a message from the peer. */
     async hear({ type, id, payload }: Said): Promise<boolean> {
       const isAnswer = id !== undefined && id === open
       if (type === 'error') return isAnswer ? refused(payload) : true
@@ -144,7 +144,7 @@ function createTalk(parts: LiveDeps, state: PeerState, link: SharedLink, onRepor
       report.equal = Buffer.compare(merkleRoot(held.heads), answer.merkleRoot) === 0
       onReport?.(report)
       if (answer.more || answer.rejected.length > 0) return false
-      // what the new events name is brought beside the next sync
+      // Missing chunks and blobs are transferred after a full sync.
       const moved = report.pulled + report.pushed > 0
       if (moved && (report.lacks > 0 || ((await parts.filling?.count()) ?? 0) > 0)) return false
       if (open !== undefined || !again) return true
@@ -154,7 +154,7 @@ function createTalk(parts: LiveDeps, state: PeerState, link: SharedLink, onRepor
   }
 }
 
-/** What is too large for a message goes by a request. Anything else it says again, and later. */
+/** Falls back to HTTP for `too-large`. Other errors throw, causing a retry with backoff. */
 function refused(payload: unknown): false {
   const { data: problem } = z.object({ code: z.string() }).safeParse(payload)
   if (problem?.code === 'too-large') return false

@@ -1,4 +1,4 @@
-/** How it stands with one of the other nodes of an account: what is noted of it, and what people are shown. */
+/** Replication state for one peer, and its API representation. */
 import { X509Certificate } from 'node:crypto'
 import type { OtherNode } from '../../contract/api/nodes.ts'
 import { catalogue } from '../../contract/errors.ts'
@@ -13,15 +13,15 @@ export interface Followed {
   readonly node: KnownNode
   readonly stop: AbortController
   done: Promise<void>
-  /** The device that it is, once it has shown that. */
+  /** The peer's device DID, once verified. */
   host: Did | undefined
-  /** What it said that it holds. */
+  /** The peer's last reported cursor and vector clock. */
   readonly state: PeerState
-  /** Ends the present wait for the next sync. */
+  /** Abort to start the next sync early. */
   nudge: AbortController
-  /** Ends the present round of syncs and its connection: the next begins at once, where it may. */
+  /** Abort to drop the connection and restart the sync loop. */
   round: AbortController
-  /** Those who wait for how the next one goes. */
+  /** Callbacks waiting for the next sync result. */
   asked: (() => void)[]
   live: boolean
   lastSynced: number | null
@@ -35,7 +35,7 @@ export function noteReport(one: Followed, { refused: [first], fork, equal }: Syn
   else one.trouble = null
 }
 
-/** Trouble lasts from its first sign on, whatever it is called meanwhile. */
+/** Records a failure. `since` stays at the first of consecutive failures. */
 export function inTrouble(one: Followed, code: string, text: string, now: number): void {
   one.trouble = { code, text, since: one.trouble?.since ?? now }
 }

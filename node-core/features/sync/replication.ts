@@ -1,4 +1,4 @@
-/** The other nodes of each account: followed from the start of the node to its end, each by itself. */
+/** Runs an independent replication loop for each of an account's other nodes. */
 import type { KeyObject } from 'node:crypto'
 import type { OtherNode } from '../../contract/api/nodes.ts'
 import type { Times } from '../../contract/api/sync.ts'
@@ -37,24 +37,24 @@ export interface FollowingDeps {
   write(queries: readonly Query[]): Promise<void>
   accept: OutboundDeps['accept']
   filler: Filler
-  /** How a device of an account stands by what is held here. */
+  /** A device's authorization state according to the local log. */
   standingOf(account: number, device: Did): Promise<HostStanding>
   /** Resolves when an account has new events after the call, or the signal aborts. */
   changed(account: number, signal: AbortSignal): Promise<void>
-  /** Runs something later; answers how to call it off. */
+  /** Schedules `run` and returns a cancel function. */
   after(milliseconds: number, run: () => void): () => void
   peers: Pick<Peers, 'at'>
-  /** What other features say over the connections to other nodes. */
+  /** Other features' channels on the replication connections. */
   channels: readonly FollowedChannel[]
   pace: Pace
-  /** Told where another node takes nothing more under this one's device's key, which is in use twice. */
+  /** Called when a peer rejects this device because its chain has forked. */
   onForked(account: number, by: Did): void
-  /** Told of what is a fault of this node. */
+  /** Called for unexpected local errors. */
   onError(error: unknown): void
 }
 const notKnown =
   'The other node does not know this one’s device. Let it in there once more: “vivim pair” there, then “vivim device add-node” here.'
-/** Milliseconds in which a node that is there has said what is new. */
+/** How long to wait for peers to respond, in milliseconds. */
 const HEARING = 5000
 export type Following = ReturnType<typeof createFollowing>
 
@@ -62,7 +62,7 @@ export function createFollowing(parts: FollowingDeps) {
   const { reader, keysOf, clock, clocks, random, write, accept, filler, changed, after, peers, channels, pace } = parts
   const { standingOf, onForked, onError } = parts
   const all = new Map<string, Followed>()
-  /** Until the node serves: a command that only looks into the store asks nobody. */
+  /** Loops deferred until the node is listening, so offline commands contact no peers. */
   let waiting: (() => void)[] | undefined = []
   const accountIn = (account: number) => ({ id: account, sealer: keysOf(account).sealer })
 
@@ -157,12 +157,12 @@ export function createFollowing(parts: FollowingDeps) {
     const one = found(account, id)
     await write([dropNode(account, id)])
     all.delete(id)
-    // one that waits to run ends at once when it does
+    // A deferred loop exits as soon as it starts.
     one.stop.abort()
     await one.done
   }
 
-  /** Ends what there is with some nodes of an account, and begins again with signing in there. */
+  /** Restarts replication with the selected nodes, including sign-in. */
   async function anew(account: FollowedAccount, which: (one: Followed) => boolean): Promise<void> {
     const before = [...all.values()].filter((one) => one.account === account.id && which(one))
     for (const { stop, node } of before) {
@@ -173,25 +173,25 @@ export function createFollowing(parts: FollowingDeps) {
     for (const { node } of before) follow(account, node)
   }
 
-  // after a sleep a connection may be gone without a word, and who failed last waits for long
+  // After sleep, connections may be silently dead and loops may be in a long backoff.
   pace.onLook(() => {
     for (const { round } of all.values()) round.abort()
   })
 
   return {
-    /** From here on nodes are followed. */
+    /** Starts the deferred replication loops. */
     begin(): void {
       const runs = waiting ?? []
       waiting = undefined
       for (const run of runs) run()
     },
-    /** Takes in the nodes that an account knows. */
+    /** Loads an account's saved nodes. */
     async start(account: FollowedAccount): Promise<void> {
       for (const node of await readNodes(reader, accountIn(account.id))) follow(account, node)
     },
-    /** Follows the nodes of an account anew, as the device that it is now. */
+    /** Reconnects to an account's nodes with its current device key. */
     restart: (account: FollowedAccount): Promise<void> => anew(account, () => true),
-    /** A device may no more: a node that is that device is given nothing from now on, unless it shows another. */
+    /** Stops sending to a node whose device lost access, until it presents a valid device. */
     async leave(account: FollowedAccount, device: Did): Promise<void> {
       const isIt = (one: Followed): boolean => one.account === account.id && one.host === device
       if ([...all.values()].some(isIt) && (await standingOf(account.id, device)) !== 'stands') await anew(account, isIt)
@@ -200,15 +200,13 @@ export function createFollowing(parts: FollowingDeps) {
       const held = await readHeld(reader, account)
       return [...all.values()].filter((one) => one.account === account).map((one) => shown(one, held, pace))
     },
-    /** Syncs now, and answers how that went; at once where nodes are not followed now. Error: `not-found`. */
+    /** Syncs now and returns the node's status. Returns immediately if replication is not running. Error: `not-found`. */
     async sync(account: number, id: string, signal: AbortSignal): Promise<OtherNode> {
       const one = found(account, id)
       if (!waiting && pace.allows('sync')) await nextOf(one, signal)
       return shown(one, await readHeld(reader, account), pace)
     },
-    /**
-     * Asks every node of an account for what is new, and waits a moment for those that answer; false where none is followed now.
-     */
+    /** Syncs with all of an account's nodes, waiting briefly for them. Returns false if replication has not started. */
     async hearAll(account: number, signal: AbortSignal): Promise<boolean> {
       if (waiting) return false
       const patience = new AbortController()
@@ -220,8 +218,8 @@ export function createFollowing(parts: FollowingDeps) {
       return true
     },
     /**
-     * `again`: it may be followed already, as this device was let in there only now. Error: `already-there` where it is followed
-     * at that very address.
+     * Adds a node. Throws `already-there` if it is already added at that URL, unless `again` is set because this device was
+     * just re-authorized.
      */
     async add(
       account: FollowedAccount,
@@ -231,7 +229,7 @@ export function createFollowing(parts: FollowingDeps) {
       const own = [...all.values()].filter((one) => one.account === account.id)
       if (!again && own.some(({ node }) => node.instance === other.instance && node.url === other.url))
         throw new VivimError('already-there', 'This node follows that one already.')
-      // it has moved; or who was at that address before is there no more
+      // Replace stale entries: the node moved, or another node had this URL.
       for (const { node } of own)
         if (node.url === other.url || node.instance === other.instance) await remove(account.id, node.id)
       const node: KnownNode = { ...other, id: toBase32(random(16)), added: clock.now() }
@@ -246,7 +244,7 @@ export function createFollowing(parts: FollowingDeps) {
   }
 }
 
-/** Syncs now; resolves with how it went, or when the signal aborts. */
+/** Triggers a sync. Resolves when it finishes or the signal aborts. */
 const nextOf = (one: Followed, signal: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
     const go = (): void => {
@@ -259,7 +257,7 @@ const nextOf = (one: Followed, signal: AbortSignal): Promise<void> =>
     one.nudge.abort()
   })
 
-/** Files are brought while the pace allows it: what is left then is asked for when it does so again. */
+/** Transfers files while the work policy allows. The rest are requested when it next does. */
 async function whileAllowed(
   pace: Pace,
   signal: AbortSignal,
@@ -276,7 +274,7 @@ async function whileAllowed(
   }
 }
 
-/** Resolves after so many milliseconds, or when the signal aborts. */
+/** Resolves after the delay or when the signal aborts. */
 export const waitFor = (after: FollowingDeps['after'], milliseconds: number, signal: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
     if (signal.aborted) return resolve()

@@ -1,4 +1,4 @@
-/** A live connection to another node, shared by sync and what other features say over it. */
+/** Multiplexes sync and other channels over one live connection to a peer. */
 import { decode, encode } from '@ipld/dag-cbor'
 import type { z } from 'zod'
 import type { SyncRequest } from '../../contract/api/sync.ts'
@@ -7,17 +7,16 @@ import { liveMessage, liveMessageBytes } from '../../contract/live.ts'
 import type { FollowedChannel } from '../../ports/live.ts'
 import type { PeerLink } from '../../ports/peer-transport.ts'
 
-/** A message as it came. */
 export type Said = z.output<typeof liveMessage>
 export interface SharedLink {
-  /** Asks for an exchange; answers the number that its answer will have, or undefined where it is too large for a message. */
+  /** Sends an exchange request and returns its ID, or undefined if it exceeds the message limit. */
   ask(request: SyncRequest): number | undefined
   /**
-   * The next that sync is told; undefined once the connection is gone. Nothing is read behind it before the one after it is
-   * asked for. Error: `unavailable` where something came that is no message.
+   * The next sync message, or undefined once the connection closes. Reading pauses between calls. Throws `unavailable` for a
+   * malformed message.
    */
   next(): Promise<Said | undefined>
-  /** What sync is told from now on, until `next` is called again, is left out: an exchange brings it. */
+  /** Discards sync messages until `next` is called again. The next exchange recovers them. */
   rest(): void
   readonly gone: AbortSignal
   close(): void
@@ -34,7 +33,7 @@ export function shareLink(link: PeerLink, account: number, channels: readonly Fo
     }),
   )
   let isResting = true
-  /** Who asked for the next that sync is told, and the reader, which waits for somebody who does. */
+  /** The pending `next` call. The read loop waits until there is one. */
   let asked: PromiseWithResolvers<Said | undefined> | undefined
   let wake = (): void => {}
   const hand = async (said: Said): Promise<void> => {
@@ -49,7 +48,7 @@ export function shareLink(link: PeerLink, account: number, channels: readonly Fo
     for (let bytes = await link.next(); bytes; bytes = await link.next()) {
       const said = messageIn(bytes)
       const { type, id, payload } = said
-      // a failure names no channel: each knows its own numbers
+      // Errors carry no channel name, so each channel checks the request ID.
       if (type === 'error' && id !== undefined) for (const end of ends.values()) end.refused(id)
       if (type === 'sync' || (type === 'error' && id !== undefined)) await hand(said)
       else ends.get(type)?.receive(payload)
@@ -75,7 +74,7 @@ export function shareLink(link: PeerLink, account: number, channels: readonly Fo
       if (isOver) return over
       isResting = false
       asked = Promise.withResolvers()
-      // who asked may be at something else when it fails
+      // Avoid an unhandled rejection if the caller is not awaiting yet.
       asked.promise.catch(() => {})
       wake()
       return asked.promise

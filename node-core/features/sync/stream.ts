@@ -1,4 +1,4 @@
-/** New events as an event stream, for who speaks HTTP alone. */
+/** Streams new events over SSE, for clients without WebSocket. */
 import type { SyncPosition } from '../../contract/api/sync.ts'
 import type { syncStream } from '../../contract/api/sync-stream.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -19,7 +19,7 @@ export function streamHandlers(parts: NewsDeps & { accountOf(did: Did): { id: nu
         scope: Object.keys(wanted).length > 0 ? wanted : undefined,
       }
       if (!goesOn) {
-        // of who was at another place, or in another order, only its clock says what it lacks
+        // A client with an invalid cursor must run an exchange to find what it is missing.
         const begun = { events: [], position: last ? 0 : given.floor, more: last !== undefined }
         const data = await answerWith(parts, id, held, begun)
         yield { id: textOf({ epoch, seq: given.floor }), event: last ? 'exchange' : 'events', data }
@@ -39,7 +39,7 @@ export function streamHandlers(parts: NewsDeps & { accountOf(did: Did): { id: nu
   }
 }
 
-/** A position as an event's id. */
+/** Encodes a position as an SSE event ID. */
 const textOf = ({ epoch, seq }: SyncPosition): string => `${Buffer.from(epoch).toString('base64url')}.${seq}`
 function placeIn(text: string): SyncPosition {
   const [epoch = '', seq = ''] = text.split('.')
