@@ -1,4 +1,4 @@
-/** Hints for clients that something changed: a stream over the log, with resume. */
+/** Resumable stream of change notifications, read from the event log. */
 import type { store } from '../../contract/api/store.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handler } from '../../contract/method.ts'
@@ -17,7 +17,7 @@ export function changeStream({ tailOf, accountOf, reader }: ChangeDeps): Handler
     const newest =
       (await reader.get<{ position: number | null }>('SELECT max(position) AS position FROM event WHERE account = ?', [account]))
         ?.position ?? 0
-    // a position that is not of this store (a restore came between): anything may have changed
+    // A position beyond the end of the log means the store was restored, so anything may have changed.
     const from = lastEventId === undefined ? newest : Number(lastEventId)
     if (from > newest) yield { id: String(newest), event: 'changed' as const, data: { position: newest, types: [] } }
     for await (const event of follow(tailOf(account), Math.min(from, newest), signal)) {

@@ -1,4 +1,4 @@
-/** One function per method of `contract/api/conversations.ts`. */
+/** Handlers for `contract/api/conversations.ts`. */
 import type { conversations } from '../../contract/api/conversations.ts'
 import type { Message } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -23,9 +23,9 @@ export interface LibraryHandlerDeps {
   library: Library
   accountOf(did: Did): AccountRef
   append(account: number, changes: readonly Change[]): Promise<unknown>
-  /** Grows with every commit: what was cached before may no longer be true. */
+  /** Increases with every commit. Used to invalidate caches. */
   generation(): number
-  /** Bytes of pages to keep as they were sent. */
+  /** Size of the response cache, in bytes. */
   pageBytes: number
 }
 

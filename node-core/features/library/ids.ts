@@ -1,4 +1,4 @@
-/** Ids of imported things: the same on every device of an owner, whoever imports them. */
+/** Deterministic ids for imported content, identical on all of an owner's devices. */
 import { hash } from 'node:crypto'
 import type { Source } from '../../contract/content.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -8,5 +8,5 @@ import { conversationSeed, messageSeed } from '../../contract/snippet.ts'
 export const conversationIdFor = (owner: Did, source: Source, key: string): Uint8Array =>
   hash('sha256', conversationSeed(owner, source, key), 'buffer').subarray(0, 16)
 
-/** 8 bytes as 16 hex digits, inside its conversation. */
+/** 8 bytes as 16 hex digits, scoped to the conversation. */
 export const messageKeyFor = (id: string): string => hash('sha256', messageSeed(id), 'hex').slice(0, 16)

@@ -1,14 +1,14 @@
 /**
- * How what several exports, devices and people say of one conversation becomes one state (PROTOCOL.md, Merging).
- * Pure. Invariant: the state is a function of the set of contributions and edits, whatever the order in which they
- * arrive; only `ordinal`, `contribution` and the arrays' order are local.
+ * Merge rules for a conversation's imports and edits across devices (PROTOCOL.md, Merging). Pure.
+ * Invariant: the state depends only on the set of contributions and edits, not on arrival order. Only `ordinal`,
+ * `contribution` and array order are device-local.
  */
 import type { Source } from '../../contract/content.ts'
 import type { TreeEntry } from './store/tree-block.ts'
 
 /**
- * When something was said: the provider's time of change first, then the log's clock, then the device. One whose key was in use
- * twice may say two things at once: then the import's id decides.
+ * Orders writes by provider update time, then log clock, then device. The import id breaks ties caused by a cloned device
+ * key.
  */
 export interface Stamp {
   updated: number
@@ -17,7 +17,7 @@ export interface Stamp {
   /** As hex. */
   import: string
 }
-/** Orders imported values: an older export never regresses what a newer one said. */
+/** Orders imported values so that an older export never overwrites a newer one. */
 export const compareStamps = (a: Stamp, b: Stamp): number =>
   a.updated - b.updated ||
   a.time[0] - b.time[0] ||
@@ -25,10 +25,10 @@ export const compareStamps = (a: Stamp, b: Stamp): number =>
   compareText(a.device, b.device) ||
   compareText(a.import, b.import)
 
-/** Negative where `a` comes first. */
+/** Negative if `a` sorts first. */
 export const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
-/** Imported fields of a conversation, each a register of its own. */
+/** Imported conversation fields. Each is a last-writer-wins register. */
 export interface Fields {
   title: string
   created: number
@@ -38,19 +38,19 @@ export interface Fields {
   archived: boolean
   starred: boolean
   tags: string[]
-  /** Id of the message (16 hex digits) where the provider shows the conversation. */
+  /** Id (16 hex digits) of the provider's currently selected message. */
   current: string
   inferred: boolean
-  /** `project`, `memory` … where it is not a conversation. */
+  /** Document type, such as `project` or `memory`. Unset for conversations. */
   kind: string
-  /** Hash of the provider's other fields, which stand in the contribution. */
+  /** Hash of the provider's other fields, which are stored in the contribution. */
   extra: string
 }
 export type FieldName = keyof Fields
-/** A field's value with the number of the contribution that said it. */
+/** Each field's value and the number of the contribution that set it. */
 export type Registers = { [F in FieldName]?: [value: Fields[F], contribution: number] }
 
-/** Fields that a person sets over the imported ones; null gives the imported value back. */
+/** User overrides of imported fields. Null restores the imported value. */
 export interface Edits {
   title?: string | null | undefined
   archived?: boolean | null | undefined
@@ -67,20 +67,20 @@ export interface ConversationState {
   registers: Registers
   edits: EditRegisters
   entries: TreeEntry[]
-  /** Blobs by the provider's pointer. Only grows: an export without the bytes takes none away. */
+  /** Blob ids by provider pointer. Grow-only: an export that lacks a file does not remove it. */
   blobs: Record<string, string>
-  /** The next free ordinal of a document. */
+  /** The next unused search document ordinal. */
   nextOrdinal: number
-  /** The title's document; 0 where the conversation has no title. */
+  /** Ordinal of the title's search document, or 0 if there is no title. */
   titleOrdinal: number
 }
 
 /** A message of a contribution, before it has an ordinal. */
 export type IncomingEntry = Omit<TreeEntry, 'ordinal' | 'contribution'>
 
-/** One part of an import's event about one conversation. */
+/** One part of an import event, holding data for one conversation. */
 export interface Contribution {
-  /** Its local number in the conversation. */
+  /** Local sequence number within the conversation. */
   n: number
   stamp: Stamp
   fields: Partial<Fields>
@@ -91,11 +91,11 @@ export interface Contribution {
 export interface MergeResult {
   /** Entries that are new or have a new content; they carry fresh ordinals. */
   changed: TreeEntry[]
-  /** Ordinals whose documents are no longer true. */
+  /** Ordinals of stale search documents. */
   dead: number[]
   added: number
   fields: FieldName[]
-  /** Pointers whose blob was not known. */
+  /** Pointers whose blob id was added or changed. */
   pointers: string[]
 }
 
@@ -111,11 +111,11 @@ export const emptyState = (id: Uint8Array, source: Source, key: string): Convers
   titleOrdinal: 0,
 })
 
-/** A state whose imported content is not shown (any more) begins again: a person's edits stay, and documents' numbers go on. */
+/** Starts a fresh state for a hidden conversation, carrying over user edits and the ordinal counter. */
 export const beginAgain = (state: ConversationState, before: ConversationState | undefined): ConversationState =>
   before ? { ...state, edits: before.edits, nextOrdinal: before.nextOrdinal } : state
 
-/** Merges a contribution into the state, which it changes. `stampOf` answers for contributions merged before. */
+/** Merges a contribution into `state` in place. `stampOf` returns the stamps of earlier contributions. */
 export function mergeContribution(
   state: ConversationState,
   contribution: Contribution,
@@ -127,7 +127,7 @@ export function mergeContribution(
     if (setField(state.registers, name, contribution.fields[name], n, stamp, stampOf)) result.fields.push(name)
   }
   for (const [pointer, blob] of Object.entries(contribution.blobs)) {
-    // equal pointers name equal bytes; if a provider breaks that, every device must choose alike
+    // A pointer should identify one blob. If a provider reuses it, every device must pick the same winner.
     const known = state.blobs[pointer]
     if (known !== undefined && known >= blob) continue
     state.blobs[pointer] = blob
@@ -140,10 +140,10 @@ export function mergeContribution(
     if (known && at !== undefined) {
       const before = { ...stampOf(known.contribution), updated: known.updated }
       const later = compareStamps({ ...stamp, updated: incoming.updated }, before)
-      // two parts of one import may say two things of a message: then what is said decides
+      // Two parts of one import can disagree about a message. The content hash breaks the tie.
       if (later < 0 || (later === 0 && (known.contribution === n || incoming.hash <= known.hash))) continue
       if (known.hash === incoming.hash) {
-        // said again, and later: what was said in between no longer counts
+        // Same content with a later stamp: adopt the stamp to outrank versions in between.
         state.entries[at] = { ...incoming, contribution: n, ordinal: known.ordinal }
         continue
       }
@@ -162,7 +162,7 @@ export function mergeContribution(
   return result
 }
 
-/** Several contributions at once: the entries that are new and still stand, and whether anything of what is shown changed. */
+/** Merges several contributions. Returns the surviving changed entries and whether visible content changed. */
 export function mergeAll(
   state: ConversationState,
   contributions: readonly Contribution[],
@@ -199,7 +199,7 @@ function setField<F extends FieldName>(
   return !known || JSON.stringify(known[0]) !== JSON.stringify(value)
 }
 
-/** A person's edit: the last one wins, field by field, by (time, device). Answers whether anything changed. */
+/** Merges a user edit, last writer wins per field by (time, device). Returns whether anything changed. */
 export function mergeEdit(state: ConversationState, edits: Edits, time: readonly [number, number], device: string): boolean {
   let changed = false
   for (const name of ['title', 'archived', 'starred'] as const) {

@@ -1,4 +1,4 @@
-/** Which parts of imports the conversations of a scope are put together from. */
+/** Resolves a sync scope to the chunks of its conversations. */
 import type { SyncScope } from '../../contract/api/sync.ts'
 import { fromBase32 } from '../../contract/ids.ts'
 import type { Scopes } from '../../ports/scopes.ts'

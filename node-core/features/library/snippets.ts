@@ -1,4 +1,4 @@
-/** What a person writes into the library themself: a conversation of one message by them, that no import brought. */
+/** Snippets: single-message conversations that the user writes directly. */
 import type { snippets } from '../../contract/api/snippets.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, entityPattern, toBase32 } from '../../contract/ids.ts'
@@ -19,7 +19,7 @@ export interface SnippetHandlerDeps {
   random: RandomBytes
 }
 
-/** The `import` of a snippet's own event, which no import of the account's is; undefined of other conversations. */
+/** The synthetic import id in a snippet's event. Undefined for other conversations. */
 export function ownImport(source: string, key: string): string | undefined {
   const id = key.slice(snippet.beginning.length)
   return source === snippet.source && key.startsWith(snippet.beginning) && entityPattern.test(id) ? id : undefined
@@ -38,7 +38,7 @@ export function snippetHandlers(parts: SnippetHandlerDeps): Handlers<typeof snip
       const name = conversationIdFor(account.did, snippet.source, `${snippet.beginning}${own}`)
       const id = toBase32(name) as ConversationId
       try {
-        // whoever got no answer asks again
+        // Idempotent: a retry returns the existing snippet.
         return await summary(account, id)
       } catch (error) {
         if (!isVivimError(error, 'not-found')) throw error
@@ -51,7 +51,7 @@ export function snippetHandlers(parts: SnippetHandlerDeps): Handlers<typeof snip
       try {
         return await summary(account, id)
       } catch (error) {
-        // deleted since it was first captured under that key
+        // The snippet with this key was deleted.
         if (isVivimError(error, 'not-found')) throw new VivimError('conflict', 'That snippet was deleted.')
         throw error
       }

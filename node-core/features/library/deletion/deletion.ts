@@ -1,4 +1,4 @@
-/** Deleting for good: a tombstone that names every chunk of what goes. */
+/** Permanent deletion: appends a tombstone that lists every chunk to erase. */
 import { isVivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import type { Change } from '../../../log/append.ts'
@@ -11,12 +11,12 @@ export interface DeletionDeps {
   append(account: number, changes: readonly Change[]): Promise<unknown>
 }
 
-/** Digests in one part of a tombstone: it is a chunk itself. */
+/** Maximum digests per tombstone part, which must itself fit in a chunk. */
 const TOGETHER = 5000
-/** How often a conversation may grow while it is deleted. */
+/** Maximum attempts when the conversation changes during deletion. */
 const TRIES = 20
 
-/** Deletes a conversation with all that was said of it. Errors: `not-found`, `conflict`, the store's. */
+/** Deletes a conversation with its edits, tags and notes. Errors: `not-found`, `conflict`, storage errors. */
 export async function deleteConversation(
   { library, append }: DeletionDeps,
   account: AccountRef,
@@ -40,7 +40,7 @@ export async function deleteConversation(
   }
 }
 
-/** Digests in parts that each fit into a chunk; one, be it empty, always. */
+/** Splits digests into chunk-sized groups. Always returns at least one group, possibly empty. */
 export function digestParts(chunks: readonly { digest: Uint8Array }[]): Uint8Array[][] {
   const digests = chunks.map((chunk) => chunk.digest)
   const parts = [digests.slice(0, TOGETHER)]

@@ -1,7 +1,7 @@
-/** What of undone imports may be erased: chunks that no import that still counts brought or held. */
+/** Finds chunks of undone imports that no remaining import added or vouches for. */
 import type { Reader } from '../../../ports/storage.ts'
 
-/** Holds for an import (the column named) that was undone before a time and may be erased. */
+/** SQL condition: the import in `column` was undone before a given time. */
 const isPast = (column: string): string =>
   `EXISTS (SELECT 1 FROM undone_import p WHERE p.account = c.account AND p.import = ${column} AND p.milliseconds < ?)`
 const selectChunks = `SELECT k.digest FROM contribution c JOIN chunk k ON k.id = c.chunk WHERE c.account = ? AND k.sealed IS NOT NULL

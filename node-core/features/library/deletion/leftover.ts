@@ -1,4 +1,4 @@
-/** Parts that speak of what was deleted already: said elsewhere at the same time. A further tombstone names them, so that they go too. */
+/** Builds follow-up tombstones for parts that another device wrote concurrently with a deletion. */
 import { eventTypes } from '../../../contract/events.ts'
 import { toBase32 } from '../../../contract/ids.ts'
 import type { Change } from '../../../log/append.ts'
@@ -16,12 +16,12 @@ interface Left {
   digest: Uint8Array
   sealed: Uint8Array
 }
-/** So many at once: the rest comes the next time. */
+/** Maximum chunks per run. Later runs handle the rest. */
 const MOST = 5000
 const selectLeft = `SELECT e.type, k.digest, k.sealed FROM chunk_left l JOIN chunk k ON k.id = l.chunk
   JOIN event e ON e.account = k.account AND e.position = k.position WHERE l.account = ? AND k.sealed IS NOT NULL LIMIT ${MOST}`
 
-/** Tombstones for what is left, to be appended. Errors: `seal-broken`, `event-chunks`, `event-schema`. */
+/** Returns tombstones to append for leftover chunks. Errors: `seal-broken`, `event-chunks`, `event-schema`. */
 export async function leftoverTombstones(reader: Reader, account: number, keys: AccountKeys): Promise<Change[]> {
   const ended = new Map<string, { conversation: Uint8Array; incarnation: number; chunks: { digest: Uint8Array }[] }>()
   for (const { type, digest, sealed } of await reader.all<Left>(selectLeft, [account])) {
@@ -43,7 +43,7 @@ interface Subject {
   incarnation: number
 }
 
-/** What a part speaks of. */
+/** The conversation and incarnation that a part refers to. */
 function subjectOf(type: string, value: unknown): Subject | undefined {
   switch (type) {
     case 'library.conversations-imported':

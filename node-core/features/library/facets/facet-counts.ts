@@ -1,4 +1,4 @@
-/** How many conversations each filter would choose. */
+/** Counts the conversations matching each filter value. */
 import type { conversations } from '../../../contract/api/conversations.ts'
 import { sources } from '../../../contract/content.ts'
 import type { Output } from '../../../contract/method.ts'
@@ -10,7 +10,7 @@ import { foldedTag } from './taggings.ts'
 
 const selectShown = 'SELECT id, source FROM conversation WHERE account = ? AND state = ? AND document = 0'
 
-/** The most used first, equally used ones by their names. */
+/** Values are sorted by descending count, then by name. */
 export async function facetCounts(
   { reader, facets }: Pick<Library, 'reader' | 'facets'>,
   account: AccountRef,
@@ -36,7 +36,7 @@ export async function facetCounts(
   }
 }
 
-/** Tags that differ in case alone are counted together, under the spelling that most conversations have. */
+/** Counts tags case-insensitively, under their most common spelling. */
 function foldedCounts(tags: ReadonlyMap<string, NumberSet>, shown: NumberSet): { value: string; count: number }[] {
   const spelled = ordered([...tags].map(([value, set]) => ({ value, count: set.countIn(shown) })))
   const together = new Map<string, { value: string; all: NumberSet }>()

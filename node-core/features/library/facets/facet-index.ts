@@ -1,6 +1,6 @@
 /**
- * Which conversations have which models, projects and tags: in memory, opened from their sealed cells when first asked
- * for, and kept true by opening what changed since. Some 5 µs per conversation once, then a bit per name and conversation.
+ * In-memory index of conversations by model, project and tag. Decrypted on first use, then updated incrementally. Loading
+ * takes about 5 µs per conversation; memory is one bit per name and conversation.
  */
 import { setImmediate } from 'node:timers/promises'
 import type { KeysOf } from '../../../ports/sealer.ts'
@@ -10,20 +10,20 @@ import { NumberSet } from './number-set.ts'
 import { foldedTag } from './taggings.ts'
 
 export interface FacetIndex {
-  /** Local numbers of the conversations that have one of the names, shown or not; tags in whatever case. */
+  /** Local ids of conversations, visible or not, that have any of `names`. Tags match case-insensitively. */
   having(account: number, kind: FacetKind, names: readonly string[]): Promise<NumberSet>
   /** Every name with the conversations that have it. */
   all(account: number): Promise<Readonly<Record<FacetKind, ReadonlyMap<string, NumberSet>>>>
-  /** Gives its memory back. */
+  /** Frees the index's memory. */
   release(): void
 }
 
 interface Known {
-  /** The newest change that was read. */
+  /** Log position of the latest change loaded. */
   changed: number
   names: Record<FacetKind, Map<string, NumberSet>>
 }
-/** Rows that are opened before others get their turn. */
+/** Rows to decrypt before yielding to the event loop. */
 const ROWS_PER_TURN = 500
 
 interface Row {
@@ -64,11 +64,11 @@ export function createFacetIndex(reader: Reader, keysOf: KeysOf): FacetIndex {
     return index
   }
 
-  /** One refresh after the other, each behind what is committed when it is asked for. */
+  /** Serializes refreshes. Each one sees everything committed before it was requested. */
   function current(account: number): Promise<Known> {
     const next = refresh(account, known.get(account))
     known.set(account, next)
-    // one that failed is begun anew
+    // After a failure, the next call reloads from scratch.
     next.catch(() => {
       if (known.get(account) === next) known.delete(account)
     })

@@ -1,7 +1,6 @@
 /**
- * What conversations are filtered by: models, projects, tags. Each conversation has them in sealed cells of its own,
- * filled up to few sizes, so that nothing at rest shows which conversations share one, or how many do. Who filters opens
- * them all, once: `facet-index.ts`.
+ * Storage for facets (models, projects, tags). Each conversation has its own padded, encrypted cells, so the database does
+ * not reveal which or how many conversations share a value. `facet-index.ts` decrypts them for filtering.
  */
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Transaction } from '../../../ports/storage.ts'
@@ -13,12 +12,12 @@ export type FacetKind = (typeof facetKinds)[number]
 /** Names by kind. */
 export type FacetNames = Readonly<Record<FacetKind, readonly string[]>>
 
-/** Who said it: the imports, or the person. */
+/** Whether a value came from an import or from the user. */
 export type FacetSide = 'imported' | 'own'
 
 const placeOf = (account: number, conversation: number, side: FacetSide): string => `facet/${account}/${conversation}/${side}`
 
-/** The cell of what imports said. */
+/** Encrypts a conversation's imported facets. */
 export const importedFacets = (
   account: number,
   conversation: number,
@@ -51,7 +50,7 @@ export function openNames(
   return { model, project, tag }
 }
 
-/** The row of a facet's change. `position` is the event's: readers ask for what changed behind one. */
+/** `position` is the event's log position, which readers use to load only newer changes. */
 type Place = { account: number; position: number }
 
 export const writeFacets = async (
@@ -68,7 +67,7 @@ export const writeFacets = async (
   )
 }
 
-/** Forgets a conversation's. A row stays, so that readers see the change; put in anew, so that its room is given back. */
+/** Clears a conversation's facets. An empty row remains so readers see the change; reinserting it frees the space. */
 export const removeFacets = async (tx: Transaction, { account, position }: Place, conversation: number): Promise<void> => {
   const { changes } = await tx.run('DELETE FROM facet WHERE account = ? AND conversation = ?', [account, conversation])
   if (changes > 0)

@@ -1,4 +1,4 @@
-/** Sets of small whole numbers, a bit each. */
+/** Bit set of small non-negative integers. */
 export class NumberSet {
   #bits = new Uint32Array(8)
 
@@ -17,7 +17,7 @@ export class NumberSet {
     if (word < this.#bits.length) this.#bits[word] = (this.#bits[word] ?? 0) & ~(1 << (number & 31))
   }
 
-  /** How many are in `other` too. */
+  /** Size of the intersection with `other`. */
   countIn(other: NumberSet): number {
     let count = 0
     for (let word = 0; word < this.#bits.length; word++) count += ones((this.#bits[word] ?? 0) & (other.#bits[word] ?? 0))

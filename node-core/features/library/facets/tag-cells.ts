@@ -1,6 +1,6 @@
 /**
- * The tags that conversations can be filtered by, while several events are applied: each conversation's cell is opened and
- * sealed once for all of them. Invariant: after `flush` a cell holds each tag that is on somewhere in its conversation, once.
+ * Batches tag facet updates so that each conversation's cell is decrypted and encrypted once per batch.
+ * Invariant: after `flush`, a cell lists every tag active anywhere in its conversation exactly once.
  */
 import type { StoredEvent } from '../../../log/projection.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
@@ -14,19 +14,19 @@ interface Within {
   keys: AccountKeys
 }
 export interface TagCells {
-  /** A tag was set or taken away somewhere in a conversation; `was`: it was on there before. */
+  /** Records that a tag was added or removed. `was` is true if the target had the tag before. */
   change(within: Within, conversation: number, change: { tag: string; was: boolean; on: boolean }): Promise<void>
-  /** The conversation ends: nothing is written for it. */
+  /** Discards pending changes for a conversation that is being removed. */
   forget(conversation: number): void
   flush(): Promise<void>
 }
 
 interface Cell {
   within: Within
-  /** By what tells them apart. */
+  /** Keyed by case-folded tag. */
   tags: Map<string, string>
   changed: boolean
-  /** Whether another that is on may say what was taken away, or say it otherwise. */
+  /** True if another target may still carry a removed tag, or spell it differently. */
   doubtful: boolean
 }
 
@@ -58,7 +58,7 @@ export function tagCells(): TagCells {
       for (const [conversation, { within, tags, changed, doubtful }] of cells) {
         if (!changed) continue
         const { tx, event, keys } = within
-        // as many as are on: each is said once
+        // If the counts match, no tag is used twice and the cached list is exact.
         const exact = !doubtful || (await countOn(within, conversation)) === tags.size
         const tag = exact ? [...tags.values()].sort() : await tagsIn(within, conversation)
         const cell = tag.length > 0 ? sealNames(event.account, conversation, 'own', keys, { model: [], project: [], tag }) : null
@@ -85,7 +85,7 @@ async function countOn({ tx, event: { account } }: Within, conversation: number)
   return row?.count ?? 0
 }
 
-/** The person's tags on a conversation and on what is in it, each once. */
+/** The user's distinct tags on a conversation, its messages and its units. */
 async function tagsIn({ tx, event: { account }, keys }: Within, conversation: number): Promise<string[]> {
   const rows = await tx.all<SealedTagging>(
     'SELECT k.digest, k.sealed FROM tagging t JOIN chunk k ON k.id = t.chunk AND k.sealed IS NOT NULL WHERE t.account = ? AND t.conversation = ? AND t.is_on = 1',

@@ -1,4 +1,4 @@
-/** Reading a person's tags. */
+/** Queries for the user's tags. */
 import type { EventTarget } from '../../../contract/events.ts'
 import type { AccountRef, Library } from '../reading/read.ts'
 import { foldedTag, openTagging, type SealedTagging, type Tagging, taggingName } from './taggings.ts'
@@ -7,7 +7,7 @@ interface Row extends SealedTagging {
   conversation: number
   milliseconds: number
 }
-// a part whose bytes another device’s tombstone named says nothing any more
+// Skips parts whose payload was erased by another device's tombstone.
 const select =
   'SELECT t.conversation, t.milliseconds, k.digest, k.sealed FROM tagging t JOIN chunk k ON k.id = t.chunk AND k.sealed IS NOT NULL'
 export type TagRow = Tagging & { conversation: number; time: number }
@@ -17,7 +17,7 @@ function open(library: Library, account: AccountRef, row: Row): TagRow {
   return { target, tag, conversation: row.conversation, time: row.milliseconds }
 }
 
-/** All tags given inside a conversation, on whatever target. */
+/** All tags on any target within a conversation. */
 export async function taggingsIn(library: Library, account: AccountRef, local: number): Promise<TagRow[]> {
   const rows = await library.reader.all<Row>(`${select} WHERE t.account = ? AND t.conversation = ? AND t.is_on = 1`, [
     account.id,
@@ -26,7 +26,7 @@ export async function taggingsIn(library: Library, account: AccountRef, local: n
   return rows.map((row) => open(library, account, row))
 }
 
-/** One tag of one target; undefined where it is not on. */
+/** Looks up one tag on one target. Returns undefined if it is not set. */
 export async function taggingOf(
   library: Library,
   account: AccountRef,
@@ -45,7 +45,7 @@ export async function taggingOf(
 export const tagsOf = async (library: Library, account: AccountRef, local: number): Promise<string[]> =>
   (await taggingsIn(library, account, local)).filter((row) => !row.target.message).map((row) => row.tag)
 
-/** Tags of many conversations at once, by local number. */
+/** Tags of several conversations, keyed by local id. */
 export async function tagsOfMany(
   library: Library,
   account: AccountRef,
@@ -64,7 +64,7 @@ export async function tagsOfMany(
   return found
 }
 
-/** Taggings, newest first, from an offset: all, or those with one name, which are few enough to be opened. */
+/** A page of taggings, newest first. With `tag`, the few candidate rows are decrypted and filtered in memory. */
 export async function taggingsNamed(
   library: Library,
   account: AccountRef,
@@ -74,7 +74,7 @@ export async function taggingsNamed(
 ): Promise<TagRow[]> {
   const within = tag === undefined ? undefined : JSON.stringify([...(await library.facets.having(account.id, 'tag', [tag]))])
   const rows = await library.reader.all<Row>(
-    // what they say is read for those of the page alone
+    // Payloads are loaded only for rows on this page.
     `WITH page AS (SELECT t.conversation, t.name, t.milliseconds, t.chunk FROM tagging t JOIN conversation c ON c.account = t.account AND c.id = t.conversation AND c.state = 0
        WHERE t.account = ? AND t.is_on = 1 ${within === undefined ? '' : 'AND t.conversation IN (SELECT value FROM json_each(?))'}
        ORDER BY t.milliseconds DESC, t.name ${within === undefined ? 'LIMIT ? OFFSET ?' : ''})

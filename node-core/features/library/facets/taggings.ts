@@ -1,4 +1,4 @@
-/** A person's tag on a target, and how it is found. */
+/** A tagging (one user tag on one target) and its lookup key. */
 import { encode } from '@ipld/dag-cbor'
 import { type EventTarget, eventTypes } from '../../../contract/events.ts'
 import { openChunk, valueIn } from '../../../log/chunk.ts'
@@ -9,17 +9,17 @@ export interface Tagging {
   tag: string
 }
 
-/** What tags are told apart by: “Bread” and “bread” are one tag, shown as it was written last. */
+/** Comparison key for tags: “Bread” and “bread” are one tag, displayed with its latest spelling. */
 export const foldedTag = (tag: string): string => tag.normalize('NFC').toLowerCase().normalize('NFC')
 
-/** Of tags that differ in case alone the last one, in the order in which they came first. */
+/** Deduplicates case-insensitively, keeping the first position and the last spelling. */
 export const distinctTags = (tags: readonly string[]): string[] => [...new Map(tags.map((tag) => [foldedTag(tag), tag])).values()]
 
 /** Keyed hash of target and folded tag together. */
 export const taggingName = (keys: AccountKeys, target: EventTarget, tag: string): Uint8Array =>
   keys.keyed('tagging', encode([target, foldedTag(tag)]))
 
-/** The part that says it, as it rests in the log. */
+/** A tagging's encrypted event part, as stored in the log. */
 export interface SealedTagging {
   digest: Uint8Array
   sealed: Uint8Array
@@ -27,11 +27,11 @@ export interface SealedTagging {
 export const openTagging = (account: number, keys: AccountKeys, { digest, sealed }: SealedTagging): Tagging =>
   eventTypes['library.tagged'].parse(valueIn(openChunk(account, digest, sealed, keys.sealer)))
 
-/** Tags that were opened, by keys: each new tag of a conversation reads all that stand there. */
+/** Per-account cache of decrypted tags, because adding a tag can re-read all tags in its conversation. */
 const opened = new WeakMap<AccountKeys, Map<string, string>>()
 const OPENED = 20_000
 
-/** As {@link openTagging}, for the tag alone, and quick where it was asked before: no two sealings begin alike. */
+/** Like {@link openTagging}, but returns only the tag. Cached by ciphertext prefix, which is unique. */
 export function tagOf(account: number, keys: AccountKeys, said: SealedTagging): string {
   const known = opened.get(keys) ?? new Map<string, string>()
   opened.set(keys, known)

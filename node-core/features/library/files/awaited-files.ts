@@ -1,4 +1,4 @@
-/** Files that conversations use and that are not here, with the pieces that have come of each: for those who fetch them. */
+/** Tracks missing files and their partial downloads for sync. */
 import type { BlobId } from '../../../contract/ids.ts'
 import type { AwaitedFile, AwaitedFiles, FilePieces } from '../../../ports/awaited-files.ts'
 import type { AccountKeys, KeysOf } from '../../../ports/sealer.ts'
@@ -20,7 +20,7 @@ interface Row {
   sealed: Uint8Array
   pieces: Uint8Array | null
 }
-// a rebuild awaits everything until it has met the tombstones
+// Not during a rebuild, which marks every file as pending until it replays the tombstones.
 const settled =
   'NOT EXISTS (SELECT 1 FROM projection p WHERE p.account = a.account AND (p.position IS NOT NULL OR p.version = 0))'
 const select = `SELECT a.name, a.sealed, a.pieces FROM blob_awaited a WHERE a.account = ? AND a.name > ? AND ${settled} ORDER BY a.name LIMIT ?`

@@ -1,6 +1,6 @@
 /**
- * Which conversations use which blobs; the last use's end makes an orphan, whose file a follower removes. Who uses what
- * is sealed: that two conversations share a file says something of them.
+ * Tracks which conversations reference which blobs. Unreferenced blobs become orphans, which a log consumer deletes.
+ * References are encrypted to hide which conversations share a file.
  */
 import { type BlobId, isBlobId } from '../../../contract/ids.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
@@ -23,7 +23,7 @@ const hexOf = (name: Uint8Array): string => Buffer.from(name).toString('hex')
 const blobPlace = (account: number, name: Uint8Array): string => `blob/${account}/${hexOf(name)}/sealed`
 const placeOfUse = (account: number, conversation: number): string => `blob_use/${account}/${conversation}/sealed`
 
-/** The blobs that a contribution needs: attachments, and what was too large for a chunk. What is no blob's id is none. */
+/** Blob ids that a contribution references: attachments and values too large for a chunk. Ignores malformed ids. */
 export function blobsIn(said: Pick<ContributionValue, 'blobs' | 'extra'> & { messages: readonly object[] }): Set<string> {
   const ids = new Set(Object.values(said.blobs))
   for (const message of said.messages) if ('spilled' in message && typeof message.spilled === 'string') ids.add(message.spilled)
@@ -31,7 +31,7 @@ export function blobsIn(said: Pick<ContributionValue, 'blobs' | 'extra'> & { mes
   return new Set([...ids].filter(isBlobId))
 }
 
-/** A conversation uses these from now on too. Those that are new are awaited, unless they are known to be `stored`. */
+/** Adds blob references to a conversation. New blobs are marked pending unless `stored` is set. */
 export async function addBlobUses(
   { tx, event: { account }, keys }: Within,
   conversation: number,
@@ -53,7 +53,7 @@ export async function addBlobUses(
   await tx.run(upsertUse, [account, conversation, sealCell(keys, placeOfUse(account, conversation), [...all])])
 }
 
-/** Ends a conversation's use of its blobs but those in `keep`; those that nothing uses any more become orphans. */
+/** Removes a conversation's blob references except `keep`. Unreferenced blobs become orphans. */
 export async function releaseBlobs(
   { tx, event: { account }, keys }: Within,
   conversation: number,
@@ -84,7 +84,7 @@ export async function releaseBlobs(
 const upsertUse = `INSERT INTO blob_use (account, conversation, sealed) VALUES (?, ?, ?)
   ON CONFLICT (account, conversation) DO UPDATE SET sealed = excluded.sealed`
 
-/** Local numbers of the conversations that use a blob, shown or not. */
+/** Local ids of the conversations, visible or not, that reference a blob. */
 export const usersOf = async (reader: Reader, account: number, keys: AccountKeys, id: BlobId): Promise<readonly number[]> =>
   (await usesOf(reader, account, keys, blobName(keys, id)))?.conversations ?? []
 

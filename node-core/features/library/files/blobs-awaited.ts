@@ -1,6 +1,6 @@
 /**
- * Files that came after the events that name them: which are awaited, and what is to be indexed of them when they are
- * here. That one is awaited does not say that it is not here: nobody has looked yet.
+ * Tracks files that arrive after the events referencing them, and indexes their text on arrival. A pending file may already
+ * be on disk without having been checked yet.
  */
 import { decode } from '@ipld/dag-cbor'
 import type { Message } from '../../../contract/content.ts'
@@ -19,14 +19,14 @@ interface Within {
   event: { account: number }
   keys: AccountKeys
 }
-/** What a row of `blob_awaited` says. */
+/** Decrypted content of a `blob_awaited` row. */
 interface Awaited {
   id: string
-  /** Documents whose words stand in it: a conversation's local number, and the document's. */
+  /** Search documents to index once the blob arrives. */
   unread: [conversation: number, ordinal: number][]
 }
 
-/** Keyed hash of a blob's id: its name in the library's tables. */
+/** Keyed hash of a blob id, used as its key in the library tables. */
 export const blobName = (keys: AccountKeys, id: string): Uint8Array => keys.keyed('blob', id)
 export const awaitedPlace = (account: number, name: Uint8Array, column: 'sealed' | 'pieces'): string =>
   `blob_awaited/${account}/${Buffer.from(name).toString('hex')}/${column}`
@@ -35,11 +35,11 @@ const select = 'SELECT sealed FROM blob_awaited WHERE account = ? AND name = ?'
 const upsert = `INSERT INTO blob_awaited (account, name, sealed) VALUES (?, ?, ?)
   ON CONFLICT (account, name) DO UPDATE SET sealed = excluded.sealed`
 
-/** Whether something that is used has not come, as far as anybody has looked: one that is awaited may be here. */
+/** Whether a blob is marked pending. It may nevertheless be on disk. */
 export const isAwaited = async (reader: Reader, account: number, keys: AccountKeys, id: string): Promise<boolean> =>
   (await reader.get('SELECT 1 FROM blob_awaited WHERE account = ? AND name = ?', [account, blobName(keys, id)])) !== undefined
 
-/** A file is used from now on that may not be here. `unread`: a document that could not be made without it. */
+/** Marks a blob as pending. `unread` is a search document that cannot be indexed without it. */
 export async function awaitBlob(
   { tx, event: { account }, keys }: Within,
   id: string,
@@ -54,13 +54,12 @@ export async function awaitBlob(
   await tx.run(upsert, [account, name, sealCell(keys, place, awaited)])
 }
 
-/** What indexing needs. */
 interface ArrivalDeps {
   documents: Documents
   readBlob(owner: Did, id: string): Promise<Uint8Array>
 }
 
-/** A file is here: it is awaited no longer, and what could not be read without it is found from now on. */
+/** Clears a blob's pending mark and indexes the messages that were waiting for it. */
 export async function applyArrived(
   { tx, event: { account }, keys }: Within,
   { documents, readBlob }: ArrivalDeps,
@@ -84,14 +83,14 @@ export async function applyArrived(
   }
 }
 /**
- * Versions are positions of events. What changes without one gets a number that no position is: below zero, and
- * another each time.
+ * Versions are normally log positions. A change without an event gets a fresh negative version, which cannot collide with
+ * one.
  */
 const newVersion = `UPDATE conversation SET version = CASE WHEN version < 0 THEN version - 1
     ELSE -1048576 * (SELECT max(position) FROM event WHERE account = ?) END
   WHERE account = ? AND id = ?`
 
-/** Whether an entry's message is the one in a blob: local numbers may have come again. */
+/** Checks that the entry's message is stored in this blob, since local ids can be reused. */
 async function isIn(
   { tx, event: { account }, keys }: Within,
   local: number,

@@ -1,4 +1,4 @@
-/** Files of conversations, by `contract/api/store.ts`. */
+/** Handler for `blobs.get` in `contract/api/store.ts`. */
 import type { store } from '../../../contract/api/store.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
@@ -21,7 +21,7 @@ export function blobHandlers({ blobs, reader, keysOf, accountOf }: BlobDeps): Pi
   return {
     async 'blobs.get'({ blob, type, name }, { account: did }) {
       const { id: account } = accountOf(did)
-      // only what a conversation that is shown uses: a file whose conversation was deleted or undone is gone at once
+      // Serve only files of visible conversations, so that delete and undo take effect immediately.
       const users = await usersOf(reader, account, keysOf(account), blob)
       const used = await reader.get(
         'SELECT 1 FROM conversation WHERE account = ? AND state = ? AND id IN (SELECT value FROM json_each(?))',

@@ -1,4 +1,4 @@
-/** Blobs that no conversation uses any more, and those that some does. */
+/** Queries for orphaned and referenced blobs. */
 import type { BlobId } from '../../../contract/ids.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
@@ -9,7 +9,7 @@ interface Row {
   sealed: Uint8Array
 }
 
-/** With their names in the table; one that was taken into use again meanwhile is none. */
+/** Orphaned blobs with their table keys, excluding any that are referenced again. */
 export async function orphanedBlobs(
   reader: Reader,
   account: number,
@@ -23,10 +23,7 @@ export async function orphanedBlobs(
   return rows.map(({ name, sealed }) => ({ name, id: blobIn(account, keys, name, sealed) }))
 }
 
-/**
- * Every blob that some conversation uses, as one statement sees it; undefined while the library is being made anew
- * from the log and does not know them all.
- */
+/** A consistent snapshot of all referenced blobs. Undefined during a rebuild, when the set is incomplete. */
 export async function blobsInUse(reader: Reader, account: number, keys: AccountKeys): Promise<ReadonlySet<BlobId> | undefined> {
   const rows = await reader.all<{ rebuilding: number; name: Uint8Array | null; sealed: Uint8Array | null }>(
     `SELECT s.rebuilding, b.name, b.sealed

@@ -1,9 +1,7 @@
 /**
- * What an export says beside what is stored: what it brings anew, and which earlier contributions it holds as well.
- * Pure.
- *
- * Invariant: the contributions that an import vouches for, and what it says itself, give together exactly what the
- * export says. So undoing other imports leaves this one's content whole, and undoing this one takes nothing else along.
+ * Compares an export with stored data to find its new content and the earlier contributions it also contains. Pure.
+ * Invariant: an import's own parts plus the contributions it vouches for equal the export exactly. Undoing one import
+ * therefore never removes another import's content.
  */
 
 import {
@@ -17,13 +15,13 @@ import {
 } from '../rules.ts'
 import type { EncodedConversation } from './encode.ts'
 
-/** The part of an encoded conversation that is to be said. */
+/** The subset of an encoded conversation to write to the log. */
 export type Said = Pick<EncodedConversation, 'fields' | 'extra' | 'blobs' | 'messages'>
 
-/** An event that is made now comes after all that is stored. */
+/** Stamp for an event being created. It sorts after stored events with the same `updated`. */
 export const ours = (updated: number): Stamp => ({ updated, time: [Number.MAX_SAFE_INTEGER, 0], device: '', import: '' })
 
-/** Whether the export holds, or has something newer than, all that the state shows. */
+/** Whether the export contains or supersedes everything in `state`. */
 export function coversState(encoded: EncodedConversation, state: ConversationState, stampOf: (n: number) => Stamp): boolean {
   const holds = holder(encoded)
   return (
@@ -33,7 +31,7 @@ export function coversState(encoded: EncodedConversation, state: ConversationSta
   )
 }
 
-/** Whether the same is true of one contribution. */
+/** Whether the export contains or supersedes everything in one contribution. */
 export function coversContribution(encoded: EncodedConversation, { stamp, fields, blobs, entries }: Contribution): boolean {
   const holds = holder(encoded)
   return (
@@ -43,7 +41,7 @@ export function coversContribution(encoded: EncodedConversation, { stamp, fields
   )
 }
 
-/** What some contributions say together. */
+/** Merges contributions into a fresh state. */
 export function foldOf(contributions: readonly Contribution[], like: ConversationState): ConversationState {
   const state = emptyState(like.id, like.source, like.key)
   const stamps = new Map(contributions.map(({ n, stamp }): [number, Stamp] => [n, stamp]))
@@ -52,9 +50,9 @@ export function foldOf(contributions: readonly Contribution[], like: Conversatio
 }
 
 /**
- * What an import has to say itself: what `held`, the contributions that it vouches for, do not say, or say with an
- * older stamp than something else in `shown`, all contributions, that this export overtakes. Fields are small: those
- * that were said by an older export only are said again, so that what an export in between says does not count.
+ * Computes the data an import must write: values missing from `held` (the contributions it vouches for), and values in
+ * `held` overridden by a contribution in `shown` that this export supersedes. Fields are small, so those set only by an
+ * older export are rewritten to outrank any export dated in between.
  */
 export function newsOf(
   encoded: EncodedConversation,
@@ -89,7 +87,7 @@ export function newsOf(
   }
 }
 
-/** All that contributions say, by what they say it of. */
+/** All competing values in the contributions, grouped by message id and field name. */
 function rivalsIn(contributions: readonly Contribution[]) {
   const entries = new Map<string, { value: string; stamp: Stamp }[]>()
   const fields = new Map<string, { value: unknown; stamp: Stamp }[]>()

@@ -1,7 +1,6 @@
 /**
- * A conversation as the library compares and keeps it: its own fields apart, each message encoded once; a message's
- * hash tells whether it changed. What cannot be kept is refused here, as `import-damaged` or `import-too-large`, so
- * that one conversation never costs an import.
+ * Encodes a conversation for comparison and storage, hashing each message to detect changes. Unstorable conversations are
+ * rejected here (`import-damaged`, `import-too-large`) so that they do not fail the whole import.
  */
 import { hash } from 'node:crypto'
 import { decode } from '@ipld/dag-cbor'
@@ -13,7 +12,7 @@ import type { Fields, IncomingEntry } from '../rules.ts'
 import { countUnits } from '../text/units.ts'
 import { refused } from './refused.ts'
 
-/** A message with its encoding; `entry.index` is set when it gets its place in a part. */
+/** A message and its encoding. `entry.index` is assigned when it is packed into a part. */
 export interface EncodedMessage {
   message: Message
   bytes: Uint8Array
@@ -28,23 +27,23 @@ export interface EncodedConversation {
   extra: JsonObject | undefined
   blobs: Record<string, string>
   messages: EncodedMessage[]
-  /** Hash over everything, attachments' blobs and the moment of the export included: equal means that nothing at all is new. */
+  /** Hash of all content, attachment blobs and the export time. An equal fingerprint means nothing changed. */
   fingerprint: Uint8Array
-  /** Made when needed. */
+  /** Built lazily. */
   byId?: ReadonlyMap<string, IncomingEntry>
 }
-/** Keeps what is too large for a chunk; answers the blob's id. */
+/** Stores bytes too large for a chunk as a blob and returns its id. */
 export type Spill = (bytes: Uint8Array) => Promise<string>
 
-/** A message above this is a blob (a chunk holds 256 KiB). */
+/** Larger messages are stored as blobs (a chunk holds 256 KiB). */
 const SPILL_BYTES = 192 * 1024
-/** Of a conversation as large as this, more messages become blobs: an event holds a thousand chunks. */
+/** Above this conversation size a lower spill threshold applies, because an event is limited to about 1,000 chunks. */
 const LARGE_BYTES = 64 * 1024 * 1024
 const SPILL_OF_LARGE = 8 * 1024
 const EXTRA_BYTES = 32 * 1024
-/** Levels of nesting that every thread can read again, however small its stack. */
+/** Maximum nesting depth, low enough to decode on any thread's stack. */
 const LEVELS = 500
-/** A tree block names models by 16 bits. */
+/** Tree records use a 16-bit model index. */
 const MODELS = 65_535
 
 /** Errors: `import-damaged`, `import-too-large`, those of `spill`. */
@@ -90,7 +89,7 @@ export async function encodeConversation(conversation: Conversation, spill: Spil
   return { updated, fields, extra, blobs, messages, fingerprint }
 }
 
-/** What stands in a chunk for a message that is too large for one: all but its parts. */
+/** Placeholder for a message stored in a blob: its metadata without the content. */
 export type Spilled = Omit<Message, 'parts' | 'extra'> & { spilled: string; hash: string; units: number }
 export type StoredMessage = Message | Spilled
 
@@ -99,8 +98,8 @@ function stubOf({ parts: _parts, extra: _extra, ...rest }: Message, spilled: str
 }
 
 /**
- * Numbers that JSON can say and DAG-CBOR cannot (1e999 reads as infinity) become null. Error: `import-damaged`, naming
- * the message by its number, counted from 1.
+ * Encodes as DAG-CBOR, replacing unsupported numbers with null (JSON 1e999 parses as Infinity).
+ * Error: `import-damaged`, with the 1-based message number.
  */
 function encodeSafely(value: object, message?: number): Uint8Array {
   if (isDeeper(value, LEVELS)) {
@@ -133,13 +132,13 @@ function isDeeper(value: unknown, levels: number): boolean {
   return false
 }
 
-/** The entry of a message as it was stored: what {@link encodeConversation} said of it. */
+/** Recomputes the entry that {@link encodeConversation} produced for a stored message. */
 export function entryOfStored(message: StoredMessage, order: number, fallback: number): IncomingEntry {
   if ('spilled' in message) return { ...entryOf({ ...message, parts: [] }, order, message.hash, fallback), units: message.units }
   return entryOf(message, order, hash('sha256', encode(message), 'hex').slice(0, 16), fallback)
 }
 
-/** `keys`: of the ids met so far; parents mostly come before their children. */
+/** `keys` caches hashed ids, since parents usually precede their children. */
 function entryOf(message: Message, order: number, digest: string, fallback: number, keys?: Map<string, string>): IncomingEntry {
   const id = messageKeyFor(message.id)
   keys?.set(message.id, id)
@@ -159,14 +158,13 @@ function entryOf(message: Message, order: number, digest: string, fallback: numb
   }
 }
 
-/** A provider's time as the tables keep it: whole milliseconds since 1970, not before. */
+/** Clamps a provider timestamp to non-negative integer Unix milliseconds. */
 const millis = (time: number | undefined): number | undefined =>
   time === undefined || !Number.isFinite(time) ? undefined : Math.min(Math.max(0, Math.trunc(time)), Number.MAX_SAFE_INTEGER)
 
 /**
- * What tells a later export from an earlier one: the provider's time of the last change, or the moment as of which the
- * export speaks; where there is neither, that of the newest message; where there are no times at all, the number of
- * messages, as conversations grow.
+ * Sort key for exports of one conversation: the later of `updated` and `asOf`. Falls back to the newest message time, then
+ * to the message count, since conversations only grow.
  */
 function orderOf({ updated, asOf, messages }: Conversation): number {
   const said = Math.max(millis(updated) ?? -1, millis(asOf) ?? -1)
@@ -176,7 +174,7 @@ function orderOf({ updated, asOf, messages }: Conversation): number {
   return newest > 0 ? newest : messages.length
 }
 
-/** The message as it is stored: its blobs stand beside, by pointer. */
+/** Strips blob ids from attachments and records them in `blobs`, keyed by pointer. */
 function withoutBlobs(message: Message, blobs: Record<string, string>): Message {
   if (!message.parts.some((part) => part.type === 'attachment' && part.blob !== undefined)) return message
   return {
@@ -190,7 +188,7 @@ function withoutBlobs(message: Message, blobs: Record<string, string>): Message 
   }
 }
 
-/** The fields of a conversation, without its messages and extra, as they come back from the store. */
+/** Conversation fields other than messages and `extra`, normalized to their stored form. */
 function fieldsOf(conversation: Conversation): Partial<Fields> {
   const { title, created, updated, model, project, archived, starred, tags, current, inferred, extra } = conversation
   const fields: { [F in keyof Fields]?: Fields[F] | undefined } = {
@@ -207,6 +205,6 @@ function fieldsOf(conversation: Conversation): Partial<Fields> {
     kind: typeof extra?.kind === 'string' ? extra.kind : undefined,
   }
   const given = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
-  // half a character at a title's end comes back as U+FFFD: what is compared must be what is stored
+  // Round-trip so that comparisons see stored values: a lone surrogate decodes as U+FFFD.
   return decode<Partial<Fields>>(encodeSafely(given))
 }

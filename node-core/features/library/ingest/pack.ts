@@ -1,4 +1,4 @@
-/** Packing what is to be said of a conversation into the parts of an event. */
+/** Packs a conversation's new data into event parts. */
 import { importReason } from '../../../contract/import-reasons.ts'
 import { encode } from '../../../log/dag-cbor.ts'
 import { limits } from '../../../log/envelope.ts'
@@ -7,7 +7,7 @@ import type { Said } from './compare.ts'
 import type { EncodedMessage } from './encode.ts'
 import { refused } from './refused.ts'
 
-/** What every part says first: the head of its tuple. */
+/** The header of every part (first element of its tuple). */
 export interface PartMeta {
   conversation: Uint8Array
   incarnation: number
@@ -24,15 +24,15 @@ export interface EncodedPart {
   blobs: Record<string, string>
 }
 
-/** Parts are filled to about this size: small enough to open for one snippet, large enough to compress well. */
+/** Target part size: small enough to decrypt for one snippet, large enough to compress well. */
 const PART_BYTES = 32 * 1024
-/** Parts of a very large conversation are larger: an event holds a thousand. */
+/** Very large conversations use parts up to this size to stay within an event's chunk limit. */
 const MOST_BYTES = 160 * 1024
 const MANY = 400
-/** Random bytes and the array around a value. */
+/** Per-chunk overhead: the random salt and the enclosing array. */
 const CHUNK_HEAD = 18
 
-/** There is always one part; the first carries the fields. Error: `import-too-large`. */
+/** Returns at least one part. The first carries the fields. Error: `import-too-large`. */
 export function encodeParts(meta: PartMeta, said: Said): EncodedPart[] {
   const head = encode(meta)
   const total = said.messages.reduce((sum, { bytes }) => sum + bytes.length, 0)
@@ -59,7 +59,7 @@ export function encodeParts(meta: PartMeta, said: Said): EncodedPart[] {
   return parts
 }
 
-/** Runs of items that stay within `limit` together; an item above it stands alone. */
+/** Groups consecutive items up to `limit` in total size. An oversized item gets its own group. */
 function groupsOf<T>(items: readonly T[], sizeOf: (item: T) => number, limit: number): T[][] {
   const groups: T[][] = []
   let size = Number.POSITIVE_INFINITY

@@ -1,9 +1,7 @@
 /**
- * The importer's half of the library: compares a conversation with what is stored, and works out the event's parts
- * together with the rows that the projection will write, off the writer's thread.
- *
- * Invariant: `prepared` rows are what {@link libraryProjection} would derive from the same event on the same state;
- * they name the version of the state they saw and are refused (`conflict`) where the store has moved on.
+ * Compares an imported conversation with the store, then computes event parts and projection rows off the writer thread.
+ * Invariant: `prepared` rows equal the rows {@link libraryProjection} would derive from the same event and state. They
+ * record their base version and are rejected with `conflict` if it has changed.
  */
 import type { Conversation, Message } from '../../../contract/content.ts'
 import type { Did } from '../../../contract/ids.ts'
@@ -29,8 +27,8 @@ export interface Existing {
   version: number
   incarnation: number
   /**
-   * `ended`: deleted, nothing is left but the row. `hidden`: all its imports are undone, or only what a person said of
-   * it has come yet. What comes is new again.
+   * `ended`: deleted, only the row remains. `hidden`: all its imports were undone, or only user edits have arrived. In both
+   * cases the import counts as new.
    */
   gone: 'ended' | 'hidden' | false
   deleted: boolean
@@ -39,20 +37,23 @@ export interface Existing {
   fingerprint: Uint8Array | null
   /** Loaded when the fingerprint differs. */
   load(): Promise<{ state: ConversationState; stamps: Map<number, Stamp> }>
-  /** Read when the export does not hold all of it. */
+  /** Loaded only when the export does not cover the stored state. */
   shown(): Promise<StoredContribution[]>
 }
 
-/** What is to be stored of one conversation. */
+/** The data to store for one conversation. */
 export interface Prepared {
   parts: Uint8Array[]
   prepared: PreparedConversation
   documents: SearchDocument[]
 }
 export interface PrepareResult {
-  /** Which of the shown contributions, by number, the export holds too: its import vouches for them. */
+  /**
+   * The visible contributions that the export also contains. The import vouches for them, so they survive an undo of their
+   * own import.
+   */
   vouches?: { local: number; holds(n: number): boolean }
-  /** What the store does not say yet. */
+  /** Data not stored yet. */
   news?: Prepared
 }
 
@@ -62,19 +63,22 @@ export interface PrepareContext {
   keys: AccountKeys
   import: Uint8Array
   spill: Spill
-  /** The stored conversation of that name, if there is one. */
+  /** Looks up a stored conversation by its keyed hash. */
   find(name: Uint8Array): Promise<Existing | undefined>
-  /** A local number for a conversation that is new. */
+  /** Allocates a local id for a new conversation. */
   reserve(): Promise<number>
 }
 
-/** Compares and prepares one conversation; its parts are numbered from 0. Errors: `import-damaged`, `import-too-large`, the store's. */
+/**
+ * Compares and prepares one conversation. Parts are numbered from 0.
+ * Errors: `import-damaged`, `import-too-large`, storage errors.
+ */
 export async function prepareConversation(context: PrepareContext, conversation: Conversation): Promise<PrepareResult> {
   const { keys } = context
   const id = conversationIdFor(context.owner, conversation.source, conversation.key)
   const encoded = await encodeConversation(conversation, context.spill)
   const existing = await context.find(nameOf(keys, id))
-  // of this conversation alone: equal ones must not look equal
+  // Include the id so that identical conversations get different fingerprints.
   const fingerprint = keys.keyed('fingerprint', Buffer.concat([id, encoded.fingerprint]))
   const empty = emptyState(id, conversation.source, conversation.key)
   if (!existing || existing.gone) return { news: await begin(context, encoded, empty, existing, fingerprint) }
@@ -90,7 +94,7 @@ export async function prepareConversation(context: PrepareContext, conversation:
   const said = newsOf(encoded, held ? foldOf(held, empty) : state, stampOf, shown)
   const numbers = held && new Set(held.map(({ n }) => n))
   const vouches = { local, holds: (n: number): boolean => (numbers ? numbers.has(n) : known(n)) }
-  // that there is such a conversation must be said by something that this import stands for, be it empty
+  // The import must write or vouch for at least one part, even an empty one, to record that the conversation exists.
   if (isNothing(said) && (!held || held.length > 0)) return { vouches }
   const place = { local, base: version, replaces: null, incarnation, fingerprint: covered ? fingerprint : null }
   return {
@@ -105,7 +109,7 @@ export async function prepareConversation(context: PrepareContext, conversation:
   }
 }
 
-/** What each shown contribution says. */
+/** Decodes the visible contributions. */
 async function contributionsOf(existing: Existing): Promise<Contribution[]> {
   const found: Contribution[] = []
   for (const { n, stamp, value } of await existing.shown()) {
@@ -115,7 +119,7 @@ async function contributionsOf(existing: Existing): Promise<Contribution[]> {
   return found
 }
 
-/** A conversation that is not shown yet, or not any more. */
+/** Prepares a conversation that is new, hidden or deleted. */
 async function begin(
   context: PrepareContext,
   encoded: EncodedConversation,
@@ -130,7 +134,7 @@ async function begin(
     stampOf: () => ours(encoded.updated),
     titleBefore: null,
     shown: false,
-    // a hidden conversation keeps the numbers of its contributions: they may be shown again when another import vouches
+    // Hidden contributions keep their numbers: they become visible again if another import vouches for them.
     firstN: existing && !ended ? existing.contributions : 0,
   }
   const prepared = work(context, encoded.updated, encoded, base, {
@@ -144,7 +148,7 @@ async function begin(
   return prepared
 }
 
-/** The state to go on from, which `work` changes. */
+/** The starting state, mutated by `work`. */
 interface Base {
   state: ConversationState
   stampOf(n: number): Stamp

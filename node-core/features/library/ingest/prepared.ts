@@ -1,41 +1,41 @@
-/** What the importer works out beforehand for the projection: plain data that goes from thread to thread. */
+/** Projection data precomputed by the importer. Plain objects, passed between threads. */
 import type { PreparedDocuments } from '../../../ports/documents.ts'
 import type { ConversationRow } from '../store/rows.ts'
 
-/** What becomes of a conversation in an import, as it is stored. */
+/** Stored codes for a conversation's import outcome. */
 export const outcomes = { imported: 0, updated: 1, unchanged: 2 } as const
 export type Outcome = (typeof outcomes)[keyof typeof outcomes]
 
-/** What the projection writes for one conversation of an event. */
+/** The rows that the projection writes for one conversation. */
 export interface PreparedConversation {
   import: Uint8Array
   local: number
-  /** The version seen; 0: there was no row. */
+  /** The version this was computed from, or 0 if there was no row. */
   base: number
-  /** The local number of the ended row that this replaces: numbers of its documents must not come again. */
+  /** Local id of the deleted row this replaces. It is not reused, so that search document ids stay unique. */
   replaces: number | null
   incarnation: number
   row: ConversationRow
-  /** Null where the export does not hold all that is shown: an equal export would not either. */
+  /** Null if the export does not cover all visible content, so that a re-import is compared in full. */
   fingerprint: Uint8Array | null
-  /** For each part: its number among the event's parts, its number in the conversation. */
+  /** `part` is the index in the event; `n` is the contribution number in the conversation. */
   contributions: { part: number; n: number; updated: number }[]
   outcome: Outcome
   added: number
-  /** The sealed cell of what it can be filtered by. */
+  /** The encrypted facet cell. */
   facets: Uint8Array
-  /** Ids of the blobs that it uses from now on too. */
+  /** Ids of newly referenced blobs. */
   blobs: string[]
-  /** Ordinals whose documents are no longer true. */
+  /** Ordinals of stale search documents. */
   dead: number[]
 }
 
-/** What an event of the importer carries beside its parts. */
+/** Precomputed data attached to an import event. */
 export interface PreparedImport {
   conversations: PreparedConversation[]
   documents: PreparedDocuments | undefined
 }
 
-/** Whether it is that; it was made in this process. */
+/** A shallow check is enough because the value was created in this process. */
 export const isPrepared = (prepared: unknown): prepared is PreparedImport =>
   typeof prepared === 'object' && prepared !== null && 'conversations' in prepared

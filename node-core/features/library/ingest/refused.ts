@@ -1,4 +1,4 @@
-/** Why a conversation that was read cannot be kept: an import goes on without it, and its report says so. */
+/** Error for a conversation that cannot be stored. The import skips it and reports the reason. */
 import { VivimError } from '../../../contract/errors.ts'
 import { type ImportReason, wordsOf } from '../../../contract/import-reasons.ts'
 

@@ -1,4 +1,4 @@
-/** What every apply function works with, and the small questions that several of them ask. */
+/** Context and queries shared by the apply functions. */
 import type { Did } from '../../../contract/ids.ts'
 import type { StoredEvent } from '../../../log/projection.ts'
 import type { Documents } from '../../../ports/documents.ts'
@@ -7,11 +7,10 @@ import type { Transaction } from '../../../ports/storage.ts'
 import type { TagCells } from '../facets/tag-cells.ts'
 import type { NoteOrdinals } from './note-ordinals.ts'
 
-/** What the library's projection needs. */
 export interface LibraryDeps {
   keysOf: KeysOf
   documents: Documents
-  /** Bytes of a blob: a message too large for a chunk, when a rebuild must read it again. */
+  /** Reads a blob. Rebuilds use this to load messages too large for a chunk. */
   readBlob(owner: Did, id: string): Promise<Uint8Array>
 }
 
@@ -24,7 +23,7 @@ export interface ApplyContext extends LibraryDeps {
   ordinals: NoteOrdinals
 }
 
-/** A local number that no conversation has or had. */
+/** Returns a local id that has never been used. */
 export async function nextLocal({ tx, event }: Pick<ApplyContext, 'tx' | 'event'>): Promise<number> {
   const row = await tx.get<{ most: number | null }>('SELECT max(id) AS most FROM conversation WHERE account = ?', [event.account])
   return (row?.most ?? 0) + 1
@@ -33,12 +32,12 @@ export async function nextLocal({ tx, event }: Pick<ApplyContext, 'tx' | 'event'
 export const isUndone = async ({ tx, event }: Pick<ApplyContext, 'tx' | 'event'>, importId: Uint8Array): Promise<boolean> =>
   (await tx.get('SELECT 1 FROM undone_import WHERE account = ? AND import = ?', [event.account, importId])) !== undefined
 
-/** Whether it was erased after it was undone. */
+/** Whether an undone import has been erased. */
 export const isErased = async ({ tx, event }: Pick<ApplyContext, 'tx' | 'event'>, importId: Uint8Array): Promise<boolean> =>
   (await tx.get('SELECT 1 FROM undone_import WHERE account = ? AND import = ? AND erased = 1', [event.account, importId])) !==
   undefined
 
-/** Remembers that a chunk speaks of a conversation (`name` empty), or of a note, so that it goes with it. */
+/** Links a chunk to a conversation (empty `name`) or a note, so that they are deleted together. */
 export const said = ({ tx, event }: Pick<ApplyContext, 'tx' | 'event'>, conversation: number, name: Uint8Array, chunk: number) =>
   tx.run('INSERT INTO said_chunk (account, conversation, name, chunk) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING', [
     event.account,
@@ -47,5 +46,5 @@ export const said = ({ tx, event }: Pick<ApplyContext, 'tx' | 'event'>, conversa
     chunk,
   ])
 
-/** The `name` of {@link said} for what is about the conversation itself. */
+/** The `name` to pass to {@link said} for the conversation itself. */
 export const OF_CONVERSATION = new Uint8Array(0)

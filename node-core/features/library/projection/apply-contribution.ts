@@ -1,4 +1,4 @@
-/** Applying an import's part from its event alone: what a rebuild does, and what arrives from other devices. */
+/** Applies import parts without precomputed rows, for rebuilds and for events from other devices. */
 import { decode } from '@ipld/dag-cbor'
 import type { Message } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
@@ -21,18 +21,18 @@ import { endRow, leaveChunk } from './clear.ts'
 import { documentsOf, ordinalsOf, retitle } from './documents.ts'
 import { countItem, insertContribution, writeRow } from './write.ts'
 
-/** What one part says, and where it is. */
+/** A decoded part and the event containing it. */
 export interface SaidPart {
   event: StoredEvent
   part: StoredPart
   said: ContributionValue
 }
 
-/** The parts of an event, with what they say. Error: `event-schema`. */
+/** Decodes an event's parts. Error: `event-schema`. */
 export const saidParts = (event: StoredEvent, parts: readonly { part: StoredPart; value: unknown }[]): SaidPart[] =>
   parts.map(({ part, value }) => ({ event, part, said: contributionOf(value, part.parsed) }))
 
-/** Parts in the order in which they came, those that are of one conversation and one import together. */
+/** Groups parts by conversation, incarnation and import, in arrival order. */
 export function runsOf(parts: readonly SaidPart[]): SaidPart[][] {
   const runs = new Map<string, SaidPart[]>()
   for (const one of parts) {
@@ -45,14 +45,14 @@ export function runsOf(parts: readonly SaidPart[]): SaidPart[][] {
   return [...runs.values()]
 }
 
-/** Applies a run of parts: the conversation is read and written once. `context` is the last one's. */
+/** Applies a group of parts with one read and one write of the conversation. `context` belongs to the last part. */
 export async function applyContributions(context: ApplyContext, run: readonly SaidPart[]): Promise<void> {
   const { tx, event, keys } = context
   const { account } = event
   const said = run[0]?.said
   if (!said) return
   const row = await findRow(tx, account, nameOf(keys, said.conversation))
-  // an incarnation that ended stays ended, whatever arrives late
+  // Late parts never revive a deleted incarnation.
   if (row && (said.incarnation < row.incarnation || (said.incarnation === row.incarnation && row.state === states.deleted))) {
     for (const { part } of run) await leaveChunk(tx, account, part.chunk)
     return
@@ -75,7 +75,7 @@ export async function applyContributions(context: ApplyContext, run: readonly Sa
   const place: Place = { local, firstN, goesOn, known, total: firstN + run.length }
   if (await isUndone(context, said.import)) {
     await keepHidden(context, said, place)
-    // what is left of an erased one is others', who vouch for it
+    // An erased import's remaining parts belong to the imports that vouch for them.
     if (!(await isErased(context, said.import))) await countItem(tx, account, said.import, local, outcomes.unchanged, 0)
     return
   }
@@ -86,15 +86,15 @@ export async function applyContributions(context: ApplyContext, run: readonly Sa
 
 interface Place {
   local: number
-  /** The number of the run's first contribution, and of all with it. */
+  /** Number of the group's first contribution. `total` is the contribution count including the group. */
   firstN: number
   total: number
-  /** The row that is gone on from, and its state. */
+  /** The existing row being extended. `known` is its state. */
   goesOn: StoredRow | undefined
   known: ConversationState | undefined
 }
 
-/** Merges and writes what is shown from now on. */
+/** Merges the parts and writes the visible state. */
 async function merge(
   context: ApplyContext,
   run: readonly SaidPart[],
@@ -131,7 +131,7 @@ async function merge(
   return merged
 }
 
-/** Parts of an import that is undone already: remembered, but nothing of them is shown. */
+/** Records parts of an already undone import without showing them. */
 async function keepHidden(
   { tx, event, keys }: ApplyContext,
   { conversation, source, key, incarnation }: ContributionValue,
@@ -160,9 +160,8 @@ async function keepHidden(
 }
 
 /**
- * Puts those of a contribution's messages that are among `wanted` into `into`, by key; those too large for a chunk are
- * read from their blob. One whose blob has not come yet is left out, and indexed when it has. `entries` are the
- * contribution's.
+ * Adds a contribution's `wanted` messages to `into`. `entries` are the contribution's entries. Oversized messages are read
+ * from their blob; if it is missing, they are skipped and indexed when it arrives.
  */
 export async function readMessages(
   context: ApplyContext,
@@ -184,7 +183,7 @@ export async function readMessages(
   }
 }
 
-/** Undefined where its blob has not come yet. */
+/** Returns undefined if the blob has not arrived. */
 async function spilledMessage({ readBlob, event }: ApplyContext, id: string): Promise<Message | undefined> {
   if (!isBlobId(id)) return undefined
   try {

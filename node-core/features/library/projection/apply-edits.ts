@@ -1,4 +1,4 @@
-/** Applying what a person says of a whole conversation: edits and deletion. */
+/** Applies conversation edits and deletions. */
 import { VivimError } from '../../../contract/errors.ts'
 import { eventTypes, type PartOf } from '../../../contract/events.ts'
 import { hexOf } from '../../../log/chain.ts'
@@ -52,7 +52,7 @@ export async function applyEdited(
   await said(context, local, OF_CONVERSATION, part.chunk)
 }
 
-/** Ends an incarnation: texts, names, files' uses and everything said of it go; the row stays as the tombstone. */
+/** Deletes an incarnation's content, facets, blob references, tags and notes. The row remains as a tombstone. */
 export async function applyDeleted(
   context: ApplyContext,
   { conversation, incarnation, chunks }: PartOf<'library.conversation-deleted'>,
@@ -67,17 +67,17 @@ export async function applyDeleted(
   if (row) {
     await leaveAll(tx, account, row.id)
     await clearConversation(context, row.id)
-    // Put in anew: the store gives no room back for a row that is only overwritten.
+    // Delete and reinsert, because SQLite does not free space when a row shrinks in place.
     await tx.run('DELETE FROM conversation WHERE account = ? AND id = ?', [account, row.id])
   }
   const local = row?.id ?? (await nextLocal(context))
   await tx.run(insertEnded, [account, local, name, incarnation, event.position, states.deleted])
 }
 
-/** Said beside a deletion by its maker: it names every chunk of the conversation, or else it is refused (`conflict`). */
+/** Marks a local deletion that must list every chunk of the conversation or fail with `conflict`. */
 export const WHOLE = 'whole'
 
-/** What came after the deletion was made, and before it was stored, would stay on the disk with nothing that names it. */
+/** Rejects a tombstone that misses chunks added since it was built. They would otherwise stay on disk. */
 async function proveWhole({ tx, event }: ApplyContext, local: number): Promise<void> {
   const named = new Set(event.parts.flatMap((part) => deletion.parse(part.value()).chunks.map(hexOf)))
   for (const { digest } of await digestsOf(tx, event.account, local)) {

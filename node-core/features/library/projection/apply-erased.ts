@@ -1,4 +1,4 @@
-/** Erasing an undone import after its 30 days: the chunks go, and what was hidden because of them is gone for good. */
+/** Permanently erases an undone import's chunks and hidden content after its 30-day retention. */
 import type { PartOf } from '../../../contract/events.ts'
 import { chunksNamed } from '../../../log/names.ts'
 import { writeFacets } from '../facets/facets.ts'
@@ -19,15 +19,15 @@ export async function applyErased(context: ApplyContext, { import: importId, chu
   await tx.run('UPDATE undone_import SET erased = 1 WHERE account = ? AND import = ?', [account, importId])
   const named = await chunksNamed(tx, account, chunks)
   for (const chunk of named) await tx.run(nameChunk, [account, chunk])
-  // what another import that is not erased brought or vouches for stays; the last of them that goes takes it along
+  // Chunks shared with other imports stay until the last of those imports is erased.
   const again = await tx.all<{ chunk: number }>(selectNamedBefore, [account, importId, importId, account, importId])
   await tx.run('DELETE FROM vouch_awaited WHERE account = ? AND import = ?', [account, importId])
-  // in a rebuild, what is still here is held by an import that comes later
+  // During a rebuild, surviving chunks may be claimed by an import later in the log.
   if (!event.again) await eraseUnclaimed(context, new Set([...named, ...again.map((row) => row.chunk)]))
   await tx.run('DELETE FROM import_item WHERE account = ? AND import = ?', [account, importId])
 }
 
-/** At the end of a rebuild: what erased imports named and nothing holds any more, because what held it is void. */
+/** After a rebuild, erases chunks of erased imports that were claimed only by events that are now void. */
 export async function finishErased(context: ApplyContext): Promise<void> {
   const { tx, event } = context
   const named = await tx.all<{ chunk: number }>('SELECT chunk FROM chunk_named WHERE account = ? AND deleted = 0', [
@@ -61,14 +61,14 @@ async function eraseUnclaimed(context: ApplyContext, chunks: Iterable<number>): 
 }
 
 const nameChunk = 'INSERT INTO chunk_named (account, chunk, deleted) VALUES (?, ?, 0) ON CONFLICT DO NOTHING'
-/** Parts that erased imports named before, and that this one brought or vouches for too. */
+/** Chunks listed by earlier erasures that this import added or vouches for. */
 const selectNamedBefore = `SELECT n.chunk FROM contribution c JOIN chunk_named n ON n.account = c.account AND n.chunk = c.chunk
     WHERE c.account = ? AND (c.import = ? OR EXISTS
       (SELECT 1 FROM vouch v WHERE v.account = c.account AND v.conversation = c.conversation AND v.n = c.n AND v.import = ?))
   UNION SELECT w.chunk FROM vouch_awaited w JOIN chunk_named n ON n.account = w.account AND n.chunk = w.chunk
     WHERE w.account = ? AND w.import = ?`
 
-/** What is left of a conversation after some of its contributions went: perhaps only what a person said of it. */
+/** Updates a conversation after contributions were erased. Possibly only user edits remain. */
 async function settle(context: ApplyContext, row: StoredRow): Promise<void> {
   const { tx, event, keys } = context
   const { account } = event
@@ -77,7 +77,7 @@ async function settle(context: ApplyContext, row: StoredRow): Promise<void> {
   await releaseBlobs(context, row.id, new Set(values.flatMap((value) => [...blobsIn(value)])))
   await tx.run(dropItems, [account, row.id])
   if (row.state === states.shown) return
-  // what is hidden is derived anew should it ever be shown again: nothing of what went may stay in the meantime
+  // Reset hidden state so that no erased content lingers. It is recomputed if it becomes visible again.
   const before = await loadState(tx, account, keys, row)
   if (!before) return
   await context.documents.remove(tx, account, row.id, ordinalsOf(before))

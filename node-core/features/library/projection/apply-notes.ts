@@ -1,4 +1,4 @@
-/** Applying a person's notes. */
+/** Applies note events. */
 import type { PartOf } from '../../../contract/events.ts'
 import { chunksNamed } from '../../../log/names.ts'
 import type { StoredPart } from '../../../log/projection.ts'
@@ -26,7 +26,7 @@ export async function applyNoteWritten(
     sealed: Uint8Array | null
   }>('SELECT conversation, ordinal, created, updated, deleted, sealed FROM note WHERE account = ? AND name = ?', [account, name])
   if (known?.deleted) {
-    // written while it was deleted elsewhere: another tombstone names it
+    // Written concurrently with the note's deletion. A follow-up tombstone will erase it.
     await said(context, 0, name, part.chunk)
     return
   }
@@ -81,11 +81,11 @@ export async function applyNoteDeleted(context: ApplyContext, { note, chunks }: 
      ON CONFLICT (account, name) DO UPDATE SET deleted = 1, conversation = 0, created = 0, updated = 0, sealed = NULL`,
     [account, name, NOTE_ORDINALS],
   )
-  // what was written meanwhile and is not named stays until it is
+  // Concurrent writes that this tombstone does not list stay until a later one does.
   await tx.run('UPDATE said_chunk SET conversation = 0 WHERE account = ? AND name = ?', [account, name])
 }
 
-/** What several parts said is said by one: they go, and so does the text in them that was deleted from the note. */
+/** Drops the parts replaced by a compacted update, along with the deleted text they contained. */
 export async function applyNoteCompacted(
   context: ApplyContext,
   { note, chunks }: PartOf<'library.note-compacted'>,

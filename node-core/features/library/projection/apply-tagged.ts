@@ -1,4 +1,4 @@
-/** Applying a person's tags. */
+/** Applies tag events. */
 import type { PartOf } from '../../../contract/events.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { StoredPart } from '../../../log/projection.ts'
@@ -35,7 +35,7 @@ export async function applyTagged(
   if (known) {
     const later =
       known.milliseconds - time[0] || known.counter - time[1] || (await compareAtOnce(context, known, part, { tag, on }))
-    // of the two the one that does not count stands with what else was said
+    // Link the losing chunk to the conversation so that they are deleted together.
     await said(context, local, OF_CONVERSATION, later > 0 ? part.chunk : known.chunk)
     if (later > 0) return
   }
@@ -46,7 +46,7 @@ export async function applyTagged(
 const selectSaid = `SELECT d.did, k.digest, k.sealed FROM chunk k JOIN event e ON e.account = k.account AND e.position = k.position
   JOIN device d ON d.account = e.account AND d.id = e.device WHERE k.id = ? AND k.sealed IS NOT NULL`
 
-/** Of two words that were said at the same time: above 0 where the known one counts, below where the new one does. */
+/** Breaks a timestamp tie. Positive if the stored tagging wins, negative if the new one does. */
 async function compareAtOnce(
   { tx, event, keys }: ApplyContext,
   known: KnownTagging,
@@ -57,10 +57,10 @@ async function compareAtOnce(
   if (!said) return -1
   return (
     compareText(said.did, event.device) ||
-    // a device whose key was in use twice may say two things at once: then taking away wins
+    // A cloned device key can sign two events with one timestamp. Removal wins.
     Number(on) - known.is_on ||
     compareText(openTagging(event.account, keys, said).tag, tag) ||
-    // the same word twice: any of the two, and the same one everywhere
+    // Identical taggings: pick the same one on every device.
     Buffer.compare(said.digest, digest) ||
     1
   )

@@ -1,6 +1,6 @@
 /**
- * Undoing an import: what only it (and other undone imports) brought is hidden at once, and erased later.
- * What another import held too stays: that import vouches for it.
+ * Applies import undo. Content that belongs only to undone imports is hidden immediately and erased later. Content that
+ * another import vouches for (also contained) stays visible.
  */
 import { type Message, sources } from '../../../contract/content.ts'
 import { VivimError } from '../../../contract/errors.ts'
@@ -36,13 +36,13 @@ export async function applyVouched(context: ApplyContext, { import: importId, pa
     if (conversation !== undefined) shownAgain.add(conversation)
     else await awaitChunk(context, importId, chunk)
   }
-  // its import was undone after the one that vouches had looked: now it is shown again
+  // The original import was undone after the vouching import compared against it, so restore the content.
   for (const conversation of shownAgain) if (conversation > 0) await refold(context, conversation, 'more')
 }
 
 /**
- * Notes that an import holds a part too. Answers the conversation that must be derived anew, 0 where none must, and
- * undefined where the part is not there.
+ * Records that an import also contains a part. Returns the conversation to recompute, 0 if there is none, or undefined if
+ * the part is missing.
  */
 async function vouch({ tx, event: { account } }: ApplyContext, importId: Uint8Array, chunk: number): Promise<number | undefined> {
   const row = await tx.get<{ conversation: number; n: number; undone: number }>(selectVouched, [account, chunk])
@@ -57,7 +57,7 @@ async function vouch({ tx, event: { account } }: ApplyContext, importId: Uint8Ar
   return row.undone > 0 ? row.conversation : 0
 }
 
-/** What was erased before it was known that another import holds it too is asked for again: that import said the rest only. */
+/** Re-requests a chunk that was erased before the vouch arrived. The vouching import has no copy of its own. */
 async function awaitChunk({ tx, event: { account } }: ApplyContext, importId: Uint8Array, chunk: number): Promise<void> {
   if (!(await tx.get(selectErased, [chunk, account]))) return
   await tx.run('INSERT INTO vouch_awaited (account, chunk, import) VALUES (?, ?, ?) ON CONFLICT DO NOTHING', [
@@ -70,7 +70,7 @@ async function awaitChunk({ tx, event: { account } }: ApplyContext, importId: Ui
 const selectErased = `SELECT 1 FROM chunk k WHERE k.id = ? AND k.account = ? AND k.sealed IS NULL
   AND NOT EXISTS (SELECT 1 FROM chunk_named n WHERE n.account = k.account AND n.chunk = k.id AND n.deleted = 1)`
 
-/** Parts came whose bytes were awaited: those that vouch for them are heard. */
+/** Applies vouches that were waiting for these chunks. */
 export async function applyAwaitedVouches(context: ApplyContext, chunks: readonly number[]): Promise<void> {
   const { tx, event } = context
   const shownAgain = new Set<number>()
@@ -102,7 +102,7 @@ export async function applyUndone(context: ApplyContext, importId: Uint8Array): 
   for (const { conversation } of affected) await refold(context, conversation, 'less')
 }
 
-/** Derives a conversation anew from the contributions that are shown: now more of them than before, or less. */
+/** Recomputes a conversation after its set of visible contributions grew or shrank. */
 async function refold(context: ApplyContext, local: number, than: 'more' | 'less'): Promise<void> {
   const { tx, event, keys } = context
   const { account } = event
@@ -113,7 +113,7 @@ async function refold(context: ApplyContext, local: number, than: 'more' | 'less
     await tx.run(hideRow, [states.hidden, event.position, account, local, states.shown])
     return
   }
-  // all are shown still; when there are more, some of them had been left out before
+  // Nothing was hidden. This shortcut does not apply to 'more', where the stored state is incomplete.
   if (than === 'less' && shown.length === row.contributions && row.state === states.shown) return
   await foldFrom(context, row, shown)
 }

@@ -1,11 +1,11 @@
-/** Making things go: chunks' bytes, a conversation's rows, documents, names and files. */
+/** Removes chunk payloads and a conversation's rows, search documents, facets and blob references. */
 import { isErasable } from '../../../contract/events.ts'
 import type { Reader, Transaction } from '../../../ports/storage.ts'
 import { removeFacets } from '../facets/facets.ts'
 import { releaseBlobs } from '../files/blob-uses.ts'
 import type { ApplyContext } from './apply-context.ts'
 
-/** Notes what a deletion names, drops it, and lets it never come back. */
+/** Drops chunks and marks them permanently deleted. */
 export async function deleteChunks(tx: Transaction, account: number, chunks: readonly number[]): Promise<void> {
   for (const chunk of chunks) {
     await tx.run(
@@ -18,7 +18,7 @@ export async function deleteChunks(tx: Transaction, account: number, chunks: rea
   await dropChunks(tx, account, chunks)
 }
 
-/** A part speaks of what is deleted, or was when it came: its bytes wait for the next tombstone. */
+/** Queues a chunk that refers to deleted content for the next tombstone. */
 export const leaveChunk = (tx: Transaction, account: number, chunk: number) =>
   tx.run(insertLeft, [account, chunk, account, chunk])
 const insertLeft = `INSERT INTO chunk_left (account, chunk) SELECT ?, ?
@@ -26,10 +26,10 @@ const insertLeft = `INSERT INTO chunk_left (account, chunk) SELECT ?, ?
 
 type Within = Pick<ApplyContext, 'tx' | 'event' | 'keys' | 'documents'>
 
-/** All tables that hold something of one conversation, beside its own row and its facets. */
+/** Per-conversation tables, other than `conversation` and `facet`. */
 const inside = ['conversation_tree', 'contribution', 'vouch', 'import_item', 'tagging', 'note', 'said_chunk'] as const
 
-/** Removes all that is known of a conversation but its row. */
+/** Removes all of a conversation's data except its row. */
 export async function clearConversation(within: Within, local: number): Promise<void> {
   const { tx, event, documents } = within
   const { account } = event
@@ -39,37 +39,37 @@ export async function clearConversation(within: Within, local: number): Promise<
   await removeFacets(tx, event, local)
 }
 
-/** What is left of a conversation's parts when it ends: said at the same time as its deletion, elsewhere. */
+/** Queues a deleted conversation's remaining chunks, written concurrently elsewhere, for the next tombstone. */
 export const leaveAll = (tx: Transaction, account: number, local: number) =>
   tx.run(
     `INSERT INTO chunk_left (account, chunk) SELECT k.account, k.id ${payloadOf} ON CONFLICT DO NOTHING`,
     inThese(account, local),
   )
 
-/** All payload that speaks of a conversation, and is here, as `k`. Its parameters: {@link inThese}. */
+/** SQL fragment selecting a conversation's stored chunks as `k`. Parameters: {@link inThese}. */
 const payloadOf = `FROM (${['contribution', 'said_chunk', 'tagging']
   .map((table) => `SELECT chunk FROM ${table} WHERE account = ? AND conversation = ?`)
   .join(' UNION ')}) o JOIN chunk k ON k.id = o.chunk WHERE k.sealed IS NOT NULL`
 const inThese = (account: number, local: number) => [account, local, account, local, account, local]
 
-/** Digests of all payload that speaks of a conversation. */
+/** Digests of all stored chunks of a conversation. */
 export const digestsOf = (reader: Reader, account: number, local: number) =>
   reader.all<{ digest: Uint8Array }>(`SELECT k.digest ${payloadOf}`, inThese(account, local))
 
-/** An older incarnation gives way: everything of it goes, and so does its local number. */
+/** Removes a superseded incarnation, including its row. */
 export async function endRow(context: Within, local: number): Promise<void> {
   await leaveAll(context.tx, context.event.account, local)
   await clearConversation(context, local)
   await context.tx.run('DELETE FROM conversation WHERE account = ? AND id = ?', [context.event.account, local])
 }
 
-/** Drops chunks' bytes; the envelopes and the chunks' names stay. What a tombstone cannot name stays whole. */
+/** Drops chunk payloads but keeps envelopes and digests. Skips event types that are not erasable. */
 export async function dropChunks(tx: Transaction, account: number, chunks: readonly number[]): Promise<void> {
   for (const chunk of chunks) {
     await tx.run('DELETE FROM chunk_awaited WHERE chunk = ?', [chunk])
     const row = await tx.get<Dropped>(selectDropped, [chunk, account])
     if (!row || !isErasable(row.type)) continue
-    // Taken out and put in anew: SQLite joins pages where rows go, and never where one is overwritten by a shorter one.
+    // Delete and reinsert, because SQLite merges pages on delete but not when a row shrinks.
     await tx.run('DELETE FROM chunk WHERE id = ?', [chunk])
     await tx.run('INSERT INTO chunk (id, digest, size) VALUES (?, ?, ?)', [chunk, row.digest, row.size])
     await tx.run('UPDATE device SET used = used - ? WHERE account = ? AND id = ?', [row.bytes, account, row.device])

@@ -1,4 +1,4 @@
-/** What of a conversation is found by searching: a document per message that has words, and one for the title. */
+/** Builds a conversation's search documents: one per message with text, and one for the title. */
 import { type Message, roles } from '../../../contract/content.ts'
 import { type Documents, documentRoles, type SearchDocument } from '../../../ports/documents.ts'
 import type { ConversationState } from '../rules.ts'
@@ -6,7 +6,7 @@ import type { TreeEntry } from '../store/tree-block.ts'
 import { type View, viewOf } from '../store/view.ts'
 import { searchTextOf } from '../text/units.ts'
 
-/** One document per message that has words. */
+/** One document per message with searchable text. */
 export function documentsOf(
   local: number,
   entries: readonly Pick<TreeEntry, 'id' | 'ordinal' | 'time' | 'role' | 'model'>[],
@@ -29,13 +29,13 @@ export function documentsOf(
   return documents
 }
 
-/** The numbers of all documents of a state. */
+/** Ordinals of all of a conversation's search documents. */
 export const ordinalsOf = (state: ConversationState): number[] => [
   ...state.entries.map((entry) => entry.ordinal),
   ...(state.titleOrdinal > 0 ? [state.titleOrdinal] : []),
 ]
 
-/** Gives a changed title a document of its own; the old one's number joins `dead`. */
+/** Creates a document for a changed title and adds the old ordinal to `dead`. */
 export function retitle(
   state: ConversationState,
   before: string | null,
@@ -59,8 +59,8 @@ export function retitle(
 }
 
 /**
- * Documents that wait until the whole event is applied, so that an event of many parts makes one segment and not one
- * per part. What is removed again before `flush` is never indexed.
+ * Buffers documents until `flush`, so that a multi-part event creates one segment. Documents removed before then are never
+ * indexed.
  */
 export function gathering(documents: Documents): Documents & { flush(): Promise<void> } {
   let waiting: SearchDocument[] = []

@@ -1,13 +1,13 @@
-/** Which place in the index of words a note's text has: a new one each time that it changes. */
+/** Allocates search ordinals for notes. A note gets a new one on every change. */
 import type { Transaction } from '../../../ports/storage.ts'
 
-/** Notes' ordinals lie above all that a conversation gives out. */
+/** Note ordinals start here, above all message and title ordinals. */
 export const NOTE_ORDINALS = 0x8000_0000
 
 /** The next ordinal. */
 export type NoteOrdinals = (tx: Transaction, account: number) => Promise<number>
 
-/** Looks up once, for all events that are applied in one transaction, which was the last. */
+/** Creates an allocator for one transaction. It queries the highest ordinal only once. */
 export function noteOrdinals(): NoteOrdinals {
   let last: number | undefined
   return async (tx, account) => {

@@ -1,6 +1,6 @@
 /**
- * The library as a projection of the log: conversations, their trees, tags and notes.
- * What the importer prepared is written as it is; everything else, and every rebuild, is derived here.
+ * Projects the log into conversations, trees, tags and notes. Rows precomputed by the importer are written directly; other
+ * events and rebuilds are derived here.
  */
 
 import { type EventType, eventTypes, type PartOf } from '../../../contract/events.ts'
@@ -22,7 +22,7 @@ import { gathering } from './documents.ts'
 import { noteOrdinals } from './note-ordinals.ts'
 import { writePrepared } from './write.ts'
 
-/** Not `blob_orphan`: what it names stands nowhere in the log. */
+/** Tables cleared by a rebuild. Excludes `blob_orphan`, which cannot be derived from the log. */
 const tables = [
   'conversation',
   'conversation_tree',
@@ -42,11 +42,11 @@ const tables = [
   'vouch_awaited',
 ] as const
 
-/** What follows one another of these may be put together, whatever stands in between. */
+/** Event types that can be batched together, in any interleaving. */
 const gathered: readonly string[] = ['library.conversations-imported', 'library.tagged', 'library.note-written']
 
 export function libraryProjection(library: LibraryDeps): Projection {
-  /** Events of one transaction, or one of them; what they come to stands after `flush`. */
+  /** Applies events within one transaction. The results are complete after `flush`. */
   function batch() {
     const documents = gathering(library.documents)
     const tags = tagCells()
@@ -82,7 +82,7 @@ export function libraryProjection(library: LibraryDeps): Projection {
           await applyPrepared(tx, event, context.keys, event.prepared, library.documents)
           return
         }
-        // a part that was dropped under a tombstone has no value; its own event comes later
+        // Erased parts have no value. Their tombstone comes later in the log.
         const parts = event.parts.map((part) => ({ part, value: part.value() })).filter(({ value }) => value !== undefined)
         if (event.type === 'library.conversations-imported') {
           imported.push(...saidParts(event, parts))
@@ -102,7 +102,7 @@ export function libraryProjection(library: LibraryDeps): Projection {
   }
   return {
     name: 'library',
-    // 2: emoji are found, and tags are told apart without their case
+    // Version 2: searchable emoji and case-insensitive tags.
     version: 2,
     async apply(tx, event) {
       const one = batch()
@@ -140,7 +140,7 @@ export function libraryProjection(library: LibraryDeps): Projection {
     async clear(tx, account) {
       for (const table of tables) await tx.run(`DELETE FROM ${table} WHERE account = ?`, [account])
       await library.documents.clear(tx, account)
-      // tombstones that are void now name nothing any more
+      // Tombstones may have become void, so mark every missing chunk as pending again.
       await tx.run('DELETE FROM chunk_awaited WHERE chunk BETWEEN ? AND ?', chunksOfAccount(account))
       await tx.run(awaitAll, chunksOfAccount(account))
     },
@@ -150,10 +150,10 @@ export function libraryProjection(library: LibraryDeps): Projection {
 const awaitAll = 'INSERT INTO chunk_awaited (chunk) SELECT id FROM chunk WHERE id BETWEEN ? AND ? AND sealed IS NULL'
 
 const saidIn = <T extends EventType>(type: T, part: StoredPart, value: unknown): PartOf<T> =>
-  // the schema's own, when the event came
+  // `parsed` is the schema's output from when the event was received.
   (part.parsed ?? eventTypes[type].parse(value)) as PartOf<T>
 
-/** Applies one part of an event of any other type; a type that is not the library's is skipped. */
+/** Applies one part of any other event type. Ignores types that the library does not handle. */
 async function applyPart(context: ApplyContext, part: StoredPart, value: unknown): Promise<void> {
   const { type } = context.event
   switch (type) {
@@ -178,7 +178,7 @@ async function applyPart(context: ApplyContext, part: StoredPart, value: unknown
   }
 }
 
-/** Whether the import was undone while this was on its way: nothing of it is shown. */
+/** Whether the import was undone while this event was in flight. */
 const isLate = async (context: ApplyContext, { conversations: [first] }: PreparedImport): Promise<boolean> =>
   first !== undefined && (await isUndone(context, first.import))
 

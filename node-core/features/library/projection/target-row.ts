@@ -1,4 +1,4 @@
-/** The conversation that a person's word is about. */
+/** Resolves the conversation that a tag or note targets. */
 import type { EventTarget } from '../../../contract/events.ts'
 import { emptyState } from '../rules.ts'
 import { nameOf, rowOf } from '../store/rows.ts'
@@ -9,7 +9,7 @@ import { writeRow } from './write.ts'
 
 const selectRow = 'SELECT id, incarnation, head IS NOT NULL AS goesOn FROM conversation WHERE account = ? AND name = ?'
 
-/** The row of a target's conversation; undefined where it is deleted. One that has not come yet gets its row now. */
+/** Returns the conversation's local id, or undefined if it is deleted. Creates a placeholder if it has not arrived yet. */
 export async function rowFor(context: ApplyContext, target: EventTarget): Promise<number | undefined> {
   const { tx, event, keys } = context
   const name = nameOf(keys, target.conversation)

@@ -1,4 +1,4 @@
-/** Writing a conversation's rows: the one place with their SQL. */
+/** SQL for writing conversation rows. */
 import { VivimError } from '../../../contract/errors.ts'
 import type { StoredEvent } from '../../../log/projection.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
@@ -18,7 +18,7 @@ const updateRow = `UPDATE conversation SET incarnation = ?, version = ?, state =
 const upsertTree = `INSERT INTO conversation_tree (account, conversation, tree) VALUES (?, ?, ?)
   ON CONFLICT (account, conversation) DO UPDATE SET tree = excluded.tree`
 
-/** A conversation's row as it is to be. `base` is the version that it replaces, 0 for none; the new one is the event's position. */
+/** A row to write. `base` is the expected version (0 for a new row). The event's position becomes the new version. */
 export interface RowWrite {
   local: number
   base: number
@@ -29,7 +29,7 @@ export interface RowWrite {
   row: ConversationRow
 }
 
-/** Writes the row and its tree. Error: `conflict` where the stored version is another. */
+/** Writes the row and its tree. Error: `conflict` if the stored version is not `base`. */
 export async function writeRow(
   tx: Transaction,
   { account, position }: Pick<StoredEvent, 'account' | 'position'>,
@@ -79,7 +79,7 @@ export async function writeRow(
   await tx.run(upsertTree, [account, local, row.tree])
 }
 
-/** Writes what the importer prepared. Error: `conflict` where the store has moved on. */
+/** Writes precomputed rows. Error: `conflict` if the conversation has changed since. */
 export async function writePrepared(
   tx: Transaction,
   event: StoredEvent,
@@ -108,7 +108,7 @@ export async function writePrepared(
 
 const conflict = (): VivimError => new VivimError('conflict', 'A conversation changed while it was prepared.')
 
-/** Makes room for a conversation that begins again under a new local number; false where the ended row is another by now. */
+/** Removes a tombstone row before a re-import under a new local id. Returns false if the row has changed. */
 const removeEnded = async (tx: Transaction, account: number, local: number, version: number): Promise<boolean> =>
   (
     await tx.run('DELETE FROM conversation WHERE account = ? AND id = ? AND version = ? AND head IS NULL', [
@@ -128,7 +128,7 @@ export const insertContribution = (
     [event.account, one.conversation, one.n, one.chunk, one.import, one.updated, event.time[0], event.time[1], event.device],
   )
 
-/** What became of a conversation in an import: the strongest word counts, and a resumed import adds to it. */
+/** Records an import outcome. Precedence: imported, updated, unchanged. A resumed import adds to the count. */
 export const countItem = (
   tx: Transaction,
   account: number,

@@ -17,7 +17,7 @@ export function createCache<V>(limit: number): Cache<V> {
     get(key) {
       const entry = entries.get(key)
       if (!entry) return undefined
-      // a Map keeps the order of insertion: the first key is the one that was used longest ago
+      // Maps keep insertion order, so reinserting leaves the least recently used key first.
       entries.delete(key)
       entries.set(key, entry)
       return entry.value

@@ -1,26 +1,26 @@
 /**
- * What a text refers to, in one shape for all providers: ChatGPT's `citations` and `content_references`, Claude's and
- * OpenAI's annotations, the sources of Gemini, Grok, Le Chat and Open WebUI. Pure.
+ * Normalizes provider citations: ChatGPT's `citations` and `content_references`, Claude and OpenAI annotations, and sources
+ * from Gemini, Grok, Le Chat and Open WebUI. Pure.
  */
 import type { Json, JsonObject } from '../../../contract/content.ts'
 
 export interface Citation {
-  /** From 1 in the order of the text; equal sources have equal numbers. */
+  /** 1-based, in text order. Citations of the same source share a number. */
   number: number
-  /** The passage that it stands for, in UTF-16 code units of the text; absent: for the text as a whole. */
+  /** Start of the citing passage, in UTF-16 code units. Absent if the citation covers the whole text. */
   start?: number
   end?: number
   title?: string
   url?: string
-  /** The words that are cited. */
+  /** Text quoted from the source. */
   quote?: string
 }
 
-/** More than these of one text are not shown one by one. */
+/** Maximum raw citations read per text. */
 const most = 200
 const longestQuote = 500
 
-/** The citations of a text part that name a source, those with a place first, in its order. */
+/** Returns citations that identify a source. Those with a position come first, in text order. */
 export function citationsOf(text: string, raw: readonly Json[] | undefined): Citation[] {
   const found: Omit<Citation, 'number'>[] = []
   for (const one of raw?.slice(0, most) ?? []) if (isObject(one)) found.push(...read(one, text))
@@ -32,7 +32,7 @@ export function citationsOf(text: string, raw: readonly Json[] | undefined): Cit
   for (const one of ordered) {
     const source = one.url ?? one.title ?? one.quote ?? ''
     const same = `${one.end ?? ''} ${source}`
-    // The whole list repeats what stands at its place.
+    // A trailing source list repeats the inline citations.
     if (seen.has(same) || (one.end === undefined && numbers.has(source))) continue
     seen.add(same)
     const number = numbers.get(source) ?? numbers.size + 1
@@ -52,7 +52,7 @@ function read(raw: JsonObject, text: string): Omit<Citation, 'number'>[] {
   })
 }
 
-/** Objects in which providers put the source's own fields, the citation itself first. */
+/** Keys under which providers nest source fields. The citation's own fields take precedence. */
 const insides = ['details', 'metadata', 'url_citation', 'file_citation', 'source', 'web', 'document'] as const
 
 function sourceOf(raw: JsonObject): { title?: string; url?: string; quote?: string } {

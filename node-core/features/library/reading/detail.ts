@@ -1,4 +1,4 @@
-/** One conversation as `conversations.get` shows it. */
+/** Builds the `conversations.get` response. */
 import type { conversations } from '../../../contract/api/conversations.ts'
 import { type ConversationId, type ImportId, toBase32 } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
@@ -10,7 +10,7 @@ import { pathOf } from './paths.ts'
 import type { AccountRef, Library } from './read.ts'
 import { idOfEntry, summaryOf } from './views.ts'
 
-/** So many ends of branches are shown, the newest first. */
+/** Maximum branch leaves returned, newest first. */
 const LEAVES = 200
 
 /** Error: `not-found`. */

@@ -1,4 +1,4 @@
-/** Listing conversations by filters, page by page. */
+/** Filtered, paginated conversation queries. */
 import { type Source, sources } from '../../../contract/content.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Cursor } from '../../../contract/ids.ts'
@@ -8,7 +8,7 @@ import { facetKinds } from '../facets/facets.ts'
 import type { StoredRow } from '../store/load.ts'
 import { states } from '../store/tables.ts'
 
-/** Filters that listing, finding and exporting share. */
+/** Filters shared by list, search and export. */
 export interface Filters {
   source?: readonly Source[] | undefined
   model?: readonly string[] | undefined
@@ -22,11 +22,11 @@ export interface Filters {
   import?: Uint8Array | undefined
 }
 
-/** Which conversations `c` are meant. `chosen`: lists of local numbers, as JSON, that a conversation must each be in. */
+/** Builds the FROM and WHERE clauses. `chosen` holds JSON arrays of local ids; a match must be in all of them. */
 function filtered(account: number, filters: Filters, chosen: readonly string[]): Query {
   const conditions = ['c.account = ?', 'c.state = ?', 'c.document = 0']
   const parameters: Value[] = [account, states.shown]
-  /** `condition` is our own text: what comes from outside is a parameter. */
+  /** `condition` must be trusted SQL. Pass user input in `values`. */
   const and = (condition: string, ...values: readonly Value[]): void => {
     conditions.push(condition)
     parameters.push(...values)
@@ -45,7 +45,7 @@ function filtered(account: number, filters: Filters, chosen: readonly string[]):
   return { sql: `FROM conversation c WHERE ${conditions.join(' AND ')}`, parameters }
 }
 
-/** One page, newest first, and whether there is more: asks for one row beyond `limit`. */
+/** Query for one page, newest first. Fetches one extra row to detect a next page. */
 export async function listQuery(
   facets: FacetIndex,
   account: number,
@@ -62,13 +62,13 @@ export async function listQuery(
   }
 }
 
-/** Local numbers of everything that the filters choose. */
+/** Query for the local ids of all matching conversations. */
 export async function chosenQuery(facets: FacetIndex, account: number, filters: Filters): Promise<Query> {
   const { sql, parameters } = filtered(account, filters, await chosenBy(facets, account, filters))
   return { sql: `SELECT c.id ${sql}`, parameters }
 }
 
-/** What no statement can choose by: models, projects and tags are sealed. */
+/** Resolves model, project and tag filters in memory, because those values are encrypted. */
 async function chosenBy(facets: FacetIndex, account: number, filters: Filters): Promise<string[]> {
   const chosen: string[] = []
   for (const kind of facetKinds) {

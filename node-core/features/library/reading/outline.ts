@@ -1,4 +1,4 @@
-/** What a path can be skimmed by: a person's questions and the headings of the answers. */
+/** Builds a conversation outline from user questions and answer headings. */
 import { setImmediate } from 'node:timers/promises'
 import type { conversations } from '../../../contract/api/conversations.ts'
 import type { Message, Part } from '../../../contract/content.ts'
@@ -13,14 +13,14 @@ import { idOfEntry } from './views.ts'
 type Outline = Output<(typeof conversations)['conversations.outline']>
 type OutlineEntry = Outline['items'][number]
 
-/** In UTF-16 code units. */
+/** Maximum entry length, in UTF-16 code units. */
 const LONGEST = 120
-/** So much of a text is looked at for its first line's sake. */
+/** Characters scanned to build an entry. */
 const LOOKED_AT = 1000
-/** Messages that are opened before others get their turn. */
+/** Messages to decrypt before yielding to the event loop. */
 const PER_TURN = 50
 
-/** One page of at most `limit` entries from a place of the path on. Hidden and folded messages have none. */
+/** Returns up to `limit` entries starting at `from`. Skips hidden and collapsed messages. */
 export async function outlineOf(
   library: Library,
   tree: ShownTree,
@@ -49,12 +49,12 @@ export async function outlineOf(
   return { items, next: null }
 }
 
-/** What of a message stands in an outline; `unit` is its number in the message. */
+/** A message's outline entries. `unit` is the index within the message. */
 export function entriesOf(message: Message): (Pick<OutlineEntry, 'kind' | 'level' | 'text'> & { unit: number })[] {
   if (message.role === 'user') {
     return message.parts.length === 0 ? [] : [{ unit: 0, kind: 'question', level: 0, text: questionOf(message.parts) }]
   }
-  // cutting a text into blocks takes far longer than seeing that it has no headings
+  // Fast path: this check is much cheaper than splitting the text into blocks.
   if (!message.parts.some((part) => part.type === 'text' && mayHaveHeading.test(part.text))) return []
   return unitsOf(message)
     .filter((unit) => unit.kind === 'heading')
@@ -63,7 +63,7 @@ export function entriesOf(message: Message): (Pick<OutlineEntry, 'kind' | 'level
 
 const mayHaveHeading = /^ {0,3}(?:#{1,6}(?:\s|$)|(?:=+|-+)[ \t]*$)/m
 
-/** The first words of what was asked; of files alone, their names. */
+/** The start of the question, or the attachment names if it has no text. */
 function questionOf(parts: readonly Part[]): string {
   for (const part of parts) {
     const text = part.type === 'text' ? oneLine(part.text) : ''
@@ -72,7 +72,7 @@ function questionOf(parts: readonly Part[]): string {
   return oneLine(parts.flatMap((part) => (part.type === 'attachment' ? [part.name] : [])).join(', '))
 }
 
-/** Level and words of a heading, in either of Markdown's two forms. */
+/** Parses an ATX or setext heading. */
 export function headingOf(unit: string): { level: number; text: string } {
   const lines = unit.trim().split(/\r\n|\r|\n/)
   const hashes = /^#{1,6}(?=\s|$)/.exec(lines[0] ?? '')?.[0]
@@ -80,7 +80,7 @@ export function headingOf(unit: string): { level: number; text: string } {
   return { level: lines.at(-1)?.trim().startsWith('=') ? 1 : 2, text: plainLine(lines.slice(0, -1).join(' ')) }
 }
 
-/** Without the marks of Markdown within a line. */
+/** Strips inline Markdown. */
 const plainLine = (text: string): string =>
   oneLine(
     text

@@ -1,6 +1,6 @@
 /**
- * Pages as they were sent: compressed, which holds nearly four times as many, and those asked for most as they are.
- * Opening one takes a twentieth of making it anew.
+ * Cache of serialized responses. Compression fits nearly four times as many pages; hot pages are also kept uncompressed.
+ * Decompressing a page is about 20 times faster than rebuilding it.
  */
 import { promisify } from 'node:util'
 import { constants, zstdCompress, zstdDecompressSync } from 'node:zlib'
@@ -8,28 +8,28 @@ import { Encoded } from '../../../contract/method.ts'
 import { createCache } from './cache.ts'
 
 export interface Page {
-  /** Shared by all that is kept of the page. */
+  /** Shared by the compressed and uncompressed copies. */
   readonly about: PageFacts
   readonly body: Encoded
 }
 export interface PageFacts {
-  /** The last commit for which it is known to hold. */
+  /** The latest commit at which the page was known to be valid. */
   generation: number
-  /** The conversation's version that it shows. */
+  /** The conversation version the page was built from. */
   readonly version: number
   readonly etag: string
 }
 export interface PageCache {
   get(key: string): Page | undefined
   set(key: string, about: PageFacts, text: string): Page
-  /** When nothing is being compressed any more. */
+  /** Resolves when pending compression has finished. */
   settled(): Promise<void>
 }
 
 interface Packed {
   readonly about: PageFacts
   readonly bytes: Uint8Array
-  /** What it was compressed with. */
+  /** The compression dictionary used. */
   readonly dictionary: Buffer | undefined
   readonly size: number
   asked: number
@@ -37,22 +37,22 @@ interface Packed {
 
 const compress = promisify(zstdCompress)
 const params = { [constants.ZSTD_c_compressionLevel]: 7 }
-/** Pages being compressed at once; those that come meanwhile are forgotten. */
+/** Maximum concurrent compressions. Further pages are not cached. */
 const together = 32
-/** A page asked for so often while it was compressed is kept as it is. */
+/** Hits after which a page is also cached uncompressed. */
 const often = 8
-/** The part of the room for pages as they are. */
+/** Fraction of the budget for uncompressed pages. */
 const openPart = 1 / 10
 /**
- * The first pages are what the others are compressed with: they share field names and a person's words. A page of
- * 19 KB takes a sixth less so; 100 KB of pages saved little more and took half as long again. At level 7 it takes a
- * twentieth less than at level 2, for a fifth of a millisecond on another thread.
+ * The first pages form the compression dictionary, since pages share field names and vocabulary. This shrinks a 19 KB page
+ * by a sixth; a 100 KB dictionary saved little more and was 50% slower. Level 7 is 5% smaller than level 2 and costs 0.2 ms
+ * off the main thread.
  */
 const dictionaryBytes = 48 * 1024
-/** What an entry takes beside its bytes. */
+/** Estimated per-entry overhead, in bytes. */
 const overhead = 400
 
-/** `limit`: bytes of all that is kept. */
+/** `limit` is the total budget in bytes. */
 export function createPageCache(limit: number): PageCache {
   const open = createCache<Page>(limit * openPart)
   const packed = createCache<Packed>(limit * (1 - openPart))
@@ -63,7 +63,7 @@ export function createPageCache(limit: number): PageCache {
   async function pack(key: string, about: PageFacts, plain: Uint8Array): Promise<void> {
     packing.set(key, about)
     try {
-      // the compressor answers memory as large as it was told, of which the page keeps what it needs
+      // The compressor allocates a full `chunkSize` buffer, so copy out only the used bytes.
       const dictionary = sampled(plain)
       const options = { params, dictionary, chunkSize: Math.max(64, plain.length), pledgedSrcSize: plain.length }
       const bytes = alone(await compress(plain, options))
@@ -100,7 +100,7 @@ export function createPageCache(limit: number): PageCache {
   }
 }
 
-/** Answers the dictionary for a page, once there is one; until then it is made of the pages. */
+/** Collects pages into a dictionary. Returns undefined until it has enough. */
 function sampler(): (page: Uint8Array) => Buffer | undefined {
   let dictionary: Buffer | undefined
   let pieces: Uint8Array[] = []
@@ -117,7 +117,7 @@ function sampler(): (page: Uint8Array) => Buffer | undefined {
   }
 }
 
-/** A copy in memory of its own: the runtime's small buffers share pieces of 64 KiB, which one of them would keep whole. */
+/** Copies into an unpooled buffer. A pooled one would retain its whole 64 KiB slab. */
 function alone(bytes: Uint8Array): Uint8Array {
   const copy = Buffer.allocUnsafeSlow(bytes.length)
   copy.set(bytes)

@@ -1,4 +1,4 @@
-/** Cutting pages out of a conversation: of units along a path, of messages in a tree. */
+/** Paginates units along a path and messages in a tree. */
 import { VivimError } from '../../../contract/errors.ts'
 import { type ConversationId, type MessageId, splitMessageId } from '../../../contract/ids.ts'
 import { childrenOf } from '../../../contract/tree.ts'
@@ -8,7 +8,7 @@ import { hexOf, type Place } from './paths.ts'
 import type { Library, ShownTree } from './read.ts'
 import { idOfEntry, siblingsIn, type UnitView, unitView } from './views.ts'
 
-/** The units from one place of a path up to another. */
+/** The units between two positions on a path. */
 export async function unitsBetween(
   library: Library,
   tree: ShownTree,
@@ -30,25 +30,25 @@ export async function unitsBetween(
   })
 }
 
-/** Where a path's message begins. Error: `not-found`. */
+/** Position of a message on a path. Error: `not-found`. */
 export function atMessage(path: readonly TreeEntry[], id: MessageId): Place {
   const at = path.findIndex((entry) => entry.id === hexOf(splitMessageId(id).message))
   if (at === -1) throw new VivimError('not-found', 'start is not on this path.')
   return { at, unit: 0 }
 }
-/** Where a path's unit stands. Error: `not-found`. */
+/** Position of a unit on a path. Error: `not-found`. */
 export function atUnit(path: readonly TreeEntry[], id: string): Place {
   const [conversation, message, unit] = id.split('-')
   return { ...atMessage(path, `${conversation}-${message}` as MessageId), unit: Number(unit ?? 0) }
 }
 
-/** A path's end. */
+/** Id of a path's last message. */
 export const leafOf = (conversation: ConversationId, path: readonly TreeEntry[]): MessageId | null => {
   const last = path.at(-1)
   return last ? idOfEntry(conversation, last.id) : null
 }
 
-/** All entries of a tree, each behind the one that it answers. */
+/** A tree's entries in depth-first pre-order. */
 export function parentsFirst(entries: readonly TreeEntry[]): TreeEntry[] {
   const children = childrenOf(entries)
   const out: TreeEntry[] = []

@@ -1,4 +1,4 @@
-/** Reading along a path of one conversation: its units and its outline, as pages that are kept while they hold. */
+/** Cached handlers for the units and outline along one conversation path. */
 import type { conversations } from '../../../contract/api/conversations.ts'
 import type { ConversationId, Did } from '../../../contract/ids.ts'
 import { splitMessageId } from '../../../contract/ids.ts'
@@ -12,9 +12,9 @@ import type { AccountRef, Library, ShownTree } from './read.ts'
 export interface PathHandlerDeps {
   library: Library
   accountOf(did: Did): AccountRef
-  /** Grows with every commit: what was cached before may no longer be true. */
+  /** Increases with every commit. Used to invalidate caches. */
   generation(): number
-  /** Bytes of pages to keep as they were sent. */
+  /** Size of the response cache, in bytes. */
   pageBytes: number
 }
 
@@ -28,7 +28,7 @@ export function pathHandlers({
 }: PathHandlerDeps): Pick<Handlers<typeof conversations>, 'conversations.units' | 'conversations.outline'> {
   const pages = createPageCache(pageBytes)
 
-  /** The page of that name as long as the conversation's version is the same, else what `make` answers. */
+  /** Returns the cached page if the conversation is unchanged, or builds it with `make`. */
   async function kept(
     account: AccountRef,
     conversation: ConversationId,
@@ -41,7 +41,7 @@ export function pathHandlers({
     if (known?.about.generation === now) return known.body
     const shown = await library.find(account, conversation)
     const { version } = shown.row
-    // commits elsewhere change nothing here: the page holds as long as the conversation's version does
+    // Commits to other conversations do not invalidate the page.
     if (known?.about.version === version) {
       known.about.generation = now
       return known.body

@@ -1,17 +1,17 @@
-/** Pages of a path through a conversation. Pure. */
+/** Positions and cursors on a root-to-leaf conversation path. Pure. */
 import { VivimError } from '../../../contract/errors.ts'
 import type { Cursor } from '../../../contract/ids.ts'
 import { byIdOf, newestLeaf, pathTo } from '../../../contract/tree.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import type { ShownTree } from './read.ts'
 
-/** A unit's place: a message of the path and a unit of it. Messages as such have unit 0. */
+/** A message index on the path and a unit index within that message (0 for the message itself). */
 export interface Place {
   at: number
   unit: number
 }
 
-/** The path to read: through `leaf` and on to its newest end, or the active one. Error: `not-found` for a message that is not there. */
+/** The path through `leaf` to its newest descendant, or the active path by default. Error: `not-found`. */
 export function pathOf(tree: ShownTree, leaf: string | undefined): readonly TreeEntry[] {
   if (leaf === undefined) return tree.view.leaf ? pathTo(byIdOf(tree.entries), tree.view.leaf) : []
   const byId = byIdOf(tree.entries)
@@ -20,11 +20,11 @@ export function pathOf(tree: ShownTree, leaf: string | undefined): readonly Tree
   return pathTo(byId, newestLeaf(tree.entries, through))
 }
 
-/** An opaque name of a place; it stays right when the conversation grows. */
+/** An opaque cursor that stays valid as the conversation grows. */
 export const cursorAt = (entry: TreeEntry | undefined, unit: number): Cursor | null =>
   entry ? (Buffer.from(`${entry.id}.${unit}`).toString('base64url') as Cursor) : null
 
-/** The place that a cursor names. Error: `bad-request`. */
+/** Resolves a cursor to a position. Error: `bad-request`. */
 export function placeOf(path: readonly TreeEntry[], cursor: Cursor): Place {
   const [id, unit] = Buffer.from(cursor, 'base64url').toString().split('.')
   const at = path.findIndex((entry) => entry.id === id)
@@ -32,7 +32,7 @@ export function placeOf(path: readonly TreeEntry[], cursor: Cursor): Place {
   return { at, unit: Number(unit) }
 }
 
-/** Moves a place by `by` units, forwards or backwards, within the path. */
+/** Moves a position forward or backward by `by` units, clamped to the path. */
 export function move(path: readonly TreeEntry[], from: Place, by: number): Place {
   let { at, unit } = from
   let left = Math.abs(by)
@@ -54,14 +54,14 @@ export function move(path: readonly TreeEntry[], from: Place, by: number): Place
   return { at, unit: unit - left }
 }
 
-/** How many units stand before a place; of the place behind the last, how many the path has. */
+/** Number of units before a position. */
 export function unitsBefore(path: readonly TreeEntry[], { at, unit }: Place): number {
   let count = unit
   for (let n = 0; n < at; n++) count += path[n]?.units ?? 0
   return count
 }
 
-/** Where a path ends: behind its last unit. */
+/** The position after a path's last unit. */
 export const endOf = (path: readonly TreeEntry[]): Place => ({ at: path.length, unit: 0 })
 
 export const hexOf = (message: Uint8Array): string => Buffer.from(message).toString('hex')

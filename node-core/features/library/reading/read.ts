@@ -1,4 +1,4 @@
-/** Reading conversations: rows to trees, trees to messages. Everything that shows content goes through here. */
+/** Loads conversations, trees and messages. All content reads go through this module. */
 import type { Message, Source } from '../../../contract/content.ts'
 import { sources } from '../../../contract/content.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
@@ -21,7 +21,7 @@ export interface LibraryReads {
   reader: Reader
   keysOf: KeysOf
   readBlob(owner: Did, id: string): Promise<Uint8Array>
-  /** Bytes of opened chunks and trees to keep. */
+  /** Cache size for decrypted chunks and trees, in bytes. */
   cacheBytes: number
 }
 export interface AccountRef {
@@ -29,7 +29,7 @@ export interface AccountRef {
   did: Did
 }
 
-/** A conversation that is shown. */
+/** A visible conversation. */
 export interface Shown {
   account: AccountRef
   row: StoredRow
@@ -43,26 +43,26 @@ export interface ShownTree extends Shown {
   view: View
 }
 
-/** What messages are found by. */
+/** The tree fields needed to load messages. */
 type Placed = Pick<ShownTree, 'account' | 'row' | 'blobs'>
 
 export interface Library {
   readonly reader: Reader
   readonly keysOf: KeysOf
   readonly facets: FacetIndex
-  /** The conversation of an id; throws `not-found` for one that is not there or not shown. */
+  /** Looks up a conversation. Throws `not-found` if it is missing or not visible. */
   find(account: AccountRef, id: ConversationId): Promise<Shown>
-  /** By local number; undefined where it is not shown. */
+  /** Looks up by local id. Undefined if the conversation is not visible. */
   at(account: AccountRef, local: number): Promise<Shown | undefined>
   shownOf(account: AccountRef, row: StoredRow): Shown | undefined
   tree(shown: Shown): Promise<ShownTree>
-  /** One entry of the tree by its document's number, for a fraction of the tree's cost; undefined where there is none. */
+  /** Finds one entry by search ordinal without decoding the whole tree. */
   entry(shown: Shown, ordinal: number): Promise<{ entry: TreeEntry; blobs: ShownTree['blobs'] } | undefined>
-  /** The messages of entries, in their order, attachments with their blobs; undefined where the chunk was dropped meanwhile. */
+  /** Loads messages in entry order, with attachment blob ids. An element is undefined if its chunk was erased. */
   messagesAt(tree: Placed, entries: readonly TreeEntry[]): Promise<(Message | undefined)[]>
-  /** The same without those that were dropped. */
+  /** Like `messagesAt`, but omits erased messages. */
   messages(tree: ShownTree, entries: readonly TreeEntry[]): Promise<Message[]>
-  /** What the provider says beside of the conversation. */
+  /** Provider-specific conversation metadata. */
   extra(tree: ShownTree): Promise<Record<string, unknown> | undefined>
   release(): void
 }
@@ -113,7 +113,7 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
     return found
   }
 
-  /** One whose blob has not come yet from the node that imported it stands there without its words. */
+  /** Loads a message from its blob. Returns placeholder content if the blob has not synced yet. */
   async function spilledMessage(owner: Did, stored: Spilled): Promise<Message> {
     const bytes = await arrived(readBlob(owner, stored.spilled))
     if (bytes) return decode<Message>(bytes)
@@ -191,7 +191,7 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
   return library
 }
 
-/** Undefined for a blob that is not here. */
+/** Maps `blob-not-found` to undefined. */
 async function arrived(reading: Promise<Uint8Array>): Promise<Uint8Array | undefined> {
   try {
     return await reading

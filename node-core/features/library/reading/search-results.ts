@@ -1,4 +1,4 @@
-/** Answers for what the search index found. */
+/** Resolves search filters and hits against the library. */
 import { fromBase32, type NoteId, toBase32, type UnitId, unitIdOf } from '../../../contract/ids.ts'
 import { documentRoles } from '../../../ports/documents.ts'
 import type { FoundDocument, FoundTexts } from '../../../ports/search-results.ts'
@@ -17,7 +17,7 @@ export function foundTexts(library: Library, accountAt: (id: number) => AccountR
   const { reader, keysOf } = library
   const sets = createCache<{ generation: number; ids: ReadonlySet<number> }>(FILTERS_BYTES)
 
-  /** Local numbers, kept until the next commit: typing asks the same again and again. */
+  /** Local ids matching a query, cached until the next commit because search-as-you-type repeats filters. */
   async function numbers(key: string, queryFor: () => Query | Promise<Query>): Promise<ReadonlySet<number>> {
     const cached = sets.get(key)
     if (cached?.generation === generation()) return cached.ids

@@ -1,4 +1,4 @@
-/** What the contract's methods answer about conversations, messages and units. Pure. */
+/** Builds API responses for conversations, messages and units. Pure. */
 import type { z } from 'zod'
 import type { conversationSummary, conversations, unit } from '../../../contract/api/conversations.ts'
 import type { Json, Message, Part } from '../../../contract/content.ts'
@@ -18,7 +18,7 @@ export type MessageView = Output<(typeof conversations)['messages.get']>
 export const idOfEntry = (conversation: ConversationId, hex: string): MessageId =>
   messageIdOf(conversation, Buffer.from(hex, 'hex'))
 
-/** The row and head of a conversation as lists show it; `tags` are the person's. */
+/** A conversation's list summary. `tags` are the user's own tags. */
 export function summaryOf({ row, head, id, source }: Shown, tags: readonly string[]): Summary {
   const project = head.registers.project?.[0]
   return {
@@ -29,7 +29,7 @@ export function summaryOf({ row, head, id, source }: Shown, tags: readonly strin
     updated: row.updated === 0 ? null : row.updated,
     models: head.models,
     project: project ? (project.name ?? project.id) : null,
-    // the person's own spelling over the imported one
+    // The user's spelling overrides the imported one.
     tags: distinctTags([...(head.registers.tags?.[0] ?? []), ...tags]).sort(),
     messages: row.messages,
     branches: row.branches,
@@ -58,7 +58,7 @@ export function messageView(conversation: ConversationId, entry: TreeEntry, mess
   }
 }
 
-/** One unit; the message's own fields stand at its first. */
+/** Message-level fields appear only on a message's first unit. */
 export function unitView(
   conversation: ConversationId,
   entry: TreeEntry,
@@ -145,13 +145,13 @@ function citationsIn(part: Part | undefined, { start, end }: Unit): Pick<UnitVie
   return citations.length > 0 ? { citations } : {}
 }
 
-/** What a call made of an artifact, where the provider says so: `create`, `update`, `rewrite`. */
+/** The artifact operation, if the provider gives one: `create`, `update` or `rewrite`. */
 function changeOf(raw: Json | undefined): { change?: string } {
   const command = typeof raw === 'object' && raw !== null && 'command' in raw ? raw.command : undefined
   return typeof command === 'string' ? { change: command } : {}
 }
 
-/** Where a message stands among those that answer the same one; undefined where it stands alone. */
+/** Returns a lookup for a message's position among its siblings, which is undefined if it has none. */
 export function siblingsIn(tree: ShownTree): (entry: TreeEntry) => UnitView['siblings'] {
   const children = childrenOf(tree.entries)
   const known = new Set(tree.entries.map((entry) => entry.id))

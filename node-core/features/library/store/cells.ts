@@ -1,9 +1,9 @@
-/** Small sealed values, filled up to few sizes: equal or similar ones must not be told by how long they are. */
+/** Small encrypted values, padded so that their length does not reveal equal or similar content. */
 import { decode } from '@ipld/dag-cbor'
 import { encode } from '../../../log/dag-cbor.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 
-/** Cells are multiples of so many bytes. */
+/** Cells are padded to a multiple of this many bytes. */
 const CELL = 128
 const LENGTH = 4
 
@@ -15,7 +15,7 @@ export function sealCell(keys: AccountKeys, place: string, value: unknown): Uint
   return keys.sealer.seal(place, cell)
 }
 
-/** The bytes are our own, authenticated: their shape is known. Error: `seal-broken`. */
+/** Decrypts a cell. It is authenticated, so its shape needs no validation. Error: `seal-broken`. */
 export function openCell<T>(keys: AccountKeys, place: string, sealed: Uint8Array): T {
   const cell = keys.sealer.open(place, sealed)
   const length = new DataView(cell.buffer, cell.byteOffset).getUint32(0)

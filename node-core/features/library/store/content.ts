@@ -1,4 +1,4 @@
-/** Reading what contributions say: a chunk's value back into fields, blobs and messages. */
+/** Decodes a contribution chunk into fields, blobs and messages. */
 import type { z } from 'zod'
 import type { JsonObject, Source } from '../../../contract/content.ts'
 import { VivimError } from '../../../contract/errors.ts'
@@ -20,7 +20,7 @@ export interface ContributionValue {
   orders: number[]
 }
 
-/** Parses a part's value, unless it was `known` before what the schema makes of it. Error: `event-schema`. */
+/** Validates a part's value, or reuses the already parsed `known`. Error: `event-schema`. */
 export function contributionOf(value: unknown, known?: unknown): ContributionValue {
   if (isStored(known)) return contributionIn(known)
   const parsed = contributionSchema.safeParse(value)
@@ -28,7 +28,7 @@ export function contributionOf(value: unknown, known?: unknown): ContributionVal
   return contributionIn(parsed.data)
 }
 
-/** As {@link contributionOf}, of a part that was parsed when it was stored and has just been authenticated: a look is enough. */
+/** Like {@link contributionOf} with only a shallow check, for authenticated parts validated when they were stored. */
 export function storedContributionOf(value: unknown): ContributionValue {
   if (!isStored(value)) throw new VivimError('event-schema', 'library.conversations-imported')
   return contributionIn(value)
@@ -39,7 +39,7 @@ const isStored = (value: unknown): value is StoredValue =>
   Array.isArray(value) && value.length === 2 && Array.isArray(value[1]?.messages) && Array.isArray(value[1]?.orders)
 
 function contributionIn([meta, body]: StoredValue): ContributionValue {
-  // the signature covers the part, and this node's own formats (or the schema at the sync door) made its content
+  // The casts are safe: the part is signed, and came from this node's parsers or passed validation during sync.
   return {
     ...meta,
     fields: (body.fields ?? {}) as Partial<Fields>,
@@ -50,7 +50,7 @@ function contributionIn([meta, body]: StoredValue): ContributionValue {
   }
 }
 
-/** A contribution as the rules take it. */
+/** Converts a decoded part to the input of the merge rules. */
 export const contributionFrom = (said: ContributionValue, n: number, stamp: Stamp): Contribution => ({
   n,
   stamp,

@@ -1,11 +1,11 @@
-/** Loading a conversation's state from its rows, inside a transaction or outside. */
+/** Loads conversation state from its rows, inside or outside a transaction. */
 import { hexOf } from '../../../log/chain.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import type { ConversationState, Stamp } from '../rules.ts'
 import { type Head, openHead, openTree, stateOf } from './rows.ts'
 
-/** The columns that list and state need. */
+/** A row of the `conversation` table. */
 export interface StoredRow {
   id: number
   name: Uint8Array
@@ -36,11 +36,11 @@ export const findRow = (reader: Reader, account: number, name: Uint8Array): Prom
 export const rowAt = (reader: Reader, account: number, local: number): Promise<StoredRow | undefined> =>
   reader.get<StoredRow>(byLocal, [account, local])
 
-/** Opens a row's head; undefined for a deleted conversation. */
+/** Decrypts a row's head. Undefined for a deleted conversation. */
 export const headOf = (account: number, keys: AccountKeys, row: StoredRow): Head | undefined =>
   row.head ? openHead(account, keys, row.name, row.head) : undefined
 
-/** The whole state of a row; undefined where it is deleted. */
+/** Loads the full state. Undefined for a deleted conversation. */
 export async function loadState(
   reader: Reader,
   account: number,
@@ -55,7 +55,7 @@ export async function loadState(
   return head && tree ? stateOf(row.source, head, openTree(account, keys, row.name, tree.tree)) : undefined
 }
 
-/** Of a contribution's row, what says when it was made. */
+/** The `contribution` columns that make up a stamp. */
 export interface StampRow {
   updated: number
   milliseconds: number
@@ -70,7 +70,7 @@ export const stampOf = ({ updated, milliseconds, counter, device, import: import
   import: hexOf(importId),
 })
 
-/** When each contribution was made. */
+/** Loads stamps, keyed by contribution number. */
 export async function loadStamps(reader: Reader, account: number, local: number): Promise<Map<number, Stamp>> {
   const rows = await reader.all<StampRow & { n: number }>(
     'SELECT n, updated, milliseconds, counter, device, import FROM contribution WHERE account = ? AND conversation = ?',
@@ -79,7 +79,7 @@ export async function loadStamps(reader: Reader, account: number, local: number)
   return new Map(rows.map((row) => [row.n, stampOf(row)]))
 }
 
-/** The stamp of a contribution that must be there. */
+/** Returns a stamp lookup that throws for an unknown contribution. */
 export const stampFrom =
   (stamps: ReadonlyMap<number, Stamp>) =>
   (n: number): Stamp => {

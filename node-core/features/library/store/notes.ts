@@ -1,4 +1,4 @@
-/** A note: a Yjs document whose text `note` is what was written, so that edits from several devices merge. Pure over bytes. */
+/** Pure functions on notes. A note is a Yjs document with one text, `note`, so edits from several devices merge. */
 import { hash } from 'node:crypto'
 import { decode, encode } from '@ipld/dag-cbor'
 import * as Y from 'yjs'
@@ -10,12 +10,12 @@ import { beginning } from '../../../text/initial-update.ts'
 import { anySize, cutUpdate } from '../../../text/split.ts'
 import { readUpdate, textName } from '../../../text/update.ts'
 
-/** What a note's sealed column holds. */
+/** Decrypted content of `note.sealed`. */
 export interface NoteState {
   id: Uint8Array
   target: EventTarget | null
   update: Uint8Array
-  /** Where it stands in the place of its target's text: that text. */
+  /** Set if the note replaces its target's text. */
   edits?: { original: string }
 }
 
@@ -29,12 +29,12 @@ export const openNote = (account: number, keys: AccountKeys, name: Uint8Array, s
   decode(unpack(keys.sealer.open(placeOf(account, name), sealed)))
 
 /**
- * The id of the document that stands in the place of a unit's text: the same on every device that edits the same text.
- * `time`: how often it was given up before.
+ * Deterministic id of the note that replaces a unit's text, so devices editing the same text share it. `time` counts
+ * previously discarded edits.
  */
 export const editId = (unit: string, original: string, time: number): Uint8Array =>
   hash('sha256', ['vivim/v1/edit', unit, hash('sha256', original), time].join('\0'), 'buffer').subarray(0, 16)
-/** What such a document begins with: the text as it was, by a client of no device. */
+/** Initial update of a unit edit: the original text, under a client id derived from `id`. */
 export const editBase = (id: Uint8Array, original: string): Uint8Array => beginning(Buffer.from(id).readUInt32LE(), original)
 
 /** The text of a document's state. */
@@ -48,19 +48,19 @@ export function textIn(update: Uint8Array): string {
     doc.destroy()
   }
 }
-/** The text of a document that was written once and never changed, without making the document; undefined of any other. */
+/** Fast path that reads a never-edited note without building a Y.Doc. Undefined for other notes. */
 function plainText(update: Uint8Array): string | undefined {
   const { clients, deletions } = readUpdate(update, anySize)
   const [struct, more] = clients.length === 1 && deletions.length === 0 ? (clients[0]?.structs ?? []) : []
   if (!struct || more || struct.kind !== 'text' || struct.clock !== 0) return undefined
-  // its length stands first, seven bits in a byte
+  // Skip the varint length prefix.
   let from = struct.content
   while ((update[from] ?? 0) > 127) from++
   return Buffer.from(update.buffer, update.byteOffset, struct.to).toString('utf8', from + 1)
 }
-/** Two states together; in any order the same. */
+/** Merges two states. Commutative. */
 export const mergeUpdates = (a: Uint8Array, b: Uint8Array): Uint8Array => Y.mergeUpdates([a, b])
-/** The same text without what was deleted of it; edits of it that were made elsewhere meanwhile still fit. */
+/** Garbage-collects deleted text. Concurrent edits still merge with the result. */
 export function tidied(update: Uint8Array): Uint8Array {
   const doc = new Y.Doc({ gc: true })
   try {
@@ -71,25 +71,25 @@ export function tidied(update: Uint8Array): Uint8Array {
   }
 }
 
-/** Bytes of a text's hash in a revision, and of the state vector behind it; of a document with more writers than fit none is said. */
+/** A revision has HASH bytes of text hash and up to VECTOR bytes of state vector. Longer vectors are omitted. */
 const HASH = 8
 const VECTOR = 600
 const hashOf = (text: string): Uint8Array => hash('sha256', text, 'buffer').subarray(0, HASH)
 
-/** Names a state, so that a writer can say what it read: a hash of the text, then the state vector. */
+/** A token for the state a client has read: the text hash followed by the state vector. */
 export function revisionOf(update: Uint8Array): Uint8Array {
   const vector = Y.encodeStateVectorFromUpdate(update)
   return Buffer.concat([hashOf(textIn(update)), vector.length > VECTOR ? new Uint8Array(0) : vector])
 }
 
-/** The text as it was at a revision: undefined for one that is not of this document, or whose text is no longer known. */
+/** The text at a revision. Undefined if the revision belongs to another note or cannot be reconstructed. */
 export function textAt(update: Uint8Array, revision: Uint8Array): string | undefined {
   const [wanted, vector] = [revision.subarray(0, HASH), revision.subarray(HASH)]
   const is = (text: string): boolean => Buffer.compare(hashOf(text), wanted) === 0
   const now = textIn(update)
   if (is(now) || vector.length === 0) return is(now) ? now : undefined
   try {
-    // what was deleted since then was there still, what was deleted before it no longer: no clock says which is which
+    // Yjs deletions have no clock, so try both with and without them.
     const [standing, all] = [true, false].map((gone) => textIn(Y.encodeStateAsUpdate(docUpTo(update, vector, gone))))
     if (standing !== undefined && is(standing)) return standing
     return all !== undefined && (is(all) || !isTidied(update)) ? all : undefined
@@ -101,9 +101,9 @@ const isTidied = (update: Uint8Array): boolean =>
   readUpdate(update, anySize).clients.some(({ structs }) => structs.some(({ kind }) => kind === 'gone'))
 
 /**
- * The updates that turn the text into `text`, in their order: one, or as many as keep each small enough for a part of
- * an event. With `seen`, the text that its writer had before: only what the writer changed is changed, so that edits made
- * elsewhere meanwhile survive. `client` is a random 32-bit number.
+ * Returns ordered updates, each small enough for an event part, that change the note to `text`. Given `seen`, the text the
+ * writer started from, only the writer's changes are applied and concurrent edits survive. `client` is a random 32-bit
+ * number.
  */
 export function rewrite(state: Uint8Array | undefined, text: string, client: number, seen?: string): Uint8Array[] {
   const doc = docOf(state)
@@ -115,17 +115,17 @@ export function rewrite(state: Uint8Array | undefined, text: string, client: num
       update = one
     })
     const now = shared.toString()
-    // who got no answer says again what it says by now
+    // `now === text` means a retried request, which must not be merged twice.
     const wanted = seen === undefined || seen === now || now === text ? text : merged(seen, now, text)
     change(shared, now, wanted)
-    // where nothing changes, that it was written is still said
+    // An empty update still records the write.
     return cutUpdate(update ?? Y.encodeStateAsUpdate(new Y.Doc()))
   } finally {
     doc.destroy()
   }
 }
 
-/** Both changes of `base` together, as two devices of Yjs would merge them. */
+/** Three-way merge using Yjs semantics. */
 function merged(base: string, theirs: string, ours: string): string {
   const [a, b] = [new Y.Doc(), new Y.Doc()]
   a.clientID = 1
@@ -138,11 +138,11 @@ function merged(base: string, theirs: string, ours: string): string {
   return a.getText(TEXT).toString()
 }
 
-/** Makes one text of the other, and leaves every word alone that stays. */
+/** Applies the word-level diff from `now` to `wanted`. */
 function change(shared: Y.Text, now: string, wanted: string): void {
   shared.doc?.transact(() => {
     for (const { from, to, at, insert } of differences(now, wanted).reverse()) {
-      // put in before its neighbours go: between two that are gone Yjs would choose another place
+      // Insert before deleting. Between two deleted items Yjs would choose a different position.
       shared.insert(at, insert)
       shared.delete(at + insert.length, to - at)
       shared.delete(from, at - from)
@@ -150,7 +150,7 @@ function change(shared: Y.Text, now: string, wanted: string): void {
   })
 }
 
-/** The document as of a state vector: nothing newer is integrated, and what is deleted by now is there still unless `gone`. */
+/** The document as of a state vector. Deletions are applied only if `gone` is set. */
 function docUpTo(update: Uint8Array, vector: Uint8Array, gone: boolean): Y.Doc {
   const whole = docOf(update)
   const wanted = Y.decodeStateVector(vector)

@@ -1,4 +1,4 @@
-/** A conversation's state as rows: sealing it, opening it. Pure over bytes; the SQL stands in `projection.ts`. */
+/** Encrypts conversation state into rows and back. Pure; the SQL is in `projection/write.ts`. */
 import { sources } from '../../../contract/content.ts'
 import { pack, unpack } from '../../../log/chunk.ts'
 import { encode } from '../../../log/dag-cbor.ts'
@@ -8,7 +8,7 @@ import type { ConversationState } from '../rules.ts'
 import { decodeTree, encodeTree, entryWith, type TreeEntry } from './tree-block.ts'
 import { type View, viewOf } from './view.ts'
 
-/** The plain columns and sealed bytes of a state. */
+/** A state's plaintext and encrypted columns. */
 export interface ConversationRow {
   name: Uint8Array
   source: number
@@ -25,7 +25,7 @@ export interface ConversationRow {
   tree: Uint8Array
 }
 
-/** What lists show of a conversation without opening its tree. */
+/** The metadata needed to list a conversation without decrypting its tree. */
 export interface Head {
   id: Uint8Array
   key: string
@@ -42,7 +42,7 @@ const places = (account: number, name: Uint8Array) => {
   return { head: `conversation/${account}/${hex}/head`, tree: `conversation/${account}/${hex}/tree` }
 }
 
-/** Names that were asked for, by keys: what is said of a conversation comes many times. */
+/** Per-account cache of keyed hashes, since many events refer to the same conversation. */
 const names = new WeakMap<AccountKeys, Map<string, Uint8Array>>()
 const NAMES = 10_000
 
@@ -59,7 +59,7 @@ export function nameOf(keys: AccountKeys, id: Uint8Array): Uint8Array {
   return name
 }
 
-/** Seals a state. */
+/** Encrypts a state into a row. */
 export function rowOf(state: ConversationState, account: number, keys: AccountKeys, view: View = viewOf(state)): ConversationRow {
   const name = nameOf(keys, state.id)
   const place = places(account, name)
@@ -90,11 +90,11 @@ export function rowOf(state: ConversationState, account: number, keys: AccountKe
   }
 }
 
-/** Opens a head. The bytes are our own, authenticated: their shape is known. Error: `seal-broken`. */
+/** Decrypts a head. It is authenticated, so its shape needs no validation. Error: `seal-broken`. */
 export const openHead = (account: number, keys: AccountKeys, name: Uint8Array, head: Uint8Array): Head =>
   decode(unpack(keys.sealer.open(places(account, name).head, head)))
 
-/** Opens a tree: the entries and the blobs by pointer. Error: `seal-broken`. */
+/** Decrypts a tree's entries and blob map. Error: `seal-broken`. */
 export function openTree(
   account: number,
   keys: AccountKeys,
@@ -105,7 +105,7 @@ export function openTree(
   return { entries: decodeTree(models, records), blobs }
 }
 
-/** As {@link openTree}, for the entry of one document alone; undefined where there is none. */
+/** Like {@link openTree}, but decodes only the entry with `ordinal`, if any. */
 export function openTreeAt(
   ordinal: number,
   account: number,

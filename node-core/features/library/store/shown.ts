@@ -1,4 +1,4 @@
-/** Which contributions of a conversation are shown: those of, or vouched for by, an import that was not undone. */
+/** Contribution visibility. A contribution is visible if an import that is not undone added it or vouches for it. */
 import { openChunk, valueIn } from '../../../log/chunk.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
@@ -6,7 +6,7 @@ import type { Stamp } from '../rules.ts'
 import { type ContributionValue, contributionOf } from './content.ts'
 import { type StampRow, stampOf } from './load.ts'
 
-/** Holds for a row `c` of `contribution` that is shown. */
+/** SQL condition: contribution `c` is visible. */
 const isShown = `(
   NOT EXISTS (SELECT 1 FROM undone_import u WHERE u.account = c.account AND u.import = c.import)
   OR EXISTS (SELECT 1 FROM vouch v WHERE v.account = c.account AND v.conversation = c.conversation AND v.n = c.n
@@ -20,14 +20,14 @@ interface Row extends StampRow {
   sealed: Uint8Array | null
 }
 
-/** A stored contribution. Its value is opened when asked for; undefined where its chunk was dropped. */
+/** A stored contribution. `value` decrypts on demand and returns undefined if the chunk was erased. */
 export interface StoredContribution {
   n: number
   stamp: Stamp
   value(): ContributionValue | undefined
 }
 
-/** Those that are shown, in the order in which they came. */
+/** Visible contributions, in arrival order. */
 export const shownContributions = async (
   reader: Reader,
   account: number,
@@ -35,7 +35,7 @@ export const shownContributions = async (
   local: number,
 ): Promise<StoredContribution[]> =>
   (await reader.all<Row>(`${select} AND ${isShown} ORDER BY c.n`, [account, local])).map((row) => storedOf(row, account, keys))
-/** All, shown or hidden. */
+/** All contributions, visible or hidden. */
 export const allContributions = async (
   reader: Reader,
   account: number,
@@ -55,7 +55,7 @@ const notErased = (one: string): string =>
 const selectClaim = `SELECT 1 FROM contribution c WHERE c.account = ? AND c.chunk = ? AND (${notErased('c')}
     OR EXISTS (SELECT 1 FROM vouch v WHERE v.account = c.account AND v.conversation = c.conversation AND v.n = c.n AND ${notErased('v')}))
   UNION ALL SELECT 1 FROM vouch_awaited w WHERE w.account = ? AND w.chunk = ? AND ${notErased('w')}`
-/** Whether an import that is not erased brought a part or vouches for it. */
+/** Whether any unerased import added this chunk or vouches for it. */
 export const isClaimed = async (reader: Reader, account: number, chunk: number): Promise<boolean> =>
   (await reader.get(selectClaim, [account, chunk, account, chunk])) !== undefined
 
@@ -63,7 +63,7 @@ const selectForeign = `SELECT c.n, e.id, k.part FROM contribution c JOIN chunk k
   WHERE c.account = ? AND c.conversation = ? AND c.import <> ? AND ${isShown}
   AND NOT EXISTS (SELECT 1 FROM vouch o WHERE o.account = c.account AND o.conversation = c.conversation AND o.n = c.n AND o.import = ?) ORDER BY c.n`
 
-/** Shown contributions that an import could still vouch for, as the log names them: event and part. */
+/** Event id and part index of other imports' visible contributions that this import has not vouched for yet. */
 export const foreignParts = (
   reader: Reader,
   account: number,
@@ -78,6 +78,6 @@ const selectBrought = `SELECT c.import FROM contribution c WHERE c.account = ? A
     WHERE v.account = ? AND v.conversation = ?
     AND NOT EXISTS (SELECT 1 FROM undone_import u WHERE u.account = v.account AND u.import = v.import)`
 
-/** The imports to which a conversation is owed: those that brought what is shown, or hold what an undone one brought. */
+/** Imports that added a conversation's visible content, or vouch for content of an undone import. */
 export const broughtBy = async (reader: Reader, account: number, local: number): Promise<Uint8Array[]> =>
   (await reader.all<{ import: Uint8Array }>(selectBrought, [account, local, account, local])).map((row) => row.import)

@@ -1,4 +1,4 @@
-/** The library's tables. Everything that a person or a provider wrote is in sealed columns. */
+/** Library tables. All user and provider content is in encrypted columns. */
 export const libraryMigration = `
 -- One row per conversation. Invariant: name is the keyed hash of its id; a deleted one keeps its row, so that nothing brings that incarnation back.
 CREATE TABLE conversation (

@@ -1,26 +1,26 @@
 /**
- * The tree of a conversation as it rests: one fixed-width record per message, so that opening a conversation of
- * 5,000 messages costs no more than its bytes. Numbers are little endian.
+ * Storage format of a conversation tree: one fixed-width, little-endian record per message, so that even 5,000 messages
+ * decode cheaply.
  */
 import type { Role } from '../../../contract/content.ts'
 import { roles } from '../../../contract/content.ts'
 
-/** One message as the tree knows it. Its content stands in a chunk: contribution `n`, entry `index`. */
+/** A message's metadata. `contribution` and `index` locate its content. */
 export interface TreeEntry {
   /** 16 hex digits. */
   id: string
-  /** 16 hex digits, or null for a root. A parent may be missing: then this is a root as well. */
+  /** 16 hex digits, or null for a root. An entry whose parent is missing is also a root. */
   parent: string | null
   role: Role
   /** Milliseconds since 1970. */
   time: number | undefined
-  /** The provider's last change of this message (or of its conversation), milliseconds, 0 where unknown: orders versions. */
+  /** The provider's update time for the message or its conversation, in milliseconds (0 if unknown). Orders versions. */
   updated: number
-  /** First 8 bytes of the content's hash, as hex: tells whether it changed. */
+  /** First 8 bytes of the content hash, as hex. Used to detect changes. */
   hash: string
   /** Number of the contribution that holds the content. */
   contribution: number
-  /** Entry inside the contribution's messages. */
+  /** Index into the contribution's messages. */
   index: number
   units: number
   /** Position in the provider's order. */
@@ -79,7 +79,7 @@ export function decodeTree(models: readonly string[], bytes: Uint8Array): TreeEn
   return entries
 }
 
-/** The entry of one document, without decoding the others. */
+/** Decodes only the entry with `ordinal`. */
 export function entryWith(ordinal: number, models: readonly string[], bytes: Uint8Array): TreeEntry | undefined {
   const records = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   for (let at = 0; at < records.length; at += WIDTH)

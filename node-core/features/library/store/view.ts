@@ -1,9 +1,8 @@
-/** What readers see of a conversation's state. Pure. */
+/** Derives a conversation's displayed values from its state. Pure. */
 import { activeLeaf, byIdOf, pathTo } from '../../../contract/tree.ts'
 import type { ConversationState, FieldName, Fields } from '../rules.ts'
 import type { TreeEntry } from './tree-block.ts'
 
-/** What readers see of a state. */
 export interface View {
   title: string | null
   created: number | null
@@ -21,7 +20,7 @@ export interface View {
   hidden: number
 }
 
-/** Derives what is shown: a person's value over the imported one. */
+/** User edits override imported values. */
 export function viewOf(state: ConversationState): View {
   const imported = <F extends FieldName>(name: F): Fields[F] | undefined =>
     (state.registers[name] as [Fields[F], number] | undefined)?.[0]
@@ -59,7 +58,7 @@ export function viewOf(state: ConversationState): View {
   }
 }
 
-/** Entries in the provider's order: the order of arrival says nothing. */
+/** Sorts entries into the provider's order, since arrival order is arbitrary. */
 export const inOrder = (entries: readonly TreeEntry[]): readonly TreeEntry[] => {
   for (let n = 1; n < entries.length; n++) {
     const before = entries[n - 1] as TreeEntry

@@ -1,4 +1,4 @@
-/** HTML blocks inside Markdown, after CommonMark 0.31 section 4.6. */
+/** HTML blocks in Markdown, per CommonMark 0.31 section 4.6. */
 import type { Line } from './markdown-lines.ts'
 
 /** How an HTML block ends: at the end of the line that holds a match, or before a blank line. */
@@ -27,7 +27,7 @@ const matchesAt = (pattern: RegExp, text: string, at: number): boolean => {
   return pattern.test(text)
 }
 
-/** How the HTML block that the line begins ends; undefined where it begins none, or none that may follow a paragraph. */
+/** End condition of the HTML block starting on this line. Undefined if none starts, or if it cannot interrupt the paragraph. */
 export function htmlAt(text: string, line: Line, afterParagraph: boolean): HtmlEnd | undefined {
   if (text.charAt(line.content) !== '<') return undefined
   for (const [opening, ending] of openings) if (matchesAt(opening, text, line.content)) return ending

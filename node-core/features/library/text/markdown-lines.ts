@@ -1,15 +1,15 @@
 /**
- * What one line of Markdown can begin, after CommonMark 0.31 and GFM. Every test reads no further than its line, so
- * that splitting a text stays linear whatever is in it.
+ * Detects Markdown block starts, per CommonMark 0.31 and GFM. Checks are line-bounded, so splitting takes linear time on any
+ * input.
  */
 
 export interface Line {
   readonly start: number
-  /** Where its first character other than space and tab is; `stop` in a blank line. */
+  /** Offset of the first character other than space or tab. Equals `stop` on a blank line. */
   readonly content: number
   /** Columns before `content`; a tab goes to the next multiple of four. */
   readonly indent: number
-  /** Its end without the line break. */
+  /** End offset, excluding the line break. */
   readonly stop: number
   /** Where the next line starts. */
   readonly end: number
@@ -36,7 +36,7 @@ const DOT = 46,
 
 const isGap = (code: number): boolean => code === SPACE || code === TAB
 
-/** The line that starts at `start`. Lines end at line feeds; carriage returns around their text are no part of it. */
+/** Reads the line at `start`. Lines end at LF; leading and trailing CRs are ignored. */
 export function readLine(text: string, start: number): Line {
   const found = text.indexOf('\n', start)
   const end = found < 0 ? text.length : found + 1
@@ -59,11 +59,11 @@ export interface Fence {
   readonly mark: number
   readonly length: number
   readonly indent: number
-  /** The first word of what follows the marks, in lower case; empty where there is none. */
+  /** First word of the info string in lower case, or empty. */
   readonly language: string
 }
 
-/** The code fence that opens with the marks at `at`, which stand in `line`. */
+/** Parses an opening code fence at offset `at` of `line`. */
 export function fenceAt(text: string, line: Line, at = line.content): Fence | undefined {
   const mark = text.charCodeAt(at)
   if (mark !== BACKTICK && mark !== TILDE) return undefined
@@ -111,22 +111,22 @@ export function isRule(text: string, line: Line): boolean {
 
 export const isQuote = (text: string, line: Line): boolean => text.charCodeAt(line.content) === GREATER
 
-/** The fence that a line of a quote opens inside it. */
+/** Parses an opening fence inside a block quote. */
 export const quotedFenceAt = (text: string, line: Line): Fence | undefined =>
   fenceAt(text, line, pastGap(text, line.content + 1, line.stop))
 
 export interface Item {
-  /** Columns from which lines belong to it. */
+  /** Minimum indent of continuation lines. */
   readonly inside: number
-  /** Where its own text begins. */
+  /** Offset of the item's text. */
   readonly content: number
-  /** What tells one list from the next: its bullet, or the mark after its number. */
+  /** The bullet or number delimiter, which distinguishes adjacent lists. */
   readonly mark: number
-  /** Whether it may follow a paragraph without a blank line: it has text and, if numbered, is the first. */
+  /** Whether the item can interrupt a paragraph: it is non-empty and, if ordered, numbered 1. */
   readonly interrupts: boolean
 }
 
-/** The list item that the line begins. */
+/** Parses a list item starting on this line. */
 export function itemAt(text: string, line: Line): Item | undefined {
   const first = text.charCodeAt(line.content)
   let after = line.content
@@ -150,14 +150,14 @@ export function itemAt(text: string, line: Line): Item | undefined {
   }
 }
 
-/** Whether `line` is the head of a table: the line after it separates as many columns as it has. */
+/** Whether `line` is a table header, followed by a delimiter row with the same column count. */
 export function isTableHead(text: string, line: Line): boolean {
   if (!mayDelimit(text, line.end)) return false
   const columns = delimiterColumns(text, readLine(text, line.end))
   return columns > 0 && columns === columnsOf(text, line)
 }
 
-/** A glance at the line that starts at `start`, to spare nearly all of them a closer look. */
+/** Cheap check that rules out most lines as delimiter rows. */
 function mayDelimit(text: string, start: number): boolean {
   let at = start
   while (at < start + 3 && text.charCodeAt(at) === SPACE) at++
@@ -165,7 +165,7 @@ function mayDelimit(text: string, start: number): boolean {
   return code === BAR || code === DASH || code === COLON
 }
 
-/** How many columns `|---|:-:|` separates; 0 where the line is something else or has no bar. */
+/** Column count of a delimiter row such as `|---|:-:|`. 0 if the line is not one or has no pipe. */
 function delimiterColumns(text: string, line: Line): number {
   let at = line.content
   let columns = 0

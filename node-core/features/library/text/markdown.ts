@@ -1,8 +1,7 @@
 /**
- * Markdown cut into blocks: contiguous slices that together are the text. After CommonMark 0.31 and GFM at the top
- * level; what is inside quotes and list items stays with them. Time is linear in the text.
- *
- * Invariant: the same text gives the same blocks for ever, as units are known by their number.
+ * Splits Markdown into contiguous top-level blocks in linear time, per CommonMark 0.31 and GFM. Quotes and list items are
+ * not split further.
+ * Invariant: the output for a given text must never change, because unit ids contain the block index.
  */
 import { type HtmlEnd, htmlAt } from './markdown-html.ts'
 import {
@@ -24,23 +23,23 @@ import {
 
 export type BlockKind = 'prose' | 'heading' | 'list' | 'quote' | 'code' | 'table' | 'math' | 'image' | 'html'
 
-/** From `start` up to but without `end`, in UTF-16 code units. */
+/** The range [`start`, `end`), in UTF-16 code units. */
 export interface Block {
   readonly kind: BlockKind
   readonly start: number
   readonly end: number
-  /** Of code: what stands between the fences, without the last line break. */
+  /** For code blocks, the content between the fences without the final line break. */
   readonly code?: string
   readonly language?: string
 }
 
-/** A longer list is cut into its items. */
+/** Lists with more characters are split into items. */
 const longList = 2000
 
-/** The blocks of `text`, at least one. Blank lines belong to the block before them, at the beginning to the first. */
+/** Returns at least one block. Blank lines join the preceding block; leading ones join the first. */
 export const blocksOf = (text: string): Block[] => new Scanner(text).blocks()
 
-/** What a block is, but for the blank lines around it: where its last line ends, and of a list where its items start. */
+/** A scanned block without surrounding blank lines. `items` holds the offsets of list items. */
 interface Taken {
   kind: BlockKind
   end: number
@@ -51,7 +50,7 @@ interface Taken {
 
 class Scanner {
   readonly #text: string
-  /** By closing mark: a formula that opens before this position has no end of its own. */
+  /** Per closing delimiter, the offset before which formulas are known to be unterminated. */
   readonly #openEnded = new Map<string, number>()
 
   constructor(text: string) {
@@ -225,7 +224,7 @@ class Scanner {
     return { kind: 'table', end }
   }
 
-  /** Where the formula that the line begins ends, `$$ … $$` or `\[ … \]`, if it has lines of its own. */
+  /** End offset of a display formula (`$$ … $$` or `\[ … \]`) starting on this line, if it occupies whole lines. */
   #formulaEnd(line: Line): number | undefined {
     const text = this.#text
     const closing = text.startsWith('$$', line.content) ? '$$' : text.startsWith('\\[', line.content) ? '\\]' : undefined
@@ -250,7 +249,7 @@ class Scanner {
   }
 }
 
-/** Lines of code without their last break, and without the columns that the fence itself is indented by. */
+/** Strips the final line break and the fence's indentation. */
 function codeOf(lines: string, indent: number): string {
   const code = lines.replace(/\r?\n$/, '')
   return indent === 0 ? code : code.replace(indent > 3 ? /^(?: {1,4}|\t)/gm : new RegExp(`^ {1,${indent}}`, 'gm'), '')
@@ -272,7 +271,7 @@ function isImage(text: string, from: number, to: number): boolean {
   return isBracketed(rest)
 }
 
-/** Whether `text` is one pair of brackets around balanced others. */
+/** Whether `text` is enclosed in one matching pair of parentheses. */
 function isBracketed(text: string): boolean {
   let depth = 0
   for (let i = 0; i < text.length; i++) {

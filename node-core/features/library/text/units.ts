@@ -1,6 +1,7 @@
 /**
- * What a message is shared, tagged and read by: its units. A text part is cut as Markdown, every other part is one.
- * Invariant: pure, and the same for ever for the same message, because a unit's id is its message's and its number.
+ * Splits messages into units, the smallest pieces that can be shared, tagged or paged. Each Markdown block and each non-text
+ * part is one unit.
+ * Invariant: the output for a given message must never change, because unit ids contain the index.
  */
 import type { Json, Message, Part } from '../../../contract/content.ts'
 import { type BlockKind, blocksOf } from './markdown.ts'
@@ -8,28 +9,28 @@ import { type BlockKind, blocksOf } from './markdown.ts'
 export type UnitKind = BlockKind | 'reasoning' | 'tool-call' | 'tool-result' | 'artifact' | 'attachment' | 'unknown'
 
 export interface Unit {
-  /** Its number in the message, from 0. */
+  /** 0-based index within the message. */
   index: number
-  /** The number of the part that it is of. */
+  /** Index of the message part it came from. */
   part: number
   kind: UnitKind
-  /** Its slice of the part's text, as it is; empty where the part has none. */
+  /** Verbatim slice of the part's text. Empty if the part has none. */
   text: string
-  /** Of code: the program alone, without fences. */
+  /** For code units, the source without fences. */
   code?: string
   language?: string
-  /** Where the slice stands in the part's text, in UTF-16 code units. */
+  /** Offset in the part's text, in UTF-16 code units. */
   start: number
   end: number
 }
 
-/** At most so much of a tool's input or result, or of a part of unknown type, is worth finding; in UTF-16 code units. */
+/** Maximum UTF-16 code units indexed from a tool input, tool result or unknown part. */
 const toolLimit = 32 * 1024
 
-/** A string in JSON that is longer and has no space is data, not words. */
+/** Longer JSON strings without whitespace are treated as encoded data and not indexed. */
 const longestWord = 200
 
-/** The units of a message, in order: at least one of each part; those of a text part put together are its text. */
+/** A message's units in order, at least one per part. A text part's units concatenate to its text. */
 export function unitsOf(message: Message): Unit[] {
   const units: Unit[] = []
   message.parts.forEach((part, number) => {
@@ -44,21 +45,20 @@ export function unitsOf(message: Message): Unit[] {
   return units
 }
 
-/** How many units a message has. */
 export function countUnits({ parts }: Message): number {
   let count = 0
   for (const part of parts) count += part.type === 'text' ? blocksOf(part.text).length : 1
   return count
 }
 
-/** What was said: the text parts one after the other, as they are. */
+/** Concatenates a message's text parts. */
 export function textOf(message: Message): string {
   let text = ''
   for (const part of message.parts) if (part.type === 'text') text += part.text
   return text
 }
 
-/** All words of a message that are worth finding, a part per paragraph. */
+/** A message's searchable text, with parts separated by newlines. */
 export const searchTextOf = (message: Message): string =>
   message.parts
     .flatMap(wordsOf)
@@ -94,7 +94,7 @@ function wordsOf(part: Part): string[] {
   }
 }
 
-/** The strings in a JSON value, in order, without keys and data. Not recursive: input may nest deeper than the stack. */
+/** Joins the string values in JSON, skipping keys and encoded data. Iterative, so deep nesting cannot overflow the stack. */
 function stringsIn(json: Json): string {
   const waiting: Json[] = [json]
   let words = ''
@@ -111,5 +111,5 @@ function stringsIn(json: Json): string {
   return cut(words)
 }
 
-/** The beginning of a text, never half a character. */
+/** Truncates without splitting a surrogate pair. */
 const cut = (text: string): string => (text.length <= toolLimit ? text : text.slice(0, toolLimit).replace(/[\ud800-\udbff]$/, ''))
