@@ -1,4 +1,4 @@
-/** The node's configuration: the only reader of the environment. One typed, validated object; the rest of the code gets parts of it. */
+/** Builds the node's validated configuration. No other module reads the environment. */
 import { readFileSync, statSync } from 'node:fs'
 import { homedir, hostname, tmpdir } from 'node:os'
 import { isAbsolute, join, resolve } from 'node:path'
@@ -6,7 +6,7 @@ import { z } from 'zod'
 import { VivimError } from './contract/errors.ts'
 import { isAddressRange } from './http/proxies.ts'
 
-/** A whole number, also as words of a command line have it. */
+/** An integer, or its decimal string from the command line. */
 const whole = (least: number, most: number) =>
   z.union([
     z.int().min(least).max(most),
@@ -18,7 +18,7 @@ const whole = (least: number, most: number) =>
   ])
 /** An address or a name, with or without a port; never a whole URL. */
 const hostText = z.string().regex(/^[^\s/@?#,“”"']{1,255}$/)
-/** Where others reach the node: scheme and name, nothing behind it. */
+/** An HTTP(S) origin without a path, query or credentials. */
 const originText = z
   .string()
   .refine((text) => URL.canParse(text) && /^https?:$/.test(new URL(text).protocol))
@@ -27,7 +27,7 @@ const originText = z
   .transform((url) => url.origin)
 const most = Number.MAX_SAFE_INTEGER
 
-/** What a person can set, in `<data>/config.json` (by `vivim config`) or by an option of the same name. */
+/** User settings, from `<data>/config.json` (`vivim config`) or the command-line option of the same name. */
 export const settings = z.strictObject({
   host: hostText.default('127.0.0.1').describe('Address to listen on.'),
   port: whole(0, 65_535).default(4747).describe('Port to listen on; 0: any that is free.'),
@@ -52,7 +52,7 @@ export const settings = z.strictObject({
 })
 export type Settings = z.output<typeof settings>
 
-/** What each takes, for people: goes on from “takes”. */
+/** The expected value of each setting, completing the message “<setting> takes …”. */
 export const settingTakes: Readonly<Record<keyof Settings, string>> = {
   host: 'an address of this machine, like 127.0.0.1',
   port: 'a whole number from 0 to 65535',
@@ -67,10 +67,10 @@ export const settingTakes: Readonly<Record<keyof Settings, string>> = {
   deviceName: 'a name of 1 to 200 characters',
   logRequests: 'true or false',
 }
-/** Never on the command line, which every user of the machine can read, and never said back. */
+/** Never printed, and never accepted on the command line, which other users can read. */
 export const secretSettings: ReadonlySet<string> = new Set<keyof Settings>(['metricsToken'])
 
-/** What is wrong with a setting, as a sentence; undefined where nothing is. */
+/** Returns an error message for an invalid setting, otherwise undefined. */
 export function settingFault(key: string, value: unknown): string | undefined {
   const known = Object.keys(settings.shape).find((one): one is keyof Settings => one === key)
   if (!known) return `There is no setting “${key.slice(0, 40)}”; there are: ${Object.keys(settings.shape).join(', ')}.`
@@ -85,15 +85,15 @@ export interface Config extends Settings {
   readonly dataDirectory: string
   /** For sockets whose path would be too long in the data directory. */
   readonly shortDirectory: string
-  /** For a generated passphrase: apart from the data. */
+  /** Holds a generated passphrase, away from the data directory. */
   readonly configDirectory: string
   readonly platform: NodeJS.Platform
-  /** systemd's credentials, where it gives any. */
+  /** The systemd credentials directory, if any. */
   readonly credentialsDirectory: string | undefined
   readonly deviceName: string
   readonly deviceKind: 'desktop' | 'server'
   readonly version: string
-  /** Where programs of this machine keep what could be imported. */
+  /** Local folders with importable files. */
   readonly places: Places
 }
 export interface Places {
@@ -105,7 +105,7 @@ export interface Places {
 
 export type Environment = Readonly<Record<string, string | undefined>>
 
-/** Options given by name win over the file, the file over the defaults. Error: `bad-request` that names the setting and what it takes. */
+/** Precedence: options, then the settings file, then defaults. Error: `bad-request` for an invalid setting. */
 export function readConfig(
   options: Partial<Record<keyof Settings, unknown>> & { data?: string; desktop?: boolean; version?: string },
   env: Environment = process.env,
@@ -139,7 +139,7 @@ export function readConfig(
   }
 }
 
-/** As the programs themselves find them. */
+/** Resolves each folder the way its own program does. */
 function placesIn(env: Environment): Places {
   const home = homedir()
   return {
@@ -148,7 +148,7 @@ function placesIn(env: Environment): Places {
     downloads: absolute(env.XDG_DOWNLOAD_DIR) ?? userDownloads(env, home) ?? join(home, 'Downloads'),
   }
 }
-/** The folder by its name in the person's own language, where the desktop keeps one. */
+/** The localized downloads folder from `user-dirs.dirs`, if set. */
 function userDownloads(env: Environment, home: string): string | undefined {
   try {
     const text = readFileSync(join(absolute(env.XDG_CONFIG_HOME) ?? join(home, '.config'), 'user-dirs.dirs'), 'utf8')
@@ -160,11 +160,11 @@ function userDownloads(env: Environment, home: string): string | undefined {
 }
 const absolute = (path: string | undefined): string | undefined => (path && isAbsolute(path) ? path : undefined)
 
-/** Where the data is: as given, else as the environment says, else by the platform's convention. */
+/** The data directory: the argument, else `VIVIM_DATA`, else the platform default. */
 export const dataDirectoryOf = (data: string | undefined, env: Environment = process.env, platform = process.platform): string =>
   resolve(data ?? env.VIVIM_DATA ?? defaultData(env, platform))
 
-/** What the settings file holds; nothing where there is none. Error: `bad-request`. */
+/** Reads the settings file; empty if it is missing. Error: `bad-request`. */
 export function readSettings(dataDirectory: string): Record<string, unknown> {
   let text: string
   try {

@@ -1,6 +1,6 @@
 /**
- * From a method's name, an unparsed input and a caller to its handler: the one place that decides who may call
- * what, for every door. Doors hold no logic of their own.
+ * Authorizes a call, validates its input and runs its handler. Every transport goes through here and has no access rules of
+ * its own.
  */
 import type { z } from 'zod'
 import { VivimError } from './contract/errors.ts'
@@ -17,32 +17,32 @@ import {
   type UploadBody,
 } from './contract/method.ts'
 
-/** Who asks, as the door has proved it. */
+/** The caller, as authenticated by the transport. */
 export type Caller =
   | { readonly kind: 'open' }
   | {
       readonly kind: 'session'
       readonly account: Did
       readonly session: SessionId
-      /** The device that proved itself with the key of its grant; absent where the session came of a link. */
+      /** The authenticated device; absent for sessions created from a sign-in link. */
       readonly device?: Did
       readonly capabilities: readonly Capability[]
     }
   /** `account` is absent only on a node that hosts none. */
   | { readonly kind: 'local'; readonly account?: Did }
 
-/** What comes with a call beside its input. The signal is made only when a handler asks for it. */
+/** Per-request data besides the input. The signal is created lazily. */
 export interface RequestContext {
   readonly signal: AbortSignal
   readonly body?: UploadBody | FilesBody
 }
 
-/** What any handler may answer; the method's kind says which. */
+/** A handler's result. The method's `kind` determines the variant. */
 export type Answer = Encoded | Download | AsyncIterable<unknown> | object
 
 export interface Dispatch {
   readonly methods: Readonly<Record<string, Method>>
-  /** Answers, or throws `VivimError`. */
+  /** Runs a method. Throws `VivimError`. */
   call(name: string, input: unknown, caller: Caller, requestContext: RequestContext): Promise<Answer>
 }
 
@@ -54,12 +54,12 @@ export function authorize(method: Method, caller: Caller): void {
   if (!allowed) throw new VivimError('forbidden')
 }
 
-/** Parses an input at the door; the error names the fields, never their values. */
+/** Validates input. Errors name the fields but never echo their values. */
 export function parseInput<T extends z.ZodType>(type: T, input: unknown): z.output<T> {
   const result = type.safeParse(input)
   if (result.success) return result.data
   const faults = result.error.issues.slice(0, 5).map((issue) => {
-    // Keys that the method does not know are the caller's own text: only their number is said.
+    // Unknown keys are caller-controlled text, so report only their count.
     if (issue.code === 'unrecognized_keys') return `${issue.keys.length} unknown field(s).`
     return `${issue.path.join('.') || 'input'}: ${faultOf(issue)}.`
   })
@@ -78,8 +78,8 @@ const unitOf = (origin: string): string => (origin === 'string' ? 'characters' :
 type AnyHandler = (input: unknown, call: object) => Answer | Promise<Answer>
 
 /**
- * Binds methods to their handlers. With `checkOutputs` (tests, development) what a handler answers must have the
- * shape that the contract promises, else the call fails with `internal`.
+ * Binds methods to handlers. With `checkOutputs` (tests, development), a response that violates its schema fails with
+ * `internal`.
  */
 export function createDispatch<Methods extends Record<string, Method>>(
   methods: Methods,
@@ -88,7 +88,7 @@ export function createDispatch<Methods extends Record<string, Method>>(
 ): Dispatch {
   const byName = new Map<string, { method: Method; handler: AnyHandler }>()
   for (const [name, method] of Object.entries(methods)) {
-    // The handler's own types were checked against the method's by `Handlers`; here only the pairing remains.
+    // The cast is safe: `Handlers` already checked each handler against its method.
     byName.set(name, { method, handler: handlers[name] as unknown as AnyHandler })
   }
   return {

@@ -1,7 +1,4 @@
-/**
- * What can be done with the app, as data: the native menus, the palette and the list of keys are made from this table.
- * Names are no part of it: the page and the app each have their own words for an id.
- */
+/** The command table behind the native menus, command palette and shortcut list. Labels are localized separately by id. */
 
 export const menuNames = ['app', 'file', 'edit', 'view', 'go', 'conversation', 'window', 'help'] as const
 export type MenuName = (typeof menuNames)[number]
@@ -9,17 +6,17 @@ export type MenuName = (typeof menuNames)[number]
 export interface CommandRow {
   readonly id: string
   readonly menu: MenuName
-  /** Rows of a menu are set apart where this changes. */
+  /** A separator appears between groups. */
   readonly group: number
-  /** Gathered under one entry of the menu, which has words of its own. */
+  /** The submenu that contains the command. */
   readonly under?: 'theme'
-  /** Who does it. What the page does can be done only where a window's page says that it can now. */
+  /** The process that runs it. A renderer command is available only while a window reports it as enabled. */
   readonly by: 'app' | 'page'
-  /** It is about the conversation that is open; where none is, it cannot be done. */
+  /** Requires an open conversation. */
   readonly needs?: 'conversation'
-  /** Keys that are held together, joined by “+”; `Mod` is ⌘ on a Mac, Ctrl elsewhere. */
+  /** The shortcut, joined by “+”. `Mod` is ⌘ on macOS and Ctrl elsewhere. */
   readonly keys?: string
-  /** The same on a Mac, where it is another. */
+  /** Overrides `keys` on macOS. */
   readonly macKeys?: string
 }
 
@@ -68,26 +65,26 @@ export const commandTable = rows([
 ])
 
 export type CommandId = (typeof commandTable)[number]['id']
-/** Commands that a page does, in the order of the table. */
+/** Commands run by the renderer. */
 export type PageCommandId = Extract<(typeof commandTable)[number], { by: 'page' }>['id']
 
 export type AppCommandId = Extract<(typeof commandTable)[number], { by: 'app' }>['id']
 export const appCommandIds: readonly AppCommandId[] = commandTable.flatMap((row) => (row.by === 'app' ? [row.id] : []))
 export const pageCommandIds: readonly PageCommandId[] = commandTable.flatMap((row) => (row.by === 'page' ? [row.id] : []))
 
-/** A screen of the settings, as a command; which there are, and their names, the page says itself. */
+/** Opens a settings section. The renderer supplies the sections and their labels. */
 export type SectionCommandId = `settings-${string}`
 
-/** What a page can do wherever it is: it can be asked of a window that is only being opened. */
+/** Renderer commands that work on any screen, so they can be sent to a window that is still opening. */
 export const anywhereIds: readonly PageCommandId[] = commandTable.flatMap((row: CommandRow & { id: CommandId }) =>
   row.by === 'page' && row.needs === undefined ? [row.id as PageCommandId] : [],
 )
 
-/** Whether a page can do it wherever it is. */
+/** Whether a command works on any screen. */
 export const isAnywhere = (id: PageCommandId | SectionCommandId): boolean =>
   id.startsWith('settings-') || anywhereIds.some((one) => one === id)
 
-/** The keys of a command on a platform, one by one: `['Mod', 'Shift', 'P']`; undefined where it has none. */
+/** A command's shortcut, such as `['Mod', 'Shift', 'P']`, if it has one. */
 export function keysOf(id: CommandId, mac: boolean): readonly string[] | undefined {
   const row: CommandRow | undefined = commandTable.find((one) => one.id === id)
   const keys = (mac && row?.macKeys) || row?.keys

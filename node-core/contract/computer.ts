@@ -1,28 +1,28 @@
-/** How the desktop app lives on its computer: what a person chose, what the computer can do, what is kept of crashes. */
+/** Desktop integration: preferences, system capabilities and crash reports. */
 import { z } from 'zod'
 
-/** What a person chose. */
+/** The user's desktop preferences. */
 export const computerChoices = z.strictObject({
-  /** Start, without a window, when the person signs in to the computer. */
+  /** Start in the background at login. */
   startAtLogin: z.boolean(),
-  /** The last window was closed: the app stays, or ends; `auto`: it stays where there is a tray to be seen in, and asks elsewhere. */
+  /** Behavior after the last window closes. `auto` keeps running if there is a tray, and otherwise asks. */
   whenClosed: z.enum(['auto', 'stay', 'quit']),
   /** Show titles of recent conversations in the tray's menu. */
   trayTitles: z.boolean(),
-  /** Exchange files and tidy up on metered networks and on battery too. */
+  /** Allow file transfers and maintenance on metered networks and on battery. */
   anyNetwork: z.boolean(),
-  /** This network costs: for systems that do not say so themselves. */
+  /** Treat this network as metered, for systems that do not report it. */
   meteredHere: z.boolean(),
 })
 export type ComputerChoices = z.output<typeof computerChoices>
 
-/** What is true of this computer. */
+/** Detected system capabilities. */
 const computerFacts = z.object({
-  /** Whether there is a tray to be seen in. */
+  /** Whether a system tray is available. */
   tray: z.boolean(),
-  /** Whether the system says that a network costs. */
+  /** Whether the system reports metered networks. */
   knowsMetered: z.boolean(),
-  /** Whether the system let the app start with its windows' whole sandbox: some keep it from an AppImage. */
+  /** Whether the full renderer sandbox is active. Some systems deny it to AppImages. */
   sandbox: z.boolean(),
 })
 
@@ -34,17 +34,17 @@ export const crashReport = z.object({
   code: z.int(),
   /** How long it ran, in milliseconds; null where that is not known. */
   ran: z.int().min(0).nullable(),
-  /** Whether it had come as far as being of use. */
+  /** Whether startup had completed. */
   ready: z.boolean(),
   version: z.string().max(40),
-  /** The system and its kind of processor: `linux x64`. */
+  /** Platform and architecture, such as `linux x64`. */
   system: z.string().max(80),
-  /** The last that it said, without what is the person's. */
+  /** The last lines of output, with personal data removed. */
   lines: z.array(z.string().max(240)).max(40),
 })
 export type CrashReport = z.output<typeof crashReport>
 
-/** How the node stands, as the page shows it where there is no library to show. */
+/** The state of the node process, shown while the library is unavailable. */
 export const nodeStanding = z.discriminatedUnion('state', [
   z.object({ state: z.literal('starting') }),
   z.object({ state: z.literal('ready') }),
@@ -66,14 +66,14 @@ export const computerMethods = {
   'reports.show': { input: nothing, output: nothing },
   'reports.clear': { input: nothing, output: nothing },
   'node.standing': { input: nothing, output: nodeStanding },
-  /** Starts the node at once where it was given up or failed. */
+  /** Restarts the node immediately after a failure. */
   'node.start': { input: nothing, output: nothing },
   /**
-   * Lets the devices in this computer's networks reach the node, where the person agrees when the app asks, or no longer.
-   * The node is started again for it, and answers again by then; `done` is false where they did not agree.
+   * Turns local network access on (after confirmation) or off. Resolves once the node has restarted. `done` is false if the
+   * user declined.
    */
   'network.set': { input: z.strictObject({ open: z.boolean() }), output: z.object({ done: z.boolean() }) },
-  /** Opens the folder with the node's data. Error: `unavailable` where the node has not run since the app began. */
+  /** Opens the data directory. Error: `unavailable` if the node has not started yet. */
   'data.show': { input: nothing, output: nothing },
   'app.quit': { input: nothing, output: nothing },
 } as const

@@ -1,13 +1,12 @@
 /**
- * What a conversation is made of, whoever wrote it: the shape that every import format is turned into, that
- * the log keeps (as DAG-CBOR, so no `undefined` and no cycles), and that readers and units are derived from.
- * The format is for ever: fields may be added, none may change its meaning.
+ * The provider-neutral conversation model that importers produce and the log stores (as DAG-CBOR, so no `undefined` or
+ * cycles). The format is permanent: fields may be added but never change meaning.
  */
 
-/** The longest name of a tag that a person gives, in characters; imported ones may be longer. */
+/** Maximum characters in a user's tag. Imported tags may be longer. */
 export const longestTag = 100
 
-/** Where a conversation comes from. The order is the stored number: append only. */
+/** Conversation sources. Append only: the index is stored. */
 export const sources = [
   'vivim',
   'chatgpt',
@@ -26,7 +25,7 @@ export const sources = [
 ] as const
 export type Source = (typeof sources)[number]
 
-/** The order is the stored number: append only. */
+/** Append only: the index is stored. */
 export const roles = ['user', 'assistant', 'system', 'tool'] as const
 export type Role = (typeof roles)[number]
 
@@ -38,18 +37,18 @@ export type JsonObject = { readonly [key: string]: Json }
 export type Part =
   /** Markdown. Units split it further. `citations` are the provider's, raw. */
   | { type: 'text'; text: string; citations?: readonly Json[] }
-  /** What a model wrote to itself. */
+  /** The model's reasoning. */
   | { type: 'reasoning'; text: string; summary?: string }
-  /** Code that is a message of its own (a program for an interpreter), not a fence inside Markdown. */
+  /** Standalone code, such as interpreter input, as opposed to a Markdown fence. */
   | { type: 'code'; text: string; language: string }
   | { type: 'tool-call'; name: string; id?: string; input: Json }
   | { type: 'tool-result'; name?: string; id?: string; text: string; error?: boolean; raw?: Json }
-  /** A document, page or program that the model made beside the talk. */
+  /** A document, page or program generated alongside the conversation. */
   | { type: 'artifact'; id: string; kind: string; title?: string; language?: string; text: string; raw?: Json }
-  /** A passage that a model or a person took from elsewhere. */
+  /** A quotation from another source. */
   | { type: 'quote'; text: string; title?: string; url?: string }
   | Attachment
-  /** A content type that the importer does not know: kept as it came, and counted. */
+  /** An unrecognized content type, preserved verbatim and counted in the report. */
   | { type: 'unknown'; kind: string; raw: Json }
 
 export interface Attachment {
@@ -57,7 +56,7 @@ export interface Attachment {
   kind: 'image' | 'audio' | 'video' | 'file'
   name: string
   mime: string
-  /** The provider's own name for the bytes, e.g. `sediment://file_…`. */
+  /** The provider's file reference, such as `sediment://file_…`. */
   pointer: string
   /** Bytes, where known. */
   size?: number
@@ -72,7 +71,7 @@ export interface Attachment {
 export interface Message {
   /** The provider's id, or one made from the position where there is none; unique in the conversation. */
   id: string
-  /** The id of the message that it answers; null for a root. */
+  /** The parent message's id; null for a root. */
   parent: string | null
   role: Role
   /** A tool's or agent's name, where the provider gives one. */
@@ -82,37 +81,34 @@ export interface Message {
   /** Milliseconds since 1970 of the provider's last change, where it differs from `time`. */
   updated?: number
   model?: string
-  /** The provider's own flag “not shown to the person”. */
+  /** True if the provider hides this message. */
   hidden?: boolean
-  /** Kept but not part of the talk as read: system prompts, messages to tools. Readers fold it. */
+  /** Collapsed by default, like system prompts and messages to tools. */
   folded?: boolean
   parts: Part[]
-  /** Fields of the provider that the above does not hold, as they came. */
+  /** Other provider fields, verbatim. */
   extra?: JsonObject
 }
 
 export interface Conversation {
   source: Source
-  /** What tells this conversation from all others of its source for ever: the provider's id, or a key made by the format where there is none. */
+  /** Stable and unique within the source: the provider's id, or a key derived by the importer. */
   key: string
   title?: string
   /** Milliseconds since 1970. */
   created?: number
-  /** Milliseconds since 1970 of the provider's last change: orders what several exports say of it. */
+  /** The provider's last change, in epoch milliseconds. Decides which of several exports wins. */
   updated?: number
-  /**
-   * Milliseconds since 1970 as of which the export speaks of it, where a file says so: orders what exports say that
-   * name the same `updated`. No property of the conversation.
-   */
+  /** The export's date in epoch milliseconds, if known. Used only to break ties on `updated`. */
   asOf?: number
   model?: string
   project?: { id: string; name?: string }
   archived?: boolean
   starred?: boolean
   tags?: string[]
-  /** Id of the message at whose end the provider shows the conversation; absent: the newest leaf. */
+  /** The last message of the provider's active path. Defaults to the newest leaf. */
   current?: string
-  /** True where the provider keeps no conversations and the thread was put together by us. */
+  /** True if the provider has no conversations and the importer reconstructed this thread. */
   inferred?: boolean
   /** In the provider's order, which is the order among siblings of equal time. */
   messages: Message[]

@@ -1,7 +1,4 @@
-/**
- * DID documents (W3C DID Core, did:web, did:key): what a node publishes of itself and its accounts, and what it reads of
- * others. Keys are Ed25519 as Multikey, the text of a did:key behind its method's name.
- */
+/** Builds and parses DID documents (W3C DID Core, did:web, did:key). Keys are Ed25519 in Multikey form. */
 import { z } from 'zod'
 import { type Did, didPattern } from './ids.ts'
 
@@ -30,16 +27,16 @@ function documentOf(id: string, key: Did, fragment: string, others: string[]): D
   }
 }
 
-/** The document of a did:key, which says everything itself. */
+/** Derives a did:key's document from the DID itself. */
 export const keyDocument = (did: Did): DidDocument => documentOf(did, did, multibaseOf(did), [])
 
-/** The did:web of what is served at a host (`example.org`, `example.org:8443`) below `path`. */
+/** The did:web for a host (`example.org`, `example.org:8443`) and path. */
 export const didWebOf = (host: string, ...path: string[]): string =>
   ['did:web', encodeURIComponent(host), ...path.map(encodeURIComponent)].join(':')
 
 /**
- * The document that a host serves for whom it knows by a did:key. `key`: what signs for that one now, where it is another;
- * `url`: where the node is reached from everywhere, if it is.
+ * The did:web document for a did:key subject. `key` is its current signing key, if rotated; `url` is the node's public URL,
+ * if any.
  */
 export function webDocument(
   host: string,
@@ -51,7 +48,7 @@ export function webDocument(
   return url === undefined ? document : { ...document, service: [{ id: `${id}#node`, type: 'VivimNode', serviceEndpoint: url }] }
 }
 
-/** What is read of others' documents; whatever else they say is left out. */
+/** The fields read from remote documents. Others are dropped. */
 export const didDocument = z.object({
   id: z.string().max(2048),
   alsoKnownAs: z.array(z.string().max(2048)).max(100).default([]),
@@ -70,7 +67,7 @@ export const didDocument = z.object({
 })
 export type ReadDocument = z.infer<typeof didDocument>
 
-/** The Ed25519 keys that a document names for a purpose, as did:key. A document speaks for its own subject only. */
+/** A document's Ed25519 keys for a purpose, as did:key. Keys with another controller are ignored. */
 export function keysIn(document: ReadDocument, purpose: 'assertionMethod' | 'authentication'): Did[] {
   const named = new Set(document[purpose].filter((one) => typeof one === 'string'))
   const inFull = (id: string): string => (id.startsWith('#') ? document.id + id : id)

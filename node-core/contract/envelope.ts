@@ -1,7 +1,4 @@
-/**
- * The envelope of an event as data (PROTOCOL.md, Events): what is signed, in which form, for every signer, a node or a
- * page. Pure.
- */
+/** The signed fields of an event and their encoding (PROTOCOL.md, Events). Shared by nodes and browsers. */
 import { CID } from 'multiformats/cid'
 import * as Digest from 'multiformats/hashes/digest'
 import type { Did } from './ids.ts'
@@ -38,7 +35,7 @@ const SHA2_256 = 0x12
 
 /** The CID (dag-cbor, sha2-256) whose 32-byte digest is given. */
 export const cidOf = (digest: Uint8Array): CID => CID.createV1(DAG_CBOR, Digest.create(SHA2_256, digest))
-/** The digest of a CID, or undefined where it is not of the one kind that the log uses. */
+/** A CID's digest, or undefined unless it is CIDv1, dag-cbor, sha2-256. */
 export const digestIn = (cid: unknown): Uint8Array | undefined => {
   const parsed = CID.asCID(cid)
   return parsed &&
@@ -50,7 +47,7 @@ export const digestIn = (cid: unknown): Uint8Array | undefined => {
     : undefined
 }
 
-/** What is encoded and signed: the fields in their form as DAG-CBOR, without `sig`. */
+/** The fields to encode and sign, without `sig`. */
 export const envelopeFields = (e: Envelope) => ({
   v: 1,
   owner: e.owner,
@@ -75,5 +72,5 @@ export function chunkBytes(encodedValue: Uint8Array, random: Uint8Array): Uint8A
 
 /** Negative where `a` is before `b`. */
 export const compareHlc = (a: Hlc, b: Hlc): number => a[0] - b[0] || a[1] - b[1]
-/** The next time after `last` by a clock that shows `now`. */
+/** The next timestamp after `last`, given the wall clock time `now`. */
 export const nextHlc = (last: Hlc, now: number): Hlc => (now > last[0] ? [now, 0] : [last[0], last[1] + 1])

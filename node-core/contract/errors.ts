@@ -1,7 +1,6 @@
 /**
- * The closed catalogue of errors. Every failure that leaves the node, by any door, is one of these: a code for
- * programs, a status for HTTP, a safe text for people, and whether trying again can help.
- * Invariant: the text never holds personal data; what is particular goes into `detail`, written by us.
+ * Every error that the node returns over any transport, with its code, HTTP status, message and whether to retry.
+ * Invariant: titles never contain personal data. Case-specific text goes in `detail`.
  */
 import type { ImportFault } from './import-reasons.ts'
 
@@ -13,7 +12,7 @@ interface Entry {
 const entry = (status: number, title: string, retryable = false): Entry => ({ status, title, retryable })
 
 export const catalogue = {
-  // asking
+  // requests
   'bad-request': entry(400, 'The request does not have the shape that this method takes.'),
   'not-found': entry(404, 'There is nothing here by that name.'),
   'method-not-allowed': entry(405, 'This address does not take that method.'),
@@ -29,7 +28,7 @@ export const catalogue = {
   'connection-behind': entry(503, 'The connection did not keep up with what was sent, and was closed. Nothing was lost.', true),
   'unavailable': entry(503, 'The node is starting or stopping.', true),
   'certificate-unknown': entry(502, 'Nobody whom this machine trusts vouches for the other node’s certificate.'),
-  // who asks
+  // authentication and authorization
   'unauthenticated': entry(401, 'This needs a session. Open a sign-in link, or make one with “vivim link”.'),
   'forbidden': entry(403, 'This session may not do that.'),
   'foreign-host': entry(421, 'The node does not answer to that host name.'),
@@ -111,13 +110,13 @@ export const catalogue = {
 export type ErrorCode = keyof typeof catalogue
 
 /**
- * The one error class. `detail` is a sentence for the person about this very case (no personal data unless it
- * goes to its owner only); `cause` is kept for logs and never sent.
+ * The only error class. `detail` explains this case to the user, and contains personal data only if sent solely to its
+ * owner. `cause` is for logs and is never sent.
  */
 export class VivimError extends Error {
   readonly code: ErrorCode
   readonly detail: string | undefined
-  /** Of an import: what `detail` says, by code. */
+  /** For import errors: `detail` in machine-readable form. */
   readonly fault: ImportFault | undefined
   constructor(code: ErrorCode, detail?: string, options?: { cause?: unknown; fault?: ImportFault }) {
     super(detail ? `${catalogue[code].title} ${detail}` : catalogue[code].title, options)
@@ -134,7 +133,7 @@ export class VivimError extends Error {
   }
 }
 
-/** True where `error` is the catalogue's error with one of `codes` (any code when none is given). */
+/** Whether `error` is a `VivimError` with one of `codes`, or with any code if none are given. */
 export const isVivimError = (error: unknown, ...codes: ErrorCode[]): error is VivimError =>
   error instanceof VivimError && (codes.length === 0 || codes.includes(error.code))
 
@@ -148,7 +147,7 @@ export interface Problem {
   detail?: string
 }
 
-/** What is sent for an error: anything outside the catalogue becomes `internal` without a word of its own. */
+/** Serializes an error. Unknown errors become `internal`, without their message. */
 export function toProblem(error: unknown): Problem {
   const code = error instanceof VivimError ? error.code : 'internal'
   const { status, title, retryable } = catalogue[code]
@@ -157,7 +156,7 @@ export function toProblem(error: unknown): Problem {
   return problem
 }
 
-/** An error that crossed a port or a door as its code and its text. A code that is not known here is `internal`. */
+/** Rebuilds a serialized error. Unknown codes become `internal`. */
 export function errorOf({ code, text }: { code: string; text: string }): VivimError {
   const known = (name: string): name is ErrorCode => Object.hasOwn(catalogue, name)
   if (!known(code)) return new VivimError('internal', text)

@@ -1,19 +1,19 @@
 /**
- * Every event type and the schema of its payload's parts. The format is for ever: an event, once signed, is
- * read for as long as its owner lives. Types and fields may be added; none may change its meaning.
+ * Event types and their payload schemas. Signed events must stay readable forever: types and fields may be added but never
+ * change meaning.
  */
 import { z } from 'zod'
 import { isTextUpdate } from '../text/update.ts'
 import { longestTag, sources } from './content.ts'
 import { didPattern } from './ids.ts'
 
-/** The longest text of a unit that may be edited, in UTF-16 code units: it is said in every part of its document. */
+/** Maximum length of an editable unit, in UTF-16 code units. Limited because every edit repeats the original text. */
 export const longestEdited = 20_000
 const anyBytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array, 'bytes')
 const bytes = (length: number) => anyBytes.refine((b) => b.length === length, `${length} bytes`)
 const entity = bytes(16)
 const millis = z.int().min(0)
-/** An update of a shared text, within limits: see `text-update.ts`. */
+/** A size-limited Yjs text update; see `text/update.ts`. */
 const textUpdate = anyBytes.refine(isTextUpdate, 'an update of a text')
 /** A CID's 32-byte digest. */
 const digest = bytes(32)
@@ -21,7 +21,7 @@ const digest = bytes(32)
 export const capabilities = ['read', 'write', 'share', 'publish', 'grant'] as const
 export type Capability = (typeof capabilities)[number]
 
-/** What a root or a device with `grant` says of a device; signed with purpose `grant` over its DAG-CBOR without `sig`. */
+/** Authorizes a device. A root or a device with `grant` signs its DAG-CBOR without `sig` (purpose `grant`). */
 export const grantSchema = z.object({
   account: z.string(),
   device: z.string(),
@@ -29,7 +29,7 @@ export const grantSchema = z.object({
   kind: z.enum(['desktop', 'server', 'phone', 'browser']),
   capabilities: z.array(z.enum(capabilities)),
   notBefore: millis,
-  /** When it was given, for people to see: by its issuer's clock, which may be wrong. */
+  /** Issue time, for display only: the issuer's clock may be wrong. */
   given: millis.optional(),
   /** Null: until revoked. */
   expires: millis.nullable(),
@@ -41,18 +41,15 @@ export const grantSchema = z.object({
 })
 export type Grant = z.infer<typeof grantSchema>
 
-/**
- * What a device's key is worth no longer: its events above `seq` are void, wherever and whenever they arrive; `id` is
- * the event of that number, null at 0.
- */
+/** Revokes a device. Its events above `seq` are void, whenever they arrive. `id` is the event at `seq`, or null at 0. */
 export const revocationSchema = z
   .object({ device: z.string().regex(didPattern), seq: z.int().min(0), id: digest.nullable() })
   .refine(({ seq, id }) => seq > 0 || id === null, 'nothing has the number 0')
 export type Revocation = z.infer<typeof revocationSchema>
 
 /**
- * A device signed several events with one number: its key is in use twice. `seq` and `id` name its last event before that
- * (`id` null at 0); `tails` what follows it, each by its first event and the last that its reporter held.
+ * Reports that a device signed several events with the same sequence number. `seq` and `id` identify the last common event
+ * (`id` is null at 0). `tails` lists each branch's first and last known event.
  */
 export const forkSchema = z
   .object({
@@ -70,26 +67,29 @@ export type Fork = z.infer<typeof forkSchema>
 /** Replaces the root, after it was stolen or lost; signed by the successor with purpose `succession`, over its DAG-CBOR without `sig`. */
 export const successionSchema = z.object({
   account: z.string().regex(didPattern),
-  /** The root that ends, its last event, and the number of that. */
+  /** The outgoing root, and the sequence number and id of its last event. */
   replaces: z.string().regex(didPattern),
   seq: z.int().min(1),
   id: digest,
-  /** The root from now on. */
+  /** The new root. */
   root: z.string().regex(didPattern),
-  /** The successor's public key, whose hash the root that ends had committed to. */
+  /** The successor's public key, whose hash the outgoing root committed to. */
   successor: bytes(32),
   /** SHA-256 of the next successor's public key. */
   next: digest,
-  /** Devices granted by an earlier root that stay; all others are void from their first event on. */
+  /** The devices of earlier roots that remain valid. All events of the others are void. */
   devices: z.array(z.string().regex(didPattern)).max(1000),
   sig: bytes(64),
 })
 export type Succession = z.infer<typeof successionSchema>
 
-/** What an event says of a thing that is noted on or tagged. */
+/** The target of a note or tag. */
 const target = z.object({
   conversation: entity,
-  /** The conversation's incarnation; absent: the first. A deletion of it takes along what was said, seen or not. */
+  /**
+   * The conversation's incarnation; defaults to the first. Deleting it also deletes its notes and tags, even concurrent
+   * ones.
+   */
   incarnation: z.int().min(1).optional(),
   /** 8 bytes inside the conversation; absent: the conversation itself. */
   message: bytes(8).optional(),
@@ -99,8 +99,8 @@ const target = z.object({
 export type EventTarget = z.infer<typeof target>
 
 /**
- * The fields of {@link Conversation} other than its messages, and its messages, are checked where they are made
- * (the formats) and, for events of other nodes, by {@link contributionSchema}.
+ * One part of an imported conversation. Importers validate {@link Conversation} fields and messages; this schema checks
+ * events from other nodes.
  */
 export const contributionSchema = z.tuple([
   z.object({
@@ -110,19 +110,19 @@ export const contributionSchema = z.tuple([
     source: z.enum(sources),
     key: z.string(),
     /**
-     * Orders imported fields: the provider's last change, milliseconds; where unknown, its newest message's; where no
-     * time is known, the number of its messages.
+     * Orders versions of imported fields: the provider's last change in milliseconds, else the newest message's time, else
+     * the message count.
      */
     updated: millis,
   }),
   z.object({
-    /** The conversation's own fields, where this part says something of them; their `extra` is the hash of `extra`. */
+    /** Conversation fields, if this part sets any. `fields.extra` is the hash of `extra`. */
     fields: z.record(z.string(), z.unknown()).optional(),
-    /** What the provider says beside, as it came. */
+    /** Other provider fields, verbatim. */
     extra: z.record(z.string(), z.unknown()).optional(),
-    /** Blobs by the provider's pointer: what an attachment's bytes are. Stands apart, so that an export without the bytes takes none away. */
+    /** Blob ids by provider pointer. Separate from messages, so that an export without files does not remove attachments. */
     blobs: z.record(z.string(), z.string()).optional(),
-    /** Messages without their attachments' blobs; one with `spilled` stands for a message that is too large for a chunk and is the blob of that id. */
+    /** Messages without blob ids. A message too large for a chunk is a placeholder whose `spilled` blob holds it. */
     messages: z.array(z.record(z.string(), z.unknown())),
     /** Position of each message in the provider's order. */
     orders: z.array(z.int().min(0)),
@@ -137,13 +137,13 @@ export const eventTypes = {
   'account.created': z.object({ successor: digest }),
   /** The first event of a new root's chain. */
   'account.succeeded': successionSchema,
-  /** A device's first event, the grant that lets it write; and before that an event of the device that grants it. */
+  /** Appears twice: in the issuer's chain, then as the new device's first event. */
   'device.granted': grantSchema,
   'device.revoked': revocationSchema,
   'device.forked': forkSchema,
   'device.renamed': z.object({ device: z.string().regex(didPattern), name: z.string().min(1).max(200) }),
   'library.conversations-imported': contributionSchema,
-  /** What the person says of a conversation; null gives the imported value back. */
+  /** User overrides for a conversation. Null restores the imported value. */
   'library.conversation-edited': z.object({
     conversation: entity,
     incarnation: z.int().min(0),
@@ -151,46 +151,46 @@ export const eventTypes = {
     archived: z.boolean().nullable().optional(),
     starred: z.boolean().nullable().optional(),
   }),
-  /** Ends an incarnation and names the chunks that may be missing from now on. */
+  /** Ends an incarnation and lists the chunks to erase. */
   'library.conversation-deleted': z.object({ conversation: entity, incarnation: z.int().min(0), chunks: z.array(digest) }),
   'library.tagged': z.object({ target, tag: z.string().min(1).max(longestTag), on: z.boolean() }),
   /**
-   * `update` is a Yjs update of the document whose text `note` is the note. `created` and `updated`: when it was written
-   * before it came here out of an export; no later than the event counts.
+   * `update` is a Yjs update to the text named `note`. `created` and `updated` preserve an imported note's times, capped at
+   * the event's time.
    */
   'library.note-written': z.object({
     note: entity,
     target: target.nullable(),
     update: textUpdate,
     /**
-     * Where the document stands in the place of its target, a unit: the unit's text when it was first changed. The
-     * document's id derives from it, and its first characters are it, said by a client whose number derives from the id.
+     * Set if the note replaces a unit's text. `original` is that text at the first edit. The note's id, initial content and
+     * first Yjs client id derive from it.
      */
     edits: z.object({ original: z.string().min(1).max(longestEdited) }).optional(),
     created: millis.optional(),
     updated: millis.optional(),
   }),
   'library.note-deleted': z.object({ note: entity, chunks: z.array(digest) }),
-  /**
-   * Names chunks of a note that may be missing from now on: the `library.note-written` before it, by the same device, says
-   * all that they said.
-   */
+  /** Lists note chunks to erase because the same device's preceding `library.note-written` supersedes them. */
   'library.note-compacted': z.object({ note: entity, chunks: z.array(digest) }),
-  /** An import began, or went on after a break. */
+  /** An import started or resumed. */
   'imports.started': z.object({ import: entity, name: z.string(), format: z.string().nullable() }),
-  /** Parts of earlier imports, `[event digest, part]`, whose content this import held too: they stay when the earlier one is undone. */
+  /**
+   * Parts of earlier imports (`[event digest, part]`) that this import also contained. They survive an undo of the earlier
+   * import.
+   */
   'imports.vouched': z.object({ import: entity, parts: z.array(z.tuple([digest, z.int().min(0)])) }),
   /** An import ended; `report` is the contract's `ImportReport`. */
   'imports.completed': z.object({ import: entity, report: importReport }),
   'imports.undone': z.object({ import: entity }),
-  /** Names the chunks of an undone import that may be missing from now on. */
+  /** Lists the chunks of an undone import to erase. */
   'imports.erased': z.object({ import: entity, chunks: z.array(digest) }),
 } as const
 
 export type EventType = keyof typeof eventTypes
 export type PartOf<T extends EventType> = z.infer<(typeof eventTypes)[T]>
 
-/** Events that name, in `chunks`, what may be missing from now on. */
+/** Event types whose `chunks` field lists chunks to erase. */
 export const tombstoneTypes = [
   'library.conversation-deleted',
   'library.note-deleted',
@@ -200,17 +200,17 @@ export const tombstoneTypes = [
 export const isTombstone = (type: string): type is (typeof tombstoneTypes)[number] =>
   (tombstoneTypes as readonly string[]).includes(type)
 
-/** Events of which a tombstone can name parts: what a person or a provider wrote. Parts of all other known types are always there. */
+/** Event types with user or provider content, which tombstones can erase. Other known types keep all their parts. */
 export const erasableTypes = [
   'library.conversations-imported',
   'library.conversation-edited',
   'library.tagged',
   'library.note-written',
 ] as const
-/** Whether parts of such an event may be missing; of types that this version does not know they may. */
+/** Whether an event's parts may be missing. True for unknown types. */
 export const isErasable = (type: string): boolean => erasableTypes.some((one) => one === type) || !Object.hasOwn(eventTypes, type)
 
-/** Events that say who may sign, and under what name. Each has one part. */
+/** Event types that manage devices and root keys. Each has one part. */
 export const authorityTypes = [
   'account.created',
   'account.succeeded',
@@ -220,9 +220,9 @@ export const authorityTypes = [
   'device.renamed',
 ] as const
 /**
- * The capability that a device needs to sign an event of a type. What begins a chain (genesis, succession, a device's own
- * grant) is proved by its own signature.
+ * The capability needed to sign an event type. A chain's first event (genesis, succession or own grant) carries its own
+ * proof.
  */
 export const capabilityFor = (type: string): Capability =>
-  // a fork is proved by what the forked device signed: whoever may write may say it
+  // The forked device's signatures prove a fork, so any writer may report it.
   type.startsWith('device.') && type !== 'device.forked' ? 'grant' : 'write'

@@ -1,10 +1,9 @@
 /**
- * The files of an export of everything, as they are written and read again. The format is for ever: an export is
- * read for as long as anybody keeps one. Fields may be added; none may change its meaning.
- *
- * `vivim-export.json` is an {@link exportManifest}; `conversations/NAME.json` and `documents/NAME.json` hold one
- * {@link exportedConversation} each, `NAME.md` beside it is for people; `personal/NAME.json` is what a person said of
- * it, an {@link exportedPersonal}, `personal/notes.json` the notes on their own; `blobs/<id>.<ending>` are files.
+ * The VIVIM export format. It is permanent: fields may be added but never change meaning.
+ * - `vivim-export.json`: an {@link exportManifest}.
+ * - `conversations/NAME.json`, `documents/NAME.json`: an {@link exportedConversation}, with a readable `NAME.md`.
+ * - `personal/NAME.json`: its {@link exportedPersonal}. `personal/notes.json` holds standalone notes.
+ * - `blobs/<id>.<extension>`: files.
  */
 import { z } from 'zod'
 import { type Json, type JsonObject, roles, sources } from './content.ts'
@@ -19,10 +18,10 @@ export const notesName = 'notes'
 const count = z.int().min(0)
 const text = z.string()
 const millis = z.number()
-/** 16 bytes: the last character has only three bits of its own. */
+/** 16 bytes in base32. The last character encodes only three bits. */
 const noteId = /^[a-z2-7]{25}[aeimquy4]$/
 const unit = z.int().min(0).max(9_999_999).exactOptional()
-/** What comes out of a JSON parser is JSON. */
+/** No deep check is needed: the value comes from a JSON parser. */
 const json = z.custom<Json>((value) => value !== undefined)
 const jsonObject = z.custom<JsonObject>((value) => typeof value === 'object' && value !== null && !Array.isArray(value))
 
@@ -33,7 +32,7 @@ export const exportManifest = z.object({
   exported: millis,
   account: text.optional(),
   counts: z.object({ conversations: count, documents: count, messages: count, notes: count, blobs: count }),
-  /** What could not be read, and is therefore missing or cut off here. */
+  /** Items that are missing or truncated because they could not be read. */
   incomplete: z.array(z.object({ path: text, what: text })),
 })
 export type ExportManifest = z.output<typeof exportManifest>
@@ -111,10 +110,10 @@ export const exportedConversation = z.object({
   extra: jsonObject.exactOptional(),
 })
 
-/** What a person said of one conversation, or (without `conversation`) in notes that stand on their own. */
+/** The user's edits, tags and notes for a conversation. Without `conversation`, standalone notes. */
 export const exportedPersonal = z.object({
   conversation: z.object({ source: z.enum(sources), key: text }).exactOptional(),
-  /** What was set over the imported values. */
+  /** Overrides of imported values. */
   edits: z
     .object({
       title: text.max(2000).exactOptional(),
@@ -130,7 +129,7 @@ export const exportedPersonal = z.object({
       message: text.exactOptional(),
       unit,
       text,
-      /** The note stands in the place of its unit, which said this. */
+      /** Set if the note replaces its unit's `original` text. */
       edits: z.object({ original: text.min(1).max(longestEdited) }).exactOptional(),
       created: millis.exactOptional(),
       updated: millis.exactOptional(),

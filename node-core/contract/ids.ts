@@ -1,6 +1,6 @@
 /**
- * Branded identifiers. Inside the node a value of one of these types has already been parsed at a door.
- * Text forms are lower-case base32 (RFC 4648, no padding), so that they survive URLs, file names and mail.
+ * Branded identifiers. A value of these types has already been validated. Text forms are lower-case base32 (RFC 4648, no
+ * padding), which is safe in URLs, file names and email.
  */
 import { base32nopad } from '@scure/base'
 
@@ -9,10 +9,7 @@ type Brand<T, Name extends string> = T & { readonly [brand]: Name }
 
 /** An account or device: `did:key:z6Mk…` (Ed25519). */
 export type Did = Brand<string, 'Did'>
-/**
- * A device's chain of events: its DID. Where the chain was forked, what comes before the fork keeps that name, and each part
- * behind it is named by its first event: `<DID>#<CID>`.
- */
+/** Identifies a device's event chain by its DID. After a fork, each branch is `<DID>#<CID of its first event>`. */
 export type ChainId = Did | Brand<string, 'ChainPart'>
 /** CID (dag-cbor, sha2-256) of an event's envelope without its signature, in base32 (`bafyrei…`). */
 export type EventId = Brand<string, 'EventId'>
@@ -33,17 +30,16 @@ export type Cursor = Brand<string, 'Cursor'>
 
 export const didPattern = /^did:key:z6Mk[1-9A-HJ-NP-Za-km-z]{44}$/
 export const chainPattern = /^did:key:z6Mk[1-9A-HJ-NP-Za-km-z]{44}(#bafyrei[a-z2-7]{51}[aeimquy4])?$/
-// The last character of base32 carries fewer bits than it could: any other spelling of the same bytes is no id.
+// The last base32 character has unused bits. Only the canonical spelling, with those bits zero, is accepted.
 export const entityPattern = /^[a-z2-7]{25}[aeimquy4]$/
 export const messagePattern = /^[a-z2-7]{25}[aeimquy4]-[a-z2-7]{12}[acegikmoqsuwy246]$/
 export const unitPattern = /^[a-z2-7]{25}[aeimquy4]-[a-z2-7]{12}[acegikmoqsuwy246]-(0|[1-9][0-9]{0,6})$/
 export const eventPattern = /^bafyrei[a-z2-7]{51}[aeimquy4]$/
 export const blobPattern = /^bafkrei[a-z2-7]{51}[aeimquy4]$/
 
-/** Whether a text is a blob's id. */
 export const isBlobId = (text: string): text is BlobId => blobPattern.test(text)
 
-/** The name of a device's chain, or of the part of it that begins with an event. */
+/** The id of a device's chain, or of the branch that starts at `first`. */
 export const chainIdOf = (device: Did, first?: EventId): ChainId =>
   first === undefined ? device : (`${device}#${first}` as ChainId)
 

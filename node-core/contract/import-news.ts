@@ -1,5 +1,5 @@
-/** Which imports are worth a word to a person, in a window and outside it. Pure. */
+/** Decides which imports trigger a notification. */
 
-/** Whether an import is of a session that a watched folder brings again each minute while somebody works in it: that is no news. */
+/** True for auto-imports of coding sessions. These repeat every minute during use, so they are not announced. */
 export const isGrownSession = ({ watched, format }: { watched?: true | undefined; format: string | null }): boolean =>
   watched === true && (format === 'claude-code' || format === 'codex')

@@ -1,23 +1,25 @@
 /**
- * Live connections (`GET /ws`): messages both ways beside requests and answers. Who asks is known before the connection
- * opens: programs send the access token as “Authorization: Bearer …”, pages, which cannot, offer it as a subprotocol
- * beside the one that they speak. It never stands in the address.
+ * The WebSocket protocol (`GET /ws`). Clients authenticate during the handshake with `Authorization: Bearer …` or, in
+ * browsers, an extra subprotocol. The token never appears in the URL.
  */
 import { z } from 'zod'
 
 export const livePath = '/ws'
-/** What is spoken: messages as JSON text with bytes in base64url, or as DAG-CBOR with bytes as bytes. */
+/** Subprotocols: JSON text with bytes in base64url, or binary DAG-CBOR. */
 export const liveProtocols = { json: 'vivim.v1.json', cbor: 'vivim.v1.cbor' } as const
-/** A page offers `[liveProtocols.json, tokenProtocol + accessToken]`; the node chooses the first. */
+/** Browsers offer `[liveProtocols.json, tokenProtocol + accessToken]`. The node selects the first. */
 export const tokenProtocol = 'vivim.token.'
-/** Milliseconds between two heartbeats of the node: a ping that must be answered, and a message for pages, which see no pings. */
+/**
+ * Heartbeat interval in milliseconds. The node sends a ping that must be answered, and a message because browsers hide
+ * pings.
+ */
 export const liveHeartbeat = 30_000
-/** Bytes of one message to the node, and of one from it. */
+/** Maximum message size in either direction. */
 export const liveMessageBytes = 4 * 1024 * 1024
-/** The code with which a connection is closed is this and the status of the error that its reason names. */
+/** A close code is this base plus the error's HTTP status. The close reason is the error code. */
 export const liveCloseBase = 4000
 
-/** One message, either way. `id`, where the sender gives one, is said again in what answers it. */
+/** A message in either direction. A response echoes the request's `id`. */
 export const liveMessage = z.strictObject({
   type: z
     .string()

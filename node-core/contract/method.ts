@@ -1,7 +1,6 @@
 /**
- * A method as data. Everything that speaks the interface is made from the list in `api/index.ts`: the routes of
- * the HTTP door, the handlers' types, the clients, the OpenAPI document and the table of who may call what.
- * A method's name is its key in that list, `<resource>.<verb>`.
+ * Declarative API methods. HTTP routes, handler types, clients, OpenAPI and access rules all derive from the table in
+ * `api/index.ts`, keyed by `<resource>.<verb>`.
  */
 import type { z } from 'zod'
 import type { ErrorCode } from './errors.ts'
@@ -17,45 +16,49 @@ export type Capability = (typeof capabilities)[number]
 export type SessionId = string & { readonly session: unique symbol }
 
 /**
- * Who may call a method; deny by default, so every method says it.
- * `open`: anyone who reaches the door. `session`: a session with the method's capability, or the local socket.
- * `local`: only the socket that its user alone can open.
+ * Access level, required on every method. `open`: anyone. `session`: a session with the method's capability, or the local
+ * socket. `local`: only the owner's local socket.
  */
 export type Callers = 'open' | 'session' | 'local'
 
 /**
- * How a method's input and answer travel.
- * `json`: JSON both ways. `upload`: the body is a stream of bytes, the input stands in path and query.
- * `files`: the same with several files and their names, as `multipart/form-data`: what a page's form sends.
- * `download`: the answer is a stream of bytes that takes ranges. `events`: the answer is an event stream.
+ * Request and response encoding.
+ * - `json`: JSON both ways.
+ * - `upload`: a byte stream body, with input in the path and query.
+ * - `files`: like `upload`, with several files as `multipart/form-data`.
+ * - `download`: a byte stream response that supports ranges.
+ * - `events`: a server-sent event response.
  */
 export type Kind = 'json' | 'upload' | 'files' | 'download' | 'events'
 
 export interface Method {
-  /** Verb and address; `{field}` takes a field of the input. */
+  /** HTTP verb and path. `{field}` is filled from the input. */
   readonly http: `${Verb} ${typeof apiRoot}/${string}`
-  /** One sentence for the documents. */
+  /** A description for the API reference. */
   readonly summary: string
   readonly kind: Kind
   readonly callers: Callers
-  /** Needed where `callers` is `session`; absent there means: any session, about itself. */
+  /** The capability that a session needs. If absent, any session may call the method on itself. */
   readonly capability?: Capability
-  /** True where the body may be CBOR too (DAG-CBOR); the answer is then as well, with bytes as bytes. Such bodies may be large. */
+  /** Also accepts DAG-CBOR bodies, which may be large, and responds in the same encoding. */
   readonly cbor?: boolean
-  /** What the call is about: one account's data (the default), or the node itself. Open methods are about the node. */
+  /** Whether the call concerns one account (the default) or the node. Open methods are node-scoped. */
   readonly scope?: 'account' | 'node'
   /** Path, query and body merged into one object. */
   readonly input: z.ZodObject
-  /** The JSON answer; of an `events` method one event; of a `download` nothing. */
+  /** The JSON response, or one event for `events`. Unused for `download`. */
   readonly output: z.ZodType
-  /** What it may answer beside `bad-request`, `unauthenticated`, `forbidden`, `too-many-requests`, `internal` and `unavailable`. */
+  /**
+   * Possible errors besides `bad-request`, `unauthenticated`, `forbidden`, `too-many-requests`, `internal` and
+   * `unavailable`.
+   */
   readonly errors: readonly ErrorCode[]
 }
 
-/** Names the type of a list of methods without widening it. */
+/** Type-checks a method table without widening it. */
 export const defineMethods = <const M extends Record<string, Method>>(methods: M): M => methods
 
-/** An answer that is JSON already, sent as it is: for hot pages. `etag` (without quotes) lets clients ask “changed?”. */
+/** A pre-serialized JSON response for hot paths. `etag` (unquoted) enables conditional requests. */
 export class Encoded {
   readonly json: string | Uint8Array
   readonly etag: string | undefined
@@ -68,45 +71,45 @@ export class Encoded {
 /** The body of an `upload`. */
 export interface UploadBody {
   readonly bytes: AsyncIterable<Uint8Array>
-  /** Bytes, where the caller said so. */
+  /** The declared size in bytes, if any. */
   readonly size: number | undefined
   readonly mediaType: string | undefined
 }
 
 /** The body of a `files` method. */
 export interface FilesBody {
-  /** One after the other: a file's bytes are there until the next file is asked for. */
+  /** Sequential: a file's bytes are readable only until the next file is requested. */
   readonly files: AsyncIterable<UploadedFile>
 }
 export interface UploadedFile {
-  /** As its sender says it, with slashes for folders; nothing of it is checked. */
+  /** The sender's slash-separated path. Not validated. */
   readonly name: string
   readonly bytes: AsyncIterable<Uint8Array>
 }
 
-/** The answer of a `download`. With a `size` it takes ranges. */
+/** A `download` response. Supports ranges if `size` is set. */
 export interface Download {
   readonly mediaType: string
   readonly size?: number
-  /** Offered to the person as the file's name. */
+  /** The suggested file name. */
   readonly filename?: string
-  /** Without quotes; for content that never changes under its address. */
+  /** Unquoted. Only for immutable content. */
   readonly etag?: string
-  /** The bytes from `start` up to but without `end`; everything when absent. Called once, or never. */
+  /** Streams the range [start, end), or everything. Called at most once. */
   open(range: { start: number; end: number } | undefined, signal: AbortSignal): AsyncIterable<Uint8Array>
 }
 
 interface CallBase {
   readonly caller: Callers
-  /** The session that asks; absent for open and local callers. */
+  /** The calling session; absent for open and local callers. */
   readonly session?: SessionId
-  /** The device that asks, proved by the key of its grant; absent for others. */
+  /** The calling device, if it authenticated with its key. */
   readonly device?: Did
   readonly capabilities: readonly Capability[]
   /** Aborted when the caller goes away, its session ends, or the node stops. */
   readonly signal: AbortSignal
 }
-/** What a handler learns of its caller: whose data it may touch, and until when anyone listens. */
+/** The caller context passed to a handler. */
 export type Call<M extends Method> = CallBase &
   (M extends { scope: 'node' } | { callers: 'open' } ? unknown : { readonly account: Did }) &
   (M['kind'] extends 'upload' ? { readonly body: UploadBody } : unknown) &
@@ -130,7 +133,7 @@ export interface Address {
   /** As in `http`, with `{field}`. */
   readonly path: string
   readonly pathFields: readonly string[]
-  /** Where the input's other fields travel. */
+  /** Where the remaining input fields go. */
   readonly rest: 'query' | 'body'
 }
 

@@ -1,16 +1,16 @@
-/** Addresses beside the methods: the documents, health and figures. The door and the OpenAPI document are made from this list. */
+/** Routes outside the method table: docs, identity, health and metrics. Used by the HTTP server and the OpenAPI document. */
 import { apiRoot } from './method.ts'
 
 export interface OpenRoute {
   /** `{field}` stands for a DID. */
   readonly path: string
-  /** Fields of the query, each with its meaning. */
+  /** Query parameters and their descriptions. */
   readonly query?: Readonly<Record<string, string>>
   readonly summary: string
-  /** Who may read it, where that is not anyone. */
+  /** Describes any access restriction. */
   readonly readers?: string
   readonly mediaType: string
-  /** What it answers when all is well: a JSON value, where it is JSON. */
+  /** An example of a successful JSON response. */
   readonly example?: Readonly<Record<string, string>>
   readonly errors: readonly ('unavailable' | 'forbidden' | 'not-found')[]
 }

@@ -1,4 +1,4 @@
-/** The interface as a page for people, made from the list of methods. */
+/** Renders the method table as an HTML API reference. */
 import { z } from 'zod'
 import { addressOf, type Method } from './method.ts'
 import { type OpenRoute, openRoutes } from './open-routes.ts'
@@ -6,7 +6,7 @@ import { type OpenRoute, openRoutes } from './open-routes.ts'
 const escapes: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;' }
 const asText = (text: string) => text.replaceAll(/[&<>"']/g, (character) => escapes[character] ?? '')
 
-/** The page's one style, exported so that its hash can be allowed. */
+/** The inline stylesheet, exported so that the CSP can allow its hash. */
 export const pageStyle =
   'body{font:16px/1.5 system-ui;max-width:70ch;margin:2rem auto;padding:0 1rem;color-scheme:light dark}' +
   'section{border-top:1px solid #8884;margin-top:1.5rem}'

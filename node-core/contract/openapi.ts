@@ -5,7 +5,7 @@ import { addressOf, type Method } from './method.ts'
 import { type OpenRoute, openRoutes } from './open-routes.ts'
 
 type Schema = Record<string, unknown>
-/** What any method's address may answer; another verb on it is the only way to `method-not-allowed`. */
+/** Errors possible on every route. `method-not-allowed` results only from a wrong verb. */
 const always: readonly ErrorCode[] = [
   'bad-request',
   'method-not-allowed',

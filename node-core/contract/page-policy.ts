@@ -1,16 +1,12 @@
 /**
- * What the interface's own files may do, as headers: the same from the node's door and in the desktop window.
- *
- * An artifact is somebody else's page. It is shown in a frame of an opaque origin, so that nothing of the interface can
- * be read from it, and without a network. There are two such frames:
- * - *still*: no script of the artifact runs. No policy that browsers agree on closes WebRTC and name look-ups to
- *   scripts, and a script that cannot run needs none.
- * - *live*: its scripts run, where the browser obeys `Connection-Allowlist`, which closes everything. The page asks
- *   `/artifact-check.html` first, and shows the still frame where the answer is not a clear yes.
- * Invariant: whatever a frame of these nests (srcdoc, about:blank, javascript:) inherits its policy.
+ * Security headers for the UI, shared by the HTTP server and the desktop window.
+ * Artifacts are untrusted HTML, shown in an opaque-origin frame without network access:
+ * - still: scripts are disabled, because no cross-browser policy blocks their WebRTC and DNS lookups.
+ * - live: scripts run. Used only if `/artifact-check.html` confirms that the browser enforces `Connection-Allowlist`.
+ * Invariant: nested frames (srcdoc, about:blank, javascript:) inherit the policy.
  */
 
-/** Policy of the interface's page, its scripts and workers. Only the node's own files are ever framed. */
+/** The CSP for the UI and its workers. Only the node's own files can be framed. */
 export const pagePolicy = [
   "default-src 'none'",
   "script-src 'self'",
@@ -51,7 +47,7 @@ const artifactPolicy = (scripts: string): string =>
     "frame-ancestors 'self'",
   ].join('; ')
 
-/** No address at all: no request, no look-up of a name, no WebRTC. */
+/** An empty allowlist blocks requests, DNS lookups and WebRTC. */
 const noConnections = '()'
 
 const frames: Readonly<Record<string, Readonly<Record<string, string>>>> = {
@@ -69,10 +65,10 @@ const frames: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 }
 
-/** The headers of a file of the page beside its type; `path` begins with a slash. */
+/** Security headers for a UI file. `path` starts with a slash. */
 export const pageHeadersOf = (path: string): Readonly<Record<string, string>> => ({
   'content-security-policy': pagePolicy,
-  // Links in messages would otherwise have their hosts' names looked up as soon as they are seen.
+  // Otherwise, displaying a link would leak its host name through DNS.
   'x-dns-prefetch-control': 'off',
   ...(Object.hasOwn(frames, path) ? frames[path] : {}),
 })

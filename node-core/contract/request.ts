@@ -1,6 +1,4 @@
-/**
- * A method's input as an HTTP request, and an event stream as events: what every client needs, without I/O.
- */
+/** Client helpers without I/O: request building and server-sent event parsing. */
 import { addressOf, type Method, type Verb } from './method.ts'
 
 export interface PlainRequest {
@@ -11,7 +9,7 @@ export interface PlainRequest {
   readonly body?: string
 }
 
-/** Puts an input's fields where the method takes them. The door checks them. */
+/** Distributes input fields over path, query and body. The server validates them. */
 export function toRequest(method: Method, input: Readonly<Record<string, unknown>>): PlainRequest {
   const { verb, path, pathFields, rest } = addressOf(method)
   const filled = path.replaceAll(/\{(\w+)\}/g, (_, field: string) => encodeURIComponent(String(input[field])))
@@ -32,10 +30,7 @@ export interface StreamEvent {
   readonly data: string
 }
 
-/**
- * Events of a `text/event-stream` body, as they come; comments are skipped. Ends with the stream.
- * One event may not be longer than a million characters: the stream is then given up with a `RangeError`.
- */
+/** Parses a `text/event-stream` body, skipping comments. Throws `RangeError` if an event exceeds a million characters. */
 export async function* readEvents(body: AsyncIterable<Uint8Array>): AsyncGenerator<StreamEvent, void, undefined> {
   const decoder = new TextDecoder()
   let rest = ''

@@ -1,10 +1,10 @@
-/** Quick capture, as the page in the desktop window knows it. */
+/** The renderer's IPC contract for quick capture. */
 import { z } from 'zod'
 
-/** The address of the small window. */
+/** The route of the capture window. */
 export const captureWindowPath = '/capture/alone'
 
-/** A shortcut as Electron writes it: keys that are held together, and one that is pressed, joined by “+”. */
+/** An Electron accelerator: modifiers and one key, joined by “+”. */
 export const accelerator = z
   .string()
   .max(60)
@@ -13,16 +13,16 @@ export const accelerator = z
   )
 
 /**
- * `off`: none was chosen. `on`: it works everywhere. `taken`: another program has it. `wayland`: the desktop decides
- * whether the keys arrive, and tells nobody; its own settings can start the app with `--capture`.
+ * `off`: not set. `on`: registered globally. `taken`: used by another program. `wayland`: the compositor may silently ignore
+ * it; users can bind `--capture` in their desktop settings.
  */
 const shortcut = z.object({ keys: accelerator.nullable(), is: z.enum(['off', 'on', 'taken', 'wayland']) })
 export type CaptureShortcut = z.output<typeof shortcut>
 
 export const captureMethods = {
-  /** The small window goes; where something is typed in it that was not kept, the person is asked first. */
+  /** Closes the capture window, after confirmation if it has unsaved text. */
   'capture.close': { input: z.undefined(), output: z.undefined() },
   'capture.shortcut': { input: z.undefined(), output: shortcut },
-  /** Null: none from now on. */
+  /** Null removes the shortcut. */
   'capture.choose': { input: z.strictObject({ keys: accelerator.nullable() }), output: shortcut },
 }

@@ -1,56 +1,56 @@
-/** Keys and locks, as the page in the desktop window knows them. */
+/** The renderer's IPC contract for keys and locking. */
 import { z } from 'zod'
 import { did } from './api/fields.ts'
 
 /**
- * Why the system's keychain cannot be used. `none`: there is none, or it keeps nothing encrypted (`basic_text`). `wallet`: a
- * KDE wallet that does not offer the Secret Service. `locked`: it is there and nobody unlocked it. `silent`: it does not answer.
+ * Why the system keychain is unusable. `none`: absent or unencrypted (`basic_text`). `wallet`: a KDE wallet without Secret
+ * Service. `locked`: not unlocked. `silent`: not responding.
  */
 export const keychainTrouble = z.enum(['none', 'wallet', 'locked', 'silent'])
 export type KeychainTrouble = z.output<typeof keychainTrouble>
 
-/** What a window shows instead of the library, and why; `open`: the library. */
+/** Selects the screen that a window shows. Only `open` shows the library. */
 export const keysState = z.discriminatedUnion('is', [
   z.object({ is: z.literal('open') }),
-  /** The node starts; the system may be asking the person to unlock its keychain. */
+  /** The node is starting. The system may be prompting to unlock the keychain. */
   z.object({ is: z.literal('opening') }),
-  /** The windows are locked, the node goes on. `how`: what unlocks them. */
+  /** The windows are locked while the node keeps running. `how` is the unlock method. */
   z.object({
     is: z.literal('locked'),
     by: z.enum(['system', 'idle', 'person']),
     how: z.enum(['touch', 'passphrase', 'click']),
   }),
-  /** Everything is locked: the node is stopped, its keys are forgotten. */
+  /** Fully locked: the node is stopped and its keys are out of memory. */
   z.object({ is: z.literal('closed') }),
   z.object({ is: z.literal('passphrase'), wrong: z.boolean() }),
-  /** A new store, and no keychain: nothing was made yet. */
+  /** First run without a keychain. No store has been created yet. */
   z.object({ is: z.literal('choose'), trouble: keychainTrouble }),
   /** A store whose keys are in a keychain that cannot be used now. */
   z.object({ is: z.literal('keychain'), trouble: keychainTrouble }),
-  /** A store whose keys the keychain says it does not have. */
+  /** The store's keys are missing from the keychain. */
   z.object({ is: z.literal('missing') }),
   /** The recovery phrase that was given did not open the store. */
   z.object({ is: z.literal('refused'), code: z.string() }),
   /** Anything else that keeps the node from starting. */
   z.object({ is: z.literal('failed'), code: z.string(), text: z.string() }),
-  /** A library comes back from a backup: so many of its bytes are done. */
+  /** Restore progress in bytes. */
   z.object({ is: z.literal('restoring'), done: z.int().min(0), total: z.int().min(0) }),
   /**
-   * It is in its place. `aside`: the folder with the one that was here before. `holds`: whether anything is in it yet. `devices`:
-   * those that the account had before this machine came to it.
+   * The restore succeeded. `aside`: the folder holding the previous library. `holds`: whether the new one has content.
+   * `devices`: the account's earlier devices.
    */
   z.object({ is: z.literal('restored'), aside: z.string(), holds: z.boolean(), devices: z.array(did) }),
-  /** It did not come: the one that was here stayed. */
+  /** The restore failed and the previous library was kept. */
   z.object({ is: z.literal('not-restored'), code: z.string(), text: z.string() }),
 ])
 export type KeysState = z.output<typeof keysState>
-/** Whether the library is damaged, so that no new try opens it: another one may come back in its place. */
+/** Whether the library is corrupt and needs a restore rather than a retry. */
 export const isDamaged = (state: KeysState): boolean =>
   state.is === 'failed' && (state.code === 'storage-corrupt' || state.code === 'seal-broken')
-/** Whether the key file is damaged: the words bring the keys back. */
+/** Whether the key file is corrupt. The recovery phrase restores the keys. */
 export const isWithoutKeys = (state: KeysState): boolean => state.is === 'failed' && state.code === 'keychain-corrupt'
 
-/** Where the keys rest. `typed`: in a key file whose passphrase the person gives at each start. */
+/** Where keys are stored. `typed`: the user enters a passphrase at each start. */
 export const keysAbout = z.object({
   place: z.enum(['os', 'file']),
   name: z.string(),
@@ -58,9 +58,9 @@ export const keysAbout = z.object({
 })
 export type KeysAbout = z.output<typeof keysAbout>
 
-/** When the windows lock by themselves. */
+/** Auto-lock settings. */
 export const lockSettings = z.object({
-  /** After so many minutes without a key or a movement on this computer; 0: never. */
+  /** Minutes of system inactivity before locking; 0 disables it. */
   idleMinutes: z.int().min(0).max(240),
   /** When the system's screen locks. */
   withSystem: z.boolean(),
@@ -76,18 +76,18 @@ export const keysMethods = {
   'keys.state': { input: nothing, output: keysState },
   'keys.again': { input: nothing, output: nothing },
   'keys.passphrase': { input: z.object({ passphrase }), output: nothing },
-  /** For a new store: a passphrase, or one that is made and kept in a file. */
+  /** For a new store: sets a passphrase, or generates one and saves it in a file. */
   'keys.choose': {
     input: z.union([z.object({ passphrase: newPassphrase }), z.object({ generate: z.literal(true) })]),
     output: nothing,
   },
-  /** With the 24 words; `passphrase`: for a new key file where there is no keychain. */
+  /** Recovers keys from the recovery phrase. `passphrase` protects a new key file if there is no keychain. */
   'keys.recover': {
     input: z.object({ phrase, passphrase: newPassphrase.optional() }),
     output: nothing,
   },
   'keys.about': { input: nothing, output: keysAbout.nullable() },
-  /** `current` is absent where the passphrase was made for the person. Error: `keychain-wrong-passphrase`. */
+  /** `current` is absent if the passphrase was generated. Error: `keychain-wrong-passphrase`. */
   'keys.change-passphrase': { input: z.object({ current: passphrase.optional(), next: newPassphrase }), output: nothing },
   'keys.move': {
     input: z.union([
@@ -97,27 +97,31 @@ export const keysMethods = {
     output: nothing,
   },
   /**
-   * The app shows the 24 words in a dialogue of its own; answered once that is closed. `passphrase`: where a person gave one
-   * for the keys. Errors: `passphrase-needed`, `keychain-wrong-passphrase`, `phrase-confirmed`; `cancelled` where the
-   * system’s prompt was.
+   * Shows the recovery phrase in a native dialog and resolves when it closes. Needs `passphrase` if the user set one.
+   * Errors: `passphrase-needed`, `keychain-wrong-passphrase`, `phrase-confirmed`, `cancelled`.
    */
   'phrase.show': { input: z.object({ passphrase: passphrase.optional() }), output: nothing },
-  /** Takes the 24 words back; the node then forgets them. Errors: `phrase-invalid`, `phrase-mismatch`, `phrase-confirmed`. */
+  /**
+   * Confirms the recovery phrase and deletes the node's copy. Errors: `phrase-invalid`, `phrase-mismatch`,
+   * `phrase-confirmed`.
+   */
   'phrase.confirm': { input: z.object({ phrase }), output: nothing },
-  /** Puts the account's root key into the keychain: the node may let devices in then. Errors: `phrase-invalid`, `phrase-mismatch`. */
+  /**
+   * Stores the root key in the keychain, so that the node can authorize devices. Errors: `phrase-invalid`,
+   * `phrase-mismatch`.
+   */
   'phrase.keep-root': { input: z.object({ phrase }), output: nothing },
   /**
-   * Brings the library of these words back in place of the one that is here: from a backup, which the app has the person choose,
-   * or, with `words`, the account alone. Answered once it has begun; `keys` events tell the rest. Errors: `phrase-invalid`,
-   * `phrase-mismatch`, `backup-…`; `cancelled` where the person thought better of it.
+   * Replaces the library with a backup that the user picks, or with an empty account (`words`). Resolves once started;
+   * `keys` events report progress. Errors: `phrase-invalid`, `phrase-mismatch`, `backup-…`, `cancelled`.
    */
   'restore.begin': { input: z.object({ phrase, from: z.enum(['file', 'folder', 'words']) }), output: nothing },
   'restore.cancel': { input: nothing, output: nothing },
-  /** The person has read how it went. */
+  /** Dismisses the restore result. */
   'restore.seen': { input: nothing, output: nothing },
   'locks.windows': { input: nothing, output: nothing },
   'locks.everything': { input: nothing, output: nothing },
-  /** `passphrase`: where that is what unlocks. Error: `keychain-wrong-passphrase`; `cancelled` where the system’s prompt was. */
+  /** Needs `passphrase` if that is the unlock method. Errors: `keychain-wrong-passphrase`, `cancelled`. */
   'locks.unlock': { input: z.object({ passphrase: passphrase.optional() }), output: nothing },
   'locks.settings': { input: nothing, output: lockSettings },
   'locks.change': { input: lockSettings, output: nothing },

@@ -1,6 +1,6 @@
-/** Names that the preload lets through, apart from their schemas (`shell.ts`): the preload stays small. */
+/** The preload script's IPC allowlist. The schemas are in `shell.ts`, to keep the preload small. */
 
-/** One channel asks and is answered, the other tells. */
+/** One IPC channel for requests and one for events. */
 export const shellChannels = { call: 'shell.call', event: 'shell.event' } as const
 
 const computerMethodNames = [
@@ -38,7 +38,7 @@ const keysMethodNames = [
   'locks.change',
 ] as const
 
-/** What the page may ask of the app. */
+/** Methods that the renderer may call. */
 export const shellMethodNames = [
   'preferences.load',
   'preferences.save',
@@ -67,5 +67,5 @@ export const shellMethodNames = [
 ] as const
 export type ShellMethodName = (typeof shellMethodNames)[number]
 
-/** Only the preload itself calls it: it finds the paths of files that the person gave the page, which names none. */
+/** Only the preload calls this, with paths of files that the user provided. The renderer cannot supply paths. */
 export const pathMethod = 'files.open' satisfies ShellMethodName

@@ -1,4 +1,4 @@
-/** What the page in the desktop window may ask of the app, and what the app tells the page. Both ends parse it. */
+/** IPC methods and events between the renderer and the main process. Both sides validate them. */
 import { z } from 'zod'
 import { importId } from './api/fields.ts'
 import { appCommandIds, pageCommandIds } from './commands.ts'
@@ -8,7 +8,7 @@ import { keysEvent, keysMethods } from './shell-keys.ts'
 import type { ShellMethodName } from './shell-names.ts'
 import { updatesChoice, updatesState } from './updates.ts'
 
-/** How the window looks and speaks: JSON of short names and values, the longest a line of marks. The app keeps it and does not read it. */
+/** UI preferences as a flat JSON object. The main process stores them without interpreting them. */
 const preferencesText = z
   .string()
   .max(4000)
@@ -23,7 +23,7 @@ function jsonOf(text: string): unknown {
   }
 }
 
-/** The longest text that the app holds of what is being written, in characters; more than the library takes of any. */
+/** Maximum characters in a draft. Larger than any text that the library accepts. */
 export const longestDraft = 200_000
 const draftPlace = z.string().min(1).max(200)
 const draft = z.string().max(longestDraft)
@@ -32,22 +32,22 @@ const section = z.templateLiteral(['settings-', z.string().regex(/^[a-z-]{1,40}$
 const pageCommand = z.union([z.enum(pageCommandIds), section])
 
 const languageCodes = z.array(z.string().min(2).max(20)).max(200)
-/** Languages that spelling is checked in, and those that it can be; none of these where the system does it by itself. */
+/** Enabled and available spell-check languages. Both are empty if the system manages them. */
 const spelling = z.strictObject({ languages: languageCodes, available: languageCodes })
 
 const noticeSettings = z.strictObject({ quiet: z.boolean(), details: z.boolean() })
 
-/** Every method, with the shape of what it takes and gives; `undefined` where there is nothing. */
+/** Input and output schemas for every method. */
 export const shellMethods = {
-  /** The page's preferences as they were kept; null where none are, or they were damaged. */
+  /** Saved preferences, or null if missing or corrupt. */
   'preferences.load': { input: z.undefined(), output: preferencesText.nullable() },
-  /** Those that were changed; the others stay as they are kept. A `preferences` event tells every window. */
+  /** Merges changed preferences and sends a `preferences` event to every window. */
   'preferences.save': { input: preferencesText, output: z.undefined() },
-  /** What was being written in this window before its page was loaded anew, by its place there. Error: `locked`. */
+  /** This window's drafts from before a reload, by editor key. Error: `locked`. */
   'drafts.load': { input: z.undefined(), output: z.record(draftPlace, draft) },
-  /** Holds a text that is being written, in memory, for as long as the window is there; an empty one is forgotten. */
+  /** Keeps a draft in memory for the window's lifetime. Empty text deletes it. */
   'drafts.keep': { input: z.strictObject({ place: draftPlace, text: draft }), output: z.undefined() },
-  /** The page listens, and these are the commands that it can do now; with its settings' screens and their names. */
+  /** Reports that the renderer is ready, with its enabled commands and settings sections. */
   'commands.state': {
     input: z.strictObject({
       enabled: z.array(pageCommand).max(200),
@@ -55,23 +55,23 @@ export const shellMethods = {
     }),
     output: z.undefined(),
   },
-  /** Do what the app does itself, as if it was chosen from a menu. */
+  /** Runs a main-process command, as if chosen from a menu. */
   'commands.do': { input: z.strictObject({ id: z.enum(appCommandIds) }), output: z.undefined() },
-  /** Import files or folders that were dropped on the page or chosen there; several are one export in parts. */
+  /** Imports dropped or selected files and folders. Several paths form one multi-part export. */
   'files.open': {
     input: z.strictObject({ paths: z.array(z.string().min(1).max(4096)).min(1).max(1000) }),
     output: z.object({ import: importId }),
   },
-  /** Have the person choose files or folders of this machine, and import them; empty where they thought better of it. */
+  /** Opens a file picker and imports the selection. Empty if cancelled. */
   'files.choose': {
     input: z.strictObject({ kind: z.enum(['files', 'folder']) }),
     output: z.object({ imports: z.array(importId) }),
   },
-  /** Have the person choose a folder of this machine, to watch or to keep backups in; null where they thought better of it. */
+  /** Opens a folder picker. Null if cancelled. */
   'folders.choose': { input: z.undefined(), output: z.object({ path: z.string().nullable() }) },
   /**
-   * Have the person choose a backup, and read it to its end: the moment that it brings back. Errors: `phrase-invalid`,
-   * `phrase-mismatch`, `backup-…`; `cancelled` where the person thought better of it.
+   * Verifies a backup that the user picks and returns its creation time. Errors: `phrase-invalid`, `phrase-mismatch`,
+   * `backup-…`, `cancelled`.
    */
   'backups.check': {
     input: z.strictObject({ phrase: z.string().min(1).max(1000) }),
@@ -80,47 +80,47 @@ export const shellMethods = {
   ...captureMethods,
   ...keysMethods,
   ...computerMethods,
-  /** How the app stands with its updates; `updates` events tell of every change. */
+  /** The updater's state. Changes arrive as `updates` events. */
   'updates.state': { input: z.undefined(), output: updatesState },
-  /** Looks for an update now. */
+  /** Checks for updates now. */
   'updates.look': { input: z.undefined(), output: z.undefined() },
   'updates.choose': { input: updatesChoice, output: updatesState },
   /** Restarts into an update that is ready. */
   'updates.restart': { input: z.undefined(), output: z.undefined() },
-  /** Have the person choose a file, and write what the page prints now into it as a PDF; `name` is offered without an ending. */
+  /** Saves the current page as a PDF. `name` is the suggested file name, without extension. */
   'page.pdf': { input: z.strictObject({ name: z.string().max(500) }), output: z.object({ saved: z.boolean() }) },
-  /** Whether the system's notifications and the badge are used, and whether they name files, devices and nodes. */
+  /** Whether notifications and the badge are shown, and whether they include file, device and node names. */
   'notifications.get': { input: z.undefined(), output: noticeSettings },
   'notifications.set': { input: noticeSettings, output: z.undefined() },
   'spelling.get': { input: z.undefined(), output: spelling },
-  /** Checks in these languages, and loads their words from outside where they are not here. */
+  /** Sets spell-check languages and downloads missing dictionaries. */
   'spelling.set': { input: spelling.pick({ languages: true }), output: spelling },
 } satisfies Record<ShellMethodName, { input: z.ZodType; output: z.ZodType }>
 
 export type ShellInput<N extends ShellMethodName> = z.output<(typeof shellMethods)[N]['input']>
 export type ShellOutput<N extends ShellMethodName> = z.output<(typeof shellMethods)[N]['output']>
 
-/** How a call ends: with its value, or with an error of the catalogue. */
+/** A call's result or error. */
 export const shellAnswer = z.union([
   z.object({ value: z.unknown() }),
   z.object({ error: z.object({ code: z.string(), text: z.string() }) }),
 ])
 export type ShellAnswer = z.output<typeof shellAnswer>
 
-/** What the app tells a window's page unasked. */
+/** Events from the main process to the renderer. */
 export const shellEvent = z.discriminatedUnion('type', [
-  /** Go to a screen: path, query and fragment of an address of the page. */
+  /** Navigate to a route (path, query and fragment). */
   z.object({ type: z.literal('go'), path: z.string().max(2000).startsWith('/') }),
-  /** Do what was chosen from a menu; see `contract/commands.ts`. */
+  /** Run a menu command; see `contract/commands.ts`. */
   z.object({ type: z.literal('command'), id: pageCommand }),
-  /** Begin to pair with another node: its address, and the code where one is known. */
+  /** Start pairing with a node, given its address and optional code. */
   z.object({ type: z.literal('pair'), node: z.string().max(2000), code: z.string().max(40) }),
-  /** Look for words in the library. */
+  /** Search the library. */
   z.object({ type: z.literal('search'), words: z.string().max(1000) }),
-  /** All preferences, as they are kept from now on. */
+  /** All preferences, after a change. */
   z.object({ type: z.literal('preferences'), text: preferencesText }),
   keysEvent,
-  /** The node stands otherwise than before. */
+  /** The node's state changed. */
   computerEvent,
   z.object({ type: z.literal('updates'), state: updatesState }),
 ])

@@ -1,21 +1,24 @@
-/** A text of a person's own as the library keeps it: a conversation of one message by them, that no import brought. Pure. */
+/** A snippet is user-written text, stored as a conversation with one message. */
 import type { snippets } from './api/snippets.ts'
 import type { PartOf } from './events.ts'
 import { fromBase32 } from './ids.ts'
 import type { Input } from './method.ts'
 
-/** What the id of a conversation is the SHA-256 of: its first 16 bytes. The owner is in it, so that equal ones of two people share nothing. */
+/**
+ * A conversation id is the first 16 bytes of this string's SHA-256. Including the owner keeps different users' ids
+ * unrelated.
+ */
 export const conversationSeed = (owner: string, source: string, key: string): string =>
   `vivim/v1/conversation\0${owner}\0${source}\0${key}`
-/** The same of a message inside its conversation: 8 bytes. */
+/** A message id is the first 8 bytes of this string's SHA-256. */
 export const messageSeed = (id: string): string => `vivim/v1/message\0${id}`
 
-/** A snippet's conversation has this source, its own 26 characters behind this beginning as its key, and a message of this id. */
+/** A snippet's source, key prefix and message id. */
 export const snippet = { source: 'vivim', beginning: 'snippet-', message: 'text' } as const
 
 /**
- * What an event says of a snippet. `conversation`: its id, which follows from `key`, 26 characters of its writer's choice;
- * `time` in milliseconds.
+ * Builds a snippet's event payload. `key` is 26 caller-chosen characters, `conversation` the id derived from it, and `time`
+ * epoch milliseconds.
  */
 export function snippetPart(
   conversation: Uint8Array,

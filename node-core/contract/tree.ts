@@ -1,23 +1,20 @@
-/** Rules about the tree of a conversation's messages that importing, reading and showing must agree on. Pure. */
+/** Message tree rules shared by the importer, the library and the UI. */
 
 export interface TreeNode {
   readonly id: string
-  /** Null, or the id of a node that is not there: a root. */
+  /** Null or an unknown id makes this node a root. */
   readonly parent: string | null
   /** Milliseconds since 1970. */
   readonly time?: number | undefined
 }
 
-/**
- * The leaf at which a conversation is shown: `current` where it is there, else the newest message without an
- * answer (of equal times the later in order). Undefined for an empty conversation.
- */
+/** The end of the active path: `current` if it exists, otherwise the newest leaf. Undefined for an empty conversation. */
 export function activeLeaf<T extends TreeNode>(nodes: readonly T[], current?: string | null): T | undefined {
   const chosen = current ? nodes.find((node) => node.id === current) : undefined
   return chosen ?? newestLeaf(nodes)
 }
 
-/** From the root to `leaf`. A cycle, which no export may have, ends the path. */
+/** The path from the root to `leaf`. Stops at a cycle. */
 export function pathTo<T extends TreeNode>(byId: ReadonlyMap<string, T>, leaf: T | undefined): T[] {
   const path: T[] = []
   const seen = new Set<string>()
@@ -31,7 +28,7 @@ export function pathTo<T extends TreeNode>(byId: ReadonlyMap<string, T>, leaf: T
 /** Nodes by id. */
 export const byIdOf = <T extends TreeNode>(nodes: readonly T[]): Map<string, T> => new Map(nodes.map((node) => [node.id, node]))
 
-/** Children by parent (null: the roots), in the order of time, of equal times in the order given. */
+/** Children by parent id (null for roots), stably sorted by time. */
 export function childrenOf<T extends TreeNode>(nodes: readonly T[]): Map<string | null, T[]> {
   const ids = new Set(nodes.map((node) => node.id))
   const children = new Map<string | null, T[]>()
@@ -46,8 +43,8 @@ export function childrenOf<T extends TreeNode>(nodes: readonly T[]): Map<string 
 }
 
 /**
- * The newest leaf below `from` (or of all): where reading goes on when a branch is chosen. A message without a time
- * is as old as the nearest one above it that has one; of equally new ones the last in order counts.
+ * The newest leaf under `from`, or overall. A message without a time inherits its nearest ancestor's. The last one wins
+ * ties.
  */
 export function newestLeaf<T extends TreeNode>(nodes: readonly T[], from?: T): T | undefined {
   const byId = byIdOf(nodes)

@@ -1,4 +1,4 @@
-/** A person's own version of a unit's text, out of the notes that stand in its place. Pure. */
+/** Resolves the user's edited version of a unit. */
 import { carried } from '../text/carry.ts'
 
 interface Edit {
@@ -8,8 +8,8 @@ interface Edit {
 }
 
 /**
- * What the person made of a text: of the text as it is now, else carried over from what it was before; undefined for
- * nothing. `edits`: the notes with `edits` on that unit, in any order.
+ * Returns the edit of the current text, or else the newest edit rebased onto it. Undefined if nothing differs. `edits` are
+ * the unit's edit notes, in any order.
  */
 export function versionOf<Note extends Edit>(text: string, edits: readonly Note[]): { note: Note; text: string } | undefined {
   const newest = [...edits].sort((a, b) => b.updated - a.updated)
@@ -19,6 +19,6 @@ export function versionOf<Note extends Edit>(text: string, edits: readonly Note[
   return shown === text ? undefined : { note, text: shown }
 }
 
-/** A version with the blank lines that part the original from what follows. */
+/** Gives an edited version the original's trailing whitespace. */
 export const inPlaceOf = (original: string, version: string): string =>
   version.trimEnd() + original.slice(original.trimEnd().length)

@@ -1,34 +1,34 @@
-/** How the app stands with its updates, as the page shows it. */
+/** Updater state shown in the UI. */
 import { z } from 'zod'
 
 export const updateChannels = ['stable', 'beta'] as const
 export type UpdateChannel = (typeof updateChannels)[number]
 
-/** Who brings this installation up to date; where it is not the app itself, why not. */
+/** How this installation is updated. */
 export const updatedBy = z.enum([
   'app',
-  /** The system's packages or a shop. */
+  /** By a package manager or app store. */
   'system',
-  /** A portable program: whoever put it there. */
+  /** Manually, for a portable build. */
   'portable',
-  /** It was packed without a place to look and a key to believe. */
+  /** Never: built without an update feed and signing key. */
   'keyless',
   /** It runs from a repository. */
   'source',
 ])
 export type UpdatedBy = z.output<typeof updatedBy>
 
-/** Why an update did not come about: no answer, not signed for this app, other bytes than were signed, or the system refused. */
+/** Why an update failed: no response, invalid signature, checksum mismatch or installation denied. */
 export const updateFailure = z.enum(['unreachable', 'untrusted', 'damaged', 'refused'])
 export type UpdateFailure = z.output<typeof updateFailure>
 
 const version = z.string().max(64)
-/** What is new in a version, as Markdown. */
+/** Release notes in Markdown. */
 const notes = z.string().max(20_000)
 const phase = z.discriminatedUnion('is', [
   z.strictObject({ is: z.literal('idle') }),
   z.strictObject({ is: z.literal('looking') }),
-  /** `share`: 0 to 1 of it is here. */
+  /** `share` is download progress from 0 to 1. */
   z.strictObject({ is: z.literal('loading'), version, share: z.number().min(0).max(1) }),
   /** Installed when the app quits. */
   z.strictObject({ is: z.literal('ready'), version, notes }),
@@ -39,17 +39,17 @@ export const updatesState = z.strictObject({
   by: updatedBy,
   /** The version that runs. */
   version,
-  /** What is new in it, where it came as an update. */
+  /** Its release notes, if it was installed as an update. */
   notes: notes.exactOptional(),
   on: z.boolean(),
   channel: z.enum(updateChannels),
-  /** Milliseconds since 1970 of the last look; null before the first. */
+  /** The last check in epoch milliseconds; null if never checked. */
   looked: z.number().nullable(),
   phase,
 })
 export type UpdatesState = z.output<typeof updatesState>
 
-/** What a person decides about updates; what is left out stays. */
+/** Update preferences. Omitted fields are unchanged. */
 export const updatesChoice = z.strictObject({
   on: z.boolean().exactOptional(),
   channel: z.enum(updateChannels).exactOptional(),

@@ -31,7 +31,7 @@ export function didOf(key: Uint8Array | KeyObject): Did {
   return `did:key:z${base58.encode(Buffer.concat([multicodec, bytes]))}` as Did
 }
 
-/** The 32-byte public key in a DID. Error: `bad-request` where it holds none, or one that proves nothing. */
+/** The 32-byte public key in a DID. Error: `bad-request` if it is malformed or weak. */
 export function publicKeyOf(did: Did): Uint8Array {
   const bytes = bytesIn(did)
   if (!bytes) throw new VivimError('bad-request', 'That is not the did:key of a usable Ed25519 key.')
@@ -41,13 +41,13 @@ export function publicKeyOf(did: Did): Uint8Array {
 /** The 64-byte signature. 40 µs. */
 export const sign = (bytes: Uint8Array, key: KeyObject): Uint8Array<ArrayBuffer> => Uint8Array.from(signWith(null, bytes, key))
 
-/** True where the signature is the signer's over exactly these bytes; false also for a DID that holds no usable key. 110 µs. */
+/** Verifies a signature (110 µs). Returns false if the DID has no usable key. */
 export function verify(bytes: Uint8Array, signature: Uint8Array, signer: Did): boolean {
   const key = verifyingKey(signer)
   return key !== undefined && signature.length === 64 && verifyWith(null, bytes, key, signature)
 }
 
-/** As {@link verify}, by the threads that the runtime keeps for such work. */
+/** Like {@link verify}, on the thread pool. */
 export function verifyAside(bytes: Uint8Array, signature: Uint8Array, signer: Did): Promise<boolean> {
   const key = verifyingKey(signer)
   if (key === undefined || signature.length !== 64) return Promise.resolve(false)
@@ -59,7 +59,7 @@ export function verifyAside(bytes: Uint8Array, signature: Uint8Array, signer: Di
   })
 }
 
-/** Parsing a key costs a third of verifying with it, and a log has few signers: the last ones stay at hand. */
+/** Caches parsed keys: parsing costs a third of a verification, and a log has few signers. */
 const known = new Map<Did, KeyObject>()
 const KNOWN = 1024
 

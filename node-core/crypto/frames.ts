@@ -1,20 +1,18 @@
 /**
- * Large things sealed as a stream of frames that can be read from any position: blobs, staged exports, backups.
- *
- * File: header, then frames of 64 KiB plaintext each (the last shorter), each with its 16-byte tag.
- * Header, 28 bytes: `VIVF`, version 1, log2 of the frame's size, two zeros, key number (4, BE), file id (16 random).
- * Every file has its own AES-256-GCM key: HKDF-SHA256(data key, salt = file id, info = `vivim/v1/frames`); a frame's nonce
- * is its number with a flag on the last. Associated data: the header, and for the last frame also the place.
- *
- * Invariant: a changed bit, a missing, added, moved or foreign frame, a cut or lengthened file, and a file put
- * in another's place fail with `seal-broken`; the length and the place are proved when a file is opened.
+ * Seekable streaming encryption for blobs, staged exports and backups.
+ * File: a header, then frames of 64 KiB plaintext (the last may be shorter), each with a 16-byte tag.
+ * Header (28 bytes): `VIVF`, version 1, log2 of the frame size, two zeros, key number (4, BE), random file id (16).
+ * AES-256-GCM key: HKDF-SHA256(data key, salt = file id, info = `vivim/v1/frames`).
+ * Nonce: the frame number and a last-frame flag. Associated data: the header, plus `place` for the last frame.
+ * Invariant: modified, missing, added or reordered frames and truncated, extended or swapped files fail with `seal-broken`.
+ * Length and `place` are verified on open.
  */
 import { createCipheriv, createDecipheriv, createSecretKey, hkdfSync, type KeyObject } from 'node:crypto'
 import { VivimError } from '../contract/errors.ts'
 import type { RandomBytes } from '../ports/clock.ts'
 import type { SealerKeys } from './seal.ts'
 
-/** Bytes that can be read from any position; `read` answers fewer only at the end. */
+/** A seekable byte source. `read` returns fewer bytes only at the end. */
 export interface RandomAccess {
   readonly size: number
   read(position: number, length: number): Promise<Uint8Array>
@@ -33,11 +31,11 @@ const AHEAD = 4
 export interface FrameSealing {
   readonly keys: SealerKeys
   readonly random: RandomBytes
-  /** Names where the file stands; asked for when the last frame is sealed, so that it may depend on the bytes. */
+  /** The file's location, used as associated data. Evaluated at the last frame, so it may depend on the content. */
   readonly place: () => string
 }
 
-/** The sealed file of `source`, piece by piece. */
+/** Encrypts `source` as a stream. */
 export async function* sealFrames(
   source: AsyncIterable<Uint8Array>,
   { keys, random, place }: FrameSealing,
@@ -53,7 +51,7 @@ export async function* sealFrames(
   let number = 0
   for await (const piece of source) {
     for (let taken = 0; taken < piece.length; ) {
-      // A full frame waits until more comes: only then is it known not to be the last.
+      // Hold a full frame until more data shows that it is not the last.
       if (filled === FRAME) {
         yield sealFrame(key, header, number++, frame)
         filled = 0
@@ -67,10 +65,10 @@ export async function* sealFrames(
   yield sealFrame(key, header, number, frame.subarray(0, filled), place())
 }
 
-/** Bytes of the sealed file of `size` bytes. */
+/** The encrypted size of `size` plaintext bytes. */
 export const sealedSize = (size: number): number => HEADER + size + TAG * frameCount(size)
 
-/** A sealed file, open for reading: itself random access to the plaintext. Closing it closes what is beneath. */
+/** Random access to an encrypted file's plaintext. Closing it closes the underlying source. */
 export class FrameReader implements RandomAccess {
   /** Bytes of plaintext. */
   readonly size: number
@@ -79,10 +77,10 @@ export class FrameReader implements RandomAccess {
   readonly #header: Uint8Array
   readonly #place: string
   readonly #count: number
-  /** The frame opened last: readers of archives ask for the same one again and again. */
+  /** Caches the last decrypted frame, which archive readers request repeatedly. */
   #recent: { number: number; bytes: Uint8Array } | undefined
 
-  /** Opens and checks header, length, last frame and place; on failure `access` is left to its owner. Error: `seal-broken`. */
+  /** Verifies the header, length, last frame and `place`. On failure the caller must close `access`. Error: `seal-broken`. */
   static async open(access: RandomAccess, keys: SealerKeys, place: string): Promise<FrameReader> {
     const header = await access.read(0, HEADER)
     if (header.length !== HEADER || !magic.equals(header.subarray(0, magic.length)))
@@ -118,7 +116,7 @@ export class FrameReader implements RandomAccess {
     return out
   }
 
-  /** The bytes from `start` up to but without `end`. Errors: `range-not-satisfiable`, `seal-broken`, `cancelled`. */
+  /** Streams the range [start, end). Errors: `range-not-satisfiable`, `seal-broken`, `cancelled`. */
   async *stream(start = 0, end = this.size, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
     if (!(start >= 0 && start <= end && end <= this.size)) throw new VivimError('range-not-satisfiable')
     let number = Math.floor(start / FRAME)

@@ -1,4 +1,4 @@
-/** Signing and checking what a root, or a device with `grant`, says of a device. */
+/** Signs and verifies device grants and root successions. */
 import type { KeyObject } from 'node:crypto'
 import { encode } from '@ipld/dag-cbor'
 import type { Grant, Succession } from '../contract/events.ts'
@@ -7,8 +7,8 @@ import { didOf } from './ed25519.ts'
 import { signFor, verifyFor } from './signing.ts'
 
 /**
- * A grant's times where it holds from its first moment on: the clock that would say when that is may be ahead, and shut its device
- * out once it is right.
+ * Times for a grant that is valid immediately. `notBefore` is 0, because a clock that is ahead would lock the device out
+ * once corrected.
  */
 export const atOnce = (now: number): Pick<Grant, 'notBefore' | 'given'> => ({ notBefore: 0, given: now })
 
@@ -18,7 +18,7 @@ export const signGrant = (grant: Omit<Grant, 'sig'>, issuer: KeyObject): Grant =
   sig: signFor('grant', encode(grant), issuer),
 })
 
-/** True where the signature is the issuer's. Whether the issuer may grant is the log's to decide. */
+/** Verifies the issuer's signature. The log checks whether the issuer may grant. */
 export function verifyGrant({ sig, ...grant }: Grant): boolean {
   return didPattern.test(grant.issuer) && verifyFor('grant', encode(grant), sig, grant.issuer as Did)
 }
@@ -29,6 +29,6 @@ export const signSuccession = (succession: Omit<Succession, 'sig'>, successor: K
   sig: signFor('succession', encode(succession), successor),
 })
 
-/** True where the signature is the named successor's. Whether the root had committed to it is the log's to decide. */
+/** Verifies the successor's signature. The log checks whether the root committed to that key. */
 export const verifySuccession = ({ sig, ...succession }: Succession): boolean =>
   verifyFor('succession', encode(succession), sig, didOf(succession.successor))

@@ -6,8 +6,8 @@ import { Aes256Gcm, CipherSuite, DhkemX25519HkdfSha256, HkdfSha256 } from '@hpke
 import { VivimError } from '../contract/errors.ts'
 
 /**
- * What is sealed to a public key: `data-key` is an account's data key for its recovery key, `backup` a backup's own key
- * for the recovery key of each account in it.
+ * `data-key` wraps an account's data key for its recovery key. `backup` wraps a backup's key for each account's recovery
+ * key.
  */
 export type HpkePurpose = 'data-key' | 'backup'
 

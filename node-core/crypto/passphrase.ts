@@ -1,13 +1,13 @@
 /**
- * A file that a passphrase opens: Argon2id → AES-256-GCM, as JSON that carries its own parameters.
- * The associated data is the part before `sealed`; the checksum only tells damage from a wrong passphrase.
+ * Passphrase-encrypted JSON files (Argon2id, AES-256-GCM). The KDF parameters are stored in the file and authenticated. The
+ * checksum only distinguishes corruption from a wrong passphrase.
  */
 import crypto, { createHash, createSecretKey, type KeyObject } from 'node:crypto'
 import { z } from 'zod'
 import { VivimError } from '../contract/errors.ts'
 import type { RandomBytes } from '../ports/clock.ts'
 
-/** Cost of Argon2id. Some 0.15 s with {@link defaultCost} on one core. */
+/** Argon2id parameters. {@link defaultCost} takes about 0.15 s on one core. */
 export interface KdfCost {
   /** KiB. */
   readonly memory: number
@@ -20,11 +20,11 @@ export interface Kdf extends KdfCost {
   readonly salt: string
 }
 export const defaultCost: KdfCost = { memory: 65_536, passes: 3, lanes: 1 }
-/** For what was made of 128 random bits or more: nobody guesses it however quick a guess is, and each start is quicker. */
+/** For generated passphrases of at least 128 bits, which need no stretching. Speeds up startup. */
 export const randomCost: KdfCost = { memory: 64, passes: 1, lanes: 1 }
 
 const base64 = z.base64()
-/** Bounds keep a planted file from taking the machine's memory. */
+/** The bounds keep a malicious file from exhausting memory. */
 const schema = z.strictObject({
   version: z.literal(1),
   kdf: z.strictObject({
@@ -37,7 +37,7 @@ const schema = z.strictObject({
   sealed: base64.min(40),
   checksum: z.string(),
 })
-/** A parsed file whose checksum holds. */
+/** A parsed file with a valid checksum. */
 export type SealedFile = z.infer<typeof schema>
 
 /** A passphrase as bytes, the same on every keyboard and system: NFKC, UTF-8, without the line's end. */
@@ -53,7 +53,7 @@ export const newKdf = (random: RandomBytes, cost: KdfCost = defaultCost): Kdf =>
   salt: Buffer.from(random(16)).toString('base64'),
 })
 
-/** The key that a passphrase opens a file with; computed off the main thread. The passphrase's bytes are left as they are. */
+/** Derives the file key off the main thread. Does not zero `passphrase`. */
 export async function passphraseKey(passphrase: Uint8Array, kdf: Kdf): Promise<KeyObject> {
   const raw = await argon2id(passphrase, Buffer.from(kdf.salt, 'base64'), kdf)
   try {
@@ -63,7 +63,7 @@ export async function passphraseKey(passphrase: Uint8Array, kdf: Kdf): Promise<K
   }
 }
 
-/** The file's text. */
+/** Encrypts `plain` and returns the file's JSON text. */
 export function sealFile(plain: Uint8Array, key: KeyObject, kdf: Kdf, random: RandomBytes): string {
   const nonce = random(12)
   const cipher = crypto.createCipheriv('aes-256-gcm', key, nonce).setAAD(aadOf(kdf))
@@ -83,7 +83,7 @@ export function parseSealedFile(text: string): SealedFile {
   return file
 }
 
-/** What was sealed. Error: `keychain-wrong-passphrase`. */
+/** Decrypts the file. Error: `keychain-wrong-passphrase`. */
 export function openFile(file: SealedFile, key: KeyObject): Uint8Array {
   const sealed = Buffer.from(file.sealed, 'base64')
   const end = sealed.length - 16

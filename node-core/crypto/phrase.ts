@@ -1,7 +1,6 @@
 /**
- * The 24-word phrase that everything of an account begins with, and the seeds derived from it (PROTOCOL.md,
- * Identity and keys): phrase → BIP-39 seed (no BIP-39 passphrase) → HKDF-SHA256 (empty salt).
- * The derivation is for ever: `contract/vectors/keys.json` holds what it must give.
+ * The 24-word recovery phrase and its derived seeds (PROTOCOL.md, Identity and keys): phrase → BIP-39 seed (no passphrase) →
+ * HKDF-SHA256 (empty salt). The derivation must never change; `contract/vectors/keys.json` pins it.
  */
 import { hkdfSync } from 'node:crypto'
 import { entropyToMnemonic, mnemonicToSeedSync, validateMnemonic } from '@scure/bip39'
@@ -16,8 +15,8 @@ export type SeedPurpose = 'root' | 'successor' | 'recovery'
 export const newPhrase = (random: RandomBytes): string => entropyToMnemonic(random(32), wordlist)
 
 /**
- * The phrase as {@link newPhrase} writes it, from what a person typed or pasted: any case, any white space, numbered
- * or in several lines. Error: `phrase-invalid`, which never repeats what was typed, except for one unknown word's place.
+ * Normalizes a typed or pasted phrase, ignoring case, whitespace and numbering. Error: `phrase-invalid`, which may give a
+ * word's position but never the words.
  */
 export function parsePhrase(text: string): string {
   const words =

@@ -1,18 +1,16 @@
-/** What rests on disk is sealed by an account's numbered data keys; names that are looked up are keyed hashes. */
+/** Encryption at rest with an account's numbered data keys, and keyed hashes for lookups. */
 import { createCipheriv, createDecipheriv, createHmac, type KeyObject } from 'node:crypto'
 import { VivimError } from '../contract/errors.ts'
 import type { RandomBytes } from '../ports/clock.ts'
 import type { KeyedHash, Sealer } from '../ports/sealer.ts'
 
-/**
- * Data keys by number (0 to 2^32 − 1), 32 bytes each. `current` seals, every one opens. Can be posted to a worker thread as it is.
- */
+/** 32-byte data keys by number (0 to 2^32 − 1). `current` encrypts; all decrypt. Can be posted to a worker thread. */
 export interface SealerKeys {
   readonly current: number
   readonly keys: ReadonlyMap<number, KeyObject>
 }
 
-/** A key that has sealed this often gives way to the next: far below where random nonces begin to collide. */
+/** Keys rotate after this many encryptions, well before random nonces risk colliding. */
 export const SEALS_PER_KEY = 2 ** 30
 
 const NUMBER = 4
@@ -27,7 +25,7 @@ export class AesSealer implements Sealer {
   readonly #nonce: (target: Uint8Array, at: number) => void
   #used = 0
 
-  /** `random` must be strong wherever the result is kept: a nonce that comes twice breaks the key. */
+  /** `random` must be cryptographically strong: a repeated nonce breaks AES-GCM. */
   static from(keys: SealerKeys, random: RandomBytes): AesSealer {
     return new AesSealer(keys, random)
   }
@@ -41,7 +39,7 @@ export class AesSealer implements Sealer {
     this.#nonce = nonces(random)
   }
 
-  /** How often this sealer has sealed with the current key; the owner adds it up and rotates before {@link SEALS_PER_KEY}. */
+  /** Encryptions by this instance. The owner sums these counts and rotates the key before {@link SEALS_PER_KEY}. */
   get used(): number {
     return this.#used
   }
@@ -85,7 +83,7 @@ export const keyedHash =
     return new Uint8Array(digest.subarray(0, 16))
   }
 
-/** Nonces out of a pool: asking for twelve bytes at a time costs more than the sealing of a short row. */
+/** Pools nonces, because requesting twelve random bytes costs more than encrypting a short row. */
 function nonces(random: RandomBytes): (target: Uint8Array, at: number) => void {
   let pool = new Uint8Array(0)
   let next = 0

@@ -1,12 +1,12 @@
 /**
- * Signatures bound to what they are for: each covers `"vivim/v1/<purpose>" 0x00` and then the canonical bytes, so
- * that a signature over one kind of thing is worth nothing as another.
+ * Domain-separated signatures. Each covers `"vivim/v1/<purpose>" 0x00` and the canonical bytes, so it cannot be reused for
+ * another purpose.
  */
 import type { KeyObject } from 'node:crypto'
 import type { Did } from '../contract/ids.ts'
 import { sign, verify, verifyAside } from './ed25519.ts'
 
-/** Every kind of thing that is signed. A new kind gets a new name; a name never changes its meaning. */
+/** Each kind of signed message has its own purpose. A purpose never changes meaning. */
 export const signingPurposes = [
   'event',
   'grant',
@@ -27,7 +27,7 @@ export const signFor = (purpose: SigningPurpose, bytes: Uint8Array, key: KeyObje
 export const verifyFor = (purpose: SigningPurpose, bytes: Uint8Array, signature: Uint8Array, signer: Did): boolean =>
   verify(framed(purpose, bytes), signature, signer)
 
-/** The same off this thread: several are worked out at once. */
+/** Like {@link verifyFor}, on the thread pool. */
 export const verifyAsideFor = (
   purpose: SigningPurpose,
   bytes: Uint8Array,

@@ -1,4 +1,4 @@
-/** A key kept under another key: AES-256-GCM, bound to the place where it is kept. */
+/** Key wrapping with AES-256-GCM. The storage location is the associated data. */
 import { createCipheriv, createDecipheriv, type KeyObject } from 'node:crypto'
 import { VivimError } from '../contract/errors.ts'
 import type { RandomBytes } from '../ports/clock.ts'
@@ -13,7 +13,7 @@ export function wrapKey(kek: KeyObject, place: string, key: Uint8Array, random: 
   return new Uint8Array(Buffer.concat([nonce, cipher.update(key), cipher.final(), cipher.getAuthTag()]))
 }
 
-/** The inverse of {@link wrapKey}. Error: `seal-broken`, for another `kek` or place too. */
+/** The inverse of {@link wrapKey}. Error: `seal-broken`, including for a wrong `kek` or `place`. */
 export function unwrapKey(kek: KeyObject, place: string, wrapped: Uint8Array): Uint8Array {
   if (wrapped.length < NONCE + TAG) throw new VivimError('seal-broken', 'Too short.')
   const end = wrapped.length - TAG

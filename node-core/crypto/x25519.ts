@@ -1,4 +1,4 @@
-/** X25519 keys as raw bytes, both ways. */
+/** X25519 key pairs as raw bytes. */
 import { createPrivateKey, createPublicKey } from 'node:crypto'
 
 /** DER around a 32-byte private key (PKCS #8); a public key's SPKI has a prefix of 12 bytes (RFC 8410). */

@@ -1,6 +1,6 @@
-/** Writing the pieces of an update of a text (Yjs's format, version 1). Pure. */
+/** Encoding primitives for Yjs updates (format version 1). */
 
-/** A number, seven bits in a byte. */
+/** Encodes a variable-length unsigned integer. */
 export function numberBytes(value: number): number[] {
   const bytes: number[] = []
   let rest = value
@@ -8,7 +8,7 @@ export function numberBytes(value: number): number[] {
   return [...bytes, rest]
 }
 
-/** Characters behind the number of their bytes; half a character is none. */
+/** Encodes length-prefixed UTF-8. Lone surrogates become U+FFFD. */
 export function textBytes(text: string): Uint8Array {
   const bytes = new TextEncoder().encode(text)
   return joined([numberBytes(bytes.length), bytes])

@@ -1,10 +1,7 @@
-/** Carrying a person's changes over to a text that changed meanwhile. Pure. */
+/** Three-way merge of a user's edits onto changed text. */
 import { differences, type Edit } from './diff.ts'
 
-/**
- * What a person made of `original`, made of the text that stands in its place now. Where both changed the same words the
- * person's text stands as it is.
- */
+/** Applies the changes from `original` to `edited` onto `now`. On a conflict, returns `edited`. */
 export function carried(original: string, edited: string, now: string): string {
   const [own, others] = [differences(original, edited), differences(original, now)]
   if (own.some((one) => others.some((other) => meets(one, other)))) return edited

@@ -1,6 +1,6 @@
-/** The difference of two texts, word by word, so that what several people changed in one text can be put together. Pure. */
+/** Word-level diff for merging concurrent text edits. */
 
-/** One change: [from, to) goes, and `insert` comes in at `at`, which lies within or beside it. */
+/** Deletes [from, to) and inserts `insert` at `at`, which is inside or adjacent to that range. */
 export interface Edit {
   readonly from: number
   readonly to: number
@@ -8,13 +8,13 @@ export interface Edit {
   readonly insert: string
 }
 
-/** A run of letters and digits, or any other character; every one where words are written without spaces between them. */
+/** A token: a run of letters and digits, or one other character. Scripts without spaces use one token per character. */
 const word =
   /(?:(?![\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}])[\p{L}\p{M}\p{N}_])+|./gsu
-/** Beyond so many changed words all from the first to the last of them counts as one change: looking on takes long. */
+/** Above this many changed words, the whole changed span becomes one edit, to bound the running time. */
 const mostWords = 1000
 
-/** The changes that lead from one text to the other, in their order and apart from each other. None splits a character. */
+/** Ordered, non-overlapping edits from `before` to `after`. Never splits a code point. */
 export function differences(before: string, after: string): Edit[] {
   const [old, fresh] = [before.match(word) ?? [], after.match(word) ?? []]
   const [oldPlaces, freshPlaces] = [placesOf(old), placesOf(fresh)]
@@ -39,8 +39,8 @@ function placesOf(words: readonly string[]): number[] {
 }
 
 /**
- * What is changed of some words. Where a word stays in part, what comes in stands between two of its characters: a word that
- * somebody else puts in front of it or behind it at the same time touches neither.
+ * Trims an edit's common prefix and suffix. Anchors the insertion inside the old word, so that concurrent insertions next to
+ * the word do not interleave with it.
  */
 function narrowed(from: number, gone: string, insert: string): Edit {
   if (gone === '' || insert === '') return { from, to: from + gone.length, at: from, insert }
@@ -60,10 +60,10 @@ function narrowed(from: number, gone: string, insert: string): Edit {
   }
 }
 
-/** [from, to) of the old words and [from, to) of the new that stand in their place. */
+/** A range of old words and the range of new words that replaces it. */
 type Run = [from: number, to: number, freshFrom: number, freshTo: number]
 
-/** The fewest words that have to go and to come (Myers, “An O(ND) Difference Algorithm”). */
+/** The shortest edit script (Myers, “An O(ND) Difference Algorithm”). */
 function changedRuns(old: readonly string[], fresh: readonly string[]): Run[] {
   let start = 0
   while (start < old.length && start < fresh.length && old[start] === fresh[start]) start++
@@ -74,10 +74,10 @@ function changedRuns(old: readonly string[], fresh: readonly string[]): Run[] {
   return steps.map(([from, to, freshFrom, freshTo]) => [from + start, to + start, freshFrom + start, freshTo + start])
 }
 
-/** Undefined where there are too many. */
+/** Returns undefined above {@link mostWords} changes. */
 function stepsBetween(old: readonly string[], fresh: readonly string[]): Run[] | undefined {
   const most = Math.min(old.length + fresh.length, mostWords)
-  // by diagonal (place in the old less that in the new), how far into the old one gets with so many changes
+  // The furthest old index reached on each diagonal (old index minus new index).
   const furthest = new Int32Array(2 * most + 3)
   const middle = most + 1
   const isDown = (reached: Int32Array, diagonal: number, changes: number): boolean =>

@@ -1,12 +1,12 @@
-/** Cutting an update of a text that is too large for one part of an event into several that are not. Pure. */
+/** Splits a large Yjs text update into updates that each fit a chunk. */
 import { joined, numberBytes, textBytes } from './bytes.ts'
 import { type CountLimits, isTextUpdate, readUpdate, type TextStruct, updateLimits } from './update.ts'
 
-/** Characters of one run in a cut update; three bytes each at most. */
+/** Maximum UTF-16 units per run. Each takes at most three bytes. */
 const PIECE = 32_000
-/** Half of what is allowed, as a piece may end one run later than it should. */
+/** Half the limit, because a piece may overshoot by one run. */
 const FULL = updateLimits.bytes / 2
-/** For {@link readUpdate}, where what is read was made here. */
+/** Disables the limits of {@link readUpdate}, for locally created updates. */
 export const anySize: CountLimits = {
   clients: Number.MAX_SAFE_INTEGER,
   structs: Number.MAX_SAFE_INTEGER,
@@ -14,8 +14,8 @@ export const anySize: CountLimits = {
 } as const
 
 /**
- * Updates within the limits that together, merged in any order, say what one says; itself where it is within them.
- * Error: `RangeError` where it is not an update of a text.
+ * Splits an update into pieces within the limits that merge, in any order, to the same result. Throws `RangeError` if it is
+ * not a text update.
  */
 export function cutUpdate(update: Uint8Array): Uint8Array[] {
   if (isTextUpdate(update)) return [update]
@@ -30,7 +30,7 @@ export function cutUpdate(update: Uint8Array): Uint8Array[] {
   }
   for (const { client, structs } of clients)
     for (const struct of structs) {
-      // what a gap stands for is said elsewhere; the next run says where it begins
+      // Gaps are recreated from the next run's clock.
       if (struct.kind === 'skip') continue
       for (const [clock, length, bytes] of runsOf(update, client, struct)) {
         room(bytes.length)
@@ -45,7 +45,7 @@ export function cutUpdate(update: Uint8Array): Uint8Array[] {
   return [...pieces, piece.bytes()]
 }
 
-/** A struct's bytes as they are, or a long text's as several runs, each behind the one before. */
+/** Yields a struct unchanged, or splits long text into consecutive runs. */
 function* runsOf(
   update: Uint8Array,
   client: number,
@@ -74,18 +74,18 @@ function* runsOf(
   }
 }
 
-/** Its characters, by their length in front. */
+/** Decodes a struct's length-prefixed text. */
 function contentOf(update: Uint8Array, { content, to }: TextStruct): string {
   let at = content
   while ((update[at++] ?? 0) >= 128);
   return new TextDecoder('utf-8', { ignoreBOM: true }).decode(update.subarray(at, to))
 }
-/** The bytes that name its neighbour to the right; none where it has none. */
+/** A struct's encoded right origin; empty if it has none. */
 function rightOriginOf(update: Uint8Array, { from, content }: TextStruct): Uint8Array {
   const info = update[from] ?? 0
   if ((info & 0x40) === 0) return new Uint8Array(0)
   let at = from + 1
-  // the neighbour to the left is two numbers in front of it
+  // Skip the left origin's two varints.
   if (info & 0x80) for (let numbers = 0; numbers < 2; numbers++) while ((update[at++] ?? 0) >= 128);
   return update.subarray(at, content)
 }
@@ -103,7 +103,7 @@ interface Deletions {
   bytes: number[]
 }
 
-/** An update that grows. */
+/** Builds one output update. */
 class Piece {
   readonly #runs: Runs[] = []
   readonly #deletions: Deletions[] = []
@@ -113,7 +113,7 @@ class Piece {
     const blocks = Math.max(this.#runs.length, this.#deletions.length)
     return this.#size + bytes <= FULL && blocks < updateLimits.clients && this.#count < updateLimits.deletions
   }
-  /** Clients come the highest first, of each the runs in their order. */
+  /** Add clients in descending order, and each client's runs in clock order. */
   addRun(client: number, clock: number, length: number, bytes: Uint8Array): void {
     if (this.#runs.at(-1)?.client !== client) this.#runs.push({ client, clock, end: clock, count: 0, bytes: [] })
     const last = this.#runs.at(-1) as Runs

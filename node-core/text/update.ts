@@ -1,31 +1,29 @@
 /**
- * Updates of a shared text: the part of Yjs's update format (version 1) that a plain text needs, and nothing else of it.
- * Read here before Yjs sees a byte that somebody else sent, so that reading takes time and memory in proportion to the
- * bytes, and nothing that follows can throw. Pure; runs in browsers too.
+ * Validates the plain-text subset of Yjs updates (format version 1) before Yjs sees untrusted bytes. This keeps time and
+ * memory linear in the input and ensures that applying it cannot throw. Also runs in browsers.
  */
 
-/** What one update may hold at most; `cutUpdate` cuts one that holds more. */
+/** Limits per update. `cutUpdate` splits larger ones. */
 export const updateLimits = { bytes: 224 * 1024, clients: 500, structs: 40_000, deletions: 40_000 } as const
-/** How much an update may hold. */
 export interface CountLimits {
   readonly clients: number
   readonly structs: number
   readonly deletions: number
 }
-/** The name of the one text that a document has. */
+/** The name of a document's only Y.Text. */
 export const textName = 'note'
 
-/** A client's run of characters in an update, or of places that it leaves open. */
+/** A run of characters from one client, or a gap. */
 export interface TextStruct {
   readonly clock: number
   /** UTF-16 code units. */
   readonly length: number
-  /** `text` says characters, `gone` that they were deleted, `skip` nothing. */
+  /** `text`: inserted characters. `gone`: deleted characters. `skip`: a gap. */
   readonly kind: 'text' | 'gone' | 'skip'
-  /** Its bytes within the update. */
+  /** The struct's byte range in the update. */
   readonly from: number
   readonly to: number
-  /** Of a `text`: where the bytes of its characters begin. */
+  /** For `text`: the byte offset of its content. */
   readonly content: number
 }
 export interface TextUpdate {
@@ -45,7 +43,7 @@ const TEXT = 4
 const SKIP = 10
 const ROOT = 1
 
-/** Whether bytes are an update of a text, within the limits. */
+/** Whether `bytes` is a valid text update within the limits. */
 export function isTextUpdate(bytes: unknown): bytes is Uint8Array {
   if (!(bytes instanceof Uint8Array) || bytes.length > updateLimits.bytes) return false
   try {
@@ -56,7 +54,7 @@ export function isTextUpdate(bytes: unknown): bytes is Uint8Array {
   }
 }
 
-/** Parses an update whatever its size. Error: `RangeError` where it is none, or holds what no text holds. */
+/** Parses an update of any byte length. Throws `RangeError` if it is malformed or has non-text content. */
 export function readUpdate(bytes: Uint8Array, limits: CountLimits = updateLimits): TextUpdate {
   const reader = new Reader(bytes)
   let structs = 0
@@ -79,7 +77,7 @@ export function readUpdate(bytes: Uint8Array, limits: CountLimits = updateLimits
   return { clients, deletions }
 }
 
-/** Blocks of clients, the highest first, as every writer of the format orders them. */
+/** Reads per-client blocks, which must be in descending client order. */
 function blocks<T extends { client: number }>(reader: Reader, most: number, read: () => T): T[] {
   const count = reader.number(most)
   const found: T[] = []
@@ -110,7 +108,7 @@ function structAt(reader: Reader, client: number, clock: number): Pick<TextStruc
   if (info === SKIP) return { kind: 'skip', length: reader.number(MOST_CLOCK), content: 0 }
   if (info & HAS_ORIGIN) reader.neighbour(client, clock)
   if (info & HAS_RIGHT_ORIGIN) reader.neighbour(client, clock)
-  // only one that has no neighbour names what it is in
+  // Only an item without origins encodes its parent.
   if ((info & (HAS_ORIGIN | HAS_RIGHT_ORIGIN)) === 0 && (reader.number(ROOT) !== ROOT || reader.text() !== textName)) fault()
   switch (info & ~(HAS_ORIGIN | HAS_RIGHT_ORIGIN)) {
     case GONE:
@@ -150,7 +148,7 @@ class Reader {
   byte(): number {
     return this.#bytes[this.at++] ?? fault()
   }
-  /** A number of the format, in the one way to write it. */
+  /** Reads a minimally encoded varint. */
   number(most: number): number {
     let value = 0
     for (let factor = 1; ; factor *= 128) {
@@ -163,7 +161,7 @@ class Reader {
       }
     }
   }
-  /** The place of a neighbour; one of the same client was there before. */
+  /** Reads an origin id. An origin from the same client must have an earlier clock. */
   neighbour(client: number, clock: number): void {
     const other = this.number(MOST_CLIENT)
     const place = this.number(MOST_CLOCK)
@@ -174,7 +172,7 @@ class Reader {
     const from = this.at
     this.at += length
     if (this.at > this.#bytes.length) fault()
-    // throws where it is not UTF-8
+    // Throws on invalid UTF-8.
     return this.#decoder.decode(this.#bytes.subarray(from, this.at))
   }
 }

@@ -1,4 +1,4 @@
-/** The node's state, the accounts that it hosts, and what of the keys a person handles. */
+/** Node status, accounts and key management. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
 import { bytes, count, did, label, nothing, time } from './fields.ts'
@@ -36,9 +36,13 @@ const account = z
   .meta({ id: 'Account' })
 
 /**
- * phrase-unconfirmed: the 24 words were not asked back yet · keys-missing: an account of this node stays closed · device-revoked:
- * what is written here counts nowhere · device-forked: nothing can be written here until its device has a new key ·
- * clock-differs: another device of the account has another time · clock-was-ahead: what was written last is dated in the future. */
+ * - phrase-unconfirmed: the recovery phrase has not been confirmed.
+ * - keys-missing: an account on this node cannot be opened.
+ * - device-revoked: changes made here are void.
+ * - device-forked: writes are blocked until this device has a new key.
+ * - clock-differs: another device's clock disagrees.
+ * - clock-was-ahead: the latest events are dated in the future.
+ */
 export const warningCodes = [
   'phrase-unconfirmed',
   'keys-missing',

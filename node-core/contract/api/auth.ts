@@ -1,7 +1,7 @@
 /**
- * Signing in (PROTOCOL.md). A device proves the key of its grant: challenge, signature, session, and then refresh tokens
- * that each work once. A browser without a grant exchanges a one-time link's secret for a session, and renews its access
- * token by proof of the session's key, which never leaves it: these are other methods, as what is signed is another thing.
+ * Authentication (PROTOCOL.md). A device signs a challenge to get a session, then uses single-use refresh tokens. An
+ * unpaired browser exchanges a one-time link for a session and renews it with a non-exportable session key. The two flows
+ * sign different messages, so they use separate methods.
  */
 import { z } from 'zod'
 import { capabilities, defineMethods } from '../method.ts'
@@ -44,7 +44,7 @@ const signature = z
   .string()
   .regex(/^[A-Za-z0-9_-]{86}$/)
   .describe('64 bytes in base64url.')
-/** A node that holds an account is a device of it, and shows which: who gives it anything wants to know that it was not revoked. */
+/** The node proves which device of the account it is, so that clients can check for revocation before sending data. */
 const host = z
   .object({ device: did, signature })
   .describe(

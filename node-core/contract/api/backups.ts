@@ -1,10 +1,10 @@
-/** Sealed copies of the whole store: by hand, and by the node itself. */
+/** Manual and scheduled encrypted backups. */
 import { z } from 'zod'
 import { catalogue, type ErrorCode } from '../errors.ts'
 import { defineMethods } from '../method.ts'
 import { bytes, time } from './fields.ts'
 
-/** Hours between two backups, and whole ones that stay. */
+/** Hours between backups, and the number of full backups to keep. */
 export const backupEvery = z.int().min(1).max(720)
 export const backupKeep = z.int().min(1).max(100)
 

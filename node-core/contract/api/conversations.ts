@@ -1,6 +1,6 @@
 /**
- * Conversations, their messages and units. A conversation is a tree of messages; a path through it is what is
- * read. `leaf` chooses the path: through that message and on to its newest leaf; absent, the active path.
+ * Conversations, messages and units. A conversation is a tree of messages, read one path at a time. `leaf` selects the path
+ * through that message to its newest leaf; the default is the active path.
  */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
@@ -150,7 +150,7 @@ export const unit = z
       )
       .optional()
       .describe('What the text refers to. Those of the text as a whole stand at its last unit.'),
-    // The message's own fields stand at its first unit only.
+    // Message-level fields appear only on the first unit.
     first: z.boolean().optional().describe('True at the first unit of a message.'),
     time: time.optional(),
     model: z.string().optional(),
@@ -169,7 +169,7 @@ export const unit = z
   })
   .meta({ id: 'Unit' })
 
-/** Reading one path, forwards by `next` and backwards by `previous`; of several beginnings `cursor` counts first, then `at`. */
+/** Pages through one path with `next` and `previous`. `cursor` takes precedence over `at`, and `at` over `start`. */
 const pathInput = z.strictObject({
   conversation: conversationId,
   leaf: messageId.optional().describe('Any message of the path to read; absent: the active path.'),

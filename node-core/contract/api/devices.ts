@@ -1,11 +1,11 @@
-/** The devices of an account: who may sign its events. */
+/** The devices authorized to sign an account's events. */
 import { z } from 'zod'
 import { capabilities, grantSchema } from '../events.ts'
 import { defineMethods } from '../method.ts'
 import { did, label, nothing, time } from './fields.ts'
 
 const kind = grantSchema.shape.kind
-/** A device as it stands now. */
+/** A device's current state. */
 export const device = z
   .object({
     did,

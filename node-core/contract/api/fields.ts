@@ -20,7 +20,7 @@ import {
 } from '../ids.ts'
 import type { SessionId } from '../method.ts'
 
-/** A string of `pattern` that is a `T` from here on: the one place where a brand is given at a door. */
+/** Validates a string against `pattern` and brands it as `T`. All API input gets its brands here. */
 export const branded = <T extends string>(pattern: RegExp, description: string): z.ZodType<T, T> =>
   z.string().regex(pattern).describe(description) as unknown as z.ZodType<T, T>
 
@@ -34,7 +34,7 @@ export const eventId = branded<EventId>(eventPattern, 'CID of an event.')
 export const blobId = branded<BlobId>(blobPattern, 'A file: CID (raw, sha2-256) of its bytes.')
 export const sessionId = branded<SessionId>(entityPattern, 'A session.')
 export const cursor = branded<Cursor>(/^[A-Za-z0-9_-]{1,1024}$/, 'An opaque position in a listing, as the page before gave it.')
-/** What tags and notes hang on. */
+/** The target of a tag or note. */
 export const targetId: z.ZodType<ConversationId | MessageId | UnitId> = z
   .union([conversationId, messageId, unitId])
   .describe('A conversation, message or unit.')
@@ -44,15 +44,15 @@ export const count = z.int().min(0)
 export const bytes = z.int().min(0).describe('Bytes.')
 export const source = z.enum(sources)
 export const role = z.enum(roles)
-/** A short text that a person gives: a name, a tag. */
+/** Short user-entered text, such as a name or tag. */
 export const label = z.string().trim().min(1).max(200)
 export const title = z.string().trim().min(1).max(1000)
-/** Entries of one page. */
+/** A page size with the given default. */
 export const limitOf = (usual: number) => z.int().min(1).max(200).default(usual).describe('Entries of one page, at most.')
 
 /** One page of a listing; `next` is null on the last. */
 export const pageOf = <T extends z.ZodType>(item: T) => z.object({ items: z.array(item), next: cursor.nullable() })
-/** The answer of a method that has nothing to say. */
+/** An empty response. */
 export const nothing = z.object({})
 
 /** Filters that listing, finding and exporting share. Several values of one filter mean “any of these”. */

@@ -1,12 +1,15 @@
-/** Bringing exports in: upload or local paths, progress, a report that can be trusted, undo. */
+/** Importing exports: uploads, local paths, progress, reports and undo. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
 import { bytes, count, cursor, importId, label, limitOf, pageOf, time } from './fields.ts'
 
 /**
- * receiving: bytes are coming in · waiting: for another import · checking: the file is proved intact before anything
- * is stored · importing · done · failed (nothing of it is kept) · cancelled and interrupted (what is in stays, can be
- * resumed) · undone (hidden; erased after 30 days) · erased.
+ * - receiving: the upload is in progress.
+ * - waiting: queued behind another import.
+ * - checking: the file is validated before anything is stored.
+ * - failed: nothing is kept.
+ * - cancelled, interrupted: partial results are kept and the import can resume.
+ * - undone: hidden, and erased after 30 days.
  */
 export const importStates = [
   'receiving',

@@ -1,4 +1,4 @@
-/** Every method of the interface, by name. */
+/** Every API method, by name. */
 import { accounts } from './account.ts'
 import { auth } from './auth.ts'
 import { backups } from './backups.ts'

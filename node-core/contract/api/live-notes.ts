@@ -1,4 +1,4 @@
-/** A note while several devices of its person have it open: its text is a document that each changes at once. */
+/** Real-time editing of a note across a user's devices. */
 import { z } from 'zod'
 import { updateLimits } from '../../text/update.ts'
 import { defineMethods } from '../method.ts'
@@ -21,10 +21,9 @@ const seen = z.object({ peer, name: z.string().nullable().describe('What its ses
 const event = <Name extends string, Data extends z.ZodType>(name: Name, data: Data) => z.object({ event: z.literal(name), data })
 
 /**
- * What is sent on the channel “note” of a live connection. The node answers `follow` with what “notes.follow” says, each
- * with the `note` that it is of, and other messages, where they have an `id`, with an empty object. Another node of
- * the person follows with the `vector` of what it holds: it puts what it sends into a log itself, and says by `see` and `lose`
- * where those at it are.
+ * Client messages on the `note` channel. `follow` yields the events of `notes.follow`, each tagged with its `note`. Other
+ * messages with an `id` get an empty acknowledgement. A replicating node follows with its state `vector`, logs its own
+ * changes, and relays its clients' carets with `see` and `lose`.
  */
 export const noteMessage = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('follow'), note: noteId, vector: vector.optional() }),
@@ -35,7 +34,7 @@ export const noteMessage = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('lose'), note: noteId, peer }),
 ])
 
-/** The name of no stream: the node refuses what is said in it, and a device without its node answers under it. */
+/** A placeholder peer id, used by offline devices and rejected by the node. */
 export const nobody = 'A'.repeat(22)
 
 export const liveNotes = defineMethods({

@@ -1,4 +1,4 @@
-/** The person's other nodes that this one follows: both hold the same, as far as they reach each other. */
+/** Replication with the user's other nodes. */
 import { z } from 'zod'
 import { entityPattern } from '../ids.ts'
 import { defineMethods } from '../method.ts'
@@ -7,7 +7,7 @@ import { did, nothing, time } from './fields.ts'
 /** SHA-256 of a root certificate, as systems show it. */
 export const authorityFingerprint = z.string().regex(/^(?:[0-9A-Fa-f]{2}:){31}[0-9A-Fa-f]{2}$/)
 
-/** What becomes of changes that were made at a node after its device had been revoked. */
+/** Whether to keep or discard changes made on a node after its device was revoked. */
 export const revokedChanges = z.enum(['bring', 'leave'])
 export type RevokedChanges = z.output<typeof revokedChanges>
 

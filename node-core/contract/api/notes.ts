@@ -1,4 +1,4 @@
-/** A person's own tags and notes, on conversations, messages and units. */
+/** The user's tags and notes on conversations, messages and units. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
 import { cursor, label, limitOf, noteId, nothing, pageOf, targetId, time, unitId } from './fields.ts'

@@ -1,7 +1,6 @@
 /**
- * Pairing: how a browser or another machine becomes a device of the account (PROTOCOL.md, Signing in). Somebody who may let
- * devices in opens a pairing and shows its link or code; the new device claims it, once, with its own keys; the same person
- * compares the device's number on both screens and confirms.
+ * Pairing adds a browser or machine as a device (PROTOCOL.md, Signing in). An admin creates a pairing link or code, and the
+ * new device claims it once with its keys. The admin compares the fingerprint on both screens and confirms.
  */
 import { z } from 'zod'
 import { grantSchema } from '../events.ts'

@@ -1,4 +1,4 @@
-/** What an account says of itself to others. */
+/** Publishing an account's public record. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
 import { label, nothing } from './fields.ts'

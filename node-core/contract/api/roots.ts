@@ -1,4 +1,4 @@
-/** What only the person with the 24 words may do. All of it over the local socket: the words go nowhere else. */
+/** Operations that need the recovery phrase. Local socket only, so that the phrase never crosses the network. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
 import { did, nothing } from './fields.ts'

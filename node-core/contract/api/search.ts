@@ -1,4 +1,4 @@
-/** Finding: words, "phrases", begun words*, -without, with small typos forgiven. */
+/** Search: words, "phrases", prefixes* and -exclusions, with typo tolerance. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
 import {

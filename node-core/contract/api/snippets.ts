@@ -1,4 +1,4 @@
-/** What a person writes or pastes into the library themself. */
+/** Text that the user types or pastes into the library. */
 import { z } from 'zod'
 import { longestTag } from '../content.ts'
 import { entityPattern } from '../ids.ts'
@@ -6,9 +6,8 @@ import { defineMethods } from '../method.ts'
 import { conversationSummary } from './conversations.ts'
 import { title } from './fields.ts'
 
-/** The longest snippet, in UTF-16 code units: it fits into one chunk of an event, in whatever script. */
+/** In UTF-16 code units. Chosen so that a snippet in any script fits in one chunk. */
 export const longestSnippet = 60_000
-/** What one snippet may be tagged with at once. */
 export const mostSnippetTags = 20
 
 export const snippets = defineMethods({

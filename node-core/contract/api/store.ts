@@ -1,4 +1,4 @@
-/** Files, space, taking everything out, and the node's upkeep. */
+/** Files, disk usage, export and maintenance. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
 import { blobId, bytes, conversationFilters, conversationId, count, label } from './fields.ts'

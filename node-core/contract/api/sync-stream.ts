@@ -1,4 +1,4 @@
-/** New events for who reads an event stream and opens no live connection (protocol 4). */
+/** Sync over server-sent events, for clients without a WebSocket. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
 import { syncAnswer, syncScope } from './sync.ts'

@@ -1,4 +1,4 @@
-/** Bringing devices of one owner to the same state (protocol 4): events one way and the other, until both hold the same. */
+/** Sync between an account's devices: both sides exchange events until they converge. */
 import { z } from 'zod'
 import { catalogue, type ErrorCode } from '../errors.ts'
 import { type ChainId, chainPattern } from '../ids.ts'
@@ -46,17 +46,17 @@ const position = z
   .describe('How far a node’s own order was read. Means something to the node that gave it alone.')
 export type SyncPosition = z.output<typeof position>
 
-/** Devices of one account, at most: as many as an event can name as its causes. */
+/** The size limit is an event's maximum number of dependencies, plus its own device. */
 const vectorClock = z
   .record(chain, z.int().min(1))
   .refine((clock) => Object.keys(clock).length <= 1001, 'too many devices')
   .describe('Up to which number events of each device are held, without gaps; where its chain was forked, of each part of it.')
 export type VectorClock = z.output<typeof vectorClock>
 
-/** Changes of one request, at most. */
+/** Maximum changes per request. */
 export const SYNC_CHANGES = 1000
 
-/** Digests in one answer of `sync.parts`, at most. */
+/** Maximum digests per `sync.parts` response. */
 export const SYNC_PARTS = 1000
 
 export const syncScope = z
@@ -76,7 +76,7 @@ const times = {
   now: count.optional().describe('What the clock of who says this shows, in milliseconds since 1970.'),
   newest: count.optional().describe('The time of the newest event that a node holds.'),
 }
-/** By these nodes see whose clock is wrong, or was. */
+/** Lets nodes detect current or past clock skew. */
 export type Times = z.output<z.ZodObject<typeof times>>
 
 const request = z.strictObject({
@@ -130,9 +130,9 @@ const piece = z
   })
   .meta({ id: 'FilePiece' })
 export type FilePiece = z.output<typeof piece>
-/** Bytes of a file in one piece; the last one has fewer. */
+/** Size of a file piece. The last piece may be smaller. */
 export const PIECE_BYTES = 1024 * 1024
-/** Parts and pieces of one message, at most. */
+/** Maximum chunks and file pieces per message. */
 export const FILL_MOST = { parts: 16, blobs: 4 } as const
 
 const given = z.strictObject({

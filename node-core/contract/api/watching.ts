@@ -1,4 +1,4 @@
-/** Folders of the node's machine whose new files are imported by themselves. They belong to the machine: no other device hears of them. */
+/** Folders watched for auto-import. They are local to the machine and are not synced. */
 import { z } from 'zod'
 import { catalogue, type ErrorCode } from '../errors.ts'
 import { defineMethods } from '../method.ts'
