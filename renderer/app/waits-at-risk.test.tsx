@@ -12,7 +12,7 @@ const shown = (waiting: number, persisted: boolean): string =>
   )
 
 it('says that changes which wait may be removed, where the browser did not promise to keep them', () => {
-  expect(shown(2, false)).toContain('2 changes wait. If the browser runs out of room it may remove them')
+  expect(shown(2, false)).toContain('2 changes are unsent and may be lost if the browser runs out of space')
   expect(shown(2, true)).toBe('')
   expect(shown(0, false)).toBe('')
 })

@@ -78,10 +78,10 @@ it('names no command on any screen', async () => {
 
 it('checks everything, makes the library anew, and shows where the data is', async () => {
   await to('/settings/status')
-  await page.getByRole('button', { name: 'Check everything' }).click()
-  await page.getByText('Everything is sound.').waitFor()
-  await page.getByRole('button', { name: 'Make them anew' }).click()
-  await page.getByText('Both are made anew.').waitFor()
+  await page.getByRole('button', { name: 'Verify all data' }).click()
+  await page.getByText('No problems found.').waitFor()
+  await page.getByRole('button', { name: 'Rebuild index' }).click()
+  await page.getByText('Index rebuilt.').waitFor()
   expect(await axeFindings(page)).toEqual([])
   await to('/settings/storage')
   await page.getByRole('button', { name: 'Show the data folder' }).click()
@@ -103,8 +103,8 @@ it('says whether a backup is good that the person chooses', async () => {
   await writeFile(broken, bytes)
 
   await to('/settings/backup')
-  const part = page.getByRole('region', { name: 'See that it is good' })
-  await part.getByRole('button', { name: 'Check a backup' }).click()
+  const part = page.getByRole('region', { name: 'Verification' })
+  await part.getByRole('button', { name: 'Verify a backup' }).click()
   const choose = async (phrase: string, path: string) => {
     await part.getByRole('textbox').fill(phrase)
     await app.drive.answerNextDialog({ canceled: false, filePaths: [path] })
@@ -116,5 +116,5 @@ it('says whether a backup is good that the person chooses', async () => {
   await part.getByRole('alert').getByText('damaged', { exact: false }).first().waitFor()
   expect(await axeFindings(page)).toEqual([])
   await choose(words, good)
-  await part.getByText('It is good: everything as of', { exact: false }).waitFor()
+  await part.getByText('Backup verified: everything as of', { exact: false }).waitFor()
 })

@@ -35,7 +35,7 @@ it('has no shortcut until a person presses one in the settings', async () => {
   await page.keyboard.press('Enter')
   const field = page.getByRole('textbox', { name: 'Shortcut' })
   await field.press(keys)
-  await page.getByText('It works everywhere.').waitFor()
+  await page.getByText('The shortcut works in every app.').waitFor()
   expect(await app.drive.shortcuts()).toEqual([keys])
 })
 

@@ -24,7 +24,7 @@ it('pairs its first phone from the app alone', async (test) => {
   await using phone = await newNetworkPhone(network)
   const page = await app.firstWindow()
   await page.getByRole('button', { name: 'Skip the introduction' }).click()
-  await page.getByRole('button', { name: 'Try it with a sample' }).click()
+  await page.getByRole('button', { name: 'Try sample data' }).click()
   await page.getByText(talk).first().waitFor()
   await go(page, 'Settings')
   await go(page, 'Devices')
@@ -32,10 +32,10 @@ it('pairs its first phone from the app alone', async (test) => {
 
   // No phone could open what it would read here.
   const dialog = page.getByRole('dialog')
-  await dialog.getByText('so a phone does not find it yet').waitFor()
+  await dialog.getByText('so a phone cannot connect yet').waitFor()
   expect(await dialog.getByRole('img').count()).toBe(0)
   await app.drive.answerNextDialog({ response: 1, checkboxChecked: false })
-  await dialog.getByRole('checkbox', { name: 'Let devices in my network reach this computer' }).click()
+  await dialog.getByRole('checkbox', { name: 'Allow devices on my network to connect' }).click()
 
   // The certificate comes first, and nobody has to look for that.
   const camera = await phone.open('about:blank')
@@ -48,12 +48,12 @@ it('pairs its first phone from the app alone', async (test) => {
   const link = await readQr(dialog.getByRole('img', { name: 'QR code of the pairing link' }), await phone.open('about:blank'))
   expect(link).toMatch(`https://${addresses.node}:`)
   const pocket = await phone.open(link)
-  await pocket.getByLabel('What this device is called').fill('Pocket phone')
-  await pocket.getByRole('button', { name: 'Ask to be let in' }).click()
+  await pocket.getByLabel('Device name').fill('Pocket phone')
+  await pocket.getByRole('button', { name: 'Request access' }).click()
   await pocket.getByRole('heading', { name: 'Compare the numbers' }).waitFor()
   await dialog.getByText('Pocket phone').waitFor()
   expect(await dialog.locator('output').textContent()).toBe(await pocket.locator('output').textContent())
-  await dialog.getByRole('button', { name: 'It is the same: let it in' }).click()
+  await dialog.getByRole('button', { name: 'Numbers match: approve' }).click()
   await dialog.getByRole('button', { name: 'Done' }).click()
   await go(page, 'Library')
   await go(page, 'Your notes')

@@ -24,8 +24,8 @@ it('keeps files that are opened with it until a person has unlocked the keys', a
   await using first = await launchApp({ passphrase: null, storage: 'basic_text' })
   const begins = await first.firstWindow()
   await begins.getByLabel('New passphrase').fill(passphrase)
-  await begins.getByLabel('The same again').fill(passphrase)
-  await begins.getByRole('button', { name: 'Begin with this passphrase' }).click()
+  await begins.getByLabel('Confirm passphrase').fill(passphrase)
+  await begins.getByRole('button', { name: 'Use this passphrase' }).click()
   await begins.getByRole('navigation').first().waitFor()
   await first.quit()
 
@@ -41,7 +41,7 @@ it('keeps files that are opened with it until a person has unlocked the keys', a
   await expect.poll(() => app.nodePid()).toBeUndefined()
   const locked = writeExport(first.home, 'claude', { seed: 6, conversations: 2 })
   expect(await app.secondInstance([locked.path])).toBe(0)
-  await page.getByRole('button', { name: 'Start your node again' }).click()
+  await page.getByRole('button', { name: 'Restart your node' }).click()
   await unlock(page)
   await imported(page, /claude-6/)
   // The folder of the data, which stands behind a switch, is no export.

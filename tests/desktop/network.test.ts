@@ -24,7 +24,7 @@ beforeAll(async () => {
 })
 afterAll(() => app?.[Symbol.asyncDispose]())
 
-const name = 'Let devices in my network reach this computer'
+const name = 'Allow devices on my network to connect'
 const agree = { response: 1, checkboxChecked: false }
 const refuse = { response: 0, checkboxChecked: false }
 const questions = async () => (await app.drive.records()).filter(({ what }) => what === 'dialog.showMessageBox').length
@@ -49,7 +49,7 @@ async function rootBeyond(port: number): Promise<string | undefined> {
 it('opens the node to the network by a person’s word alone, says where phones find it, and closes it again', async (test) => {
   await requires(test, 'desktop')
   if (process.platform === 'darwin') leaveOut(test, 'this system has one loopback address only')
-  await page.getByRole('navigation', { name: 'Places' }).getByRole('link', { name: 'Settings' }).click()
+  await page.getByRole('navigation', { name: 'Main navigation' }).getByRole('link', { name: 'Settings' }).click()
   await page.getByRole('link', { name: 'Devices' }).click()
   const node = await app.nodePid()
   await page.getByRole('button', { name: 'Pair a device' }).click()

@@ -46,7 +46,7 @@ afterAll(() => lost?.[Symbol.asyncDispose]())
 
 const heading = (page: Page, name: string) => page.getByRole('heading', { level: 1, name })
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
-const field = (page: Page) => page.getByRole('textbox', { name: 'Your 24 words' })
+const field = (page: Page) => page.getByRole('textbox', { name: 'Your recovery phrase' })
 const chosen = (...filePaths: string[]) => ({ canceled: false, filePaths })
 const ask = (page: Page, path: string, body?: object) =>
   page.evaluate(
@@ -60,7 +60,7 @@ const ask = (page: Page, path: string, body?: object) =>
 const toRestore = async (page: Page) => {
   await page.locator('h1').first().waitFor()
   await page.goto(new URL('/restore', page.url()).href)
-  await heading(page, 'Get everything back').waitFor()
+  await heading(page, 'Restore your data').waitFor()
 }
 const noteIn = async (page: Page): Promise<string[]> => (await ask(page, 'notes')).items.map(({ text }: { text: string }) => text)
 
@@ -68,8 +68,8 @@ it('brings a backup back into a new app, which writes on as a new device', async
   await requires(test, 'desktop')
   await using app = await launchApp()
   const page = await app.firstWindow()
-  await page.getByRole('link', { name: 'Get everything back from another machine' }).click()
-  await heading(page, 'Get everything back').waitFor()
+  await page.getByRole('link', { name: 'Restore an existing account' }).click()
+  await heading(page, 'Restore your data').waitFor()
   expect(await axeFindings(page)).toEqual([])
   expect(await button(page, 'Choose the backup…').isDisabled()).toBe(true)
 
@@ -89,7 +89,7 @@ it('brings a backup back into a new app, which writes on as a new device', async
   await field(page).fill(words)
   await app.drive.answerNextDialog(chosen(lost.folder))
   await button(page, 'Choose a folder of backups…').click()
-  await heading(page, 'Your library is here again').waitFor()
+  await heading(page, 'Library restored').waitFor()
   expect(await axeFindings(page)).toEqual([])
   const aside = (await readdir(app.data)).find((name) => name.startsWith('before-restore-')) ?? ''
   await page.getByText(join(app.data, aside)).waitFor()
@@ -104,7 +104,7 @@ it('brings a backup back into a new app, which writes on as a new device', async
   // The lost machine is the person's own: nobody let it in just now.
   await page.goto(new URL('/settings/devices', page.url()).href)
   await page.getByRole('button', { name: 'Revoke' }).first().waitFor()
-  expect(await page.getByText('was let in as a device').count()).toBe(0)
+  expect(await page.getByText('was added to your account').count()).toBe(0)
   expect(await whereFound(app, [Buffer.from(words)])).toEqual([])
 })
 
@@ -124,13 +124,13 @@ it('asks before it puts a library aside, and leaves it as it is where the backup
   await app.drive.answerNextDialog(chosen(damaged))
   await button(page, 'Choose the backup…').click()
   await expect.poll(() => app.drive.dialogs()).toHaveLength(1)
-  expect((await app.drive.dialogs())[0]?.options).toMatchObject({ buttons: ['Cancel', 'Put it aside and go on'] })
+  expect((await app.drive.dialogs())[0]?.options).toMatchObject({ buttons: ['Cancel', 'Move it and continue'] })
   await app.drive.answerDialog({ response: 1 })
-  await heading(page, 'It did not come back').waitFor()
+  await heading(page, 'Restore failed').waitFor()
   await page.getByText('damaged or incomplete').waitFor()
   expect(await axeFindings(page)).toEqual([])
   await button(page, 'Back to your library').click()
-  await heading(page, 'Get everything back').waitFor()
+  await heading(page, 'Restore your data').waitFor()
   expect(await noteIn(page)).toEqual(['mine'])
   expect((await readdir(app.data)).filter((name) => /arriv|before|settl/.test(name))).toEqual([])
 })
@@ -144,7 +144,7 @@ it('brings a backup back in place of a damaged library, which stays beside it', 
   await using app = await launchApp({ folder: first.folder })
   const page = await app.firstWindow()
   await heading(page, 'Something went wrong').waitFor()
-  await button(page, 'Get everything back').click()
+  await button(page, 'Restore your data').click()
   expect(await axeFindings(page)).toEqual([])
   const slip = words.replace(/^\w+/, 'vivim')
   await field(page).fill(slip)
@@ -155,7 +155,7 @@ it('brings a backup back in place of a damaged library, which stays beside it', 
   await field(page).fill(words)
   await app.drive.answerNextDialog(chosen(backup))
   await button(page, 'Choose the backup…').click()
-  await heading(page, 'Your library is here again').waitFor()
+  await heading(page, 'Library restored').waitFor()
   const aside = (await readdir(app.data)).find((name) => name.startsWith('before-restore-')) ?? ''
   expect(await readFile(join(app.data, aside, 'store.db'), 'utf8')).toBe('no store any more')
   await button(page, 'Open your library').click()
@@ -172,7 +172,7 @@ it('takes what is opened while a library comes back into that one', async (test)
   await field(page).fill(words)
   await app.drive.answerNextDialog(chosen(backup))
   await button(page, 'Choose the backup…').click()
-  await heading(page, 'Your library is coming back').waitFor()
+  await heading(page, 'Restoring your library').waitFor()
   await app.drive.tellApp('open-file', late)
   await button(page, 'Open your library').click()
   await page.getByRole('navigation').first().waitFor()
@@ -186,7 +186,7 @@ async function bringAccountBack(page: Page): Promise<void> {
   await field(page).press('Tab')
   await page.keyboard.press('ArrowDown')
   await page.keyboard.press('Enter')
-  await heading(page, 'Your account is here again').waitFor()
+  await heading(page, 'Account restored').waitFor()
   expect(await axeFindings(page)).toEqual([])
   await button(page, 'Go to your devices').press('Enter')
   await button(page, 'Add a node').waitFor()
@@ -194,9 +194,9 @@ async function bringAccountBack(page: Page): Promise<void> {
   // Once more they would put an empty account in its place.
   await toRestore(page)
   await field(page).fill(words)
-  await page.getByRole('radio', { name: 'Only the words' }).check()
-  await button(page, 'Bring my account back').click()
-  await page.getByText('This account is on this computer already.').waitFor()
+  await page.getByRole('radio', { name: 'Recovery phrase only' }).check()
+  await button(page, 'Restore my account').click()
+  await page.getByText('This account is already on this computer.').waitFor()
 }
 
 it('brings the account back with the words alone, its keys in the keyring', async (test) => {
@@ -223,8 +223,8 @@ it('brings the account back with the words alone, its keys under the passphrase 
   await using app = await launchApp({ passphrase: null, storage: 'basic_text' })
   const page = await app.firstWindow()
   await page.getByLabel('New passphrase').fill(passphrase)
-  await page.getByLabel('The same again').fill(passphrase)
-  await button(page, 'Begin with this passphrase').click()
+  await page.getByLabel('Confirm passphrase').fill(passphrase)
+  await button(page, 'Use this passphrase').click()
   await page.getByRole('navigation').first().waitFor()
   // It is not asked for again when the node starts anew.
   await bringAccountBack(page)
@@ -243,17 +243,17 @@ it('leaves a library that it puts aside open for good, though a passphrase was m
   const options = { passphrase: null, storage: 'basic_text' } as const
   await using app = await launchApp(options)
   const page = await app.firstWindow()
-  await button(page, 'Begin without a question').click()
+  await button(page, 'Use automatic unlock').click()
   await page.getByRole('navigation').first().waitFor()
   await ask(page, 'notes', { text: 'mine' })
   await app.drive.answerNextDialog({ response: 1 })
   await bringAccountBack(page)
   // The made passphrase of the library that came back is removed with this.
   await page.goto(new URL('/settings/keys', page.url()).href)
-  await button(page, 'Change the passphrase').click()
+  await button(page, 'Change passphrase').click()
   await page.getByLabel('New passphrase').fill('long enough for it')
-  await page.getByLabel('The same again').fill('long enough for it')
-  await button(page, 'Change the passphrase').click()
+  await page.getByLabel('Confirm passphrase').fill('long enough for it')
+  await button(page, 'Change passphrase').click()
   await expect.poll(async () => (await readdir(join(app.home, '.config/vivim'))).length).toBe(1)
   await app.quit()
   const aside = (await readdir(app.data)).find((name) => name.startsWith('before-restore-')) ?? ''
@@ -271,8 +271,8 @@ it('says where the library of before is, also where a power cut and a passphrase
   await using app = await launchApp(options)
   const page = await app.firstWindow()
   await page.getByLabel('New passphrase').fill(secret)
-  await page.getByLabel('The same again').fill(secret)
-  await button(page, 'Begin with this passphrase').click()
+  await page.getByLabel('Confirm passphrase').fill(secret)
+  await button(page, 'Use this passphrase').click()
   await page.getByRole('navigation').first().waitFor()
   await app.quit()
   const keychain = await openFileKeychain({ directory: app.data, passphrase: passphraseBytes(secret), random: randomBytes })
@@ -283,7 +283,7 @@ it('says where the library of before is, also where a power cut and a passphrase
     const window = await next.firstWindow()
     await window.getByLabel('Passphrase', { exact: true }).fill(secret)
     await button(window, 'Open your library').click()
-    await heading(window, 'Your library is here again').waitFor()
+    await heading(window, 'Library restored').waitFor()
     const aside = (await readdir(app.data)).find((name) => name.startsWith('before-restore-')) ?? ''
     await window.getByText(join(app.data, aside)).waitFor()
     // Who closes the app over it is told again.

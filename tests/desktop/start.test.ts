@@ -57,7 +57,7 @@ it('goes nowhere else and opens no window', async (test) => {
 
 it('says in the settings where its windows lack a part of their sandbox', async (test) => {
   await requires(test, 'desktop')
-  const notice = (of: Page) => of.getByRole('heading', { name: 'Protection of the windows' })
+  const notice = (of: Page) => of.getByRole('heading', { name: 'Window sandbox' })
   const settings = async (of: Page) => {
     await of.goto(new URL('/settings/computer', of.url()).href)
     await of.getByRole('heading', { name: 'This computer' }).waitFor()

@@ -130,8 +130,8 @@ it('starts the node again where it ended, keeps a report of that without anythin
     if (n < 5) await expect.poll(() => app.nodePid()).toBeDefined()
   }
   await expect.poll(statusLine).toBe('Stopped after several crashes')
-  await page.getByRole('heading', { name: 'Your node keeps failing' }).waitFor()
-  await page.getByText('It ended 5 times within a few minutes').waitFor()
+  await page.getByRole('heading', { name: 'Your node keeps crashing' }).waitFor()
+  await page.getByText('It crashed 5 times within a few minutes').waitFor()
   expect((await tray()).menu?.map(({ id }) => id)).toContain('again')
   await page.getByRole('button', { name: 'Try again' }).click()
   await expect.poll(statusLine).toBe('Running, on this computer only')
@@ -144,21 +144,21 @@ it('is set up on a screen of the settings: its start, its end, and what is kept 
   await page.getByRole('heading', { name: 'This computer' }).waitFor()
   if (process.platform === 'linux') {
     const entry = join(app.home, '.config/autostart/vivim.desktop')
-    await page.getByRole('radio', { name: 'Start VIVIM, without a window' }).check()
+    await page.getByRole('radio', { name: 'Start VIVIM in the background' }).check()
     await expect.poll(() => existsSync(entry)).toBe(true)
     expect(await readFile(entry, 'utf8')).toMatch(/^Exec=".*" "--data=.*" "--hidden"$/m)
-    await page.getByRole('radio', { name: 'Do not start it' }).check()
+    await page.getByRole('radio', { name: 'Do not start automatically' }).check()
     await expect.poll(() => existsSync(entry)).toBe(false)
   }
   const titles = async () => (await entries()).filter(({ id }) => id.startsWith('recent-')).length
   expect(await titles()).toBeGreaterThan(0)
-  await page.getByRole('radio', { name: 'Show no titles' }).check()
+  await page.getByRole('radio', { name: 'Hide titles' }).check()
   await expect.poll(titles).toBe(0)
 
-  expect(await page.getByText('The node ended').count()).toBe(5)
+  expect(await page.getByText('The node crashed').count()).toBe(5)
   expect(await axeFindings(page)).toEqual([])
   await page.getByRole('button', { name: 'Delete all reports' }).click()
-  await page.getByText('There are none.').waitFor()
+  await page.getByText('No crashes recorded.').waitFor()
   expect(await reports()).toEqual([])
 })
 
@@ -207,11 +207,11 @@ it('says once that it goes on in the tray, and nothing to who wants no notificat
   await window.keyboard.press('Control+k')
   await window.getByRole('combobox').fill('Privacy')
   await window.keyboard.press('Enter')
-  const choice = window.getByRole('radio', { name: 'Say that something happened' })
+  const choice = window.getByRole('radio', { name: 'Hide details' })
   // It shows what the app has kept.
   await choice.click()
   await expect.poll(() => choice.isChecked()).toBe(true)
-  for (let time = 0; time < 2; time++) expect((await closeAndOpen()).before).toMatchObject([{ title: 'VIVIM goes on' }])
+  for (let time = 0; time < 2; time++) expect((await closeAndOpen()).before).toMatchObject([{ title: 'VIVIM is still running' }])
 })
 
 it('saves on battery, of which Electron says nothing on Linux', async (test) => {

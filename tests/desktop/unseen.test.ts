@@ -11,8 +11,8 @@ it('says that the library waits for its passphrase, and that another folder is o
   const passphrase = 'the passphrase of a person'
   await using first = await launchApp(options)
   const page = await first.firstWindow()
-  for (const label of ['New passphrase', 'The same again']) await page.getByLabel(label, { exact: true }).fill(passphrase)
-  await page.getByRole('button', { name: 'Begin with this passphrase' }).click()
+  for (const label of ['New passphrase', 'Confirm passphrase']) await page.getByLabel(label, { exact: true }).fill(passphrase)
+  await page.getByRole('button', { name: 'Use this passphrase' }).click()
   await page.getByRole('navigation').first().waitFor()
   expect(await first.quit()).toBe(0)
 
@@ -22,7 +22,7 @@ it('says that the library waits for its passphrase, and that another folder is o
   await app.drive.clickNotification(0)
   const window = await app.firstWindow()
   await window.getByLabel('Passphrase', { exact: true }).fill(passphrase)
-  await window.getByRole('button', { name: 'Open' }).click()
+  await window.getByRole('button', { name: 'Unlock' }).click()
   await window.getByRole('navigation').first().waitFor()
   await expect.poll(() => app.drive.notifications()).toEqual([])
 

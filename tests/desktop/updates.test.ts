@@ -30,7 +30,7 @@ it('does not open what a newer version wrote, says so, and who brings the app up
   })
   const page = await app.firstWindow()
   await page.getByText('A newer version of VIVIM wrote this data. Nothing is lost: update VIVIM.').waitFor()
-  await page.getByRole('region', { name: 'Updates' }).getByText('run from its repository', { exact: false }).waitFor()
+  await page.getByRole('region', { name: 'Updates' }).getByText('running from source', { exact: false }).waitFor()
   expect(await axeFindings(page)).toEqual([])
   await page.getByRole('button', { name: 'Try again' }).click()
   await page.getByRole('region', { name: 'Updates' }).waitFor()

@@ -35,9 +35,9 @@ it('the first run makes a backup by a button', async () => {
   await page.goto(`${node.origin}/welcome`)
   await page.getByRole('button', { name: 'Keep it safe' }).click()
   const download = page.waitForEvent('download')
-  await page.getByRole('button', { name: 'Make a backup' }).click()
+  await page.getByRole('button', { name: 'Create a backup' }).click()
   expect((await download).suggestedFilename()).toMatch(/^vivim-.*\.backup$/)
-  await page.getByText('The file is saved', { exact: false }).waitFor()
+  await page.getByText('File saved', { exact: false }).waitFor()
 })
 
 /** What the node says of itself, with something that happens seldom. */
@@ -53,13 +53,13 @@ it('a damaged store leads to where a backup is brought back', () =>
   withStatus({ integrity: { state: 'damaged', checked: 1, problems: ['page 7'] } }, async () => {
     const notice = page.getByRole('alert').filter({ hasText: 'page 7' })
     expect(await notice.locator('code').count()).toBe(0)
-    await notice.getByRole('link', { name: 'Get everything back' }).click()
+    await notice.getByRole('link', { name: 'Restore your data' }).click()
     await page.getByRole('button', { name: 'Choose the backup' }).waitFor()
   }))
 
 it('what a wrong clock dated is dated anew by a button', () =>
   withStatus({ warnings: [{ code: 'clock-was-ahead', text: '' }] }, async () => {
     const answered = page.waitForResponse('**/api/v1/doctor/redate')
-    await page.getByRole('button', { name: 'date it anew' }).click()
+    await page.getByRole('button', { name: 'fix timestamps' }).click()
     expect(await (await answered).json()).toEqual({ events: 0 })
   }))

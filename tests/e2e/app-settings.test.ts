@@ -42,15 +42,15 @@ describe('in the desktop app', () => {
     within({ 'updates.state': state, 'updates.choose': { ...state, on: true } }, async (inside, app) => {
       const part = inside.getByRole('region', { name: 'Updates' })
       await part.getByText('This is VIVIM 1.4.0.', { exact: false }).waitFor()
-      expect(await part.getByRole('radio', { name: 'Only when I ask' }).isChecked()).toBe(true)
+      expect(await part.getByRole('radio', { name: 'Manually' }).isChecked()).toBe(true)
       // Not `check`: it is the app that says what is chosen, a moment later.
       await part.getByRole('radio', { name: 'Once a day' }).click()
       await expect.poll(() => part.getByRole('radio', { name: 'Once a day' }).isChecked()).toBe(true)
-      await part.getByRole('button', { name: 'Look now' }).click()
+      await part.getByRole('button', { name: 'Check now' }).click()
       await app.tell({ type: 'updates', state: { ...state, phase: { is: 'loading', version: '1.5.0', share: 0.25 } } })
       expect(await part.getByRole('progressbar').getAttribute('value')).toBe('0.25')
       await app.tell({ type: 'updates', state: { ...state, phase: { is: 'failed', why: 'untrusted' } } })
-      await part.getByText('it is not signed by the makers of this app', { exact: false }).waitFor()
+      await part.getByText('it is not signed by the developers of this app', { exact: false }).waitFor()
       const notes = 'A [link](https://example.org/) <img src=x onerror="document.title=1"> <b id="raw">bold</b>'
       await app.tell({ type: 'updates', state: { ...state, phase: { is: 'ready', version: '1.5.0', notes } } })
       await part.getByRole('link', { name: 'link' }).waitFor()

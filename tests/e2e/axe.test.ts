@@ -41,7 +41,7 @@ beforeAll(async () => {
   const page = await (await browser.newContext({ locale: 'en' })).newPage()
   await page.goto(node.link)
   await page.getByRole('button', { name: /Your chats/ }).click()
-  await page.getByRole('button', { name: 'Try it with a sample' }).click()
+  await page.getByRole('button', { name: 'Try sample data' }).click()
   await page.getByText('The sample is in your library.').waitFor()
   const { items } = (await machine.done(['list', '--json'])).json()
   talks = new Map(items.map(({ id, title }: { id: string; title: string }) => [title, id]))

@@ -26,8 +26,8 @@ beforeAll(async () => {
 afterAll(() => here?.[Symbol.asyncDispose]())
 beforeEach((test) => requires(test, 'chromium'))
 
-const stopped = (page: Page) => page.getByRole('heading', { level: 1, name: 'This screen has stopped' })
-const place = (page: Page, name: string) => page.getByRole('navigation', { name: 'Places' }).getByRole('link', { name })
+const stopped = (page: Page) => page.getByRole('heading', { level: 1, name: 'This screen crashed' })
+const place = (page: Page, name: string) => page.getByRole('navigation', { name: 'Main navigation' }).getByRole('link', { name })
 /** What the page loads for a screen throws when it is drawn. */
 const breakScript = (page: Page, name: string) =>
   page.route(new RegExp(`/assets/${name}-[\\w-]+\\.js$`), (route) =>
@@ -43,7 +43,7 @@ describe('a mistake', () => {
     await page.getByRole('heading', { level: 1, name: 'Status' }).waitFor()
     await place(page, 'Help').click()
     await stopped(page).waitFor()
-    await page.getByRole('alert').getByText('Your library is as it was').waitFor()
+    await page.getByRole('alert').getByText('Your library is safe').waitFor()
     expect(await axeFindings(page)).toEqual([])
     await page.getByRole('button', { name: 'Go back' }).click()
     await page.getByRole('heading', { level: 1, name: 'Status' }).waitFor()
@@ -54,7 +54,7 @@ describe('a mistake', () => {
     await page.goBack()
     await stopped(page).waitFor()
     await page.unrouteAll()
-    await page.getByRole('button', { name: 'Load the page again' }).click()
+    await page.getByRole('button', { name: 'Reload page' }).click()
     await page.getByRole('heading', { level: 1, name: 'Help' }).waitFor()
     await page.close()
   })

@@ -36,7 +36,7 @@ async function opened(init: () => void): Promise<Page> {
   return page
 }
 const copyLink = async (page: Page): Promise<void> => {
-  await page.getByRole('button', { name: 'More for this conversation' }).click()
+  await page.getByRole('button', { name: 'Conversation options' }).click()
   await page.getByRole('menuitem', { name: 'Copy link' }).click()
 }
 
@@ -60,6 +60,6 @@ describe('a page without a clipboard', () => {
       document.execCommand = () => false
     })
     await copyLink(page)
-    await page.getByText('The browser did not let it be copied.').waitFor()
+    await page.getByText('The browser blocked copying.').waitFor()
   })
 })

@@ -44,7 +44,7 @@ afterAll(async () => {
 beforeEach((test) => requires(test, 'chromium'))
 
 const status = (page: Page) => page.locator('header [role=status]').first()
-const waiting = /(2 changes wait|1 change waits) here/
+const waiting = /(2 pending changes are|1 pending change is) saved/
 const heading = (page: Page, name: string) => page.getByRole('heading', { name })
 const notes = async (): Promise<string[]> =>
   (await http.json('notes.list', { target: talk })).items.map(({ text }: { text: string }) => text).sort()
@@ -72,7 +72,7 @@ describe('a phone whose key was in use twice', () => {
     await offline(page, async () => {
       await noteOnFirst(page, 'Written on the phone')
       await tagFirst(page, 'phone')
-      await expect.poll(() => status(page).textContent()).toContain('2 changes wait')
+      await expect.poll(() => status(page).textContent()).toContain('2 changes pending')
     })
     copy.make('library.tagged', { target: { conversation: fromBase32(talk) }, tag: 'copy', on: true })
     expect(await copy.push(http)).toEqual([])
@@ -87,26 +87,26 @@ describe('a phone whose key was in use twice', () => {
     await page.reload()
     await page.getByText(waiting).waitFor()
 
-    await page.getByRole('button', { name: 'Pair it again with a new key' }).click()
+    await page.getByRole('button', { name: 'Pair again with a new key' }).click()
     await heading(page, 'Pair this device again').waitFor()
-    await page.getByText('“Phone” makes itself a new key').waitFor()
+    await page.getByText('“Phone” will create a new key').waitFor()
     expect(await axeFindings(page)).toEqual([])
     const focused = () => page.evaluate(() => document.activeElement?.getAttribute('placeholder'))
     expect(await focused()).toBe('ABCD-EFGH')
     await page.keyboard.press('Enter')
-    await page.getByText('That is no code').waitFor()
+    await page.getByText('Invalid code').waitFor()
     expect(await focused()).toBe('ABCD-EFGH')
     // a new beginning is asked about
-    await page.getByRole('button', { name: 'Begin as a new device instead' }).click()
+    await page.getByRole('button', { name: 'Set up as a new device instead' }).click()
     await page
       .getByRole('alertdialog')
-      .getByText(/(2 changes that were|1 change that was) written here ha(ve|s) not reached your node/)
+      .getByText(/(2 changes have|1 change has) not been sent to your node/)
       .waitFor()
     expect(await axeFindings(page)).toEqual([])
     await page.getByRole('alertdialog').getByRole('button', { name: 'Cancel' }).click()
     const { pairing, code } = await http.json('pairings.create')
-    await page.getByLabel('The code on the other screen').fill(code)
-    await page.getByRole('button', { name: 'Ask to be let in' }).click()
+    await page.getByLabel('Pairing code').fill(code)
+    await page.getByRole('button', { name: 'Request access' }).click()
     await heading(page, 'Compare the numbers').waitFor()
     const fingerprint = await page.locator('output').textContent()
     const { device } = await http.json('pairings.confirm', { pairing, fingerprint })
@@ -116,10 +116,10 @@ describe('a phone whose key was in use twice', () => {
     await expect.poll(notes).toEqual(['Written on the phone'])
     // both tails are there, and nothing is there twice
     await expect.poll(tags).toEqual(['before', 'copy', 'phone'])
-    await page.getByRole('navigation', { name: 'Places' }).waitFor()
+    await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
     await expect.poll(() => stateOf(device.did)).toBe('active')
     // It has heard so itself: a page that ends before that begins anew, and rightly.
-    await expect.poll(() => status(page).textContent()).not.toMatch(/Offline|wait/)
+    await expect.poll(() => status(page).textContent()).not.toMatch(/Offline|pending/)
 
     // it goes on as it did before
     await offline(page, () => noteOnFirst(page, 'By the new key'))
@@ -137,9 +137,9 @@ describe('a phone whose key was in use twice', () => {
   it('is left without the old key for good, and what that wrote stays', async () => {
     const desktop = await (await browser.newContext({ locale: 'en' })).newPage()
     await desktop.goto((await machine.done(['link'])).stdout.trim())
-    await desktop.getByRole('navigation', { name: 'Places' }).waitFor()
+    await desktop.getByRole('navigation', { name: 'Main navigation' }).waitFor()
     await desktop.goto(`${node.origin}/settings/devices`)
-    const row = desktop.getByRole('listitem').filter({ hasText: 'Key was in use twice' })
+    const row = desktop.getByRole('listitem').filter({ hasText: 'Duplicate key detected' })
     await row.waitFor()
     expect(await axeFindings(desktop)).toEqual([])
     await row.getByRole('button', { name: 'Revoke Phone' }).click()

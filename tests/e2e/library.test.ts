@@ -72,7 +72,7 @@ describe('the library', () => {
     await page.keyboard.press('k')
     await expect.poll(() => focused(page)).toBe('Talk 1')
     await page.keyboard.press('End')
-    await page.getByText(/The end of the list: 20,0\d\d conversations/).waitFor()
+    await page.getByText(/End of list: 20,0\d\d conversations/).waitFor()
     await expect.poll(() => focused(page)).toBe(`Talk ${many - 1}`)
     await page.keyboard.press('ArrowUp')
     const read = `Talk ${many - 2}`
@@ -105,8 +105,8 @@ describe('the library', () => {
     await filters.getByRole('checkbox', { name: 'Starred' }).check()
     await page.getByRole('heading', { name: 'Nothing to show' }).waitFor()
     await page.keyboard.press('Escape')
-    await expect.poll(() => page.getByText('2 filters hide what is there.').count()).toBe(1)
-    await page.getByRole('button', { name: 'Remove the filter State: Starred' }).click()
+    await expect.poll(() => page.getByText('2 filters hide all conversations.').count()).toBe(1)
+    await page.getByRole('button', { name: 'Remove filter State: Starred' }).click()
     await rows(page).first().click()
     await page.waitForURL(/\/c\//)
     await page.getByRole('link', { name: 'Settings' }).click()
@@ -114,7 +114,7 @@ describe('the library', () => {
     await page.goBack()
     await page.goBack()
     await page.waitForURL(`${here.node.origin}/`)
-    await page.getByRole('button', { name: 'Remove the filter Service: ChatGPT' }).waitFor()
+    await page.getByRole('button', { name: 'Remove filter Service: ChatGPT' }).waitFor()
     await page.getByRole('button', { name: 'Clear filters' }).click()
     await row(page, 'Talk 0').waitFor()
     await page.close()
@@ -150,7 +150,7 @@ describe('the library', () => {
     await page.getByRole('alertdialog').getByRole('button', { name: 'Cancel' }).click()
     await expect.poll(() => focused(page)).toBe('Talk 5')
     await page.keyboard.press('Delete')
-    await page.getByRole('alertdialog').getByRole('button', { name: 'Delete for good' }).click()
+    await page.getByRole('alertdialog').getByRole('button', { name: 'Delete permanently' }).click()
     await row(page, 'Talk 5').waitFor({ state: 'detached' })
     await expect.poll(() => focused(page)).toBe('Talk 6')
     await page.reload()
@@ -196,7 +196,7 @@ describe('the library', () => {
 
   it('has nothing that axe objects to', async () => {
     const page = await open()
-    await page.getByText('Newest imports').waitFor()
+    await page.getByText('Recent imports').waitFor()
     expect(await axeFindings(page)).toEqual([])
     await page.getByRole('button', { name: 'Filter', exact: true }).click()
     await page

@@ -81,8 +81,8 @@ describe('a node in the local network', () => {
       true,
       true,
     ])
-    await page.getByLabel('What this device is called').fill('Phone in the kitchen')
-    await page.getByRole('button', { name: 'Ask to be let in' }).click()
+    await page.getByLabel('Device name').fill('Phone in the kitchen')
+    await page.getByRole('button', { name: 'Request access' }).click()
     await page.getByRole('heading', { name: 'Compare the numbers' }).waitFor()
     const number = await page.locator('output').textContent()
 
@@ -92,14 +92,14 @@ describe('a node in the local network', () => {
     const desktop = await launchChromiumAt(home, (line) => network.at('node', line))
     const own = await (await desktop.newContext({ locale: 'en' })).newPage()
     await own.goto(node.link)
-    await own.getByRole('navigation', { name: 'Places' }).waitFor()
+    await own.getByRole('navigation', { name: 'Main navigation' }).waitFor()
     await own.goto(`${node.origin}/settings/devices`)
     await own.getByRole('button', { name: 'Compare the numbers' }).click()
     expect(await own.getByRole('dialog').locator('output').textContent()).toBe(number)
-    await own.getByRole('button', { name: 'It is the same: let it in' }).click()
-    await page.getByRole('navigation', { name: 'Places' }).waitFor()
+    await own.getByRole('button', { name: 'Numbers match: approve' }).click()
+    await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
     await page.reload()
-    await page.getByRole('navigation', { name: 'Places' }).waitFor()
+    await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
 
     // The dialog leads to the certificate, too.
     await own.getByRole('button', { name: 'Done' }).click()
@@ -142,7 +142,7 @@ describe('a node in the local network', () => {
     expect((await machine.done(['tls', 'status', '--json'])).json().certificate.fingerprint).toBe(before)
     const page = await phone.open(secure())
     await page
-      .getByRole('navigation', { name: 'Places' })
+      .getByRole('navigation', { name: 'Main navigation' })
       .or(page.getByRole('heading', { name: 'Sign in to your node' }))
       .waitFor()
     await page.context().close()

@@ -64,18 +64,18 @@ async function pair(context: BrowserContext, name: string, on: Page, origin: str
   const page = await context.newPage()
   await page.goto(origin)
   await page.getByRole('button', { name: 'Pair this browser' }).click()
-  await page.getByLabel('The code on the other screen').fill(code)
+  await page.getByLabel('Pairing code').fill(code)
   // one that was let in before has a name already
-  const called = page.getByLabel('What this device is called')
+  const called = page.getByLabel('Device name')
   await called.or(page.getByText(`“${name}”`)).waitFor()
   if (await called.isVisible()) await called.fill(name)
-  await page.getByRole('button', { name: 'Ask to be let in' }).click()
+  await page.getByRole('button', { name: 'Request access' }).click()
   await page.getByRole('heading', { name: 'Compare the numbers' }).waitFor()
   await dialog.getByText(name).waitFor()
   const number = (await page.locator('output').textContent()) ?? ''
   expect(await dialog.locator('output').textContent()).toBe(number)
-  await dialog.getByRole('button', { name: 'It is the same: let it in' }).click()
-  await page.getByRole('navigation', { name: 'Places' }).waitFor()
+  await dialog.getByRole('button', { name: 'Numbers match: approve' }).click()
+  await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
   await dialog.getByRole('button', { name: 'Done' }).click()
   await page.close()
   return number
@@ -119,7 +119,7 @@ describe('one identity', () => {
       await noteOnFirst(page, `Written on the ${name}`)
       await tagFirst(page, `by ${name}`)
       await tagFirst(page, 'by both')
-      await expect.poll(() => said(page)).toContain('3 changes wait')
+      await expect.poll(() => said(page)).toContain('3 changes pending')
     }
     await b.json('notes.create', { target: conversation, text: 'Written on the server' })
     for (const context of [laptop, phone]) await context.setOffline(false)
@@ -131,7 +131,7 @@ describe('one identity', () => {
     expect(items.map((one: { tag: string }) => one.tag).sort()).toEqual(['by both', 'by laptop', 'by phone'])
     // and each of the two shows what the other wrote
     for (const page of Object.values(pages)) {
-      await expect.poll(() => said(page), patient).not.toContain('wait')
+      await expect.poll(() => said(page), patient).not.toContain('pending')
       for (const text of written) await page.getByText(text).first().waitFor()
       await page.close()
     }
@@ -187,11 +187,11 @@ describe('one identity', () => {
 
     // The laptop is the device that it was, and what it wrote while it was away comes in.
     await laptop.setOffline(false)
-    await away.getByRole('heading', { name: 'Another node answers here' }).waitFor(patient)
+    await away.getByRole('heading', { name: 'A different node is at this address' }).waitFor(patient)
     await away.close()
     const desk = await (await browser.newContext({ locale: 'en' })).newPage()
     await desk.goto(again.link)
-    await desk.getByRole('navigation', { name: 'Places' }).waitFor()
+    await desk.getByRole('navigation', { name: 'Main navigation' }).waitFor()
     await pair(laptop, 'Laptop', desk, origin)
     const back = await laptop.newPage()
     await back.goto(`${origin}/`)

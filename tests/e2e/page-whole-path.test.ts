@@ -47,7 +47,7 @@ const heading = (page: Page, name: string): Locator => page.getByRole('heading',
 const link = (page: Page, name: string | RegExp): Locator => page.getByRole('link', { name })
 const button = (page: Page, name: string | RegExp): Locator => page.getByRole('button', { name })
 const place = (page: Page, name: string): Locator =>
-  page.getByRole('navigation', { name: 'Places' }).getByRole('link', { name, exact: true })
+  page.getByRole('navigation', { name: 'Main navigation' }).getByRole('link', { name, exact: true })
 const said = (page: Page, words: string): Locator => page.getByRole('article').filter({ hasText: words })
 /** Watches for the bar and the figures of an import: on a busy machine both may be gone before they are asked for. */
 const watchProgress = (page: Page, name: string) =>
@@ -85,7 +85,7 @@ const pointed = (hand: Hand, find: Ways['find']): Ways => ({
   },
   async remark(page, words, note, tag) {
     const menu = async (entry: string) => {
-      await hand.press(said(page, words).getByRole('button', { name: /^More for this message/ }))
+      await hand.press(said(page, words).getByRole('button', { name: /^Message options/ }))
       await hand.press(page.getByRole('menuitem', { name: entry }))
     }
     await menu('Add a note')
@@ -108,13 +108,13 @@ const byMouse = pointed(mouse, async (page, phrase) => {
 })
 const byTouch = pointed(touch, async (page, phrase) => {
   await button(page, /Search your conversations/).tap()
-  await page.getByRole('combobox', { name: 'Search, or say what to do' }).fill(`"${phrase}"`)
+  await page.getByRole('combobox', { name: 'Search or type a command' }).fill(`"${phrase}"`)
   await page.getByRole('group', { name: 'Conversations' }).getByRole('option').first().tap()
 })
 const byKeys: Ways = {
   async find(page, phrase) {
     await page.keyboard.press('/')
-    await page.getByRole('combobox', { name: 'Search, or say what to do' }).waitFor()
+    await page.getByRole('combobox', { name: 'Search or type a command' }).waitFor()
     await page.keyboard.type(`"${phrase}"`)
     // Until then others stand there, which the first of the words found.
     await page.getByRole('option').and(page.locator('[data-active-item]')).filter({ hasText: phrase }).waitFor()
@@ -137,7 +137,7 @@ const byKeys: Ways = {
   },
   async toExport(page) {
     await page.keyboard.press('Control+k')
-    await page.getByRole('combobox', { name: 'Search, or say what to do' }).waitFor()
+    await page.getByRole('combobox', { name: 'Search or type a command' }).waitFor()
     await page.keyboard.type('export everything')
     await page
       .getByRole('option', { name: /Export everything/ })
@@ -207,7 +207,7 @@ describe('from the link to the same library elsewhere', () => {
     ])
     const whole = join(first.folder, download.suggestedFilename())
     await download.saveAs(whole)
-    await page.getByText('The file is saved:').waitFor()
+    await page.getByText('File saved:').waitFor()
 
     // and into an empty node
     const other = await (await browser.newContext(hand.context)).newPage()

@@ -54,11 +54,11 @@ describe('a phone that was paired a moment ago', () => {
     const page = await own.newPage()
     const { link, pairing } = await http.json('pairings.create')
     await page.goto(`${node.origin}${link}`)
-    await page.getByRole('button', { name: 'Ask to be let in' }).click()
+    await page.getByRole('button', { name: 'Request access' }).click()
     await page.getByRole('heading', { name: 'Compare the numbers' }).waitFor()
     const waiting = (await http.json('pairings.list')).items.find((one: { pairing: string }) => one.pairing === pairing)
     await http.json('pairings.confirm', { pairing, fingerprint: waiting.device.fingerprint })
-    await page.getByRole('navigation', { name: 'Places' }).waitFor()
+    await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
     await page.close()
 
     const held = await openHeld(own, node.origin, 2)
@@ -67,7 +67,7 @@ describe('a phone that was paired a moment ago', () => {
       await held.goto(`${node.origin}/c/${moon}`)
       await held.getByText('Tides slowed its spin.').waitFor()
       await noteOnFirst(held, 'Signed by a pocket')
-      await expect.poll(() => status(held).textContent()).toContain('1 change waits')
+      await expect.poll(() => status(held).textContent()).toContain('1 change pending')
     } finally {
       await own.setOffline(false)
     }
@@ -111,7 +111,7 @@ describe('a phone whose node went back to an older copy of its store', () => {
     await page.goto(`${origin}/c/${moon}`)
     await page.getByText('Tides slowed its spin.').waitFor()
     await noteOnFirst(page, 'Never lost')
-    await expect.poll(() => status(page).textContent()).toContain('1 change waits')
+    await expect.poll(() => status(page).textContent()).toContain('1 change pending')
     await own.setOffline(false)
     const texts = async () => (await admin.json('notes.list')).items.map(({ text }: { text: string }) => text)
     await expect.poll(texts).toEqual(['Never lost'])
@@ -137,7 +137,7 @@ describe('a phone whose browser removed what was held', () => {
     const own = await browser.newContext()
     await makeDevice(own, node.origin, http)
     const page = await openHeld(own, node.origin, 2)
-    await expect.poll(() => page.getByText('had removed').count()).toBe(0)
+    await expect.poll(() => page.getByText('browser cleared').count()).toBe(0)
     await page.goto(`${node.origin}/icon.svg`)
     await page.evaluate(
       () =>
@@ -146,7 +146,7 @@ describe('a phone whose browser removed what was held', () => {
         }),
     )
     await page.goto(`${node.origin}/settings/offline`)
-    await page.getByText('The browser had removed what was held here.').waitFor()
+    await page.getByText('The browser cleared the offline data.').waitFor()
     await page.getByText('2 conversations', { exact: true }).waitFor()
     await own.close()
   })
@@ -165,7 +165,7 @@ describe('a phone whose browser removed everything, its key as well', () => {
         })
     })
     await page.goto(node.origin)
-    await page.getByRole('heading', { name: 'This browser removed what it had kept' }).waitFor()
+    await page.getByRole('heading', { name: 'This browser cleared its stored data' }).waitFor()
     await page.getByRole('button', { name: 'Pair this browser' }).waitFor()
     await own.close()
   })
@@ -180,10 +180,10 @@ describe('a phone that was thrown out while it was away', () => {
     await page.goto(`${node.origin}/c/${moon}`)
     await page.getByText('Tides slowed its spin.').waitFor()
     await noteOnFirst(page, 'Never sent')
-    await expect.poll(() => status(page).textContent()).toContain('1 change waits')
+    await expect.poll(() => status(page).textContent()).toContain('1 change pending')
     await http.json('devices.revoke', { device })
     await own.setOffline(false)
-    await page.getByRole('heading', { name: 'What you wrote here and was not sent' }).waitFor()
+    await page.getByRole('heading', { name: 'Unsent changes' }).waitFor()
     await page.getByText('Never sent').waitFor()
     const left = async () =>
       await page.evaluate(async () => ({

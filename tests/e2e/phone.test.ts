@@ -80,8 +80,8 @@ describe('a phone', () => {
       await page.getByText('Lower the hydration.').waitFor()
       await tagFirst(page, 'kitchen')
       await noteOnFirst(page, 'Ask the baker 🥖 – rye?')
-      await expect.poll(() => status(page).textContent()).toContain('2 changes wait')
-      await page.locator('#main').getByText('2 changes wait. If the browser runs out of room').waitFor()
+      await expect.poll(() => status(page).textContent()).toContain('2 changes pending')
+      await page.locator('#main').getByText('2 changes are unsent and may be lost').waitFor()
       // a page that is loaded anew still shows them
       await page.reload()
       await page.getByText('Ask the baker 🥖 – rye?').waitFor()
@@ -102,14 +102,14 @@ describe('a phone', () => {
     await loseAnswer(page, 'POST', /\/api\/v1\/notes$/, () => context.setOffline(true))
     try {
       await noteOnFirst(page, 'Green cheese?')
-      await expect.poll(() => status(page).textContent()).toContain('1 change waits')
+      await expect.poll(() => status(page).textContent()).toContain('1 change pending')
       const [{ id, revision }] = (await http.json('notes.list', { target: ids['moon'] })).items
       await http.json('notes.update', { note: id, text: 'Green cheese? No.', revision })
     } finally {
       await context.setOffline(false)
     }
     await page.getByText('Green cheese? No.').waitFor()
-    await expect.poll(() => status(page).textContent()).not.toMatch(/Offline|wait/)
+    await expect.poll(() => status(page).textContent()).not.toMatch(/Offline|pending/)
     expect(await notesOn('moon')).toEqual(['Green cheese? No.'])
     for (const { id } of (await http.json('notes.list', { target: ids['moon'] })).items)
       await http.json('notes.delete', { note: id })
@@ -123,14 +123,14 @@ describe('a phone', () => {
     try {
       await page.goto(`${node.origin}/c/${ids['bread']}`)
       await page.getByText(note.text).waitFor()
-      await page.getByRole('button', { name: 'Change this note' }).first().click()
-      await page.getByText('What you write stays here').waitFor()
+      await page.getByRole('button', { name: 'Edit this note' }).first().click()
+      await page.getByText('Your changes will be sent').waitFor()
       await page.keyboard.press('Control+End')
       await page.keyboard.type(' And millet?')
       await page.keyboard.press('Control+Home')
       await page.keyboard.type('Please! ')
       await page.keyboard.press('Control+Enter')
-      await expect.poll(() => status(page).textContent()).toContain('1 change waits')
+      await expect.poll(() => status(page).textContent()).toContain('1 change pending')
       const text = note.text.replace('baker', 'miller')
       await http.json('notes.update', { note: note.id, text, revision: note.revision })
     } finally {
@@ -165,18 +165,18 @@ describe('a phone', () => {
       await expect.poll(() => isKeeping(page)).toBe(false)
       await page.goto(`${node.origin}/c/${ids['moon']}`)
       await page.getByText(`Cheese, ${way}`).waitFor()
-      await page.getByRole('button', { name: 'Change this note' }).first().click()
+      await page.getByRole('button', { name: 'Edit this note' }).first().click()
       const words = `Cheese, ${way} and crackers`
       try {
         const field = page.getByRole('textbox', { name: 'Your note' })
         await field.focus()
         await page.getByText('Tides slowed its spin.').waitFor()
         await context.setOffline(true)
-        await page.getByText('What you write stays here').waitFor()
+        await page.getByText('Your changes will be sent').waitFor()
         await page.keyboard.press('Control+End')
         await page.keyboard.type(' and crackers')
         await leave(page)
-        await expect.poll(() => status(page).textContent()).toContain('1 change waits')
+        await expect.poll(() => status(page).textContent()).toContain('1 change pending')
         await page.goto(`${node.origin}/c/${ids['moon']}`)
         await page.getByText(words).waitFor()
         expect((await http.json('notes.get', { note: id })).text).toBe(`Cheese, ${way}`)
@@ -194,14 +194,14 @@ describe('a phone', () => {
     const page = await openHeld(context, node.origin, 2)
     const notes = page.getByRole('list', { name: 'Your notes' }).getByRole('listitem')
     const change = async (words: string, more: string) => {
-      await notes.filter({ hasText: words }).getByRole('button', { name: 'Change this note' }).click()
+      await notes.filter({ hasText: words }).getByRole('button', { name: 'Edit this note' }).click()
       await notes.getByRole('textbox').focus()
       await page.keyboard.press('Control+End')
       await page.keyboard.type(more)
       await page.keyboard.press('Control+Enter')
       await notes
         .filter({ hasText: words + more })
-        .getByRole('button', { name: 'Change this note' })
+        .getByRole('button', { name: 'Edit this note' })
         .waitFor()
     }
     const fetched = page.waitForResponse((response) => response.url().endsWith('/live'))
@@ -215,7 +215,7 @@ describe('a phone', () => {
       await page.keyboard.press('Control+Enter')
       await change('Sell the boat', ' to Ann')
       await change('Buy lemons', ' and mint')
-      await expect.poll(() => status(page).textContent()).toContain('3 changes wait')
+      await expect.poll(() => status(page).textContent()).toContain('3 changes pending')
       await page.goto(`${node.origin}/search`)
       await page.getByRole('searchbox').first().fill('boat')
       await page.locator('mark', { hasText: 'boat' }).first().waitFor()
@@ -237,10 +237,10 @@ describe('a phone', () => {
       await page.getByRole('textbox').first().fill('The shuttle needs **new bobbins**.\n\nBefore Friday.')
       await page.getByLabel('Tags').fill('loom')
       await page.keyboard.press('Control+Enter')
-      await page.getByText('Kept in your library.').waitFor()
-      await page.getByRole('link', { name: 'Open it' }).click()
+      await page.getByText('Saved to your library.').waitFor()
+      await page.getByRole('link', { name: 'View snippet' }).click()
       await page.locator('article').getByText('new bobbins').waitFor()
-      await expect.poll(() => status(page).textContent()).toContain('2 changes wait')
+      await expect.poll(() => status(page).textContent()).toContain('2 changes pending')
     } finally {
       await context.setOffline(false)
     }
@@ -261,7 +261,7 @@ describe('a phone', () => {
     await page.goto(`${node.origin}/c/${ids['moon']}`)
     await page.getByText('Tides slowed its spin.').waitFor()
     await noteOnFirst(page, 'Sent while nobody looks')
-    await expect.poll(() => status(page).textContent()).toContain('1 change waits')
+    await expect.poll(() => status(page).textContent()).toContain('1 change pending')
     await page.close()
     const other = await context.newPage()
     await context.setOffline(false)
@@ -289,16 +289,16 @@ describe('a phone', () => {
       // No event holds a tag of more than a hundred characters, but this browser sends what it was given.
       await tagFirst(page, 'x'.repeat(150), (field) => field.evaluate((input) => input.removeAttribute('maxlength')))
       await tagFirst(page, 'tides')
-      await expect.poll(() => status(page).textContent()).toContain('2 changes wait')
+      await expect.poll(() => status(page).textContent()).toContain('2 changes pending')
     } finally {
       await context.setOffline(false)
     }
-    await expect.poll(() => status(page).textContent()).toContain('1 change was not taken')
+    await expect.poll(() => status(page).textContent()).toContain('1 change was rejected')
     await expect.poll(() => tagsOn('moon')).toEqual(['tides'])
     await page.goto(`${node.origin}/settings/offline`)
     await page.getByText('x'.repeat(150)).waitFor()
     await page.getByRole('button', { name: 'Discard' }).click()
-    await expect.poll(() => status(page).textContent()).not.toContain('not taken')
+    await expect.poll(() => status(page).textContent()).not.toContain('rejected')
     await page.close()
   })
 
@@ -314,7 +314,7 @@ describe('a phone', () => {
       for (const page of [one, two]) {
         await page.getByText('From the first tab').waitFor()
         await page.getByText('From the second tab').waitFor()
-        await expect.poll(() => status(page).textContent()).toContain('2 changes wait')
+        await expect.poll(() => status(page).textContent()).toContain('2 changes pending')
       }
     } finally {
       await context.setOffline(false)
@@ -333,7 +333,7 @@ describe('a phone', () => {
       await page.goto(`${node.origin}/c/${ids['moon']}`)
       await page.getByText('Tides slowed its spin.').waitFor()
       await tagFirst(page, 'tomorrow')
-      await expect.poll(() => status(page).textContent()).toContain('1 change waits')
+      await expect.poll(() => status(page).textContent()).toContain('1 change pending')
     } finally {
       await context.setOffline(false)
     }

@@ -69,7 +69,7 @@ const hasKeys = (element: Locator): Promise<void> =>
 const title = (): Locator => page.getByRole('heading', { level: 1, name: 'About soil' })
 /** Takes an entry of the conversation's menu by keys. */
 const take = async (entry: string): Promise<void> => {
-  await button('More for this conversation').press('Enter')
+  await button('Conversation options').press('Enter')
   await page.getByRole('menuitem', { name: entry }).press('Enter')
 }
 /** Presses a question's button. */
@@ -83,17 +83,17 @@ describe('a tag', () => {
     await page.keyboard.press('Enter')
     await spoken('Tagged').waitFor()
     await hasKeys(said('Which soil?'))
-    await button('Take off the tag “earth”').press('Enter')
-    await spoken('Tag taken off').waitFor()
+    await button('Remove tag “earth”').press('Enter')
+    await spoken('Tag removed').waitFor()
     await hasKeys(said('Which soil?'))
 
     await take('Add a tag')
     await field().fill('garden')
     await page.keyboard.press('Enter')
-    await button('Take off the tag “garden”').waitFor()
+    await button('Remove tag “garden”').waitFor()
     await hasKeys(title())
-    await button('Take off the tag “garden”').press('Enter')
-    await button('Take off the tag “garden”').waitFor({ state: 'detached' })
+    await button('Remove tag “garden”').press('Enter')
+    await button('Remove tag “garden”').waitFor({ state: 'detached' })
     await hasKeys(title())
   })
 
@@ -102,7 +102,7 @@ describe('a tag', () => {
       await take('Add a tag')
       await field().fill(name)
       await page.keyboard.press('Enter')
-      await button(`Take off the tag “${name}”`).waitFor()
+      await button(`Remove tag “${name}”`).waitFor()
     }
     const last = page.getByRole('region', { name: 'Conversations' }).getByText('for the winter after it')
     const cut = () =>
@@ -123,18 +123,18 @@ describe('a tag', () => {
     await field().fill('refused')
     await page.keyboard.press('Enter')
     await spoken('The disk is full. Nothing was lost').waitFor()
-    await button('Take off the tag “refused”').waitFor({ state: 'detached' })
+    await button('Remove tag “refused”').waitFor({ state: 'detached' })
     await page.unroute(/\/tags/)
   })
 
   it('on what is chosen leaves the keys in the bar, and the bar leaves them to the talk', async () => {
     await said('Which soil?').focus()
     await page.keyboard.press('x')
-    const bar = page.getByRole('toolbar', { name: 'What is selected' })
+    const bar = page.getByRole('toolbar', { name: 'Selection' })
     await bar.getByRole('button', { name: 'Tag', exact: true }).press('Enter')
     await field().press('Escape')
     await hasKeys(bar.getByRole('button', { name: 'Tag', exact: true }))
-    await bar.getByRole('button', { name: 'Select nothing' }).press('Enter')
+    await bar.getByRole('button', { name: 'Clear selection' }).press('Enter')
     await bar.waitFor({ state: 'detached' })
     await hasKeys(said('Which soil?'))
   })
@@ -162,12 +162,12 @@ describe('a person’s version of a unit', () => {
     await page.getByRole('textbox', { name: 'Your version' }).fill('Which soil for peas?')
     await page.keyboard.press('Control+Enter')
     await said('Which soil for peas?').waitFor()
-    await button('Go back to the original').press('Enter')
+    await button('Revert to original').press('Enter')
     await confirm('Cancel')
     await page.getByRole('alertdialog').waitFor({ state: 'detached' })
     await said('Which soil for peas?').waitFor()
-    await button('Go back to the original').press('Enter')
-    await confirm('Go back to the original')
+    await button('Revert to original').press('Enter')
+    await confirm('Revert to original')
     await page.getByText('Edited by you').waitFor({ state: 'detached' })
     await hasKeys(said('Which soil?'))
   })
@@ -180,7 +180,7 @@ describe('a dialogue that was opened from the menu', () => {
     await dialog.waitFor()
     await page.keyboard.press('Escape')
     await dialog.waitFor({ state: 'detached' })
-    await hasKeys(button('More for this conversation'))
+    await hasKeys(button('Conversation options'))
   })
 })
 

@@ -26,23 +26,23 @@ const focused = (page: Page) => page.evaluate(() => document.activeElement?.text
 
 describe('a machine whose device was revoked', () => {
   it.each([
-    { answer: 'Bring them along', changes: 'bring' },
-    { answer: 'Leave them out', changes: 'leave' },
+    { answer: 'Keep changes', changes: 'bring' },
+    { answer: 'Discard changes', changes: 'leave' },
   ])('asks whose its changes are, by the keyboard alone: $answer', async ({ answer, changes }) => {
     const page = await here.context.newPage()
     const asked = await answerAddNode(page, { event: 'revoked', data: { changes: 12 } }, { event: 'done', data: added })
     await page.goto(`${here.node.origin}/settings/devices`)
     await page.getByRole('button', { name: 'Add a node' }).press('Enter')
-    await page.getByLabel('Its pairing link, or its address').fill(url)
+    await page.getByLabel('Pairing link or address').fill(url)
     await page.keyboard.press('Tab')
     await page.keyboard.press('Tab')
     await page.keyboard.press('Enter')
     const dialog = page.getByRole('dialog', { name: 'Are these changes yours?' })
-    await dialog.getByRole('status').getByText('do not take 12 changes that were made here').waitFor()
+    await dialog.getByRole('status').getByText('reject 12 changes made here').waitFor()
     expect(await axeFindings(page)).toEqual([])
     // the button that was pressed is gone, and the keys are still in the dialog
     await expect.poll(() => focused(page)).toBe('Are these changes yours?')
-    for (const next of ['Cancel', 'Leave them out', 'Bring them along']) {
+    for (const next of ['Cancel', 'Discard changes', 'Keep changes']) {
       await page.keyboard.press('Tab')
       expect(await focused(page)).toBe(next)
       if (next === answer) break

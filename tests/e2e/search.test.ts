@@ -92,7 +92,7 @@ const left = (page: Page) =>
 
 const sayToPalette = async (page: Page, words: string): Promise<void> => {
   await page.keyboard.press('Control+k')
-  await page.getByRole('combobox', { name: 'Search, or say what to do' }).waitFor()
+  await page.getByRole('combobox', { name: 'Search or type a command' }).waitFor()
   await page.keyboard.type(words)
 }
 
@@ -132,7 +132,7 @@ describe('the palette', () => {
     await page.locator('[data-conversation]').first().focus()
     await page.keyboard.press('Control+k')
     await page.keyboard.type('tea')
-    const input = page.getByRole('combobox', { name: 'Search, or say what to do' })
+    const input = page.getByRole('combobox', { name: 'Search or type a command' })
     await expect.poll(() => input.inputValue()).toBe('tea')
     expect(await page.getByText('Archived.').count()).toBe(0)
     await page.close()
@@ -142,7 +142,7 @@ describe('the palette', () => {
     const page = await here.context.newPage()
     const letGo = await holdBack(page, /\/palette-[^/]*\.js$/)
     await page.goto(here.node.origin)
-    const input = page.getByRole('combobox', { name: 'Search, or say what to do' })
+    const input = page.getByRole('combobox', { name: 'Search or type a command' })
     await page.locator('[data-conversation]').first().focus()
 
     // Given up: the keys are the page’s again, and the palette does not come later.
@@ -310,7 +310,7 @@ describe('search', () => {
     await expect.poll(() => results(page).count()).toBe(2)
     await page.getByRole('button', { name: 'Filter', exact: true }).click()
     const filters = page.getByRole('dialog', { name: 'Filter' })
-    await filters.locator('summary').filter({ hasText: 'Who wrote it' }).click()
+    await filters.locator('summary').filter({ hasText: 'Author' }).click()
     await filters.getByRole('checkbox', { name: 'You' }).check()
     await page.getByText('1 result', { exact: true }).waitFor()
     await filters.getByRole('checkbox', { name: 'You' }).uncheck()

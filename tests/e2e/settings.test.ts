@@ -64,7 +64,7 @@ describe('settings', () => {
   it('keep a theme, and show it before anything of the page has run', async () => {
     await open('appearance')
     await page.getByRole('radio', { name: 'Dark' }).check()
-    await page.getByRole('radio', { name: 'With serifs' }).check()
+    await page.getByRole('radio', { name: 'Serif' }).check()
     await expect.poll(() => root('data-theme')).toBe('dark')
     await page.reload()
     await page.getByRole('radio', { name: 'Dark', checked: true }).waitFor()
@@ -75,7 +75,7 @@ describe('settings', () => {
     await page.waitForFunction(() => document.documentElement.dataset['theme'] === 'dark')
     await page.unroute('**/assets/**')
     await open('appearance')
-    await page.getByRole('radio', { name: 'Like the system' }).check()
+    await page.getByRole('radio', { name: 'Match system' }).check()
   })
 
   it('speak another language at once, in other tabs too, from right to left where it is read so', async () => {
@@ -94,47 +94,47 @@ describe('settings', () => {
 
   it('are reached and changed by keyboard alone', async () => {
     await open('status')
-    const entry = page.getByRole('navigation', { name: 'Sections of the settings' }).getByRole('link', { name: 'Appearance' })
+    const entry = page.getByRole('navigation', { name: 'Settings sections' }).getByRole('link', { name: 'Appearance' })
     await entry.focus()
     await page.keyboard.press('Enter')
     await heading('Appearance').waitFor()
-    await page.getByRole('radio', { name: 'Usual' }).focus()
+    await page.getByRole('radio', { name: 'Default' }).focus()
     await page.keyboard.press('ArrowDown')
     await expect.poll(() => root('data-text-size')).toBe('large')
     await page.keyboard.press('ArrowUp')
     await expect.poll(() => root('data-text-size')).toBe('usual')
 
     await open('sessions')
-    await button('Make a sign-in link').focus()
+    await button('Create sign-in link').focus()
     await page.keyboard.press('Enter')
     await page.getByRole('dialog').waitFor()
     await page.keyboard.press('Escape')
     await page.getByRole('dialog').waitFor({ state: 'detached' })
-    await expect.poll(() => button('Make a sign-in link').evaluate((one) => one === document.activeElement)).toBe(true)
+    await expect.poll(() => button('Create sign-in link').evaluate((one) => one === document.activeElement)).toBe(true)
   })
 
   it('let another browser in, as far as was chosen, and throw it out again', async () => {
     await open('sessions')
-    await button('Make a sign-in link').click()
+    await button('Create sign-in link').click()
     const dialog = page.getByRole('dialog')
     await dialog.getByRole('radio', { name: 'Read', exact: false }).first().check()
-    await dialog.getByRole('button', { name: 'Make a sign-in link' }).click()
+    await dialog.getByRole('button', { name: 'Create sign-in link' }).click()
     const made = dialog.getByRole('textbox')
-    await dialog.getByText('Works for another', { exact: false }).waitFor()
+    await dialog.getByText('Expires in', { exact: false }).waitFor()
     const link = await made.inputValue()
     expect(link.startsWith(`${node.origin}/#link=`)).toBe(true)
     await dialog.getByRole('button', { name: 'Done' }).click()
 
     const other = await (await browser.newContext({ locale: 'en' })).newPage()
     await other.goto(link)
-    await other.getByRole('navigation', { name: 'Places' }).waitFor()
+    await other.getByRole('navigation', { name: 'Main navigation' }).waitFor()
     await other.goto(`${node.origin}/settings/sessions`)
-    await other.getByText('This browser may look, but not see or end the sessions of others.').waitFor()
+    await other.getByText('This browser does not have permission to view or end other sessions.').waitFor()
 
     await page.reload()
-    const entry = page.getByRole('listitem').filter({ hasText: 'May read, search and export' })
+    const entry = page.getByRole('listitem').filter({ hasText: 'Can read, search and export' })
     await entry.getByRole('button').click()
-    await page.getByRole('alertdialog', { name: 'End this session?' }).getByRole('button', { name: 'End it' }).click()
+    await page.getByRole('alertdialog', { name: 'End this session?' }).getByRole('button', { name: 'End session' }).click()
     await heading('Your session has ended', other).waitFor()
     await entry.waitFor({ state: 'detached' })
     await other.context().close()
@@ -145,20 +145,20 @@ describe('settings', () => {
     const own = await context.newPage()
     await own.addInitScript(() => Reflect.deleteProperty(window, 'showSaveFilePicker'))
     await own.goto(`${node.origin}/settings/storage`)
-    await own.getByRole('button', { name: 'Choose what …' }).click()
+    await own.getByRole('button', { name: 'Custom export …' }).click()
     await own.getByRole('combobox', { name: 'Service' }).click()
     await own.getByRole('option', { name: 'DeepSeek' }).click()
     await own.keyboard.press('Escape')
     const [download] = await Promise.all([
       own.waitForEvent('download'),
-      own.getByRole('button', { name: 'Export what is chosen' }).click(),
+      own.getByRole('button', { name: 'Export selection' }).click(),
     ])
     expect(download.suggestedFilename()).toMatch(/^vivim-export-\d{4}-\d\d-\d\d\.zip$/)
     const files = await openZip(memoryAccess(await readFile(await download.path())), 'export')
     const manifest = files.find(({ path }) => path === manifestName)
     const { counts } = exportManifest.parse(JSON.parse(new TextDecoder().decode(await manifest?.bytes(1 << 20))))
     expect(counts.conversations).toBe(4)
-    await own.getByText('The file is saved:', { exact: false }).waitFor()
+    await own.getByText('File saved:', { exact: false }).waitFor()
     await own.close()
   })
 
@@ -172,8 +172,8 @@ describe('settings', () => {
       }),
     )
     await own.goto(`${node.origin}/settings/backup`)
-    await own.getByRole('button', { name: 'Make a backup' }).click()
-    await own.getByText('The file is saved:', { exact: false }).waitFor()
+    await own.getByRole('button', { name: 'Create a backup' }).click()
+    await own.getByText('File saved:', { exact: false }).waitFor()
     const [name, beginning] = await own.evaluate(async () => {
       const found: [string, string][] = []
       for await (const [name, handle] of (await navigator.storage.getDirectory()).entries())

@@ -29,7 +29,7 @@ describe('one browser', () => {
       first.getByRole('button', { name: 'Choose files' }).click(),
     ])
     await chooser.setFiles(exports.map(({ path }) => path))
-    await first.getByText('Waits for its turn').first().waitFor()
+    await first.getByText('Queued').first().waitFor()
     await first.getByRole('main').getByText('30 conversations new or updated').nth(9).waitFor()
   })
 

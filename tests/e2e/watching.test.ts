@@ -83,7 +83,7 @@ describe('a watched folder', () => {
       const page = await browser.newPage()
       await page.goto((await json('link')).link)
       await page.getByRole('link', { name: 'Import' }).first().click()
-      const offer = page.getByRole('region', { name: 'Import by itself' })
+      const offer = page.getByRole('region', { name: 'Auto-import' })
       await offer.getByRole('listitem').filter({ hasText: '2 sessions' }).waitFor()
       await offer.getByRole('button', { name: 'Watch: Downloads' }).waitFor()
       expect(await axeFindings(page)).toEqual([])

@@ -43,7 +43,7 @@ export async function notePlace(context: BrowserContext, link: string, conversat
       await page.getByRole('heading', { level: 1 }).waitFor()
     },
     async edit() {
-      await page.getByRole('button', { name: 'Change this note' }).click()
+      await page.getByRole('button', { name: 'Edit this note' }).click()
       await field.waitFor()
     },
   }

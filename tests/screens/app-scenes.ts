@@ -34,7 +34,7 @@ export const appScenes: readonly Scene[] = [
   scene('safe', '/welcome', (page) => page.getByRole('button', { name: 'Keep it safe' }).click()),
   scene('status', '/settings/status', checked),
   scene('status-ar', '/settings/status', undefined, 'ar'),
-  scene('backup', '/settings/backup', (page) => page.getByRole('button', { name: 'Check a backup' }).click()),
+  scene('backup', '/settings/backup', (page) => page.getByRole('button', { name: 'Verify a backup' }).click()),
   scene('storage', '/settings/storage'),
   scene('help', '/help'),
   scene('folder', '/import', otherFolder),

@@ -20,7 +20,7 @@ const claimed = (stage: Stage): Promise<void> =>
   stage.once('claimed', async () => {
     const page = await (await stage.stranger()).newPage()
     await page.goto(await pairingLink(stage))
-    await page.getByRole('button', { name: 'Ask to be let in' }).click()
+    await page.getByRole('button', { name: 'Request access' }).click()
     await page.locator('output').waitFor()
   })
 
@@ -41,7 +41,7 @@ export const deviceScenes: readonly Scene[] = [
     async play(page, stage) {
       await stage.phone()
       await page.goto(`${stage.node.origin}/`)
-      await page.getByRole('button', { name: 'I know' }).waitFor()
+      await page.getByRole('button', { name: 'Got it' }).waitFor()
     },
   },
   acted('pairing-code', 'sample', path, async (page) => {
@@ -55,7 +55,7 @@ export const deviceScenes: readonly Scene[] = [
     async play(page, stage) {
       await page.goto(`${stage.node.origin}/icon.svg`)
       await page.goto(await pairingLink(stage))
-      await page.getByRole('button', { name: 'Ask to be let in' }).waitFor()
+      await page.getByRole('button', { name: 'Request access' }).waitFor()
     },
   },
   {
@@ -64,7 +64,7 @@ export const deviceScenes: readonly Scene[] = [
     async play(page, stage) {
       if (page.url() === 'about:blank') {
         await page.goto(await pairingLink(stage))
-        await page.getByRole('button', { name: 'Ask to be let in' }).click()
+        await page.getByRole('button', { name: 'Request access' }).click()
       } else await page.reload()
       await page.locator('output').waitFor()
     },
@@ -84,7 +84,7 @@ export const deviceScenes: readonly Scene[] = [
     async play(page, stage) {
       await stage.forked()
       await page.goto(stage.node.origin)
-      await page.getByRole('button', { name: 'Pair it again with a new key' }).waitFor()
+      await page.getByRole('button', { name: 'Pair again with a new key' }).waitFor()
     },
   },
   {
@@ -93,7 +93,7 @@ export const deviceScenes: readonly Scene[] = [
     async play(page, stage) {
       await stage.forked()
       await page.goto(stage.node.origin)
-      await page.getByRole('button', { name: 'Pair it again with a new key' }).click()
+      await page.getByRole('button', { name: 'Pair again with a new key' }).click()
       await page.getByPlaceholder('ABCD-EFGH').waitFor()
     },
   },
@@ -103,8 +103,8 @@ export const deviceScenes: readonly Scene[] = [
     async play(page, stage) {
       await stage.forked()
       await page.goto(stage.node.origin)
-      await page.getByRole('button', { name: 'Pair it again with a new key' }).click()
-      await page.getByRole('button', { name: 'Begin as a new device instead' }).click()
+      await page.getByRole('button', { name: 'Pair again with a new key' }).click()
+      await page.getByRole('button', { name: 'Set up as a new device instead' }).click()
       await page.getByRole('alertdialog').waitFor()
     },
   },
@@ -113,7 +113,7 @@ export const deviceScenes: readonly Scene[] = [
     async play(page, stage) {
       await stage.forked()
       await page.goto(stage.node.origin + path)
-      await page.getByText('Key was in use twice').waitFor()
+      await page.getByText('Duplicate key detected').waitFor()
     },
   },
   whole(screen('settings-offline', 'sample', '/settings/offline')),

@@ -115,7 +115,7 @@ export async function openStages(): Promise<Stages> {
         copy.make('library.tagged', { target: { conversation: fromBase32(items[0].id) }, tag: 'copy', on: true })
         await copy.push(client)
         await own.setOffline(false)
-        await page.getByRole('button', { name: 'Pair it again with a new key' }).waitFor()
+        await page.getByRole('button', { name: 'Pair again with a new key' }).waitFor()
         await page.close()
         return own
       })
@@ -153,7 +153,7 @@ export async function openStages(): Promise<Stages> {
 /** As a person takes it in: it is made in the page. */
 async function addSample(node: Served, page: Page): Promise<void> {
   await page.goto(`${node.origin}/import`)
-  await page.getByRole('button', { name: 'Try it with a sample' }).click()
-  await page.getByRole('button', { name: 'Remove the sample' }).waitFor()
+  await page.getByRole('button', { name: 'Try sample data' }).click()
+  await page.getByRole('button', { name: 'Remove sample data' }).waitFor()
   await page.close()
 }

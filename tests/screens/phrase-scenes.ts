@@ -27,11 +27,11 @@ export const phraseScenes: readonly Scene[] = [
   scene('welcome', '/welcome'),
   scene('status', '/settings/status'),
   scene('backup', '/settings/backup'),
-  scene('keys-asked', '/settings/keys', press('Show my 24 words')),
-  scene('keys-written', '/settings/keys', press('I have written them down')),
+  scene('keys-asked', '/settings/keys', press('Show recovery phrase')),
+  scene('keys-written', '/settings/keys', press('I have written it down')),
   scene('restore', '/restore'),
   scene('restore-slip', '/restore', async (page) => {
-    await page.getByRole('textbox', { name: 'Your 24 words' }).fill(Array.from({ length: 24 }, () => 'abandon').join(' '))
+    await page.getByRole('textbox', { name: 'Your recovery phrase' }).fill(Array.from({ length: 24 }, () => 'abandon').join(' '))
     await press('Choose the backup…')(page)
     await page.getByRole('alert').waitFor()
   }),

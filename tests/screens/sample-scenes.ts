@@ -24,24 +24,24 @@ export const sampleScenes: readonly Scene[] = [
     if (await handle.isVisible()) await handle.click()
     else {
       await page
-        .getByRole('button', { name: /^More for this message/ })
+        .getByRole('button', { name: /^Message options/ })
         .first()
         .click()
       await page.getByRole('menuitem', { name: 'Select this message' }).click()
     }
-    await page.getByRole('toolbar', { name: 'What is selected' }).waitFor()
+    await page.getByRole('toolbar', { name: 'Selection' }).waitFor()
   }),
   sampled('reader-menu', lisbon, async (page) => {
-    await page.getByRole('button', { name: 'More for this conversation' }).click()
+    await page.getByRole('button', { name: 'Conversation options' }).click()
     await page.getByRole('menuitem', { name: 'Rename' }).waitFor()
   }),
   sampled('reader-details', lisbon, async (page) => {
-    await page.getByRole('button', { name: 'More for this conversation' }).click()
+    await page.getByRole('button', { name: 'Conversation options' }).click()
     await page.getByRole('menuitem', { name: 'Details' }).click()
     await page.getByRole('dialog').waitFor()
   }),
   sampled('reader-delete', lisbon, async (page) => {
-    await page.getByRole('button', { name: 'More for this conversation' }).click()
+    await page.getByRole('button', { name: 'Conversation options' }).click()
     await page.getByRole('menuitem', { name: 'Delete …' }).click()
     await page.getByRole('alertdialog').waitFor()
   }),
@@ -71,7 +71,7 @@ export const sampleScenes: readonly Scene[] = [
   sampled('reader-message-menu', lisbon, async (page) => {
     await page.locator('article').first().hover()
     await page
-      .getByRole('button', { name: /^More for this message/ })
+      .getByRole('button', { name: /^Message options/ })
       .first()
       .click()
     await page.getByRole('menuitem', { name: 'Copy this message' }).waitFor()
@@ -81,7 +81,7 @@ export const sampleScenes: readonly Scene[] = [
     await page.getByRole('textbox', { name: 'Title' }).waitFor()
   }),
   sampled('reader-copied', lisbon, async (page) => {
-    await page.getByRole('button', { name: 'More for this conversation' }).click()
+    await page.getByRole('button', { name: 'Conversation options' }).click()
     await page.getByRole('menuitem', { name: 'Copy link' }).click()
   }),
   sampled('reader-picture', lisbon, async (page) => {
@@ -89,7 +89,7 @@ export const sampleScenes: readonly Scene[] = [
     await page.getByRole('dialog').waitFor()
   }),
   sampled('reader-artifact-run', 'A timer for tea', async (page) => {
-    await page.getByRole('button', { name: 'Run it' }).click()
+    await page.getByRole('button', { name: 'Run preview' }).click()
     await page.locator('iframe').waitFor()
   }),
   sampled('reader-tools-open', 'Why does my loop skip items?', async (page) => {

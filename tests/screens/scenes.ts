@@ -30,7 +30,7 @@ export const scenes: readonly Scene[] = [
       '/welcome',
       async (page) => {
         await page.getByRole('button', next).click()
-        await page.getByRole('heading', { name: 'Bring your chats in' }).waitFor()
+        await page.getByRole('heading', { name: 'Import your chats' }).waitFor()
       },
       fresh,
     ),
@@ -54,7 +54,7 @@ export const scenes: readonly Scene[] = [
   screen('library-larger', 'full', '/', { textSize: 'larger' }),
   acted('library-nothing', 'sample', '/', async (page) => {
     await page.getByRole('searchbox', { name: 'Filter by title' }).fill('qqqq')
-    await page.getByRole('heading', { name: 'No title has these words' }).waitFor()
+    await page.getByRole('heading', { name: 'No matching titles' }).waitFor()
   }),
   acted('library-filter', 'sample', '/', async (page) => {
     await page.getByRole('button', { name: 'Filter', exact: true }).click()
@@ -86,15 +86,15 @@ export const scenes: readonly Scene[] = [
   ...sections.map((section) => whole(screen(`settings-${section}`, 'full', `/settings/${section}`))),
   screen('settings-larger', 'full', '/settings/keys', { textSize: 'larger' }),
   acted('settings-export', 'sample', '/settings/storage', async (page) => {
-    await page.getByRole('heading', { name: 'Take it with you' }).scrollIntoViewIfNeeded()
+    await page.getByRole('heading', { name: 'Export your data' }).scrollIntoViewIfNeeded()
   }),
   acted('settings-new-link', 'sample', '/settings/sessions', async (page) => {
-    await page.getByRole('button', { name: 'Make a sign-in link' }).click()
+    await page.getByRole('button', { name: 'Create sign-in link' }).click()
     await page.getByRole('dialog').waitFor()
   }),
   acted('settings-made-link', 'sample', '/settings/sessions', async (page) => {
-    await page.getByRole('button', { name: 'Make a sign-in link' }).click()
-    await page.getByRole('dialog').getByRole('button', { name: 'Make a sign-in link' }).click()
+    await page.getByRole('button', { name: 'Create sign-in link' }).click()
+    await page.getByRole('dialog').getByRole('button', { name: 'Create sign-in link' }).click()
     await page.getByRole('dialog').getByRole('textbox').waitFor()
   }),
   ...deviceScenes,

@@ -220,7 +220,7 @@ it('runs nothing in the list, in what is found, and in what is shown of artifact
   const { items } = await ask<{ items: { id: string; title: string | null }[] }>('/conversations?limit=200&source=claude')
   const chat = items.find(({ title }) => title?.startsWith('<img'))
   await page.goto(`${node.origin}/c/${chat?.id}`)
-  for (const name of ['Run it', 'Show it']) await page.getByRole('button', { name }).first().click()
+  for (const name of ['Run preview', 'Show preview']) await page.getByRole('button', { name }).first().click()
   await page.locator('iframe[title]').nth(1).waitFor()
   for (const frame of await page.locator('iframe[title]').all())
     await frame.contentFrame().locator('img, svg, table').first().waitFor()
@@ -264,7 +264,7 @@ it('runs nothing in the panels, menus and questions of the reader', async () => 
   await shows('onerror=')
   await page.keyboard.press('Escape')
   for (const name of ['Details', /^Delete/]) {
-    await page.getByRole('button', { name: 'More for this conversation' }).click()
+    await page.getByRole('button', { name: 'Conversation options' }).click()
     await page.getByRole('menuitem', { name }).click()
     await page.getByRole('dialog').or(page.getByRole('alertdialog')).waitFor()
     await shows('onerror=')
@@ -280,7 +280,7 @@ it('runs nothing in the panels, menus and questions of the reader', async () => 
   expect(await suspects()).toEqual([])
   await page.evaluate(() => dispatchEvent(new Event('afterprint')))
   await page.keyboard.press('Control+k')
-  await page.getByRole('combobox', { name: 'Search, or say what to do' }).fill('onerror')
+  await page.getByRole('combobox', { name: 'Search or type a command' }).fill('onerror')
   await page.getByRole('group', { name: 'Conversations' }).getByRole('option').first().waitFor()
   await shows('onerror=')
   expect(await page.title()).toBe('VIVIM')
@@ -294,7 +294,7 @@ it('runs nothing in what tells of imports, and in names that filters, choices, d
   expect(addresses.length).toBeGreaterThanOrEqual(13)
   for (const address of addresses) {
     await goInside(page, address ?? '')
-    await shows('In figures')
+    await shows('Statistics')
   }
   await page.goto(`${node.origin}/`)
   await page.getByRole('button', { name: 'Filter', exact: true }).click()
@@ -310,7 +310,7 @@ it('runs nothing in what tells of imports, and in names that filters, choices, d
     await shows('onerror=')
   }
   await goInside(page, '/settings/storage')
-  await page.getByRole('button', { name: 'Choose what …' }).click()
+  await page.getByRole('button', { name: 'Custom export …' }).click()
   for (const name of ['Tag', 'Model', 'Project']) {
     await page.getByRole('combobox', { name }).click()
     await page.getByRole('option').first().waitFor()

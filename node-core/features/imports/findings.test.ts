@@ -28,7 +28,7 @@ const report: Omit<ImportReport, 'warnings' | 'complete'> = {
 it('tells a place, a reason by code, and the words', () => {
   expect(findingOf({ ref: 'a.json #1', reason: importReason('entry-large', { size: 9, limit: 5 }) })).toEqual({
     ref: 'a.json #1',
-    reason: 'it has 9 bytes; at most 5 are taken',
+    reason: 'it has 9 bytes; the limit is 5',
     code: 'entry-large',
     params: { size: 9, limit: 5 },
   })

@@ -268,13 +268,13 @@ describe('an import', () => {
     expect(report.conversations.unreadable).toEqual([
       {
         ref: 'conversations.json #2 “deep”',
-        reason: 'in its message 1, data nests deeper than 500 levels',
+        reason: 'in message 1, data nests deeper than 500 levels',
         code: 'message-deep',
         params: { message: 1, levels: 500 },
       },
       {
         ref: expect.stringMatching(/^conversations.json #3 “x+…”$/),
-        reason: 'a name or title in it is too long to keep',
+        reason: 'a name or title in it is too long to store',
         code: 'long-name',
       },
     ])
@@ -290,7 +290,7 @@ describe('an import', () => {
     expect(report.warnings).toEqual([
       {
         ref: 'conversations.json #1 “a”',
-        reason: 'message m answers one that is not there; it begins a thread of its own',
+        reason: 'message m replies to a missing message, so it starts a new thread',
         code: 'orphan',
         params: { message: 'm' },
       },

@@ -48,7 +48,7 @@ describe('checkWhole', () => {
     return bytes
   })()
   it.each<[string, string, Uint8Array | string, string]>([
-    ['import-damaged', 'conversations.json', sound.subarray(0, 5000), 'breaks off inside a text, at byte 5000, in entry #'],
+    ['import-damaged', 'conversations.json', sound.subarray(0, 5000), 'truncated inside a string, at byte 5000, in entry #'],
     ['import-damaged', 'conversations.json', 'this is not json', 'at byte 0'],
     ['import-damaged', 'conversations.json', randomBytes(5000).fill(7, 0, 1), 'at byte 0'],
     ['import-damaged', 'export', sound.subarray(0, 5000), 'at byte 5000'],

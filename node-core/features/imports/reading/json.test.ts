@@ -141,7 +141,7 @@ describe('jsonElements', () => {
 
   it.each([
     ['', 'import-empty', 'empty'],
-    [' \n ', 'import-damaged', 'white space'],
+    [' \n ', 'import-damaged', 'whitespace'],
     ['this is not json', 'import-damaged', 'at byte 0'],
     ['PK\u0003\u0004', 'import-damaged', 'at byte 0'],
     ['\u00ff\u00fe[\0]\0', 'import-damaged', 'UTF-16'],
@@ -154,7 +154,7 @@ describe('jsonElements', () => {
     ['{"a":}', 'import-damaged', 'at byte 5'],
     ['{1:2}', 'import-damaged', 'at byte 1'],
     ['{"a":[1]"b":2}', 'import-damaged', 'at byte 8'],
-    ['["abc', 'import-damaged', 'inside a text, at byte 5'],
+    ['["abc', 'import-damaged', 'inside a string, at byte 5'],
   ])('refuses %j', async (text, code, place) => {
     const error = await failureOf(read(memoryFile('inner/conversations.json', Buffer.from(text, 'latin1'))))
     expect(error).toMatchObject({ code })

@@ -93,9 +93,9 @@ describe('openZip', () => {
   })
 
   it.each([
-    ['../evil', 'upwards'],
-    ['a/../../evil', 'upwards'],
-    ['..', 'upwards'],
+    ['../evil', 'parent folder'],
+    ['a/../../evil', 'parent folder'],
+    ['..', 'parent folder'],
     ['/etc/passwd', 'absolute'],
     ['C:/x', 'drive'],
     ['c:x', 'drive'],
@@ -104,7 +104,7 @@ describe('openZip', () => {
     ['\\\\host\\share', 'backslash'],
     ['a\0.json', 'NUL'],
     ['', 'empty'],
-    ['../dir/', 'upwards'],
+    ['../dir/', 'parent folder'],
   ])('refuses the whole archive for the name %j', async (name, why) => {
     const bytes = craftZip([
       { name: 'conversations.json', data: '[]' },

@@ -99,11 +99,11 @@ describe('an export of our own', () => {
     })
     expect(found.map((one) => (one.type === 'unreadable' ? `${one.ref}: ${wordsOf(one.reason)}` : one.type))).toEqual([
       'conversations/a.json: it is not valid JSON',
-      'conversations/b.json: it is not what an export holds, at source',
-      'conversations/c.json: it is not what an export holds, at messages.0.id',
+      'conversations/b.json: it does not match the export format at source',
+      'conversations/c.json: it does not match the export format at messages.0.id',
       'conversation',
-      'personal/d.json: it is not what an export holds, at tags.0.tag',
-      'personal/notes.json: it is not what an export holds, at notes.0.id',
+      'personal/d.json: it does not match the export format at tags.0.tag',
+      'personal/notes.json: it does not match the export format at notes.0.id',
     ])
     expect(JSON.stringify(found[3])).not.toContain('blob"')
   })
