@@ -48,6 +48,8 @@ export const settings = z.strictObject({
     .default(64 * 1024 ** 3)
     .describe('Bytes of an uploaded export.'),
   deviceName: z.string().min(1).max(200).optional().describe('What this node is called on other devices.'),
+  network: z.enum(['off', 'lan', 'internet']).optional().describe('Peer-to-peer networking. Off until it is set.'),
+  allowLoopbackPeers: z.boolean().default(false).describe('Allow plain HTTP to peers on this machine. For demos and tests.'),
   logRequests: z.boolean().default(false).describe('Log every request (never its content).'),
 })
 export type Settings = z.output<typeof settings>
@@ -65,6 +67,8 @@ export const settingTakes: Readonly<Record<keyof Settings, string>> = {
   metricsToken: 'a token of at least 16 characters',
   uploadLimit: 'a whole number of bytes from 1',
   deviceName: 'a name of 1 to 200 characters',
+  network: 'off, lan or internet',
+  allowLoopbackPeers: 'true or false',
   logRequests: 'true or false',
 }
 /** Never printed, and never accepted on the command line, which other users can read. */

@@ -87,5 +87,5 @@ export async function createDevices(
     }),
     ...records.handlers,
   }
-  return { instance, standing, sessions, tls, reached, recordOf: records.recordOf, handlers }
+  return { instance, nodeKey, standing, sessions, tls, reached, recordOf: records.recordOf, handlers }
 }

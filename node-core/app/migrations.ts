@@ -1,10 +1,9 @@
-/**
- * Schema migrations, starting with the tables of the first release. Append new migrations; never edit or reorder released
- * ones.
- */
+/** The store schema. Never edit or renumber a released migration: add a new one at the end. */
+
 import { importsMigration } from '../features/imports/tables.ts'
 import { watchingMigration } from '../features/imports/watching/kept.ts'
 import { libraryMigration } from '../features/library/store/tables.ts'
+import { recordsMigration } from '../features/records/tables.ts'
 import { searchMigration } from '../features/search/tables.ts'
 import { sessionsMigration } from '../features/sessions/store.ts'
 import { acknowledgedMigration } from '../features/sync/acknowledged.ts'
@@ -23,4 +22,12 @@ const tables = [
   watchingMigration,
 ]
 
-export const migrations: readonly Migration[] = [{ version: 16, name: 'tables', sql: tables.join('\n') }]
+const networkTables = [
+  // Each feature's tables, in order of dependency.
+  recordsMigration,
+]
+
+export const migrations: readonly Migration[] = [
+  { version: 16, name: 'tables', sql: tables.join('\n') },
+  { version: 17, name: 'network', sql: networkTables.join('\n') },
+]

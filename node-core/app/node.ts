@@ -9,7 +9,6 @@ import type { Did } from '../contract/ids.ts'
 import { capabilities, type Handlers } from '../contract/method.ts'
 import { createDispatch, type Dispatch } from '../dispatch.ts'
 import { statusHandlers } from '../features/admin/status.ts'
-import { createBackups } from '../features/backup/handlers.ts'
 import { rootHandlers } from '../features/devices/root-handlers.ts'
 import type { OpenAccount } from '../features/identity/keyring.ts'
 import { stagedBytes, sweepStaged } from '../features/imports/staged.ts'
@@ -18,11 +17,14 @@ import { createLiveNotes } from '../features/notes/live-notes.ts'
 import { followedNotes } from '../features/notes/replicated-notes.ts'
 import { isLoopbackAddress } from '../http/hosts.ts'
 import { localAddress } from '../http/local.ts'
+import { createMetrics } from '../http/metrics.ts'
 import { createHttp } from '../http/server.ts'
 import type { PaceSet } from '../ports/work-policy.ts'
 import { createClosing } from './closing.ts'
 import { createContent } from './content.ts'
 import { createDevices } from './devices.ts'
+import { createFeatureContext } from './feature-context.ts'
+import { createFeatures } from './features.ts'
 import { stagingDirectory } from './files.ts'
 import { keychainEntries } from './keychain-entries.ts'
 import { createNodes } from './nodes.ts'
@@ -85,17 +87,9 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     closing.push(() => liveNotes.close())
     store.onCommit((account) => liveNotes.touched(account))
     nodes.speak(followedNotes(liveNotes, after))
-    const backups = await createBackups({
-      config,
-      reader,
-      writer,
-      clock,
-      random,
-      after,
-      pace,
-      onError: store.failed('backing up'),
-    })
-    closing.push(() => backups.close())
+    const metrics = createMetrics()
+    const context = createFeatureContext(store, content, devices, metrics.registry)
+    const features = await createFeatures(context, { store, content, nodes, devices }, closing)
 
     /** Starts serving an account created while the node is running. */
     const admit = async (account: OpenAccount): Promise<void> => {
@@ -103,6 +97,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       upkeep.watch(account)
       await standing.refresh(account)
       await nodes.following.start(account)
+      for (const feature of features.hooks) await feature.openAccount?.(account)
     }
     const staging = stagingDirectory(config.dataDirectory)
     const handlers: Handlers<Api> = {
@@ -110,7 +105,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       ...nodes.handlers,
       ...devices.handlers,
       ...liveNotes.handlers,
-      ...backups.handlers,
+      ...features.handlers,
       ...rootHandlers({ ...{ keysOf, accountOf, standing, renew: renewal.renew }, accountDeps: store.accountDeps }),
       ...statusHandlers({
         ...{ reader, writer, keysOf, clock, jobs, admit, instance },
@@ -132,7 +127,9 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       recordOf: devices.recordOf,
       rootOf: standing.rootOf,
       ready: () => ready,
-      live: [noteChannel(liveNotes), nodes.channel],
+      live: [noteChannel(liveNotes), nodes.channel, ...features.hooks.flatMap(({ channels }) => channels ?? [])],
+      routes: features.hooks.flatMap(({ routes }) => routes ?? []),
+      metrics,
     })
     closing.push(() => http.close())
 
@@ -142,6 +139,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       upkeep.watch(account)
       await watching.start(account)
       await nodes.following.start(account)
+      for (const feature of features.hooks) await feature.openAccount?.(account)
     }
     ready = true
     const local = localAddress(config)
@@ -157,6 +155,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         nodes.following.begin()
         renewal.begin()
         watching.begin()
+        for (const feature of features.hooks) await feature.start?.()
         return { url, local }
       },
       get addresses() {

@@ -4,7 +4,7 @@
  */
 import { z } from 'zod'
 import { isTextUpdate } from '../text/update.ts'
-import { longestTag, sources } from './content.ts'
+import { longestTag, type Source } from './content.ts'
 import { didPattern } from './ids.ts'
 
 /** Maximum length of an editable unit, in UTF-16 code units. Limited because every edit repeats the original text. */
@@ -18,6 +18,11 @@ const textUpdate = anyBytes.refine(isTextUpdate, 'an update of a text')
 /** A CID's 32-byte digest. */
 const digest = bytes(32)
 
+/** An enum that later versions may extend. Unknown values pass, so one cannot block a device's chain; readers must skip them. */
+const openEnum = <Known extends string>() =>
+  z.custom<Known>((value) => typeof value === 'string' && /^[a-z][a-z0-9-]{0,63}$/.test(value))
+
+export const deviceKinds = ['desktop', 'server', 'phone', 'browser'] as const
 export const capabilities = ['read', 'write', 'share', 'publish', 'grant'] as const
 export type Capability = (typeof capabilities)[number]
 
@@ -26,8 +31,8 @@ export const grantSchema = z.object({
   account: z.string(),
   device: z.string(),
   name: z.string().max(200),
-  kind: z.enum(['desktop', 'server', 'phone', 'browser']),
-  capabilities: z.array(z.enum(capabilities)),
+  kind: openEnum<(typeof deviceKinds)[number]>(),
+  capabilities: z.array(openEnum<Capability>()),
   notBefore: millis,
   /** Issue time, for display only: the issuer's clock may be wrong. */
   given: millis.optional(),
@@ -107,7 +112,7 @@ export const contributionSchema = z.tuple([
     conversation: entity,
     incarnation: z.int().min(0),
     import: entity,
-    source: z.enum(sources),
+    source: openEnum<Source>(),
     key: z.string(),
     /**
      * Orders versions of imported fields: the provider's last change in milliseconds, else the newest message's time, else
@@ -129,6 +134,7 @@ export const contributionSchema = z.tuple([
   }),
 ])
 
+const tombstone = z.object({ chunks: z.array(digest) })
 const importReport = z.record(z.string(), z.unknown())
 
 /** Part schemas by event type: each part of an event of that type has this shape. */
@@ -185,30 +191,47 @@ export const eventTypes = {
   'imports.undone': z.object({ import: entity }),
   /** Lists the chunks of an undone import to erase. */
   'imports.erased': z.object({ import: entity, chunks: z.array(digest) }),
+  /** One version of a keyed value. The collection's feature defines `value`; the other fields index it. */
+  'social.recorded': z.object({
+    collection: z.string().min(1).max(100),
+    key: z.string().max(4096),
+    value: z.unknown(),
+    group: z.string().max(4096).optional(),
+    sort: z.int().optional(),
+    blobs: z.array(z.string()).max(1000).optional(),
+  }),
+  /** Erases record versions that were replaced or deleted. */
+  'social.erased': tombstone,
 } as const
 
 export type EventType = keyof typeof eventTypes
 export type PartOf<T extends EventType> = z.infer<(typeof eventTypes)[T]>
 
-/** Event types whose `chunks` field lists chunks to erase. */
-export const tombstoneTypes = [
-  'library.conversation-deleted',
-  'library.note-deleted',
-  'library.note-compacted',
-  'imports.erased',
-] as const
-export const isTombstone = (type: string): type is (typeof tombstoneTypes)[number] =>
-  (tombstoneTypes as readonly string[]).includes(type)
+export const isKnownType = (type: string): type is EventType => Object.hasOwn(eventTypes, type)
+
+/** The chunk digests that a part erases. Tombstones are recognized by name and shape, so those of later versions work too. */
+export const erasedChunks = (type: string, part: unknown): Uint8Array[] =>
+  /[.-](deleted|erased|compacted)$/.test(type) ? (tombstone.safeParse(part).data?.chunks ?? []) : []
 
 /** Event types with user or provider content, which tombstones can erase. Other known types keep all their parts. */
-export const erasableTypes = [
+export const libraryErasableTypes = [
   'library.conversations-imported',
   'library.conversation-edited',
   'library.tagged',
   'library.note-written',
 ] as const
-/** Whether an event's parts may be missing. True for unknown types. */
-export const isErasable = (type: string): boolean => erasableTypes.some((one) => one === type) || !Object.hasOwn(eventTypes, type)
+const isLibraryContent = (type: string): boolean => libraryErasableTypes.some((one) => one === type)
+/** Whether an event of this type may arrive with parts missing. */
+export const isErasable = (type: string): boolean => isLibraryContent(type) || type === 'social.recorded' || !isKnownType(type)
+
+/**
+ * Whether a tombstone may erase parts of a `target` event. Both must need the same capability. Library content needs a
+ * known tombstone, because the library's tables point into its chunks.
+ */
+export const mayErase = (tombstoneType: string, target: string): boolean =>
+  isErasable(target) &&
+  capabilityFor(tombstoneType) === capabilityFor(target) &&
+  (isKnownType(tombstoneType) || !isLibraryContent(target))
 
 /** Event types that manage devices and root keys. Each has one part. */
 export const authorityTypes = [
@@ -219,10 +242,18 @@ export const authorityTypes = [
   'device.forked',
   'device.renamed',
 ] as const
-/**
- * The capability needed to sign an event type. A chain's first event (genesis, succession or own grant) carries its own
- * proof.
- */
-export const capabilityFor = (type: string): Capability =>
-  // The forked device's signatures prove a fork, so any writer may report it.
-  type.startsWith('device.') && type !== 'device.forked' ? 'grant' : 'write'
+
+const capabilityByPrefix: ReadonlyMap<string, Capability> = new Map([
+  ['device', 'grant'],
+  ['social', 'share'],
+  ['share', 'share'],
+  ['circle', 'share'],
+  ['publish', 'publish'],
+])
+
+/** The capability needed to sign an event of this type, known or not. A chain's first event is authorized by its own signature. */
+export function capabilityFor(type: string): Capability {
+  // The forked device's own signatures prove a fork, so any writer may report it.
+  if (type === 'device.forked') return 'write'
+  return capabilityByPrefix.get(type.slice(0, type.indexOf('.'))) ?? 'write'
+}

@@ -5,7 +5,7 @@ import type { Did } from '../contract/ids.ts'
 import type { EventOrigin, Outcome } from '../log/accept.ts'
 import type { Incoming } from '../log/accept-check.ts'
 import type { Appended, Change } from '../log/append.ts'
-import type { Query, StorageFacts } from '../ports/storage.ts'
+import type { Query, Statement, StatementResult, StorageFacts } from '../ports/storage.ts'
 import type { OpenAccount } from './identity/index.ts'
 
 /** An event with DAG-CBOR-encoded parts. The writer encrypts them while the importer continues reading. */
@@ -31,6 +31,8 @@ export interface Writer {
   arrived(account: number, blobs: readonly string[]): Promise<void>
   /** Runs statements in one transaction: operational rows that are no part of the log (sessions, imports, checkpoints). */
   write(queries: readonly Query[]): Promise<void>
+  /** Runs statements atomically and returns their results. Concurrent calls share one commit. For queues and counters. */
+  execute(statements: readonly Statement[]): Promise<StatementResult[]>
   /** Marks the projections of a new account as current. */
   begin(account: number): Promise<void>
   /** Reserves `count` local conversation ids and returns the first. */

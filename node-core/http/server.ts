@@ -7,7 +7,7 @@ import { chmod } from 'node:fs/promises'
 import type { IncomingMessage, Server } from 'node:http'
 import type { Server as SecureServer } from 'node:https'
 import type { Server as NetServer, Socket } from 'node:net'
-import fastify, { type FastifyRequest } from 'fastify'
+import fastify, { type FastifyPluginAsync, type FastifyRequest } from 'fastify'
 import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Dispatch } from '../dispatch.ts'
@@ -69,6 +69,9 @@ export interface HttpNeeds {
   readonly logger: Logger
   /** WebSocket channels. */
   readonly live?: readonly LiveChannel[]
+  /** Routes of features, outside the contract. */
+  readonly routes?: readonly FastifyPluginAsync[]
+  readonly metrics?: Metrics
   /** Timer override for tests. */
   readonly after?: After
 }
@@ -92,7 +95,7 @@ const realAfter: After = (milliseconds, run) => {
 
 export async function createHttp(needs: HttpNeeds): Promise<Http> {
   const { config, dispatch, sessions, accounts, clock, logger, after = realAfter } = needs
-  const metrics = createMetrics()
+  const metrics = needs.metrics ?? createMetrics()
   const stopping = new AbortController()
   const localSockets = new WeakSet<Socket>()
   const isLocal = (request: { raw: IncomingMessage }) => localSockets.has(request.raw.socket)
@@ -207,6 +210,7 @@ export async function createHttp(needs: HttpNeeds): Promise<Http> {
     recordOf: needs.recordOf,
     refuse,
   })
+  for (const routes of needs.routes ?? []) app.register(routes)
   await app.ready()
 
   const servers: (Server | SecureServer)[] = []

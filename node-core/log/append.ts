@@ -3,10 +3,11 @@
  * Invariants: an account's events are numbered and chained without gaps, with increasing timestamps. A successful append is
  * durable with its projections; a failed one leaves no trace.
  */
+
 import type { KeyObject } from 'node:crypto'
 import { setImmediate } from 'node:timers/promises'
 import { isVivimError, VivimError } from '../contract/errors.ts'
-import { type EventType, eventTypes, type PartOf } from '../contract/events.ts'
+import { capabilityFor, type EventType, eventTypes, type PartOf } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Clock, RandomBytes } from '../ports/clock.ts'
 import type { Sealer } from '../ports/sealer.ts'
@@ -19,7 +20,7 @@ import { noteNames } from './names.ts'
 import type { Projection, StoredEvent, StoredPart } from './projection.ts'
 import { currentOf } from './rebuild.ts'
 import { reSign } from './redate.ts'
-import { isAuthority, notePlace, settleCuts } from './stored-authority.ts'
+import { hasCapability, isAuthority, notePlace, settleCuts } from './stored-authority.ts'
 
 /** An event to append, with unencoded parts. */
 export type Change = { [T in EventType]: { type: T; parts: PartOf<T>[]; prepared?: unknown } }[EventType]
@@ -86,6 +87,8 @@ interface Chain {
   timeless: boolean
   /** Events and chunks written by this process that are not yet in the digest index. */
   unnamed: number
+  /** Cached after the first event that needs the `share` capability. */
+  mayShare?: boolean
 }
 interface Waiting {
   account: number
@@ -171,6 +174,11 @@ export function createLog(parts: LogDeps): Log {
     changes: readonly (Change | PreparedChange)[],
   ): Promise<Appended[]> {
     if (changes.length === 0) return []
+    if (changes.some(({ type }) => capabilityFor(type) === 'share')) {
+      // Other devices would reject the event, and with it the rest of this chain.
+      chain.mayShare ||= await hasCapability(tx, account, chain.owner, signer, 'share')
+      if (!chain.mayShare) throw new VivimError('forbidden', 'This device was not given permission to share.')
+    }
     const ready = changes.map((change) =>
       'chunks' in change ? change.chunks : sealParts(account, change, signer.sealer, parts.random),
     )

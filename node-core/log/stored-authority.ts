@@ -1,5 +1,5 @@
 /** Persists the positions of authority events and each device's cutoff, in the transaction that stores the events. */
-import { authorityTypes } from '../contract/events.ts'
+import { authorityTypes, type Capability } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Reader, Transaction } from '../ports/storage.ts'
@@ -100,4 +100,16 @@ async function numberOf(
   if (event?.device === device && event.seq === seq) return seq
   const head = await tx.get<{ seq: number }>('SELECT seq FROM device WHERE account = ? AND id = ?', [account, device])
   return (head?.seq ?? 0) < seq ? seq : seq - 1
+}
+
+/** Whether the device's stored grant includes `capability`. */
+export async function hasCapability(
+  reader: Reader,
+  account: number,
+  owner: Did,
+  device: { did: Did; sealer: Sealer },
+  capability: Capability,
+): Promise<boolean> {
+  const { grants } = authorityFrom(owner, await saidOf(reader, account, device.sealer))
+  return grants.get(device.did)?.capabilities.includes(capability) ?? false
 }

@@ -3,7 +3,7 @@
  * denormalized columns.
  */
 import { type ErrorCode, isVivimError, VivimError } from '../contract/errors.ts'
-import { type EventType, eventTypes, isTombstone } from '../contract/events.ts'
+import { type EventType, erasedChunks, eventTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Reader } from '../ports/storage.ts'
@@ -158,7 +158,7 @@ function* faultsOf(
           position: row.position,
           made: { id: signed.id, device: envelope.device, seq: envelope.seq },
         })
-      for (const one of namedBy(envelope.type, value)) payloads.named.add(hexOf(one))
+      for (const one of erasedChunks(envelope.type, value)) payloads.named.add(hexOf(one))
     }
   } catch (error) {
     refused = true
@@ -204,10 +204,3 @@ async function headFaults(reader: Reader, account: number, { heads, forked, even
 // A segment with children is `closed`: it ends before its chain does.
 const selectHeads = `SELECT did, seq, head, EXISTS (SELECT 1 FROM device p WHERE p.account = d.account AND p.parent = d.id) AS closed
   FROM device d WHERE account = ?`
-
-/** Chunks that a tombstone of this type allows to be missing. */
-function namedBy(type: string, value: unknown): Uint8Array[] {
-  if (!isTombstone(type)) return []
-  const parsed = eventTypes[type].safeParse(value)
-  return parsed.success ? parsed.data.chunks : []
-}

@@ -72,3 +72,14 @@ export interface Storage extends Transactor, AsyncDisposable {
   /** Writes a consistent snapshot to a new file while the store is in use. */
   copyTo(path: string, signal?: AbortSignal): Promise<void>
 }
+
+export interface Statement extends Query {
+  /** Fails the whole call with `conflict` unless the statement changes or returns at least one row. */
+  readonly required?: boolean
+}
+export interface StatementResult {
+  /** The number of rows changed or returned. */
+  readonly count: number
+  /** The rows of a SELECT or a RETURNING clause. */
+  readonly rows: readonly Record<string, Value>[]
+}

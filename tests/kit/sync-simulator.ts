@@ -6,7 +6,7 @@
  */
 import { decode, encode } from '@ipld/dag-cbor'
 import { VivimError } from '../../node-core/contract/errors.ts'
-import { erasableTypes } from '../../node-core/contract/events.ts'
+import { libraryErasableTypes } from '../../node-core/contract/events.ts'
 import type { BlobId, ConversationId, NoteId } from '../../node-core/contract/ids.ts'
 import { rootKeyOf } from '../../node-core/features/identity/accounts.ts'
 import { renewDevice } from '../../node-core/features/identity/renew-device.ts'
@@ -139,8 +139,8 @@ const writtenAfter = async ({ reader, account }: TestStore, latest: number): Pro
   (
     await reader.all<{ digest: Uint8Array }>(
       `SELECT k.digest FROM chunk k JOIN event e ON e.account = k.account AND e.position = k.position JOIN device d ON d.account = e.account AND d.id = e.device
-        WHERE k.sealed IS NOT NULL AND d.did = ? AND e.milliseconds > ? AND e.type IN (${erasableTypes.map(() => '?').join()})`,
-      [account.device, latest, ...erasableTypes],
+        WHERE k.sealed IS NOT NULL AND d.did = ? AND e.milliseconds > ? AND e.type IN (${libraryErasableTypes.map(() => '?').join()})`,
+      [account.device, latest, ...libraryErasableTypes],
     )
   ).map(({ digest }) => Buffer.from(digest).toString('hex'))
 /** Digests of all parts that a store knows, dropped or not. */

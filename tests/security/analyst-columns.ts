@@ -24,6 +24,16 @@ export const columns: Record<string, Record<string, Kind>> = {
   blob: { account: 'number', name: 'once', sealed: 'sealed' },
   blob_awaited: { account: 'number', name: 'once', sealed: 'sealed', pieces: 'sealed' },
   blob_orphan: { account: 'number', name: 'once', sealed: 'sealed' },
+  blob_ref: { account: 'number', chunk: 'number', name: 'random', sealed: 'sealed' },
+  record: {
+    account: 'number',
+    chunk: 'number',
+    collection: 'word',
+    name: 'random',
+    grouped: 'random',
+    sort: 'number',
+    version: 'once',
+  },
   blob_use: { account: 'number', conversation: 'number', sealed: 'sealed' },
   chunk: {
     id: 'number',

@@ -3,6 +3,7 @@ import type { Did } from '../../contract/ids.ts'
 import { createKeyring } from '../../features/identity/keyring.ts'
 import { applyArrived } from '../../features/library/files/blobs-awaited.ts'
 import { libraryProjection } from '../../features/library/projection/projection.ts'
+import { recordsProjection } from '../../features/records/projection.ts'
 import { documentIndex } from '../../features/search/document-index.ts'
 import { mergeOnce } from '../../features/search/merge.ts'
 import type { Writer } from '../../features/writer.ts'
@@ -13,6 +14,7 @@ import { markCurrent, outdated, rebuild } from '../../log/rebuild.ts'
 import { refill } from '../../log/refill.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 import type { Storage } from '../../ports/storage.ts'
+import { createExecutor } from './execute.ts'
 
 export interface WriterDeps {
   storage: Storage
@@ -28,7 +30,10 @@ export interface WriterDeps {
 export function createWriter({ storage, clock, random, readBlob, onCommit, onFork, onRebuild }: WriterDeps): Writer {
   const keyring = createKeyring(random)
   const documents = documentIndex((account) => keyring.searchSealer(account), random)
-  const projections = [libraryProjection({ keysOf: (account) => keyring.keysOf(account), documents, readBlob })]
+  const projections = [
+    libraryProjection({ keysOf: (account) => keyring.keysOf(account), documents, readBlob }),
+    recordsProjection(keyring.keysOf),
+  ]
   const log = createLog({ storage, signer: (account) => keyring.signer(account), projections, clock, random, onCommit })
   const forked = new Set<number>()
   let wroteAt = Number.NEGATIVE_INFINITY
@@ -93,6 +98,7 @@ export function createWriter({ storage, clock, random, readBlob, onCommit, onFor
       storage.transaction(async (tx) => {
         for (const { sql, parameters } of queries) await tx.run(sql, parameters)
       }),
+    execute: createExecutor(storage),
     begin: (account) => markCurrent(storage, account, projections),
     async reserve(account, count) {
       const row = await storage.get<{ most: number | null }>('SELECT max(id) AS most FROM conversation WHERE account = ?', [

@@ -39,6 +39,7 @@ export const serveCommand = command({
       takes: takes.proxy,
       summary: 'a proxy whose X-Forwarded headers count',
     },
+    'allow-loopback-peers': { type: 'boolean', summary: 'allow plain HTTP to peers on this machine, for demos and tests' },
     'open': { type: 'boolean', summary: 'opens the link in the browser' },
     'generate-passphrase': {
       type: 'boolean',
@@ -59,6 +60,7 @@ export const serveCommand = command({
       host: values.host,
       port: values.port,
       publicUrl: values['public-url'],
+      allowLoopbackPeers: values['allow-loopback-peers'] || undefined,
       tlsCert: values['tls-cert'],
       tlsKey: values['tls-key'],
       ...(values['trusted-proxy'].length > 0 ? { trustedProxies: values['trusted-proxy'] } : {}),

@@ -1,10 +1,10 @@
 /** The devices authorized to sign an account's events. */
 import { z } from 'zod'
-import { capabilities, grantSchema } from '../events.ts'
+import { capabilities, deviceKinds } from '../events.ts'
 import { defineMethods } from '../method.ts'
 import { did, label, nothing, time } from './fields.ts'
 
-const kind = grantSchema.shape.kind
+const kind = z.enum(deviceKinds)
 /** A device's current state. */
 export const device = z
   .object({
@@ -22,6 +22,7 @@ export const device = z
       .describe('invited: it has signed nothing yet. expired, forked (its key was in use twice) and revoked: it signs no more.'),
     lastSeen: time.nullable().describe('When it last signed in or signed an event that is here.'),
     lastSynced: time.nullable().describe('When it last held all that this node held; null: it never said so.'),
+    needsUpdate: z.boolean().optional().describe('True if it keeps rejecting newer events. It catches up once it is updated.'),
     current: z.boolean().describe('True for the device that is this node.'),
   })
   .meta({ id: 'DeviceState' })

@@ -2,8 +2,9 @@
  * Pairing adds a browser or machine as a device (PROTOCOL.md, Signing in). An admin creates a pairing link or code, and the
  * new device claims it once with its keys. The admin compares the fingerprint on both screens and confirms.
  */
+
 import { z } from 'zod'
-import { grantSchema } from '../events.ts'
+import { deviceKinds } from '../events.ts'
 import { entityPattern } from '../ids.ts'
 import { defineMethods } from '../method.ts'
 import { device } from './devices.ts'
@@ -18,7 +19,7 @@ const fingerprint = z
   .string()
   .regex(/^\d{4} \d{4} \d{4}$/)
   .describe('The device’s number, made from its public keys: the same on both screens.')
-const kind = grantSchema.shape.kind
+const kind = z.enum(deviceKinds)
 
 const pairing = z
   .object({

@@ -8,8 +8,8 @@ import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
+import { knownBlobs } from '../files/index.ts'
 import type { OpenAccount } from '../identity/index.ts'
-import { knownBlobs } from '../library/index.ts'
 import type { Writer } from '../writer.ts'
 
 export interface DoctorDeps {

@@ -9,7 +9,8 @@ import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import type { Pace } from '../../ports/work-policy.ts'
-import { blobsInUse, erasableImports, leftoverTombstones, orphanedBlobs } from '../library/index.ts'
+import { blobsInUse, orphanedBlobs } from '../files/index.ts'
+import { erasableImports, leftoverTombstones } from '../library/index.ts'
 import { compactNotes, dropLate } from '../notes/index.ts'
 import type { Writer } from '../writer.ts'
 
@@ -184,6 +185,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
       notes(account, 0)
       every(TICK, () => notes(account, clock.now() - LATELY))
       every(DAY, () => void background('erasing undone imports', () => erase(account)))
+      every(TICK, () => void background('removing files', () => removeOrphans(account)))
       sweepLater(account)
       every(DAY, () => sweepLater(account))
     },

@@ -1,8 +1,10 @@
 /** Letting devices in: this node's device signs the grant and says it in its own chain. */
+
 import type { KeyObject } from 'node:crypto'
 import { encode } from '@ipld/dag-cbor'
 import type { devices } from '../../contract/api/devices.ts'
 import { VivimError } from '../../contract/errors.ts'
+import { deviceKinds, capabilities as knownCapabilities } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Input, Output } from '../../contract/method.ts'
 import { fingerprintOf } from '../../contract/pairing.ts'
@@ -67,9 +69,10 @@ export function createGrants(parts: GrantDeps) {
     return {
       did,
       name,
-      kind: grant.kind,
+      // A later version may have granted a kind or capability that this one does not know.
+      kind: deviceKinds.includes(grant.kind) ? grant.kind : 'server',
       fingerprint: fingerprintOf(did, Buffer.from(grant.encryption).toString('base64url')),
-      capabilities: grant.capabilities,
+      capabilities: grant.capabilities.filter((one) => knownCapabilities.includes(one)),
       granted: grant.given ?? grant.notBefore,
       granter: grant.issuer as Did,
       forked: forked ?? null,

@@ -4,7 +4,7 @@ import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
 import type { Conversation } from '../../../contract/content.ts'
 import { fromBase32 } from '../../../contract/ids.ts'
 import { verifyLog } from '../../../log/verify.ts'
-import { orphanedBlobs } from '../files/orphans.ts'
+import { orphanedBlobs } from '../../files/index.ts'
 import { erasableImports } from './erasable.ts'
 import { leftoverTombstones } from './leftover.ts'
 

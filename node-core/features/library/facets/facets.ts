@@ -2,9 +2,10 @@
  * Storage for facets (models, projects, tags). Each conversation has its own padded, encrypted cells, so the database does
  * not reveal which or how many conversations share a value. `facet-index.ts` decrypts them for filtering.
  */
+
+import { openCell, sealCell } from '../../../log/cells.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Transaction } from '../../../ports/storage.ts'
-import { openCell, sealCell } from '../store/cells.ts'
 import type { View } from '../store/view.ts'
 
 export const facetKinds = ['model', 'project', 'tag'] as const

@@ -1,11 +1,12 @@
 /** Tracks missing files and their partial downloads for sync. */
+
 import type { BlobId } from '../../../contract/ids.ts'
+import { openCell, sealCell } from '../../../log/cells.ts'
 import type { AwaitedFile, AwaitedFiles, FilePieces } from '../../../ports/awaited-files.ts'
 import type { AccountKeys, KeysOf } from '../../../ports/sealer.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
-import { openCell, sealCell } from '../store/cells.ts'
+import { awaitedPlace, blobName, isReferenced } from '../../files/index.ts'
 import { usersOf } from './blob-uses.ts'
-import { awaitedPlace, blobName } from './blobs-awaited.ts'
 
 export interface AwaitedFileDeps {
   reader: Reader
@@ -38,7 +39,9 @@ export function awaitedFiles({ reader, keysOf, writer }: AwaitedFileDeps): Await
       const row = await reader.get<Row>(selectOne, [account, blobName(keys, id)])
       return row && fileOf(account, keys, row)
     },
-    isUsed: async (account, id) => (await usersOf(reader, account, keysOf(account), id)).length > 0,
+    isUsed: async (account, id) =>
+      (await usersOf(reader, account, keysOf(account), id)).length > 0 ||
+      (await isReferenced(reader, account, keysOf(account), id)),
     async keep(account, id, pieces) {
       const keys = keysOf(account)
       const name = blobName(keys, id)

@@ -2,12 +2,13 @@
  * Tracks which conversations reference which blobs. Unreferenced blobs become orphans, which a log consumer deletes.
  * References are encrypted to hide which conversations share a file.
  */
+
 import { type BlobId, isBlobId } from '../../../contract/ids.ts'
+import { openCell, sealCell } from '../../../log/cells.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader, Transaction } from '../../../ports/storage.ts'
-import { openCell, sealCell } from '../store/cells.ts'
+import { awaitBlob, blobName, blobPlace, orphanIfUnused } from '../../files/index.ts'
 import type { ContributionValue } from '../store/content.ts'
-import { awaitBlob, blobName } from './blobs-awaited.ts'
 
 interface Used {
   id: string
@@ -19,8 +20,6 @@ interface Within {
   keys: AccountKeys
 }
 
-const hexOf = (name: Uint8Array): string => Buffer.from(name).toString('hex')
-const blobPlace = (account: number, name: Uint8Array): string => `blob/${account}/${hexOf(name)}/sealed`
 const placeOfUse = (account: number, conversation: number): string => `blob_use/${account}/${conversation}/sealed`
 
 /** Blob ids that a contribution references: attachments and values too large for a chunk. Ignores malformed ids. */
@@ -69,13 +68,8 @@ export async function releaseBlobs(
       await putBlob(tx, account, keys, name, { id, conversations })
       continue
     }
-    for (const table of ['blob', 'blob_awaited'])
-      await tx.run(`DELETE FROM ${table} WHERE account = ? AND name = ?`, [account, name])
-    await tx.run('INSERT INTO blob_orphan (account, name, sealed) VALUES (?, ?, ?) ON CONFLICT DO NOTHING', [
-      account,
-      name,
-      sealCell(keys, blobPlace(account, name), { id, conversations }),
-    ])
+    await tx.run('DELETE FROM blob WHERE account = ? AND name = ?', [account, name])
+    await orphanIfUnused(tx, account, name, sealCell(keys, blobPlace(account, name), { id, conversations }))
   }
   const kept = before.filter((id) => keep.has(id))
   if (kept.length > 0) await tx.run(upsertUse, [account, conversation, sealCell(keys, placeOfUse(account, conversation), kept)])
@@ -96,10 +90,6 @@ export async function usedIn(reader: Reader, account: number, keys: AccountKeys,
   ])
   return row ? openCell<string[]>(keys, placeOfUse(account, conversation), row.sealed) : []
 }
-
-/** The id in a row of `blob` or `blob_orphan`. */
-export const blobIn = (account: number, keys: AccountKeys, name: Uint8Array, sealed: Uint8Array): BlobId =>
-  openCell<Used>(keys, blobPlace(account, name), sealed).id as BlobId
 
 async function usesOf(reader: Reader, account: number, keys: AccountKeys, name: Uint8Array): Promise<Used | undefined> {
   const row = await reader.get<{ sealed: Uint8Array }>('SELECT sealed FROM blob WHERE account = ? AND name = ?', [account, name])

@@ -2,15 +2,17 @@
  * Tracks files that arrive after the events referencing them, and indexes their text on arrival. A pending file may already
  * be on disk without having been checked yet.
  */
+
 import { decode } from '@ipld/dag-cbor'
 import type { Message } from '../../../contract/content.ts'
 import type { Did } from '../../../contract/ids.ts'
+import { openCell } from '../../../log/cells.ts'
 import { openChunk, valueIn } from '../../../log/chunk.ts'
 import type { Documents } from '../../../ports/documents.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader, Transaction } from '../../../ports/storage.ts'
+import { type AwaitedBlob, awaitedPlace, blobName } from '../../files/index.ts'
 import { documentsOf } from '../projection/documents.ts'
-import { openCell, sealCell } from '../store/cells.ts'
 import { storedContributionOf } from '../store/content.ts'
 import { loadState, rowAt } from '../store/load.ts'
 
@@ -19,40 +21,12 @@ interface Within {
   event: { account: number }
   keys: AccountKeys
 }
-/** Decrypted content of a `blob_awaited` row. */
-interface Awaited {
-  id: string
-  /** Search documents to index once the blob arrives. */
-  unread: [conversation: number, ordinal: number][]
-}
-
-/** Keyed hash of a blob id, used as its key in the library tables. */
-export const blobName = (keys: AccountKeys, id: string): Uint8Array => keys.keyed('blob', id)
-export const awaitedPlace = (account: number, name: Uint8Array, column: 'sealed' | 'pieces'): string =>
-  `blob_awaited/${account}/${Buffer.from(name).toString('hex')}/${column}`
 
 const select = 'SELECT sealed FROM blob_awaited WHERE account = ? AND name = ?'
-const upsert = `INSERT INTO blob_awaited (account, name, sealed) VALUES (?, ?, ?)
-  ON CONFLICT (account, name) DO UPDATE SET sealed = excluded.sealed`
 
 /** Whether a blob is marked pending. It may nevertheless be on disk. */
 export const isAwaited = async (reader: Reader, account: number, keys: AccountKeys, id: string): Promise<boolean> =>
   (await reader.get('SELECT 1 FROM blob_awaited WHERE account = ? AND name = ?', [account, blobName(keys, id)])) !== undefined
-
-/** Marks a blob as pending. `unread` is a search document that cannot be indexed without it. */
-export async function awaitBlob(
-  { tx, event: { account }, keys }: Within,
-  id: string,
-  unread?: { conversation: number; ordinal: number },
-): Promise<void> {
-  const name = blobName(keys, id)
-  const place = awaitedPlace(account, name, 'sealed')
-  const row = await tx.get<{ sealed: Uint8Array }>(select, [account, name])
-  if (row && !unread) return
-  const awaited = row ? openCell<Awaited>(keys, place, row.sealed) : { id, unread: [] }
-  if (unread) awaited.unread.push([unread.conversation, unread.ordinal])
-  await tx.run(upsert, [account, name, sealCell(keys, place, awaited)])
-}
 
 interface ArrivalDeps {
   documents: Documents
@@ -69,7 +43,7 @@ export async function applyArrived(
   const name = blobName(keys, id)
   const row = await tx.get<{ sealed: Uint8Array }>(select, [account, name])
   if (!row) return
-  const { unread } = openCell<Awaited>(keys, awaitedPlace(account, name, 'sealed'), row.sealed)
+  const { unread } = openCell<AwaitedBlob>(keys, awaitedPlace(account, name, 'sealed'), row.sealed)
   await tx.run('DELETE FROM blob_awaited WHERE account = ? AND name = ?', [account, name])
   if (unread.length === 0) return
   const message = decode<Message>(await readBlob(owner, id))

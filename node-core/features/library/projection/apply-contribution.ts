@@ -1,13 +1,15 @@
 /** Applies import parts without precomputed rows, for rebuilds and for events from other devices. */
+
 import { decode } from '@ipld/dag-cbor'
 import type { Message } from '../../../contract/content.ts'
+import { sources } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import { isBlobId } from '../../../contract/ids.ts'
 import { hexOf } from '../../../log/chain.ts'
 import type { StoredEvent, StoredPart } from '../../../log/projection.ts'
+import { awaitBlob } from '../../files/index.ts'
 import { importedFacets, writeFacets } from '../facets/facets.ts'
 import { addBlobUses, blobsIn } from '../files/blob-uses.ts'
-import { awaitBlob } from '../files/blobs-awaited.ts'
 import { outcomes } from '../ingest/prepared.ts'
 import { beginAgain, type ConversationState, emptyState, mergeAll } from '../rules.ts'
 import { type ContributionValue, contributionFrom, contributionOf } from '../store/content.ts'
@@ -30,7 +32,10 @@ export interface SaidPart {
 
 /** Decodes an event's parts. Error: `event-schema`. */
 export const saidParts = (event: StoredEvent, parts: readonly { part: StoredPart; value: unknown }[]): SaidPart[] =>
-  parts.map(({ part, value }) => ({ event, part, said: contributionOf(value, part.parsed) }))
+  parts
+    .map(({ part, value }) => ({ event, part, said: contributionOf(value, part.parsed) }))
+    // A newer version's source stays in the log. Adding a source raises the projection's version, which picks it up.
+    .filter(({ said }) => sources.includes(said.source))
 
 /** Groups parts by conversation, incarnation and import, in arrival order. */
 export function runsOf(parts: readonly SaidPart[]): SaidPart[][] {

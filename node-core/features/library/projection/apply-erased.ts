@@ -1,5 +1,6 @@
 /** Permanently erases an undone import's chunks and hidden content after its 30-day retention. */
 import type { PartOf } from '../../../contract/events.ts'
+import { dropChunks } from '../../../log/erase.ts'
 import { chunksNamed } from '../../../log/names.ts'
 import { writeFacets } from '../facets/facets.ts'
 import { blobsIn, releaseBlobs } from '../files/blob-uses.ts'
@@ -9,7 +10,6 @@ import { rowOf } from '../store/rows.ts'
 import { allContributions, isClaimed } from '../store/shown.ts'
 import { states } from '../store/tables.ts'
 import type { ApplyContext } from './apply-context.ts'
-import { dropChunks } from './clear.ts'
 import { ordinalsOf } from './documents.ts'
 import { writeRow } from './write.ts'
 
@@ -42,7 +42,7 @@ async function eraseUnclaimed(context: ApplyContext, chunks: Iterable<number>): 
   const { account } = event
   const dropped: number[] = []
   for (const chunk of chunks) if (!(await isClaimed(tx, account, chunk))) dropped.push(chunk)
-  await dropChunks(tx, account, dropped)
+  await dropChunks(tx, account, dropped, 'imports.erased')
   const touched = new Set<number>()
   for (const chunk of dropped) {
     const row = await tx.get<{ conversation: number; n: number }>(

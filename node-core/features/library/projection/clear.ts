@@ -1,5 +1,5 @@
 /** Removes chunk payloads and a conversation's rows, search documents, facets and blob references. */
-import { isErasable } from '../../../contract/events.ts'
+import { dropChunks } from '../../../log/erase.ts'
 import type { Reader, Transaction } from '../../../ports/storage.ts'
 import { removeFacets } from '../facets/facets.ts'
 import { releaseBlobs } from '../files/blob-uses.ts'
@@ -15,7 +15,7 @@ export async function deleteChunks(tx: Transaction, account: number, chunks: rea
     await tx.run('DELETE FROM vouch_awaited WHERE account = ? AND chunk = ?', [account, chunk])
     await tx.run('DELETE FROM chunk_left WHERE account = ? AND chunk = ?', [account, chunk])
   }
-  await dropChunks(tx, account, chunks)
+  await dropChunks(tx, account, chunks, 'library.conversation-deleted')
 }
 
 /** Queues a chunk that refers to deleted content for the next tombstone. */
@@ -62,25 +62,3 @@ export async function endRow(context: Within, local: number): Promise<void> {
   await clearConversation(context, local)
   await context.tx.run('DELETE FROM conversation WHERE account = ? AND id = ?', [context.event.account, local])
 }
-
-/** Drops chunk payloads but keeps envelopes and digests. Skips event types that are not erasable. */
-export async function dropChunks(tx: Transaction, account: number, chunks: readonly number[]): Promise<void> {
-  for (const chunk of chunks) {
-    await tx.run('DELETE FROM chunk_awaited WHERE chunk = ?', [chunk])
-    const row = await tx.get<Dropped>(selectDropped, [chunk, account])
-    if (!row || !isErasable(row.type)) continue
-    // Delete and reinsert, because SQLite merges pages on delete but not when a row shrinks.
-    await tx.run('DELETE FROM chunk WHERE id = ?', [chunk])
-    await tx.run('INSERT INTO chunk (id, digest, size) VALUES (?, ?, ?)', [chunk, row.digest, row.size])
-    await tx.run('UPDATE device SET used = used - ? WHERE account = ? AND id = ?', [row.bytes, account, row.device])
-  }
-}
-interface Dropped {
-  digest: Uint8Array
-  size: number
-  bytes: number
-  device: number
-  type: string
-}
-const selectDropped = `SELECT k.digest, k.size, length(k.sealed) AS bytes, e.device, e.type FROM chunk k JOIN event e ON e.account = k.account AND e.position = k.position
-  WHERE k.id = ? AND k.account = ? AND k.sealed IS NOT NULL`

@@ -4,7 +4,7 @@
  */
 
 import { type EventType, eventTypes, type PartOf } from '../../../contract/events.ts'
-import { chunksOfAccount } from '../../../log/chunk-place.ts'
+import { awaitMissingChunks } from '../../../log/erase.ts'
 import type { Projection, StoredEvent, StoredPart } from '../../../log/projection.ts'
 import type { Documents } from '../../../ports/documents.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
@@ -36,7 +36,6 @@ const tables = [
   'said_chunk',
   'blob',
   'blob_use',
-  'blob_awaited',
   'chunk_named',
   'chunk_left',
   'vouch_awaited',
@@ -140,14 +139,14 @@ export function libraryProjection(library: LibraryDeps): Projection {
     async clear(tx, account) {
       for (const table of tables) await tx.run(`DELETE FROM ${table} WHERE account = ?`, [account])
       await library.documents.clear(tx, account)
-      // Tombstones may have become void, so mark every missing chunk as pending again.
-      await tx.run('DELETE FROM chunk_awaited WHERE chunk BETWEEN ? AND ?', chunksOfAccount(account))
-      await tx.run(awaitAll, chunksOfAccount(account))
+      await tx.run('DELETE FROM blob_awaited WHERE account = ? AND name NOT IN (SELECT name FROM blob_ref WHERE account = ?)', [
+        account,
+        account,
+      ])
+      await awaitMissingChunks(tx, account, 'library')
     },
   }
 }
-
-const awaitAll = 'INSERT INTO chunk_awaited (chunk) SELECT id FROM chunk WHERE id BETWEEN ? AND ? AND sealed IS NULL'
 
 const saidIn = <T extends EventType>(type: T, part: StoredPart, value: unknown): PartOf<T> =>
   // `parsed` is the schema's output from when the event was received.

@@ -1,0 +1,4 @@
+import { pubSubSuite } from '../../../tests/acceptance/pubsub.ts'
+import { memoryPubSub } from './pubsub.ts'
+
+pubSubSuite('in memory', async () => memoryPubSub(() => {}))

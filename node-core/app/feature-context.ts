@@ -1,0 +1,27 @@
+/** Builds the context that every feature receives. */
+import type { Registry } from 'prom-client'
+import { memoryPubSub } from '../adapters/pubsub-memory/pubsub.ts'
+import type { Did } from '../contract/ids.ts'
+import type { FeatureContext } from '../features/feature.ts'
+import { createRecords, type Records } from '../features/records/records.ts'
+import type { Content } from './content.ts'
+import type { Devices } from './devices.ts'
+import type { OpenedStore } from './store.ts'
+
+export function createFeatureContext(store: OpenedStore, content: Content, devices: Devices, metrics: Registry): FeatureContext {
+  const { config, logger, clock, random, after, failed, accountOf, keysOf, reader, writer, onCommit, append } = store
+  const recordStores = new Map<Did, Records>()
+  return {
+    ...{ config, logger, metrics, clock, random, after, failed, accountOf, keysOf, reader, writer, onCommit },
+    instance: devices.nodeKey,
+    blobs: content.blobs,
+    pubsub: memoryPubSub(failed('notifying a subscriber')),
+    accounts: () => store.keyring.accounts,
+    records(did) {
+      const { id } = accountOf(did)
+      const records = recordStores.get(did) ?? createRecords({ reader, append, account: id, keys: () => keysOf(id) })
+      recordStores.set(did, records)
+      return records
+    },
+  }
+}

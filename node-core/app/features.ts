@@ -1,0 +1,33 @@
+/** The list of features, each created after the ones it depends on. */
+import { createBackups } from '../features/backup/handlers.ts'
+import type { FeatureContext, FeatureHooks } from '../features/feature.ts'
+import type { Closing } from './closing.ts'
+import type { Content } from './content.ts'
+import type { Devices } from './devices.ts'
+import type { Nodes } from './nodes.ts'
+import type { OpenedStore } from './store.ts'
+
+/** The parts of the node that exist before any feature. */
+export interface Core {
+  store: OpenedStore
+  content: Content
+  nodes: Nodes
+  devices: Devices
+}
+
+export async function createFeatures(context: FeatureContext, core: Core, closing: Closing) {
+  const hooks: FeatureHooks[] = []
+  const add = <F extends FeatureHooks & object>(feature: F): F => {
+    hooks.push(feature)
+    closing.push(async () => await feature.stop?.())
+    return feature
+  }
+
+  const backups = await createBackups({ ...core.store, onError: context.failed('backing up') })
+  add({ stop: () => backups.close() })
+
+  const handlers = {
+    ...backups.handlers,
+  }
+  return { hooks, handlers }
+}

@@ -1,0 +1,61 @@
+/** The interface between a feature and the node. `app/features.ts` lists the features. */
+import type { KeyObject } from 'node:crypto'
+import type { FastifyPluginAsync } from 'fastify'
+import type { Registry } from 'prom-client'
+import type { Config } from '../config.ts'
+import type { Did } from '../contract/ids.ts'
+import type { Handlers, Method } from '../contract/method.ts'
+import type { Logger } from '../http/problems.ts'
+import type { Blobs } from '../ports/blobs.ts'
+import type { Clock, RandomBytes } from '../ports/clock.ts'
+import type { LiveChannel } from '../ports/live.ts'
+import type { PubSub } from '../ports/pubsub.ts'
+import type { KeysOf } from '../ports/sealer.ts'
+import type { Reader } from '../ports/storage.ts'
+import type { OpenAccount } from './identity/index.ts'
+import type { Records } from './records/index.ts'
+import type { Writer } from './writer.ts'
+
+export interface FeatureContext {
+  readonly config: Config
+  readonly logger: Logger
+  readonly metrics: Registry
+  readonly clock: Clock
+  readonly random: RandomBytes
+  /** Runs `run` later, without keeping the process alive. Returns a function that cancels it. */
+  after(milliseconds: number, run: () => void): () => void
+  /** Returns a handler that logs an error of background work. */
+  failed(task: string): (error: unknown) => void
+  /** The node's own key. */
+  readonly instance: { readonly did: Did; readonly privateKey: KeyObject }
+  /** The accounts that are open on this node. */
+  accounts(): readonly OpenAccount[]
+  /** Error: `unavailable` if the account is not open. */
+  accountOf(did: Did): OpenAccount
+  readonly keysOf: KeysOf
+  records(account: Did): Records
+  readonly reader: Reader
+  readonly writer: Pick<Writer, 'append' | 'execute'>
+  /** A blob that no record or conversation refers to is swept a day after it was stored. */
+  readonly blobs: Blobs
+  readonly pubsub: PubSub
+  /** Calls `listener` with the account's local number after each commit to its log, local or synced. */
+  onCommit(listener: (account: number) => void): void
+}
+
+export interface FeatureHooks {
+  /** Routes outside the contract, in their own Fastify scope. They are rate limited, and get no authentication. */
+  readonly routes?: FastifyPluginAsync
+  /** WebSocket message types. */
+  readonly channels?: readonly LiveChannel[]
+  /** Called for each account at startup, and for each account that is opened later. */
+  openAccount?(account: OpenAccount): void | Promise<void>
+  /** Called once the node is listening. Not called when a CLI command opens the store without serving it. */
+  start?(): void | Promise<void>
+  /** Called at shutdown in reverse order, whether or not `start` was. */
+  stop?(): void | Promise<void>
+}
+
+export interface Feature<Methods extends Record<string, Method>> extends FeatureHooks {
+  readonly handlers: Handlers<Methods>
+}

@@ -1,0 +1,4 @@
+/** Tracks which blobs are in use, missing or ready for deletion. */
+export { blobsInUse, knownBlobs, orphanedBlobs } from './orphans.ts'
+export { addBlobRef, isReferenced, orphanIfUnused, releaseBlobRefs } from './refs.ts'
+export { type AwaitedBlob, awaitBlob, awaitedPlace, blobName, blobPlace } from './rows.ts'

@@ -1,0 +1,48 @@
+/** Indexes live record versions, and applies every tombstone that is not the library's, including unknown ones. */
+import { erasedChunks, eventTypes, isKnownType } from '../../contract/events.ts'
+import { isBlobId } from '../../contract/ids.ts'
+import { awaitMissingChunks, dropChunks } from '../../log/erase.ts'
+import { chunksNamed } from '../../log/names.ts'
+import type { Projection, StoredEvent, StoredPart } from '../../log/projection.ts'
+import type { AccountKeys, KeysOf } from '../../ports/sealer.ts'
+import type { Transaction } from '../../ports/storage.ts'
+import { addBlobRef, releaseBlobRefs } from '../files/index.ts'
+import { groupName, recordName } from './collection.ts'
+
+export function recordsProjection(keysOf: KeysOf): Projection {
+  return {
+    name: 'records',
+    version: 1,
+    async apply(tx, event) {
+      if (event.type === 'social.recorded') for (const part of event.parts) await insert(tx, keysOf(event.account), event, part)
+      else if (event.type === 'social.erased' || !isKnownType(event.type)) await erase(tx, event)
+    },
+    async clear(tx, account) {
+      for (const table of ['record', 'blob_ref']) await tx.run(`DELETE FROM ${table} WHERE account = ?`, [account])
+      await awaitMissingChunks(tx, account, 'other')
+    },
+  }
+}
+
+async function insert(tx: Transaction, keys: AccountKeys, { account, time }: StoredEvent, part: StoredPart): Promise<void> {
+  const value = part.value()
+  if (value === undefined) return
+  const { collection, key, group, sort = time[0], blobs = [] } = eventTypes['social.recorded'].parse(value)
+  const version = Buffer.concat([Buffer.alloc(16), part.digest])
+  version.writeBigUInt64BE(BigInt(time[0]), 0)
+  version.writeBigUInt64BE(BigInt(time[1]), 8)
+  const grouped = group === undefined ? null : groupName(keys, collection, group)
+  await tx.run(
+    'INSERT INTO record (account, chunk, collection, name, grouped, sort, version) VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING',
+    [account, part.chunk, collection, recordName(keys, collection, key), grouped, sort, version],
+  )
+  for (const blob of blobs.filter(isBlobId)) await addBlobRef(tx, account, keys, part.chunk, blob)
+}
+
+async function erase(tx: Transaction, { account, type, parts }: StoredEvent): Promise<void> {
+  const digests = parts.flatMap((part) => erasedChunks(type, part.value()))
+  for (const chunk of await dropChunks(tx, account, await chunksNamed(tx, account, digests), type)) {
+    await tx.run('DELETE FROM record WHERE account = ? AND chunk = ?', [account, chunk])
+    await releaseBlobRefs(tx, account, chunk)
+  }
+}

@@ -1,0 +1,142 @@
+import { Readable } from 'node:stream'
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { z } from 'zod'
+import { doorOf, fillerOf, fillOf } from '../../../tests/kit/in-step.ts'
+import { otherDevice } from '../../../tests/kit/other-device.ts'
+import { eventsOf, secondNode } from '../../../tests/kit/second-node.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store.ts'
+import { blobId } from '../../contract/api/fields.ts'
+import { snippetPart } from '../../contract/snippet.ts'
+import { blobsInUse, orphanedBlobs } from '../files/index.ts'
+import { fillOnce } from '../sync/fill-peer.ts'
+import { defineCollection } from './collection.ts'
+import { createRecords } from './records.ts'
+
+const limits = defineCollection({
+  name: 'test.limit',
+  schema: z.object({ n: z.int(), blob: blobId.optional() }),
+  group: ({ n }) => (n % 2 ? 'odd' : 'even'),
+  sort: ({ n }) => n,
+  blobs: ({ blob }) => (blob ? [blob] : []),
+  merge: (older, newer) => (older.n < newer.n ? older : newer),
+})
+const recordsOf = ({ reader, account, keys, writer }: TestStore) =>
+  createRecords({ reader, account: account.id, keys: () => keys, append: writer.append })
+const set = (store: TestStore, key: string, n: number | null) =>
+  recordsOf(store).update((batch) => (n === null ? batch.delete(limits, key) : batch.put(limits, key, { n })))
+const accept = async (store: TestStore, events: Parameters<TestStore['writer']['accept']>[1]) =>
+  (await store.writer.accept(1, events, 'none')).flatMap(({ code }) => code ?? [])
+async function sync(a: TestStore, b: TestStore) {
+  expect([await accept(a, await eventsOf(b)), await accept(b, await eventsOf(a))]).toEqual([[], []])
+}
+const storedDigests = async (store: TestStore, type: string) =>
+  (
+    await store.reader.all<{ digest: Uint8Array }>(
+      'SELECT k.digest FROM chunk k JOIN event e USING (account, position) WHERE e.type = ? AND k.sealed IS NOT NULL',
+      [type],
+    )
+  ).map(({ digest }) => digest)
+
+it('pages by group, and erases replaced and deleted values', async () => {
+  await using store = await testStore()
+  for (const n of [1, 2, 3, 5, 7]) await set(store, `k${n}`, n)
+  await set(store, 'k1', 9)
+  await set(store, 'k7', null)
+  const first = await recordsOf(store).list(limits, { group: 'odd', limit: 2 })
+  expect(first.items.map(({ key }) => key)).toEqual(['k1', 'k5'])
+  expect(await recordsOf(store).list(limits, { group: 'odd', cursor: first.next ?? '' })).toEqual({
+    items: [{ key: 'k3', value: { n: 3 } }],
+    next: null,
+  })
+  expect(await storedDigests(store, 'social.recorded')).toHaveLength(4)
+})
+
+it('serializes updates, and writes nothing of one that throws', async () => {
+  await using store = await testStore()
+  const records = recordsOf(store)
+  const increment = (fail: boolean) =>
+    records.update(async (batch) => {
+      batch.put(limits, 'k', { n: ((await batch.get(limits, 'k'))?.n ?? 0) + 1 })
+      if (fail) throw new Error('failed')
+    })
+  await Promise.allSettled([false, true, false, false].map(increment))
+  expect(await records.get(limits, 'k')).toEqual({ n: 3 })
+})
+
+it('merges concurrent versions, and lets a later write replace both', async () => {
+  await using a = await testStore()
+  await using b = await secondNode(a, 'b')
+  await set(a, 'k', 1)
+  await set(b, 'k', 2)
+  await sync(a, b)
+  expect(await recordsOf(b).all(limits)).toEqual([{ key: 'k', value: { n: 1 } }])
+  await set(b, 'k', 8)
+  await sync(a, b)
+  expect(await recordsOf(a).get(limits, 'k')).toEqual({ n: 8 })
+})
+
+it('converges under any schedule, and survives the rebuild of either projection', async () => {
+  const step = fc.tuple(fc.constantFrom('a', 'b', 'sync'), fc.constantFrom('x', 'y'), fc.option(fc.nat(9)))
+  await fc.assert(
+    fc.asyncProperty(fc.array(step, { minLength: 6 }), async (steps) => {
+      await using a = await testStore()
+      await using b = await secondNode(a, 'b')
+      for (const [who, key, n] of steps) await (who === 'sync' ? sync(a, b) : set(who === 'a' ? a : b, key, n))
+      await sync(a, b)
+      await a.writer.rebuild(1, 'records', true)
+      await b.writer.rebuild(1, 'library', true)
+      expect(await recordsOf(a).all(limits)).toEqual(await recordsOf(b).all(limits))
+      expect([await fillerOf(a).count(1), await fillerOf(b).count(1)]).toEqual([0, 0])
+    }),
+    { seed: 1, numRuns: 10 },
+  )
+})
+
+it('keeps and syncs a blob until its last record is deleted', async () => {
+  await using a = await testStore()
+  await using b = await secondNode(a, 'b')
+  const { id: blob } = await a.blobs.put(a.account.did, Readable.from([Buffer.from('avatar')]))
+  for (const key of ['x', 'y']) await recordsOf(a).update((batch) => batch.put(limits, key, { n: 1, blob }))
+  await set(a, 'x', null)
+  expect(await blobsInUse(a.reader, 1, a.keys)).toEqual(new Set([blob]))
+  await sync(a, b)
+  await b.writer.rebuild(1, 'library', true)
+  await fillOnce(fillOf(b, doorOf(a)), new AbortController().signal)
+  expect(await b.blobs.size(b.account.did, blob)).toBe(6)
+  await set(a, 'y', null)
+  expect(await orphanedBlobs(a.reader, 1, a.keys)).toMatchObject([{ id: blob }])
+})
+
+it('lets a device without the share capability neither write nor erase social data', async () => {
+  await using store = await testStore()
+  await set(store, 'k', 1)
+  const chunks = await storedDigests(store, 'social.recorded')
+  const other = await otherDevice(store, 1, ['read', 'write'])
+  await accept(store, [other.grant])
+  for (const type of ['social.erased', 'share.created'])
+    expect(await accept(store, [other.forge(type, [{ chunks }])])).toEqual(['event-not-granted'])
+  await expect(
+    store.writer.append(1, [{ type: 'social.erased', parts: [{ chunks }] }], { did: other.did, key: other.key }),
+  ).rejects.toMatchObject({ code: 'forbidden' })
+  expect(
+    await accept(store, [
+      other.make('library.note-deleted', [{ note: store.random(16), chunks }]),
+      other.make('poll.deleted', [{ chunks }]),
+    ]),
+  ).toEqual([])
+  expect(await recordsOf(store).get(limits, 'k')).toEqual({ n: 1 })
+})
+
+it('applies a later version’s tombstone, and accepts its unknown enum values', async () => {
+  await using store = await testStore()
+  const other = await otherDevice(store, 1, ['read', 'write', 'teleport' as never])
+  const [head, body] = snippetPart(store.random(16), 'a'.repeat(26), { text: 'hello' }, 1)
+  const imported = other.make('library.conversations-imported', [[{ ...head, source: 'future-chat' }, body]])
+  expect(await accept(store, [other.grant, imported, other.make('poll.created', [{ question: 'Tea?' }])])).toEqual([])
+  const chunks = await storedDigests(store, 'poll.created')
+  expect(chunks).toHaveLength(1)
+  await accept(store, [other.make('poll.deleted', [{ chunks }])])
+  expect(await storedDigests(store, 'poll.created')).toEqual([])
+  expect(await store.reader.all('SELECT id FROM conversation')).toEqual([])
+})

@@ -1,0 +1,113 @@
+/** Atomic updates of one account's records. */
+import { VivimError } from '../../contract/errors.ts'
+import type { PartOf } from '../../contract/events.ts'
+import type { Change } from '../../log/append.ts'
+import { type Collection, recordName } from './collection.ts'
+import { loadRecord, type RecordReader, type RecordSource, recordReader } from './read.ts'
+
+/** `get` sees this batch's own writes; `list`, `all` and `count` see committed records only. */
+export interface RecordBatch extends RecordReader {
+  put<T>(collection: Collection<T>, key: string, value: T): void
+  delete<T>(collection: Collection<T>, key: string): void
+  /** Runs `callback` once the batch is durable. It must not throw. */
+  afterCommit(callback: () => void): void
+}
+export interface Records extends RecordReader {
+  /**
+   * Runs `work`, then commits its writes in one transaction. Nothing is written if it throws. An account's updates run
+   * one at a time, so `work` must neither wait for the network nor call `update` again: pass the batch on instead.
+   * Errors: `forbidden` if this node's device may not share, `too-many-requests`, `unavailable`, those of an append.
+   */
+  update<Result>(work: (batch: RecordBatch) => Result | Promise<Result>): Promise<Result>
+}
+export interface RecordsDeps extends RecordSource {
+  append(account: number, changes: readonly Change[]): Promise<unknown>
+}
+
+const MAX_QUEUED_UPDATES = 2000
+/** Keeps an event of maximum-size parts within one sync page. */
+const PARTS_PER_EVENT = 16
+const DIGESTS_PER_TOMBSTONE = 5000
+
+export function createRecords(deps: RecordsDeps): Records {
+  const committed = recordReader(deps)
+  let tail: Promise<unknown> = Promise.resolve()
+  let queued = 0
+
+  async function run<Result>(work: (batch: RecordBatch) => Result | Promise<Result>): Promise<Result> {
+    await assertIndexed(deps)
+    const writes = new Map<string, { part: PartOf<'social.recorded'> | undefined; replaces(): Promise<Uint8Array[]> }>()
+    // Only versions that `work` has read are replaced. One that sync brings in meanwhile stays, as a concurrent version.
+    const seen = new Map<string, Uint8Array[]>()
+    const callbacks: (() => void)[] = []
+    const idOf = ({ name }: { name: string }, key: string): string => `${name}\0${key}`
+    const load = <T>(collection: Collection<T>, key: string) =>
+      loadRecord(deps, collection, recordName(deps.keys(), collection.name, key))
+    const write = <T>(collection: Collection<T>, key: string, part: PartOf<'social.recorded'> | undefined): void => {
+      const id = idOf(collection, key)
+      writes.set(id, { part, replaces: async () => seen.get(id) ?? (await load(collection, key)).digests })
+    }
+    const result = await work({
+      ...committed,
+      async get(collection, key) {
+        const written = writes.get(idOf(collection, key))
+        if (written) return written.part && collection.schema.parse(written.part.value)
+        const { entry, digests } = await load(collection, key)
+        seen.set(idOf(collection, key), digests)
+        return entry?.value
+      },
+      put: (collection, key, value) => write(collection, key, partOf(collection, key, value)),
+      delete: (collection, key) => write(collection, key, undefined),
+      afterCommit: (callback) => void callbacks.push(callback),
+    })
+    const replaced: Uint8Array[] = []
+    for (const { replaces } of writes.values()) replaced.push(...(await replaces()))
+    const recorded = [...writes.values()].flatMap(({ part }) => part ?? [])
+    const changes: Change[] = [
+      ...slices(recorded, PARTS_PER_EVENT).map((parts) => ({ type: 'social.recorded' as const, parts })),
+      ...slices(replaced, DIGESTS_PER_TOMBSTONE).map((chunks) => ({ type: 'social.erased' as const, parts: [{ chunks }] })),
+    ]
+    if (changes.length > 0) await deps.append(deps.account, changes)
+    for (const callback of callbacks) callback()
+    return result
+  }
+
+  return {
+    ...committed,
+    update(work) {
+      if (queued >= MAX_QUEUED_UPDATES) return Promise.reject(new VivimError('too-many-requests'))
+      queued++
+      const result = tail.then(() => run(work))
+      const done = (): void => void queued--
+      tail = result.then(done, done)
+      return result
+    },
+  }
+}
+
+/** During a rebuild, existing records look absent, and an update would overwrite keys or ignore blocks. */
+async function assertIndexed({ reader, account }: RecordSource): Promise<void> {
+  const rebuilding = await reader.get(
+    "SELECT 1 FROM projection WHERE account = ? AND name = 'records' AND (position IS NOT NULL OR version = 0)",
+    [account],
+  )
+  if (rebuilding) throw new VivimError('unavailable', 'The index is being rebuilt.')
+}
+
+function partOf<T>(collection: Collection<T>, key: string, given: T): PartOf<'social.recorded'> {
+  const value = collection.schema.parse(given)
+  const indexes = { group: collection.group?.(value), sort: collection.sort?.(value), blobs: collection.blobs?.(value) }
+  return encodable({ collection: collection.name, key, value, ...indexes }) as PartOf<'social.recorded'>
+}
+
+/** DAG-CBOR has neither `undefined` nor lone surrogates. */
+function encodable(value: unknown): unknown {
+  if (typeof value === 'string') return value.toWellFormed()
+  if (Array.isArray(value)) return value.map(encodable)
+  if (value instanceof Uint8Array) return new Uint8Array(value)
+  if (typeof value !== 'object' || value === null) return value
+  return Object.fromEntries(Object.entries(value).flatMap(([key, item]) => (item === undefined ? [] : [[key, encodable(item)]])))
+}
+
+const slices = <T>(items: readonly T[], size: number): T[][] =>
+  Array.from({ length: Math.ceil(items.length / size) }, (_, n) => items.slice(n * size, (n + 1) * size))

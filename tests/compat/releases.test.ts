@@ -1,0 +1,43 @@
+/** Data and programs from every release keep working. Each folder here was written by the release it is named after. */
+import { execFileSync } from 'node:child_process'
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
+import { describe, expect, it } from 'vitest'
+import { api } from '../../node-core/contract/api/index.ts'
+import { openApi } from '../../node-core/contract/openapi.ts'
+import { type Machine, newMachine } from '../kit/product.ts'
+import { breakingChanges } from './breaking-changes.ts'
+import { snapshot } from './snapshot.ts'
+
+describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)))('release %s', (release) => {
+  const fixture = (name: string) => join(import.meta.dirname, release, name)
+  const sources: Record<string, (machine: Machine) => unknown> = {
+    store: (machine) => execFileSync('tar', ['-xzf', fixture('store.tar.gz'), '-C', machine.data]),
+    backup: (machine) => machine.done(['restore', fixture('backup.vivim'), '--phrase-file', fixture('phrase.txt')]),
+    export: (machine) => machine.done(['import', fixture('export.zip')]),
+  }
+
+  it.each(Object.entries(sources))('opens its %s with all content, searchable and writable', async (name, load) => {
+    await using machine = await newMachine({ bare: name === 'backup' })
+    await load(machine)
+    await machine.serve()
+    expect(await snapshot(machine)).toEqual(JSON.parse(readFileSync(fixture('content.json'), 'utf8')))
+    await expect.poll(async () => (await machine.vivim(['search', 'sourdough'])).stdout).toContain('Flat bread')
+    await machine.done(['capture', 'Written after the upgrade'])
+    await machine.done(['doctor', '--verify'])
+  })
+
+  const released = gunzipSync(readFileSync(fixture('openapi.json.gz'))).toString()
+  it('keeps its routes and fields', () => {
+    expect(breakingChanges(JSON.parse(released), JSON.parse(JSON.stringify(openApi(api, release))))).toEqual([])
+  })
+  it.each([
+    ['a moved route', '"/api/v1/snippets"', '"/api/v1/clips"'],
+    ['a renamed field', '"lastSynced"', '"synced"'],
+    ['a removed enum value', '"chatgpt",', ''],
+    ['a new required input', '"required":["text"]', '"required":["text","title"]'],
+  ])('would notice %s', (_, from, to) => {
+    expect(breakingChanges(JSON.parse(released), JSON.parse(released.replaceAll(from, to)))).not.toEqual([])
+  })
+})
