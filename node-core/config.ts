@@ -30,23 +30,20 @@ const most = Number.MAX_SAFE_INTEGER
 /** User settings, from `<data>/config.json` (`vivim config`) or the command-line option of the same name. */
 export const settings = z.strictObject({
   host: hostText.default('127.0.0.1').describe('Address to listen on.'),
-  port: whole(0, 65_535).default(4747).describe('Port to listen on; 0: any that is free.'),
-  names: z.array(hostText).default([]).describe('Further host names that the node answers to (a proxy’s).'),
-  publicUrl: originText.optional().describe('The address by which others reach the node, behind a proxy or a tunnel.'),
-  tlsCert: z.string().min(1).optional().describe('File of the certificate (PEM), which is read anew when it changes.'),
-  tlsKey: z.string().min(1).optional().describe('File of its key (PEM).'),
-  localTls: z
-    .boolean()
-    .default(false)
-    .describe('Encrypts the local network by an authority of the node’s own (vivim tls setup).'),
+  port: whole(0, 65_535).default(4747).describe('Port to listen on; 0 picks a free port.'),
+  names: z.array(hostText).default([]).describe('Additional host names to accept, such as a proxy’s.'),
+  publicUrl: originText.optional().describe('The node’s public URL behind a proxy or tunnel.'),
+  tlsCert: z.string().min(1).optional().describe('TLS certificate file (PEM), reloaded when it changes.'),
+  tlsKey: z.string().min(1).optional().describe('TLS private key file (PEM).'),
+  localTls: z.boolean().default(false).describe('Serve HTTPS on the local network with the node’s own CA (vivim tls setup).'),
   trustedProxies: z
     .array(z.string().refine(isAddressRange))
     .default([])
-    .describe('Addresses of proxies whose X-Forwarded headers count.'),
+    .describe('Proxy addresses whose X-Forwarded headers are trusted.'),
   metricsToken: z.string().min(16).optional().describe('Lets /metrics be read from other machines with this bearer token.'),
   uploadLimit: whole(1, most)
     .default(64 * 1024 ** 3)
-    .describe('Bytes of an uploaded export.'),
+    .describe('Maximum size of an uploaded export, in bytes.'),
   deviceName: z.string().min(1).max(200).optional().describe('What this node is called on other devices.'),
   network: z.enum(['off', 'lan', 'internet']).optional().describe('Peer-to-peer networking. Off until it is set.'),
   allowLoopbackPeers: z.boolean().default(false).describe('Allow plain HTTP to peers on this machine. For demos and tests.'),
@@ -118,7 +115,7 @@ export function readConfig(
   const { data, desktop, version, ...given } = options
   const dataDirectory = dataDirectoryOf(data, env, platform)
   if (statSync(dataDirectory, { throwIfNoEntry: false })?.isDirectory() === false)
-    throw new VivimError('bad-request', `The data directory must be a directory, and “${dataDirectory}” is none.`)
+    throw new VivimError('bad-request', `The data directory must be a directory, and “${dataDirectory}” is not one.`)
   const wished = dropUndefined(given)
   const kept = readSettings(dataDirectory)
   for (const [key, value] of Object.entries({ ...kept, ...wished })) {

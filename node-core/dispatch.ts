@@ -71,7 +71,7 @@ function faultOf(issue: z.core.$ZodIssue): string {
   if (issue.code === 'too_small') return `must be at least ${issue.minimum} ${unitOf(issue.origin)}`.trimEnd()
   if (issue.code === 'too_big') return `must be at most ${issue.maximum} ${unitOf(issue.origin)}`.trimEnd()
   if (issue.code === 'invalid_value') return `must be one of ${issue.values.map(String).join(', ')}`
-  return 'does not have the right form'
+  return 'has an invalid format'
 }
 const unitOf = (origin: string): string => (origin === 'string' ? 'characters' : origin === 'array' ? 'entries' : '')
 
@@ -128,7 +128,7 @@ function checked(name: string, method: Method, answer: Answer): Answer {
     const result = method.output.safeParse(value)
     if (!result.success) {
       throw new VivimError('internal', undefined, {
-        cause: new TypeError(`${name} answers out of contract: ${result.error.message}`),
+        cause: new TypeError(`${name} returned an invalid response: ${result.error.message}`),
       })
     }
   }

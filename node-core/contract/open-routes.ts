@@ -22,24 +22,24 @@ export const openRoutes = {
     mediaType: 'application/json',
     errors: [],
   },
-  'docs': { path: `${apiRoot}/docs`, summary: 'The same as a page for people.', mediaType: 'text/html', errors: [] },
+  'docs': { path: `${apiRoot}/docs`, summary: 'The API reference as an HTML page.', mediaType: 'text/html', errors: [] },
   'healthz': {
     path: '/healthz',
-    summary: 'Whether the process answers.',
+    summary: 'Liveness check.',
     mediaType: 'application/json',
     example: { status: 'ok' },
     errors: [],
   },
   'readyz': {
     path: '/readyz',
-    summary: 'Whether the node can answer for its data.',
+    summary: 'Readiness check.',
     mediaType: 'application/json',
     example: { status: 'ready' },
     errors: ['unavailable'],
   },
   'did': {
     path: '/.well-known/did.json',
-    summary: 'The DID document of this node, as did:web of the host that it is asked at.',
+    summary: 'This node’s did:web document for the requested host.',
     mediaType: 'application/json',
     errors: [],
   },
@@ -52,17 +52,14 @@ export const openRoutes = {
   'account-record': {
     path: '/.well-known/vivim',
     query: { did: 'The account.' },
-    summary:
-      'The record of an account of this node that its owner publishes: signed DAG-CBOR in base64url, with what a reader looks at first.',
+    summary: 'An account’s published record: signed DAG-CBOR in base64url, with a summary of its main fields.',
     mediaType: 'application/json',
     errors: ['not-found'],
   },
   'metrics': {
     path: '/metrics',
-    summary: 'Figures for Prometheus.',
-    readers:
-      'Programs on the node’s own machine that reach it without a proxy, and from anywhere those with the token of the ' +
-      'setting metricsToken, sent as “Authorization: Bearer …”. Without that setting nobody else.',
+    summary: 'Prometheus metrics.',
+    readers: 'Direct local requests, or any request with the metricsToken setting sent as “Authorization: Bearer …”.',
     mediaType: 'text/plain',
     errors: ['forbidden'],
   },

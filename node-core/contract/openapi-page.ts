@@ -33,12 +33,12 @@ export function openApiPage(methods: Readonly<Record<string, Method>>, version: 
     )
   })
   const open = Object.values<OpenRoute>(openRoutes).map(
-    ({ path, summary, readers = 'Anyone may.' }) =>
+    ({ path, summary, readers = 'Public.' }) =>
       `<li><code>GET ${path}</code> ${asText(summary)} <small>${asText(readers)}</small></li>`,
   )
   return (
     `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">` +
-    `<title>VIVIM Node ${asText(version)}: interface</title>` +
+    `<title>VIVIM Node ${asText(version)}: API reference</title>` +
     `<style>${pageStyle}</style>` +
     `<h1>VIVIM Node ${asText(version)}</h1><p>For programs: <a href="/api/v1/openapi.json">openapi.json</a>. ` +
     'A session’s token is sent as <code>Authorization: Bearer …</code>.</p>' +

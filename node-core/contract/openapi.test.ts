@@ -43,7 +43,7 @@ describe('the OpenAPI document', () => {
       expect(document.paths[path].get.security, path).toEqual([])
     const { security, description, responses } = document.paths['/metrics'].get
     expect(security).toEqual([{}, { metricsToken: [] }])
-    expect(description).toMatch(/own machine.*metricsToken/)
+    expect(description).toMatch(/local requests.*metricsToken/)
     expect(Object.keys(responses)).toEqual(['200', '403', '421'])
     expect(Object.keys(document.paths['/readyz'].get.responses)).toContain('503')
   })

@@ -41,8 +41,8 @@ export function openApi(methods: Readonly<Record<string, Method>>, version: stri
       title: 'VIVIM Node',
       version,
       description:
-        'The interface of a personal node. Times are milliseconds since 1970. Listings are paged: give `next` back as ' +
-        '`cursor`. Every failure is a problem document (RFC 9457) whose `code` is for programs.',
+        'The API of a personal node. Times are milliseconds since 1970. To page through a list, pass `next` as `cursor`. ' +
+        'Errors are problem documents (RFC 9457) with a machine-readable `code`.',
       license: { name: 'MIT', identifier: 'MIT' },
     },
     servers: [{ url: '/' }],
@@ -89,9 +89,7 @@ function operation(name: string, method: Method, schemas: Record<string, Schema>
     summary: method.summary,
     tags: [name.slice(0, name.indexOf('.'))],
     ...(method.callers === 'open' ? { security: [] } : {}),
-    ...(method.callers === 'local'
-      ? { 'x-local': true, description: 'Only over the socket that the node’s own user can open.' }
-      : {}),
+    ...(method.callers === 'local' ? { 'x-local': true, description: 'Available only on the owner’s local socket.' } : {}),
     ...(method.capability ? { 'x-capability': method.capability } : {}),
     ...(parameters.length > 0 ? { parameters } : {}),
     ...bodyOf(method, properties, required, placed),

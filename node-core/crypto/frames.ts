@@ -83,8 +83,7 @@ export class FrameReader implements RandomAccess {
   /** Verifies the header, length, last frame and `place`. On failure the caller must close `access`. Error: `seal-broken`. */
   static async open(access: RandomAccess, keys: SealerKeys, place: string): Promise<FrameReader> {
     const header = await access.read(0, HEADER)
-    if (header.length !== HEADER || !magic.equals(header.subarray(0, magic.length)))
-      broken('This is not a sealed file of this version.')
+    if (header.length !== HEADER || !magic.equals(header.subarray(0, magic.length))) broken('Unrecognized encrypted file format.')
     const reader = new FrameReader(access, fileKey(keys, header), header, place)
     await reader.#frame(reader.#count - 1)
     return reader
@@ -145,7 +144,7 @@ export class FrameReader implements RandomAccess {
     const position = HEADER + number * SEALED
     const length = Math.min(count * SEALED, this.#access.size - position)
     const sealed = await this.#access.read(position, length)
-    if (sealed.length !== length) broken('The file has become shorter.')
+    if (sealed.length !== length) broken('The file was truncated.')
     const frames: Uint8Array[] = []
     for (let at = 0; at < length; at += SEALED, number++) {
       const bytes = openFrame(
@@ -166,7 +165,7 @@ const frameCount = (size: number): number => Math.max(1, Math.ceil(size / FRAME)
 
 function fileKey(keys: SealerKeys, header: Uint8Array): KeyObject {
   const number = new DataView(header.buffer, header.byteOffset).getUint32(8)
-  const key = keys.keys.get(number) ?? broken('Sealed with a key that is not here.')
+  const key = keys.keys.get(number) ?? broken('The encryption key is missing.')
   return createSecretKey(new Uint8Array(hkdfSync('sha256', key, header.subarray(12, HEADER), 'vivim/v1/frames', 32)))
 }
 

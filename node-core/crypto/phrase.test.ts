@@ -35,7 +35,7 @@ describe('a phrase', () => {
     expect(unknown.detail).toContain('Word 5')
     expect(unknown.message).not.toContain('zzyzx')
     // The checksum of "abandon" 24 times is wrong; the right last word is "art".
-    expect(refused(Array(24).fill('abandon').join(' ')).detail).toContain('do not check')
+    expect(refused(Array(24).fill('abandon').join(' ')).detail).toContain('checksum does not match')
     expect(refused('').code).toBe('phrase-invalid')
   })
 

@@ -29,10 +29,7 @@ export function parsePhrase(text: string): string {
   if (unknown >= 0) throw new VivimError('phrase-invalid', `Word ${unknown + 1} is not in the list of words.`)
   const phrase = words.join(' ')
   if (!validateMnemonic(phrase, wordlist)) {
-    throw new VivimError(
-      'phrase-invalid',
-      'Every word exists, but together they do not check: one is wrong or in the wrong place.',
-    )
+    throw new VivimError('phrase-invalid', 'The checksum does not match: a word is wrong or out of order.')
   }
   return phrase
 }

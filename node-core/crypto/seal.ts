@@ -61,7 +61,7 @@ export class AesSealer implements Sealer {
     const end = sealed.length - TAG
     if (end < FRONT) throw new VivimError('seal-broken', 'Too short.')
     const key = this.#keys.get(readNumber(sealed))
-    if (!key) throw new VivimError('seal-broken', 'Sealed with a key that is not here.')
+    if (!key) throw new VivimError('seal-broken', 'The encryption key is missing.')
     const decipher = createDecipheriv('aes-256-gcm', key, sealed.subarray(NUMBER, FRONT), { authTagLength: TAG })
     decipher.setAAD(Buffer.from(place))
     decipher.setAuthTag(sealed.subarray(end))

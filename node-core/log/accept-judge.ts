@@ -49,14 +49,14 @@ export async function judge(
   if (envelope.time[0] > now + limits.clockAheadMs && !isDatedSo(stored, envelope.time[0]))
     return { event, code: 'event-clock-ahead' }
   if (seq > known.reduce((most, one) => Math.max(most, one.seq), 0) + 1)
-    return { event, code: 'event-missing-cause', detail: 'Events before it are not here.' }
+    return { event, code: 'event-missing-cause', detail: 'Earlier events are missing.' }
   await loadCauses(tx, account, stored, envelope, first?.value)
   const { chains } = stored
   let forks = false
   try {
     const verified = proof.holds
     if (verified && prev && known.length > 0 && chains.events.get(hexOf(prev)) === undefined)
-      return { event, code: 'event-fork', detail: 'It follows another event than the one of that number here.' }
+      return { event, code: 'event-fork', detail: 'Its predecessor differs from the stored event.' }
     const carried = makers !== 'any' && makers !== device
     forks = verified && envelope.owner === stored.owner && beforeOf(chains, envelope).forks
     // Keep one event sent by the forked device itself: that is enough to prove the fork.

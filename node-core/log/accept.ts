@@ -113,7 +113,7 @@ export function createAccept(parts: AcceptDeps) {
         await save()
         stored = await loadChains(tx, account, sealer, undefined)
       }
-      if (!provesItself(kept)) throw new VivimError('event-signature', 'What its signature proves is stored without it.')
+      if (!provesItself(kept)) throw new VivimError('event-signature', 'The signed event that authenticates it was not stored.')
       for (const applied of current) await applied.end(tx)
       await claim(tx, account, total)
       await save()

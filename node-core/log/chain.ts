@@ -75,7 +75,8 @@ export function checkNext(
     return cause.time
   })
   for (const before of head ? [head.time, ...causes] : causes) {
-    if (compareHlc(envelope.time, before) <= 0) throw new VivimError('event-sequence', 'Its clock goes back.')
+    if (compareHlc(envelope.time, before) <= 0)
+      throw new VivimError('event-sequence', 'Its timestamp is not later than its predecessors’.')
   }
   if (!head) return begin(authority, signed, first, heads.size === 0, carried)
   const { grant } = head
@@ -120,7 +121,7 @@ export function beforeOf(chains: Chains, { device, seq, prev }: Pick<Envelope, '
   }
   const expected = Math.max(0, ...headsOf(chains, device).map((head) => head.seq)) + 1
   if (seq > expected || parts.length === 0) throw new VivimError('event-sequence', `Number ${seq} where ${expected} comes next.`)
-  throw new VivimError('event-sequence', 'It does not name the event before it.')
+  throw new VivimError('event-sequence', 'It does not reference the previous event.')
 }
 
 /** Advances the chain past an event, even a rejected one. `first` is the value of its first part, if it should take effect. */
@@ -147,7 +148,7 @@ export function follow(
 
 function checkPeriod(grant: Grant, { time: [now] }: Envelope): void {
   if (now < grant.notBefore || (grant.expires !== null && now >= grant.expires))
-    throw new VivimError('event-not-granted', 'Its device’s grant does not hold at that time.')
+    throw new VivimError('event-not-granted', 'Its device’s grant is not valid at that time.')
 }
 
 /** Validates a chain's first event: a grant for a device, the genesis for the first root, a succession for a later root. */
@@ -177,7 +178,7 @@ function begin(
   if (envelope.chunks.length !== 1) throw new VivimError('event-schema', `${type} has one part.`)
   if (!rootsOf(authority).some(({ did }) => did === grant.issuer)) {
     const said = announcementOf(authority, grant)
-    if (!said) throw new VivimError('event-missing-cause', 'The event is not here by which the device was granted.')
+    if (!said) throw new VivimError('event-missing-cause', 'The event that authorized the device is missing.')
   }
   if (!carried) {
     const cut = cutUnder(authority, grant)
@@ -201,16 +202,16 @@ function checkSuccession(authority: Authority, device: Did, first: unknown): voi
 function checkFork({ events }: Chains, by: Did, first: unknown): void {
   const { data: fork } = forkSchema.safeParse(first)
   if (!fork) throw new VivimError('event-schema', 'device.forked')
-  if (fork.device === by) throw new VivimError('event-not-granted', 'A device does not say its own fork.')
+  if (fork.device === by) throw new VivimError('event-not-granted', 'A device cannot report its own fork.')
   const begins = fork.tails.map((tail) => ({ id: tail.first, seq: fork.seq + 1 }))
   for (const { id, seq } of [...(fork.id ? [{ id: fork.id, seq: fork.seq }] : []), ...begins, ...fork.tails]) {
     const event = events.get(hexOf(id))
-    if (!event) throw new VivimError('event-missing-cause', 'What forks the chain is not here.')
+    if (!event) throw new VivimError('event-missing-cause', 'The forking events are missing.')
     if (event.device !== fork.device || event.seq !== seq)
-      throw new VivimError('event-not-granted', 'It names as a fork what is none.')
+      throw new VivimError('event-not-granted', 'The reported events do not form a fork.')
   }
   if (new Set(begins.map(({ id }) => hexOf(id))).size < begins.length)
-    throw new VivimError('event-not-granted', 'It names as a fork what is none.')
+    throw new VivimError('event-not-granted', 'The reported events do not form a fork.')
 }
 
 /** Validates authority payloads. A device grants only in its own name and only capabilities that it has. */
@@ -228,7 +229,7 @@ function checkSaid(owner: Did, { device, type, chunks }: Envelope, own: Grant | 
   const sound =
     grant.account === owner && grant.issuer === device && grant.device !== device && grant.device !== owner && verifyGrant(grant)
   if (!sound || (own && !within(grant, own)))
-    throw new VivimError('event-not-granted', 'It gives what its device does not have, or in another’s name.')
+    throw new VivimError('event-not-granted', 'The grant is invalid or exceeds its issuer’s own grant.')
 }
 
 /** Whether a grant stays within its issuer's capabilities and expiry. */

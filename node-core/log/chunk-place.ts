@@ -10,7 +10,7 @@ const ACCOUNTS = 2 ** 13
 /** A chunk's key. Error: `internal` beyond 8,191 accounts or 2^30 events per account. */
 export function chunkAt(account: number, position: number, part: number): number {
   if (account >= ACCOUNTS || position >= POSITIONS || part >= PARTS)
-    throw new VivimError('internal', 'No number is left for a chunk.')
+    throw new VivimError('internal', 'The chunk key space is exhausted.')
   return (account * POSITIONS + position) * PARTS + part
 }
 

@@ -74,7 +74,7 @@ function shapeOf(bytes: Uint8Array): { envelope: Envelope; sig: Uint8Array } {
   if (typeof raw !== 'object' || raw === null || Array.isArray(raw)) return bad('It is not a map.')
   const map: Record<string, unknown> = { ...raw }
   const { v, owner, device, seq, prev, deps, time, type, chunks, sig } = map
-  if (v !== 1 || Object.keys(map).length !== (isSigned(bytes) ? 10 : 9)) return bad('It has other fields than version 1.')
+  if (v !== 1 || Object.keys(map).length !== (isSigned(bytes) ? 10 : 9)) return bad('Its fields do not match version 1.')
   if (typeof type !== 'string' || type.length === 0 || type.length > 100) return bad('type')
   if (!count(seq) || seq === 0) return bad('seq')
   const signature = isSigned(bytes) ? sig : none

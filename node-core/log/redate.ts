@@ -91,7 +91,7 @@ export async function reSign(tx: Transaction, account: number, parts: RedateDeps
   await joinTails(tx, account)
   await settleCuts(tx, account, signer.sealer)
   const own = await tx.get<{ cut: number | null }>('SELECT cut FROM device WHERE account = ? AND did = ?', [account, signer.did])
-  if (own?.cut !== null) throw new VivimError('event-revoked', 'What let this device in is among it.')
+  if (own?.cut !== null) throw new VivimError('event-revoked', 'This device’s grant is among the future-dated events.')
   return count
 }
 

@@ -132,7 +132,7 @@ function* faultsOf(
   const beside = [row.device, row.seq, row.milliseconds, row.counter, row.type]
   const said = [envelope.device, envelope.seq, ...envelope.time, envelope.type]
   if (beside.some((value, n) => value !== said[n]))
-    yield new VivimError('event-not-canonical', 'What stands beside the envelope is not what it says.')
+    yield new VivimError('event-not-canonical', 'The stored columns do not match the envelope.')
   let values: unknown[] = []
   try {
     values = openAll(account, signed, chunks, sealer)

@@ -20,17 +20,19 @@ const account = z
     did,
     name: z.string().nullable(),
     created: time,
-    device: device.describe('The device of this account that is this node.'),
+    device: device.describe('This node’s device.'),
     devices: z.array(device),
-    phraseConfirmed: z.boolean().describe('Whether the 24 words were asked back; until then they can be shown again.'),
-    rootCold: z.boolean().describe('Whether the root key is on paper alone: the 24 words are asked for what needs it.'),
-    quota: bytes.nullable().describe('Bytes that the account’s log and files may take together; null: no limit.'),
-    used: bytes.describe('Bytes that they take.'),
+    phraseConfirmed: z.boolean().describe('Whether the recovery phrase was confirmed. Until then it can be shown again.'),
+    rootCold: z
+      .boolean()
+      .describe('Whether the root key is kept offline. Operations that need it then ask for the recovery phrase.'),
+    quota: bytes.nullable().describe('Storage limit for the log and files, in bytes; null for no limit.'),
+    used: bytes.describe('Bytes used by the log and files.'),
     recovery: z
       .string()
       .regex(/^[A-Za-z0-9_-]{43}$/)
       .describe(
-        'X25519 public key in base64url: a node of the account seals its data keys to it, so that the 24 words open them.',
+        'The X25519 recovery public key in base64url. Data keys are wrapped for it, so the recovery phrase can unlock them.',
       ),
   })
   .meta({ id: 'Account' })
@@ -52,16 +54,16 @@ export const warningCodes = [
   'clock-was-ahead',
 ] as const
 const warning = z
-  .object({ code: z.enum(warningCodes), text: z.string().describe('In English, with the remedy.') })
+  .object({ code: z.enum(warningCodes), text: z.string().describe('An English description with a suggested fix.') })
   .meta({ id: 'Warning' })
 
 const accountSummary = z.object({ did, name: z.string().nullable(), created: time }).meta({ id: 'AccountSummary' })
-const phrase = z.string().max(500).describe('24 words.')
+const phrase = z.string().max(500).describe('The 24-word recovery phrase.')
 
 export const accounts = defineMethods({
   'status.get': {
     http: 'GET /api/v1/status',
-    summary: 'What the node is doing, and how much the account holds.',
+    summary: 'Returns node status and account totals.',
     kind: 'json',
     callers: 'session',
     capability: 'read',
@@ -72,10 +74,10 @@ export const accounts = defineMethods({
       address: z
         .string()
         .nullable()
-        .describe('Under which this machine reaches the node, “http://127.0.0.1:4747”; null: it does not listen.'),
+        .describe('The node’s local URL, such as “http://127.0.0.1:4747”; null if it is not listening.'),
       reach: z
         .enum(['machine', 'network'])
-        .describe('machine: it listens to this machine alone and answers to no further name. network: others may reach it.'),
+        .describe('machine: loopback only, with no extra host names. network: reachable from other machines.'),
       started: time,
       uptime: z.number().min(0).describe('Seconds.'),
       account: z.object({ did, conversations: count, messages: count, bytes }),
@@ -85,9 +87,9 @@ export const accounts = defineMethods({
         checked: time.nullable(),
         problems: z.array(z.string()),
       }),
-      keychain: z.string().describe('Where the keys rest: macOS Keychain, Secret Service, passphrase file …'),
-      nodes: z.array(otherNode).describe('The person’s other nodes that this one follows.'),
-      warnings: z.array(warning).describe('What a person should know and can do something about.'),
+      keychain: z.string().describe('Where keys are stored: macOS Keychain, Secret Service, passphrase file …'),
+      nodes: z.array(otherNode).describe('The nodes that this node syncs with.'),
+      warnings: z.array(warning).describe('Problems that need the user’s attention.'),
     }),
     errors: [],
   },
@@ -103,7 +105,7 @@ export const accounts = defineMethods({
   },
   'account.phrase': {
     http: 'GET /api/v1/account/phrase',
-    summary: 'The account’s 24 words, until they were confirmed.',
+    summary: 'Returns the recovery phrase. Available only until it is confirmed.',
     kind: 'json',
     callers: 'local',
     input: z.strictObject({}),
@@ -112,7 +114,7 @@ export const accounts = defineMethods({
   },
   'account.confirm-phrase': {
     http: 'POST /api/v1/account/phrase/confirm',
-    summary: 'Takes the 24 words back as proof that they were written down; the node then forgets them.',
+    summary: 'Confirms that the recovery phrase was saved. The node then deletes its copy.',
     kind: 'json',
     callers: 'local',
     input: z.strictObject({ phrase }),
@@ -121,7 +123,7 @@ export const accounts = defineMethods({
   },
   'account.set-quota': {
     http: 'POST /api/v1/account/quota',
-    summary: 'Sets how many bytes the account’s log and files may take together; null: no limit.',
+    summary: 'Sets the account’s storage limit in bytes; null removes it.',
     kind: 'json',
     callers: 'local',
     input: z.strictObject({ quota: bytes.nullable() }),
@@ -140,7 +142,7 @@ export const accounts = defineMethods({
   },
   'accounts.create': {
     http: 'POST /api/v1/accounts',
-    summary: 'Makes a new account; with `phrase`, one that grows from those 24 words again.',
+    summary: 'Creates an account. With `phrase`, recreates the account of that recovery phrase.',
     kind: 'json',
     callers: 'local',
     scope: 'node',
@@ -150,7 +152,7 @@ export const accounts = defineMethods({
   },
   'keychain.change-passphrase': {
     http: 'POST /api/v1/keychain/passphrase',
-    summary: 'Changes the passphrase of the key file, where the keys rest in one.',
+    summary: 'Changes the key file’s passphrase.',
     kind: 'json',
     callers: 'local',
     scope: 'node',

@@ -25,7 +25,7 @@ const token = z
     session: sessionId,
     account: did,
     capabilities: z.array(z.enum(capabilities)),
-    instance: did.describe('The instance DID of this node: the audience of what is signed for it.'),
+    instance: did.describe('This node’s instance DID, used as the audience in signatures.'),
   })
   .meta({ id: 'AccessToken' })
 export type AccessToken = z.output<typeof token>
@@ -33,9 +33,7 @@ export type AccessToken = z.output<typeof token>
 const deviceToken = token
   .extend({
     device: did,
-    refreshToken: z
-      .string()
-      .describe('For “auth.refresh”, once. Whoever sends one a second time ends the session: somebody has a copy.'),
+    refreshToken: z.string().describe('A single-use token for “auth.refresh”. Reusing it ends the session.'),
   })
   .meta({ id: 'DeviceToken' })
 export type DeviceToken = z.output<typeof deviceToken>
@@ -57,12 +55,12 @@ const session = z
   .object({
     id: sessionId,
     name: z.string().nullable(),
-    device: did.optional().describe('The device that proved itself; absent where the session came of a link.'),
+    device: did.optional().describe('The authenticated device; absent for sessions created from a sign-in link.'),
     created: time,
     lastUsed: time,
     expires: time,
     capabilities: z.array(z.enum(capabilities)),
-    current: z.boolean().describe('True for the session that asks.'),
+    current: z.boolean().describe('True for the calling session.'),
   })
   .meta({ id: 'Session' })
 
@@ -79,7 +77,7 @@ export const auth = defineMethods({
   },
   'auth.challenge': {
     http: 'POST /api/v1/auth/challenge',
-    summary: 'Gives a device of an account a challenge to sign; it works once, within a minute.',
+    summary: 'Issues a single-use challenge for a device to sign within one minute.',
     kind: 'json',
     callers: 'open',
     scope: 'node',
@@ -102,14 +100,16 @@ export const auth = defineMethods({
       signature,
       first: signedEvent
         .optional()
-        .describe('The device’s first event, its grant by the account’s root: lets one in that this node does not know yet.'),
+        .describe(
+          'The device’s first event, containing its grant from the root key. Lets a device unknown to this node sign in.',
+        ),
     }),
     output: deviceToken.extend({ host }),
     errors: ['unauthenticated', 'device-revoked', 'device-forked'],
   },
   'auth.refresh': {
     http: 'POST /api/v1/auth/refresh',
-    summary: 'Gives a device the next tokens for the refresh token that it was given last.',
+    summary: 'Exchanges a device’s latest refresh token for new tokens.',
     kind: 'json',
     callers: 'open',
     scope: 'node',
@@ -119,7 +119,7 @@ export const auth = defineMethods({
   },
   'auth.renew-challenge': {
     http: 'POST /api/v1/auth/renew/challenge',
-    summary: 'Gives the session of a link a challenge to sign; it works once, within a minute.',
+    summary: 'Issues a single-use challenge for a link session to sign within one minute.',
     kind: 'json',
     callers: 'open',
     scope: 'node',
@@ -145,7 +145,7 @@ export const auth = defineMethods({
   },
   'auth.end': {
     http: 'DELETE /api/v1/auth/session',
-    summary: 'Ends the session that asks, its tokens and its streams, at once.',
+    summary: 'Signs out, immediately ending the session’s tokens and streams.',
     kind: 'json',
     callers: 'session',
     input: z.strictObject({}),
@@ -175,8 +175,8 @@ export const auth = defineMethods({
   'sessions.end-all': {
     http: 'DELETE /api/v1/sessions',
     summary:
-      'Ends every session of the account, the asking one too, with their tokens and streams, and its open sign-in links, at once. ' +
-      'Devices sign in again by their keys.',
+      'Ends all sessions, including the caller’s, and invalidates unused sign-in links. Devices can sign in again with ' +
+      'their keys.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',
@@ -186,7 +186,7 @@ export const auth = defineMethods({
   },
   'links.create': {
     http: 'POST /api/v1/links',
-    summary: 'Makes a sign-in link: it works once, within five minutes.',
+    summary: 'Creates a single-use sign-in link, valid for five minutes.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',
@@ -196,10 +196,10 @@ export const auth = defineMethods({
         .min(1)
         .max(capabilities.length)
         .default([...capabilities])
-        .describe('What the new session may do; never more than the caller.'),
+        .describe('The new session’s capabilities, limited to the caller’s.'),
     }),
     output: z.object({
-      link: z.string().describe('Path and fragment: “/#link=…”, to be put behind the node’s address.'),
+      link: z.string().describe('Path and fragment (“/#link=…”) to append to the node’s URL.'),
       expiresAt: time,
     }),
     errors: [],

@@ -8,20 +8,24 @@ import { bytes, time } from './fields.ts'
 export const backupEvery = z.int().min(1).max(720)
 export const backupKeep = z.int().min(1).max(100)
 
-const kind = z.enum(['whole', 'increment']).describe('increment: what is new since the one before it in its folder.')
+const kind = z
+  .enum(['whole', 'increment'])
+  .describe('whole: a full backup. increment: changes since the previous backup in the folder.')
 const path = z.string().min(1).max(4096)
 const code = z.enum(Object.keys(catalogue) as [ErrorCode, ...ErrorCode[]])
 const plan = {
-  folder: path.nullable().describe('An absolute path on the node’s machine, outside its data; null: it makes none by itself.'),
-  every: backupEvery.describe('Hours between two.'),
-  keep: backupKeep.describe('Whole backups that stay, each with the increments on it.'),
+  folder: path
+    .nullable()
+    .describe('An absolute path on the node’s machine, outside its data directory; null disables scheduled backups.'),
+  every: backupEvery.describe('Hours between backups.'),
+  keep: backupKeep.describe('Number of full backups to keep, each with its increments.'),
 }
 const standing = z
   .object({
     ...plan,
-    last: z.object({ path, kind, bytes, created: time }).nullable().describe('The newest that the node made by itself.'),
-    next: time.nullable().describe('When the next is due.'),
-    trouble: z.object({ code, at: time }).nullable().describe('Why the last try made none.'),
+    last: z.object({ path, kind, bytes, created: time }).nullable().describe('The latest scheduled backup.'),
+    next: time.nullable().describe('When the next backup is due.'),
+    trouble: z.object({ code, at: time }).nullable().describe('Why the last attempt failed.'),
   })
   .meta({ id: 'BackupSchedule' })
 
@@ -29,8 +33,8 @@ export const backups = defineMethods({
   'backups.get': {
     http: 'GET /api/v1/backup',
     summary:
-      'A sealed copy of the whole store, as of one moment; it opens with the account’s 24 words alone. Not on a node that ' +
-      'holds several accounts: there its owner makes it.',
+      'Downloads an encrypted snapshot that the recovery phrase unlocks. On a multi-account node, only the operator can ' +
+      'do this.',
     kind: 'download',
     callers: 'session',
     capability: 'admin',
@@ -40,19 +44,17 @@ export const backups = defineMethods({
   },
   'backups.create': {
     http: 'POST /api/v1/backups',
-    summary:
-      'Writes a sealed copy of the whole store, as of one moment, to a new file of this machine; into a folder what is new ' +
-      'since the one before it there.',
+    summary: 'Writes an encrypted snapshot to a new local file. Given a folder, writes the changes since its latest backup.',
     kind: 'json',
     callers: 'local',
     scope: 'node',
-    input: z.strictObject({ path: path.describe('An absolute path: where nothing is yet, or a folder.') }),
+    input: z.strictObject({ path: path.describe('The absolute path of a new file or an existing folder.') }),
     output: z.object({ path: z.string(), kind, bytes, created: time, seconds: z.number().min(0) }),
     errors: ['already-there', 'storage-full', 'storage-corrupt'],
   },
   'backups.schedule': {
     http: 'GET /api/v1/backups/schedule',
-    summary: 'The backups that the node makes by itself. Not on a node that holds several accounts: there its owner sees to it.',
+    summary: 'Returns the backup schedule. On a multi-account node, only the operator can do this.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',
@@ -62,7 +64,7 @@ export const backups = defineMethods({
   },
   'backups.set-schedule': {
     http: 'POST /api/v1/backups/schedule',
-    summary: 'Where to, how often, and how many of its own backups the node keeps.',
+    summary: 'Sets the folder, interval and retention for scheduled backups.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',

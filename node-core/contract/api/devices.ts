@@ -11,17 +11,19 @@ export const device = z
     did,
     name: z.string(),
     kind,
-    fingerprint: z.string().describe('Its number, made from its public keys: what people compare when it is paired.'),
-    capabilities: z.array(z.enum(capabilities)).describe('What its events may say.'),
+    fingerprint: z.string().describe('The fingerprint of its public keys, compared during pairing.'),
+    capabilities: z.array(z.enum(capabilities)).describe('The capabilities granted to it.'),
     granted: time,
-    granter: did.describe('The root, or the device that let it in.'),
+    granter: did.describe('The root or device that authorized it.'),
     expires: time.nullable(),
-    forked: time.nullable().describe('When it was said that its key was in use twice; null: it was not.'),
+    forked: time.nullable().describe('When its key was reported as used in two places; null if never.'),
     state: z
       .enum(['invited', 'active', 'expired', 'forked', 'revoked'])
-      .describe('invited: it has signed nothing yet. expired, forked (its key was in use twice) and revoked: it signs no more.'),
+      .describe(
+        'invited: it has not signed any events yet. expired, forked (key used in two places), revoked: it can no longer sign.',
+      ),
     lastSeen: time.nullable().describe('When it last signed in or signed an event that is here.'),
-    lastSynced: time.nullable().describe('When it last held all that this node held; null: it never said so.'),
+    lastSynced: time.nullable().describe('When it was last fully in sync with this node; null if never.'),
     needsUpdate: z.boolean().optional().describe('True if it keeps rejecting newer events. It catches up once it is updated.'),
     current: z.boolean().describe('True for the device that is this node.'),
   })
@@ -30,7 +32,7 @@ export const device = z
 export const devices = defineMethods({
   'devices.list': {
     http: 'GET /api/v1/devices',
-    summary: 'Every device of the account, those that were revoked included.',
+    summary: 'Lists the account’s devices, including revoked ones.',
     kind: 'json',
     callers: 'session',
     capability: 'read',
@@ -40,7 +42,7 @@ export const devices = defineMethods({
   },
   'devices.grant': {
     http: 'POST /api/v1/devices',
-    summary: 'Lets a device in: this node’s device signs its grant, which gives no more than it has itself.',
+    summary: 'Authorizes a device, with at most the capabilities of this node’s device.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',
@@ -63,8 +65,7 @@ export const devices = defineMethods({
   },
   'devices.revoke': {
     http: 'DELETE /api/v1/devices/{device}',
-    summary:
-      'Revokes a device for good: what it signs after its newest event here is void, and its sessions and streams end at once.',
+    summary: 'Permanently revokes a device and ends its sessions. Its events after the last one stored here are void.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',
@@ -74,7 +75,7 @@ export const devices = defineMethods({
   },
   'devices.rename': {
     http: 'PATCH /api/v1/devices/{device}',
-    summary: 'Gives a device another name.',
+    summary: 'Renames a device.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',

@@ -33,7 +33,7 @@ export const noteId = branded<NoteId>(entityPattern, 'A note.')
 export const eventId = branded<EventId>(eventPattern, 'CID of an event.')
 export const blobId = branded<BlobId>(blobPattern, 'A file: CID (raw, sha2-256) of its bytes.')
 export const sessionId = branded<SessionId>(entityPattern, 'A session.')
-export const cursor = branded<Cursor>(/^[A-Za-z0-9_-]{1,1024}$/, 'An opaque position in a listing, as the page before gave it.')
+export const cursor = branded<Cursor>(/^[A-Za-z0-9_-]{1,1024}$/, 'An opaque cursor from the previous page.')
 /** The target of a tag or note. */
 export const targetId: z.ZodType<ConversationId | MessageId | UnitId> = z
   .union([conversationId, messageId, unitId])
@@ -48,7 +48,7 @@ export const role = z.enum(roles)
 export const label = z.string().trim().min(1).max(200)
 export const title = z.string().trim().min(1).max(1000)
 /** A page size with the given default. */
-export const limitOf = (usual: number) => z.int().min(1).max(200).default(usual).describe('Entries of one page, at most.')
+export const limitOf = (usual: number) => z.int().min(1).max(200).default(usual).describe('Maximum items per page.')
 
 /** One page of a listing; `next` is null on the last. */
 export const pageOf = <T extends z.ZodType>(item: T) => z.object({ items: z.array(item), next: cursor.nullable() })

@@ -26,23 +26,20 @@ export const importStates = [
 
 const finding = z
   .object({
-    ref: z.string().describe('The place in the export; empty where it is no single one.'),
+    ref: z.string().describe('The location in the export; empty if not specific.'),
     reason: z.string().describe('In English.'),
-    code: z
-      .string()
-      .optional()
-      .describe('Of the catalogue of reasons, for saying it in another language; absent in reports of earlier versions.'),
+    code: z.string().optional().describe('A reason code for localization; absent in older reports.'),
     params: z
       .record(z.string(), z.union([z.string(), z.number()]))
       .optional()
-      .describe('What the sentence names.'),
+      .describe('Values for the message’s placeholders.'),
   })
   .meta({ id: 'ImportFinding' })
 export type ImportFinding = z.output<typeof finding>
 
 const failure = z
   .object({ code: z.string(), title: z.string(), detail: z.string().optional(), finding: finding.optional() })
-  .describe('Why it failed: a code of the error catalogue, what it means, and the place; `finding` is `detail` by code.')
+  .describe('Why the import failed. `finding` is `detail` in machine-readable form.')
 
 const run = z
   .object({
@@ -52,9 +49,9 @@ const run = z
     format: z.string().nullable().describe('Null until it was detected.'),
     started: time,
     finished: time.nullable(),
-    conversations: count.describe('New or updated ones.'),
+    conversations: count.describe('Conversations added or updated.'),
     messages: count,
-    watched: z.literal(true).optional().describe('Begun by the node itself, from a watched folder.'),
+    watched: z.literal(true).optional().describe('True for an auto-import from a watched folder.'),
     error: failure.optional(),
   })
   .meta({ id: 'Import' })
@@ -76,21 +73,21 @@ const report = z
     }),
     messages: z.object({
       total: count.describe('In the export, of all branches.'),
-      added: count.describe('Of these, new here.'),
+      added: count.describe('Messages new to the library.'),
       alreadyHad: count,
       branches: count.describe('Off the active paths.'),
       hidden: count.describe('Marked hidden by the provider.'),
-      unknownTypes: count.describe('Parts of types that the node does not know; kept as they came.'),
+      unknownTypes: count.describe('Parts of unrecognized types, preserved verbatim.'),
     }),
     attachments: z.object({
       stored: count,
       missing: count.describe('Referred to, but not in the export.'),
     }),
     documents: count.describe('Projects, memories and the like, beside the conversations.'),
-    warnings: z.array(finding).describe('What was put right or left out.'),
+    warnings: z.array(finding).describe('Items that were repaired or skipped.'),
     bytes,
     seconds: z.number().min(0),
-    complete: z.boolean().describe('Whether the export was read to its end; otherwise the counts are of what was in by then.'),
+    complete: z.boolean().describe('Whether the whole export was read. If not, the counts are partial.'),
     error: failure.optional(),
   })
   .meta({ id: 'ImportReport' })
@@ -99,7 +96,7 @@ export type ImportReport = z.output<typeof report>
 const progress = z
   .object({
     phase: z.enum(importStates),
-    bytes: bytes.describe('Read so far, of the present phase.'),
+    bytes: bytes.describe('Bytes read in the current phase.'),
     totalBytes: bytes.nullable(),
     conversations: count,
     messages: count,
@@ -113,7 +110,7 @@ const one = z.strictObject({ import: importId })
 export const imports = defineMethods({
   'imports.upload': {
     http: 'POST /api/v1/imports',
-    summary: 'Takes an export file as the body and imports it; the format is detected. Answers when all bytes are in.',
+    summary: 'Uploads and imports an export file, detecting its format. Responds when the upload completes.',
     kind: 'upload',
     callers: 'session',
     capability: 'write',
@@ -124,8 +121,8 @@ export const imports = defineMethods({
   'imports.upload-files': {
     http: 'POST /api/v1/imports/files',
     summary:
-      'Takes several files as one import: a folder with its files’ paths, or an export in parts. Each part of the body is ' +
-      'a file, its name the path from the folder’s name on. Answers when all bytes are in; refused whole where one name is bad.',
+      'Uploads a folder or multi-part export as one import. Each file name is a path that starts with the folder’s name. ' +
+      'Responds when the upload completes. One invalid name rejects the whole upload.',
     kind: 'files',
     callers: 'session',
     capability: 'write',
@@ -135,7 +132,7 @@ export const imports = defineMethods({
   },
   'imports.open': {
     http: 'POST /api/v1/imports/paths',
-    summary: 'Imports files or folders of this machine; several are one export in parts.',
+    summary: 'Imports local files or folders. Several paths form one multi-part export.',
     kind: 'json',
     callers: 'local',
     input: z.strictObject({ paths: z.array(z.string().min(1).max(4096)).min(1).max(1000).describe('Absolute paths.') }),
@@ -164,7 +161,7 @@ export const imports = defineMethods({
   },
   'imports.report': {
     http: 'GET /api/v1/imports/{import}/report',
-    summary: 'What an import brought, what was here already, what could not be read and why.',
+    summary: 'Reports an import’s new, duplicate and unreadable items.',
     kind: 'json',
     callers: 'session',
     capability: 'read',
@@ -174,7 +171,7 @@ export const imports = defineMethods({
   },
   'imports.cancel': {
     http: 'POST /api/v1/imports/{import}/cancel',
-    summary: 'Stops an import; what is in stays, and it can be resumed or undone.',
+    summary: 'Cancels an import and keeps its partial results. It can be resumed or undone.',
     kind: 'json',
     callers: 'session',
     capability: 'write',
@@ -184,7 +181,7 @@ export const imports = defineMethods({
   },
   'imports.resume': {
     http: 'POST /api/v1/imports/{import}/resume',
-    summary: 'Goes on with a cancelled or interrupted import.',
+    summary: 'Resumes a cancelled or interrupted import.',
     kind: 'json',
     callers: 'session',
     capability: 'write',
@@ -194,7 +191,7 @@ export const imports = defineMethods({
   },
   'imports.undo': {
     http: 'POST /api/v1/imports/{import}/undo',
-    summary: 'Hides exactly what this import brought, at once, and erases it after 30 days.',
+    summary: 'Undoes an import. Its content is hidden immediately and erased after 30 days.',
     kind: 'json',
     callers: 'session',
     capability: 'write',

@@ -14,10 +14,10 @@ const vector = z.string().regex(base64url).describe('A state vector of Yjs, base
 const peer = z
   .string()
   .regex(/^[A-Za-z0-9_-]{22}$/)
-  .describe('One that follows the note, as “opened” names it.')
+  .describe('A subscriber id from the “opened” event.')
 const place = z.string().regex(base64url).min(1).max(80).describe('A relative position of Yjs, base64url.')
 const caret = z.object({ anchor: place, head: place }).nullable()
-const seen = z.object({ peer, name: z.string().nullable().describe('What its session is called.'), caret })
+const seen = z.object({ peer, name: z.string().nullable().describe('The subscriber’s session name.'), caret })
 const event = <Name extends string, Data extends z.ZodType>(name: Name, data: Data) => z.object({ event: z.literal(name), data })
 
 /**
@@ -41,7 +41,8 @@ export const liveNotes = defineMethods({
   'notes.follow': {
     http: 'GET /api/v1/notes/{note}/live',
     summary:
-      'The note as a document: “changed” until “opened” brings its whole state, later what others change; and where they are in it.',
+      'Subscribes to a note. “changed” events before “opened” carry its current state. Later events carry others’ edits ' +
+      'and carets.',
     kind: 'events',
     callers: 'session',
     capability: 'read',
@@ -52,12 +53,12 @@ export const liveNotes = defineMethods({
         'opened',
         z.object({
           peer: peer.describe('Names this stream, for “notes.change” and “notes.point”.'),
-          vector: vector.describe('State vector of what the node holds: send what it lacks.'),
+          vector: vector.describe('The node’s state vector. Send any updates that it lacks.'),
           others: z.array(seen),
         }),
       ),
-      event('saved', z.object({ count: count.describe('So many of this stream’s changes are on disk.') })),
-      event('unsaved', z.object({ code: z.string().describe('Why they are not, for now; the node tries again.') })),
+      event('saved', z.object({ count: count.describe('The number of this stream’s changes that are saved.') })),
+      event('unsaved', z.object({ code: z.string().describe('Why saving failed. The node will retry.') })),
       event('seen', seen),
       event('left', z.object({ peer })),
       event('deleted', z.object({})),
@@ -66,8 +67,7 @@ export const liveNotes = defineMethods({
   },
   'notes.change': {
     http: 'POST /api/v1/notes/{note}/changes',
-    summary:
-      'Changes the document. Others see it at once; it is on disk after a moment’s rest, or with the answer where `save` is set.',
+    summary: 'Applies and broadcasts an update. It is saved after a short pause, or before the response if `save` is set.',
     kind: 'json',
     callers: 'session',
     capability: 'write',
@@ -77,7 +77,7 @@ export const liveNotes = defineMethods({
   },
   'notes.point': {
     http: 'POST /api/v1/notes/{note}/caret',
-    summary: 'Says where one is in the document; null: nowhere.',
+    summary: 'Shares the caller’s caret position; null clears it.',
     kind: 'json',
     callers: 'session',
     capability: 'write',

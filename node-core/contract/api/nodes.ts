@@ -11,34 +11,32 @@ export const authorityFingerprint = z.string().regex(/^(?:[0-9A-Fa-f]{2}:){31}[0
 export const revokedChanges = z.enum(['bring', 'leave'])
 export type RevokedChanges = z.output<typeof revokedChanges>
 
-const nodeId = z.string().regex(entityPattern).describe('A node that this one follows.')
+const nodeId = z.string().regex(entityPattern).describe('A node that this node syncs with.')
 export const otherNode = z
   .object({
     id: nodeId,
-    url: z.string().describe('Where it is asked: scheme, host and port.'),
-    instance: did.describe('Its own DID. Another node at that address gets no signature.'),
+    url: z.string().describe('Its origin: scheme, host and port.'),
+    instance: did.describe('Its instance DID. This node never authenticates to a different node at that address.'),
     added: time,
-    authority: z
-      .string()
-      .nullable()
-      .describe('SHA-256 of the root certificate that alone vouches for it; null where those do that the machine trusts.'),
+    authority: z.string().nullable().describe('SHA-256 of its pinned root certificate; null if the system trust store is used.'),
     state: z
       .enum(['starting', 'live', 'polling', 'trouble', 'paused'])
       .describe(
-        'live: either hears at once what is new at the other. polling: asked every half minute. trouble: asked again later. paused: not asked, by a person’s wish or while the machine is about to sleep.',
+        'live: changes are pushed immediately. polling: checked every 30 seconds. trouble: failed, will retry. paused: by ' +
+          'the user or before sleep.',
       ),
-    lastSynced: time.nullable().describe('When both last held the same; null: not since this node started.'),
+    lastSynced: time.nullable().describe('When both nodes were last in sync; null if not since startup.'),
     behind: z
       .object({
         here: z.int().nonnegative().describe('Events that this node lacks.'),
         there: z.int().nonnegative().describe('Events that the other one lacks.'),
       })
       .nullable()
-      .describe('As of what the other one said last; null: it said nothing since this node started.'),
+      .describe('Lag as of the last exchange; null if there was none since startup.'),
     trouble: z
       .object({ code: z.string(), text: z.string().describe('In English.'), since: time })
       .nullable()
-      .describe('Why both are not in step, and since when.'),
+      .describe('Why sync is failing, and since when.'),
   })
   .meta({ id: 'OtherNode' })
 export type OtherNode = z.output<typeof otherNode>
@@ -46,7 +44,7 @@ export type OtherNode = z.output<typeof otherNode>
 export const nodes = defineMethods({
   'nodes.list': {
     http: 'GET /api/v1/nodes',
-    summary: 'The nodes that this one follows, and how that goes.',
+    summary: 'Lists the nodes that this node syncs with, and their status.',
     kind: 'json',
     callers: 'session',
     capability: 'read',
@@ -56,32 +54,32 @@ export const nodes = defineMethods({
   },
   'nodes.add': {
     http: 'POST /api/v1/nodes',
-    summary:
-      'Pairs this node with another one of the same account, and follows it from then on. It says the number that the person confirms over there.',
+    summary: 'Pairs with another node of the same account and starts syncing. Emits a fingerprint to confirm on the other node.',
     kind: 'events',
     callers: 'session',
     capability: 'admin',
     input: z.strictObject({
       url: z.string().min(1).max(2000).describe('The pairing link of the other node, or its address, with the code.'),
-      code: z.string().max(40).optional().describe('The pairing’s code, where the link is not at hand.'),
+      code: z.string().max(40).optional().describe('The pairing code, if `url` is not a pairing link.'),
       authority: authorityFingerprint
         .optional()
-        .describe('The fingerprint of the other node’s own authority, once the person has compared it: that one is trusted.'),
+        .describe('The fingerprint of the other node’s root certificate, to trust it after the user has verified it.'),
       changes: revokedChanges
         .optional()
         .describe(
-          'Where this node’s device was revoked, what becomes of changes that were made here after that. bring: they are the person’s, and said again as such. leave: they count for nothing.',
+          'How to handle changes made after this node’s device was revoked. bring: re-sign and keep them. leave: discard them.',
         ),
     }),
     output: z.discriminatedUnion('event', [
       z
         .object({ event: z.literal('authority'), data: z.object({ fingerprint: z.string() }) })
-        .describe('It ends here: nobody whom this machine trusts vouches for the other node. Compare, and ask again with it.'),
+        .describe('Final event: the certificate is untrusted. Verify the fingerprint and retry with `authority`.'),
       z.object({ event: z.literal('confirm'), data: z.object({ fingerprint: z.string(), expiresAt: time }) }),
       z
         .object({ event: z.literal('revoked'), data: z.object({ changes: z.int().positive() }) })
         .describe(
-          'It ends here: this node’s device was revoked, and so many changes that were made here count for nothing. Ask again with what becomes of them; the same pairing does until this node stops.',
+          'Final event: this node’s device was revoked and has this many void changes. Retry with `changes`. The pairing ' +
+            'remains usable until this node stops.',
         ),
       z.object({ event: z.literal('done'), data: otherNode }),
     ]),
@@ -89,7 +87,7 @@ export const nodes = defineMethods({
   },
   'nodes.sync': {
     http: 'POST /api/v1/nodes/{node}/sync',
-    summary: 'Brings both to the same state now, and answers how that went.',
+    summary: 'Syncs with a node now and returns its status.',
     kind: 'json',
     callers: 'session',
     capability: 'write',
@@ -99,7 +97,7 @@ export const nodes = defineMethods({
   },
   'nodes.remove': {
     http: 'DELETE /api/v1/nodes/{node}',
-    summary: 'Follows a node no longer. What both hold stays; the other’s device is revoked apart from this.',
+    summary: 'Stops syncing with a node. Does not delete data or revoke its device.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',

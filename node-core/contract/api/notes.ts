@@ -9,13 +9,13 @@ const note = z
     id: noteId,
     target: targetId.nullable(),
     text: z.string(),
-    revision: z.string().describe('Names this state of the text: say it when updating, so that edits made meanwhile are merged.'),
+    revision: z.string().describe('Identifies this version of the text. Pass it when updating to merge concurrent edits.'),
     created: time,
     updated: time,
     edits: z
       .object({ original: z.string() })
       .optional()
-      .describe('The note is a person’s version of its target, a unit: what that said when it was first changed.'),
+      .describe('Present if the note is an edited version of its target unit. Holds the unit’s text at the first edit.'),
   })
   .meta({ id: 'Note' })
 const tag = z.object({ target: targetId, tag: z.string(), time }).meta({ id: 'Tag' })
@@ -23,13 +23,13 @@ const tag = z.object({ target: targetId, tag: z.string(), time }).meta({ id: 'Ta
 export const notes = defineMethods({
   'tags.list': {
     http: 'GET /api/v1/tags',
-    summary: 'Tags that a person gave, of one target or with one name.',
+    summary: 'Lists the user’s tags, by target or name.',
     kind: 'json',
     callers: 'session',
     capability: 'read',
     input: z.strictObject({
       target: targetId.optional(),
-      within: z.boolean().optional().describe('With those on what is inside the target.'),
+      within: z.boolean().optional().describe('Include tags on the target’s messages and units.'),
       tag: label.optional(),
       cursor: cursor.optional(),
       limit: limitOf(100),
@@ -39,7 +39,7 @@ export const notes = defineMethods({
   },
   'tags.add': {
     http: 'POST /api/v1/tags',
-    summary: 'Tags a target; again is fine. Tags are compared without case, and shown as they were written last.',
+    summary: 'Adds a tag. Idempotent. Tags are case-insensitive and shown with their latest spelling.',
     kind: 'json',
     callers: 'session',
     capability: 'write',
@@ -49,7 +49,7 @@ export const notes = defineMethods({
   },
   'tags.remove': {
     http: 'DELETE /api/v1/tags',
-    summary: 'Takes a tag off a target; gone already is fine.',
+    summary: 'Removes a tag. Idempotent.',
     kind: 'json',
     callers: 'session',
     capability: 'write',
@@ -59,13 +59,13 @@ export const notes = defineMethods({
   },
   'notes.list': {
     http: 'GET /api/v1/notes',
-    summary: 'Notes, the last changed first; of one target (a conversation: with those inside it).',
+    summary: 'Lists notes, most recently changed first. A conversation target includes notes on its messages and units.',
     kind: 'json',
     callers: 'session',
     capability: 'read',
     input: z.strictObject({
       target: targetId.optional(),
-      alone: z.boolean().optional().describe('Without a target: only those that have none.'),
+      alone: z.boolean().optional().describe('If `target` is absent, list only standalone notes.'),
       cursor: cursor.optional(),
       limit: limitOf(50),
     }),
@@ -74,14 +74,12 @@ export const notes = defineMethods({
   },
   'notes.create': {
     http: 'POST /api/v1/notes',
-    summary: 'Writes a note, on a target or on its own.',
+    summary: 'Creates a note, optionally attached to a target.',
     kind: 'json',
     callers: 'session',
     capability: 'write',
     input: z.strictObject({
-      id: noteId
-        .optional()
-        .describe('16 random bytes as 26 characters, of the caller’s choice: the same again is the same note, as it is by then.'),
+      id: noteId.optional().describe('A client-generated id: 16 random bytes in base32. Repeating it returns the existing note.'),
       target: targetId.optional(),
       text,
     }),
@@ -91,7 +89,8 @@ export const notes = defineMethods({
   'units.edit': {
     http: 'POST /api/v1/units/{unit}/edit',
     summary:
-      'A person’s own version of a unit’s text, as a note that stands in its place; deleting that gives the original back. Without `text` it begins as what is shown.',
+      'Creates a note that replaces a unit’s text. Deleting the note restores the original. `text` defaults to the ' +
+      'current text.',
     kind: 'json',
     callers: 'session',
     capability: 'write',
@@ -111,7 +110,7 @@ export const notes = defineMethods({
   },
   'notes.update': {
     http: 'PATCH /api/v1/notes/{note}',
-    summary: 'Changes a note’s text; with the `revision` that was read, changes made meanwhile are merged, else overwritten.',
+    summary: 'Updates a note. Concurrent edits are merged if `revision` is given, and overwritten otherwise.',
     kind: 'json',
     callers: 'session',
     capability: 'write',
@@ -121,7 +120,7 @@ export const notes = defineMethods({
   },
   'notes.delete': {
     http: 'DELETE /api/v1/notes/{note}',
-    summary: 'Deletes a note for good.',
+    summary: 'Permanently deletes a note.',
     kind: 'json',
     callers: 'session',
     capability: 'write',

@@ -14,11 +14,11 @@ const pairingId = z.string().regex(entityPattern).describe('A pairing.')
 const ticket = z
   .string()
   .regex(/^[A-Za-z0-9_-]{43}$/)
-  .describe('What the claiming device asks on with; 32 bytes in base64url.')
+  .describe('A token for polling the pairing’s progress; 32 bytes in base64url.')
 const fingerprint = z
   .string()
   .regex(/^\d{4} \d{4} \d{4}$/)
-  .describe('The device’s number, made from its public keys: the same on both screens.')
+  .describe('The fingerprint of the device’s public keys. It must match on both screens.')
 const kind = z.enum(deviceKinds)
 
 const pairing = z
@@ -29,13 +29,8 @@ const pairing = z
     code: z
       .string()
       .nullable()
-      .describe(
-        'To be typed where there is no camera; null once it was claimed, or after too many wrong codes: the link works still.',
-      ),
-    device: z
-      .object({ did, name: z.string(), kind, fingerprint })
-      .nullable()
-      .describe('What claimed it, and waits for a confirmation.'),
+      .describe('A code for manual entry. Null once claimed, or after too many wrong attempts (the link still works).'),
+    device: z.object({ did, name: z.string(), kind, fingerprint }).nullable().describe('The device awaiting confirmation.'),
   })
   .meta({ id: 'Pairing' })
 export type Pairing = z.output<typeof pairing>
@@ -43,7 +38,7 @@ export type Pairing = z.output<typeof pairing>
 export const pairings = defineMethods({
   'pairings.create': {
     http: 'POST /api/v1/pairings',
-    summary: 'Opens a pairing: it is claimed once, within ten minutes.',
+    summary: 'Creates a single-use pairing, valid for ten minutes.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',
@@ -53,7 +48,7 @@ export const pairings = defineMethods({
   },
   'pairings.list': {
     http: 'GET /api/v1/pairings',
-    summary: 'The pairings that are open or wait for a confirmation, and the addresses to put their links behind.',
+    summary: 'Lists pending pairings and the base URLs for their links.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',
@@ -64,13 +59,13 @@ export const pairings = defineMethods({
       certificate: z
         .object({ page: z.string(), fingerprint: z.string() })
         .nullable()
-        .describe('Where a machine gets the root of the node’s own authority, and its SHA-256; null where there is none.'),
+        .describe('The download page and SHA-256 of the node’s root certificate; null if it has none.'),
     }),
     errors: [],
   },
   'pairings.confirm': {
     http: 'POST /api/v1/pairings/{pairing}/confirm',
-    summary: 'Lets the device in that claimed the pairing, if it is the one whose number the person saw.',
+    summary: 'Authorizes the device that claimed the pairing, if its fingerprint matches.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',
@@ -80,7 +75,7 @@ export const pairings = defineMethods({
       full: z
         .boolean()
         .default(false)
-        .describe('True: it is a node of the person’s, and may let devices in and throw them out itself (publish and grant).'),
+        .describe('For nodes: also grants `publish` and `grant`, so that it can authorize and revoke devices.'),
     }),
     output: z.object({ device }),
     errors: ['not-found', 'conflict', 'already-there', 'device-forked', 'event-not-granted', 'event-revoked'],
@@ -124,21 +119,21 @@ export const pairings = defineMethods({
         .regex(/^[A-Za-z0-9_-]{1,4000}$/)
         .optional()
         .describe(
-          'The grant under which a node signs already, DAG-CBOR in base64url. Where it is void here (device-revoked) nothing is ' +
-            'claimed, and the node can come with another key.',
+          'A node’s existing grant, DAG-CBOR in base64url. If it is revoked (device-revoked), the pairing stays open for a ' +
+            'retry with a new key.',
         ),
     }),
     output: z.object({
       ticket,
       account: did,
-      instance: did.describe('The instance DID of this node: the audience of what is signed for it.'),
+      instance: did.describe('This node’s instance DID, used as the audience in signatures.'),
       expiresAt: time,
     }),
     errors: ['pairing-invalid', 'event-signature', 'device-forked', 'device-revoked'],
   },
   'pairings.progress': {
     http: 'POST /api/v1/pair/progress',
-    summary: 'How a claimed pairing stands. Once it is confirmed, the device signs in by its key (auth.session).',
+    summary: 'Returns a claimed pairing’s state. Once confirmed, the device signs in with auth.session.',
     kind: 'json',
     callers: 'open',
     scope: 'node',

@@ -7,8 +7,8 @@ export const records = defineMethods({
   'account.publish': {
     http: 'POST /api/v1/account/publish',
     summary:
-      'Publishes the account’s record at /.well-known/vivim, for those who know its DID: the name given here, the keys of its ' +
-      'devices, and this node’s own device with its name. Or publishes it no more.',
+      'Publishes or withdraws the account’s record at /.well-known/vivim. Anyone who knows the DID can read the given ' +
+      'name, the device keys and this node’s device name.',
     kind: 'json',
     callers: 'local',
     input: z.strictObject({ on: z.boolean(), name: label.optional() }),

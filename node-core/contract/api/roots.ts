@@ -3,12 +3,12 @@ import { z } from 'zod'
 import { defineMethods } from '../method.ts'
 import { did, nothing } from './fields.ts'
 
-const phrase = z.string().max(500).describe('24 words.')
+const phrase = z.string().max(500).describe('The 24-word recovery phrase.')
 
 export const roots = defineMethods({
   'account.set-root': {
     http: 'POST /api/v1/account/root',
-    summary: 'Keeps the account’s root key in the keychain, or cold: then the 24 words are asked for whatever needs it.',
+    summary: 'Stores the root key in the keychain, or removes it (`cold`) so that using it requires the recovery phrase.',
     kind: 'json',
     callers: 'local',
     input: z.strictObject({ cold: z.boolean(), phrase }),
@@ -17,7 +17,7 @@ export const roots = defineMethods({
   },
   'account.revoke-device': {
     http: 'POST /api/v1/account/revoke-device',
-    summary: 'Revokes a device by the root, whoever let it in. For what “devices.revoke” cannot.',
+    summary: 'Revokes any device using the root key, including those that “devices.revoke” cannot.',
     kind: 'json',
     callers: 'local',
     input: z.strictObject({ device: did, phrase }),
@@ -27,20 +27,20 @@ export const roots = defineMethods({
   'account.succeed': {
     http: 'POST /api/v1/account/succeed',
     summary:
-      'Puts a new root in the place of one that was stolen: nothing that the old one ever said counts from now on, but that ' +
-      'it began the account and let in the devices that are not dropped.',
+      'Replaces a compromised root key. The old root’s events become void, except the account’s creation and grants to ' +
+      'devices that are not dropped.',
     kind: 'json',
     callers: 'local',
     input: z.strictObject({
       phrase,
-      keep: z.array(did).max(500).describe('Devices that go on working; this node’s own always does.'),
+      keep: z.array(did).max(500).describe('Devices that stay active. This node’s device always does.'),
       drop: z
         .array(did)
         .max(500)
         .default([])
-        .describe('Devices that a thief let in: all that they ever said is void. Of every other what it wrote until now stays.'),
+        .describe('Devices added by an attacker; all their events become void. Other devices’ past events are kept.'),
     }),
-    output: z.object({ root: did, gone: z.array(did).describe('Devices that worked and do not any more.') }),
+    output: z.object({ root: did, gone: z.array(did).describe('Devices that lost access.') }),
     errors: ['not-found', 'phrase-invalid', 'phrase-mismatch', 'storage-corrupt', 'keychain-unavailable'],
   },
 })

@@ -41,16 +41,16 @@ const hit = z
 export const search = defineMethods({
   'search.find': {
     http: 'GET /api/v1/search',
-    summary: 'Finds messages, titles and notes; the best or the newest first.',
+    summary: 'Searches messages, titles and notes, ordered by relevance or date.',
     kind: 'json',
     callers: 'session',
     capability: 'read',
     input: z.strictObject({
-      q: z.string().trim().min(1).max(1000).describe('Words (all must occur), "phrases", begun words*, -without.'),
-      prefix: z.boolean().default(true).describe('The last word may be unfinished: as one types.'),
+      q: z.string().trim().min(1).max(1000).describe('Words (all must match), "phrases", prefixes* and -exclusions.'),
+      prefix: z.boolean().default(true).describe('Treat the last word as a prefix, for search as you type.'),
       ...conversationFilters,
-      kind: z.array(z.enum(kinds)).max(3).optional().describe('Only these; absent: all, or with `role` messages alone.'),
-      role: z.array(role).max(4).optional().describe('Of messages.'),
+      kind: z.array(z.enum(kinds)).max(3).optional().describe('Result kinds. Defaults to all, or to messages if `role` is set.'),
+      role: z.array(role).max(4).optional().describe('Message roles to match.'),
       archived: z.boolean().optional(),
       starred: z.boolean().optional(),
       inferred: z.boolean().optional(),
@@ -60,7 +60,7 @@ export const search = defineMethods({
       cursor: cursor.optional(),
       limit: limitOf(20),
     }),
-    output: pageOf(hit).extend({ total: count.describe('How many there are; an estimate when large.') }),
+    output: pageOf(hit).extend({ total: count.describe('The number of matches; estimated when large.') }),
     errors: [],
   },
 })

@@ -13,7 +13,7 @@ export const mostSnippetTags = 20
 export const snippets = defineMethods({
   'library.capture': {
     http: 'POST /api/v1/snippets',
-    summary: 'Keeps a text of the person’s own in the library, as a conversation of one message by them.',
+    summary: 'Saves text to the library as a conversation with one user message.',
     kind: 'json',
     callers: 'session',
     capability: 'write',
@@ -24,11 +24,7 @@ export const snippets = defineMethods({
         .refine((text) => text.trim() !== '', 'not empty'),
       title: title.optional(),
       tags: z.array(z.string().trim().min(1).max(longestTag)).max(mostSnippetTags).default([]),
-      key: z
-        .string()
-        .regex(entityPattern)
-        .optional()
-        .describe('16 random bytes as 26 characters, of the caller’s choice: the same again makes no second one.'),
+      key: z.string().regex(entityPattern).optional().describe('An idempotency key: 16 random bytes in base32.'),
     }),
     output: conversationSummary,
     errors: ['storage-full', 'conflict'],

@@ -31,7 +31,7 @@ export const inertTypes = [
 ] as const
 
 const step = z.object({
-  stage: z.string().describe('What it is at, in words.'),
+  stage: z.string().describe('A description of the current stage.'),
   done: count,
   total: count.nullable(),
 })
@@ -40,7 +40,7 @@ const problem = z.object({ where: z.string(), what: z.string() })
 export const store = defineMethods({
   'blobs.get': {
     http: 'GET /api/v1/blobs/{blob}',
-    summary: 'The bytes of a file; takes ranges. Always offered as a file to keep, never as a page.',
+    summary: 'Downloads a file, always as an attachment. Supports range requests.',
     kind: 'download',
     callers: 'session',
     capability: 'read',
@@ -66,15 +66,14 @@ export const store = defineMethods({
       blobs: bytes,
       staging: bytes,
       total: bytes,
-      free: bytes.describe('Left on the disk.'),
+      free: bytes.describe('Free disk space in bytes.'),
       quota: bytes.nullable(),
     }),
     errors: [],
   },
   'export.get': {
     http: 'GET /api/v1/export',
-    summary:
-      'A ZIP of readable Markdown, JSON and files: everything, or what the filters choose. Importing it gives the same again.',
+    summary: 'Exports all or matching conversations as a ZIP of Markdown, JSON and files that can be re-imported.',
     kind: 'download',
     callers: 'session',
     capability: 'read',
@@ -84,7 +83,7 @@ export const store = defineMethods({
   },
   'events.stream': {
     http: 'GET /api/v1/events/stream',
-    summary: 'Hints that something changed, so that clients read again. Resumes behind Last-Event-ID.',
+    summary: 'Streams change notifications, so that clients can refetch. Resumes after Last-Event-ID.',
     kind: 'events',
     callers: 'session',
     capability: 'read',
@@ -107,8 +106,8 @@ export const store = defineMethods({
   'doctor.verify': {
     http: 'POST /api/v1/doctor/verify',
     summary:
-      'Checks everything: the store’s pages, every signature and hash of the log, every file. As with the others of its kind, the ' +
-      'owner of a node that holds several accounts does it there.',
+      'Verifies the database, every signature and hash in the log, and every file. On a multi-account node, only the ' +
+      'operator can call doctor methods.',
     kind: 'events',
     callers: 'session',
     capability: 'admin',
@@ -122,7 +121,7 @@ export const store = defineMethods({
         data: z.object({
           problems: count,
           events: count.describe('Events of the log that were checked.'),
-          chunks: count.describe('Parts of their payloads.'),
+          chunks: count.describe('Payload chunks checked.'),
           files: count,
           seconds: z.number().min(0),
         }),
@@ -132,7 +131,7 @@ export const store = defineMethods({
   },
   'doctor.rebuild': {
     http: 'POST /api/v1/doctor/rebuild',
-    summary: 'Makes the projections anew from the log: all, or those named.',
+    summary: 'Rebuilds all projections, or the named ones, from the log.',
     kind: 'events',
     callers: 'session',
     capability: 'admin',
@@ -146,13 +145,13 @@ export const store = defineMethods({
   },
   'doctor.redate': {
     http: 'POST /api/v1/doctor/redate',
-    summary: 'Dates anew what the machine’s clock had dated ahead. It has to be right now.',
+    summary: 'Re-signs future-dated events with the current time. Correct the system clock first.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',
     scope: 'node',
     input: z.strictObject({}),
-    output: z.object({ events: count.describe('So many are dated anew.') }),
+    output: z.object({ events: count.describe('The number of events re-signed.') }),
     errors: ['storage-full'],
   },
 })

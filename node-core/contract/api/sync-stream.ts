@@ -6,13 +6,12 @@ import { syncAnswer, syncScope } from './sync.ts'
 const place = z
   .string()
   .regex(/^[A-Za-z0-9_-]{22}\.[0-9]{1,16}$/)
-  .describe('A cursor as text: its epoch, a full stop, its seq.')
+  .describe('A cursor in the form “epoch.seq”.')
 
 export const syncStream = defineMethods({
   'sync.stream': {
     http: 'GET /api/v1/sync/stream',
-    summary:
-      'New events themselves, as they come. Resumes behind Last-Event-ID, or behind the cursor of an exchange, given as lastEventId.',
+    summary: 'Streams new events. Resumes after Last-Event-ID, or after a sync cursor passed as lastEventId.',
     kind: 'events',
     callers: 'session',
     capability: 'read',
@@ -22,10 +21,10 @@ export const syncStream = defineMethods({
       event: z
         .enum(['events', 'exchange'])
         .describe(
-          '“events”: they are here; the first of a stream that was not resumed holds none, and says where it begins. ' +
-            '“exchange”: ask for what lies before here by POST /api/v1/sync, with newCursor; the stream goes on behind it.',
+          '“events”: carries new events; a fresh stream starts with an empty one that gives its position. “exchange”: fetch ' +
+            'the skipped events with POST /api/v1/sync and newCursor; the stream continues after them.',
         ),
-      data: syncAnswer.describe('As the answer to an exchange; `more`: more comes at once.'),
+      data: syncAnswer.describe('A sync response. `more` means that another follows immediately.'),
     }),
     errors: [],
   },

@@ -24,7 +24,7 @@ function fromBase64Url(text: string): Uint8Array | undefined {
 
 const chain = branded<ChainId>(
   chainPattern,
-  'A device’s chain: its DID. Where the chain was forked, what follows the fork: the DID, #, and the CID of the part’s first event.',
+  'A device’s chain, identified by its DID. A branch after a fork is “<DID>#<CID of its first event>”.',
 )
 
 export const signedEvent = z
@@ -36,21 +36,21 @@ export const signedEvent = z
       .describe('The payload’s parts as they were signed; null for one that was deleted.'),
     chain: chain
       .optional()
-      .describe('Where its device’s chain was forked, the part that it is of. Not signed: whoever holds the chain sees it.'),
+      .describe('The event’s branch, if its chain is forked. Unsigned, because it can be derived from the chain.'),
   })
   .meta({ id: 'SignedEvent' })
 export type SignedEvent = z.output<typeof signedEvent>
 
 const position = z
   .strictObject({ epoch: bytes(16), seq: count })
-  .describe('How far a node’s own order was read. Means something to the node that gave it alone.')
+  .describe('A position in a node’s log. Valid only on the node that issued it.')
 export type SyncPosition = z.output<typeof position>
 
 /** The size limit is an event's maximum number of dependencies, plus its own device. */
 const vectorClock = z
   .record(chain, z.int().min(1))
   .refine((clock) => Object.keys(clock).length <= 1001, 'too many devices')
-  .describe('Up to which number events of each device are held, without gaps; where its chain was forked, of each part of it.')
+  .describe('The highest contiguous sequence number stored for each device or forked branch.')
 export type VectorClock = z.output<typeof vectorClock>
 
 /** Maximum changes per request. */
@@ -61,32 +61,32 @@ export const SYNC_PARTS = 1000
 
 export const syncScope = z
   .strictObject({
-    recent: z.int().min(0).max(100_000).optional().describe('So many conversations, those that changed last.'),
-    starred: z.boolean().optional().describe('True: those with a star.'),
-    conversations: z.array(conversationId).max(500).optional().describe('These.'),
+    recent: z.int().min(0).max(100_000).optional().describe('Include this many of the most recently changed conversations.'),
+    starred: z.boolean().optional().describe('Include starred conversations.'),
+    conversations: z.array(conversationId).max(500).optional().describe('Include these conversations.'),
   })
   .describe(
-    'Of what imports brought only the parts of these conversations: every event comes, and null in the place of the other ' +
-      'parts. Whatever a person wrote always comes.',
+    'Limits imported content to these conversations. All events are sent, with null for other chunks. User-written ' +
+      'content is always included.',
   )
   .meta({ id: 'SyncScope' })
 export type SyncScope = z.output<typeof syncScope>
 
 const times = {
-  now: count.optional().describe('What the clock of who says this shows, in milliseconds since 1970.'),
+  now: count.optional().describe('The sender’s current time, in milliseconds since 1970.'),
   newest: count.optional().describe('The time of the newest event that a node holds.'),
 }
 /** Lets nodes detect current or past clock skew. */
 export type Times = z.output<z.ZodObject<typeof times>>
 
 const request = z.strictObject({
-  cursor: position.nullable().default(null).describe('As the answer before gave it; null at first, and whenever in doubt.'),
-  vectorClock: vectorClock.default({}).describe('What the caller holds; acknowledges what came before.'),
+  cursor: position.nullable().default(null).describe('The cursor from the previous response. Null is always safe.'),
+  vectorClock: vectorClock.default({}).describe('The caller’s vector clock. Acknowledges the events received so far.'),
   changes: z
     .array(signedEvent)
     .max(SYNC_CHANGES)
     .default([])
-    .describe('What the caller holds and this node does not: its own, or passed on.'),
+    .describe('Events that this node lacks, authored or relayed by the caller.'),
   scope: syncScope.optional().describe('Absent: everything.'),
   ...times,
 })
@@ -94,23 +94,21 @@ export type SyncRequest = z.output<typeof request>
 
 const codes = Object.keys(catalogue) as [ErrorCode, ...ErrorCode[]]
 const rejected = z.object({
-  change: count.describe('Its place among the changes.'),
-  event: eventId.nullable().describe('Null where the bytes are no event.'),
+  change: count.describe('Its index in `changes`.'),
+  event: eventId.nullable().describe('Null if the event could not be parsed.'),
   code: z.enum(codes),
   retryable: z.boolean(),
   detail: z.string().optional(),
 })
 
 export const syncAnswer = z.object({
-  events: z.array(signedEvent).describe('What the caller lacks, causes first.'),
+  events: z.array(signedEvent).describe('Events that the caller lacks, in causal order.'),
   newCursor: position,
-  vectorClock: vectorClock.describe('What this node holds.'),
-  merkleRoot: bytes(32).describe('Over the newest event of each device; compared when nothing more is to come.'),
+  vectorClock: vectorClock.describe('This node’s vector clock.'),
+  merkleRoot: bytes(32).describe('A hash of all chain heads. Compare it when `more` is false.'),
   more: z.boolean(),
-  lacks: count
-    .optional()
-    .describe('Parts and files that events here name and that this node does not hold, where it looked: sync.fill gives them.'),
-  rejected: z.array(rejected).describe('Changes that were not taken; all others are on disk.'),
+  lacks: count.optional().describe('The number of chunks and files missing on this node, if checked. Send them with sync.fill.'),
+  rejected: z.array(rejected).describe('Rejected changes. All others are durably stored.'),
   ...times,
 })
 export type SyncAnswer = z.output<typeof syncAnswer>
@@ -143,34 +141,33 @@ export type Given = z.output<typeof given>
 const wanted = z.strictObject({
   parts: z.array(bytes(32)).max(FILL_MOST.parts).default([]).describe('Digests of payloads’ parts.'),
   blobs: z
-    .array(z.strictObject({ blob: blobId, from: count.describe('Bytes that are here already.') }))
+    .array(z.strictObject({ blob: blobId, from: count.describe('Bytes already received.') }))
     .max(FILL_MOST.blobs)
     .default([]),
 })
 export type Wanted = z.output<typeof wanted>
 const behind = z
   .strictObject({ part: count, blob: bytes() })
-  .describe('A place in the list of what a node lacks. Means something to the node that gave it alone.')
+  .describe('A cursor into a node’s missing items. Valid only on the node that issued it.')
 export type Behind = z.output<typeof behind>
 
 const fillRequest = z.strictObject({
-  given: given.prefault({}).describe('What this node said that it lacks.'),
+  given: given.prefault({}).describe('Chunks and file pieces that this node reported missing.'),
   wanted: wanted.prefault({}),
-  after: behind.nullable().default(null).describe('List what this node lacks behind here.'),
+  after: behind.nullable().default(null).describe('List this node’s missing items after this cursor.'),
 })
 export type FillRequest = z.output<typeof fillRequest>
 export const fillAnswer = z.object({
-  given: given.describe('Of what was wanted that which is here.'),
-  lacking: wanted.describe('What this node lacks itself, some of it.'),
-  next: behind.nullable().describe('Null where that is the end of the list.'),
+  given: given.describe('The requested items that this node has.'),
+  lacking: wanted.describe('One page of this node’s missing items.'),
+  next: behind.nullable().describe('Null on the last page.'),
 })
 export type FillAnswer = z.output<typeof fillAnswer>
 
 export const sync = defineMethods({
   'sync.exchange': {
     http: 'POST /api/v1/sync',
-    summary:
-      'Takes events that this node lacks and gives those that the caller lacks. JSON, or CBOR by content type. Giving needs the capability to write.',
+    summary: 'Exchanges missing events in both directions, as JSON or CBOR. Sending events requires `write`.',
     kind: 'json',
     cbor: true,
     callers: 'session',
@@ -181,7 +178,7 @@ export const sync = defineMethods({
   },
   'sync.heads': {
     http: 'GET /api/v1/sync/heads',
-    summary: 'The newest event of each device; or, to find where two chains part, one device’s event of a number.',
+    summary: 'Returns each device’s latest event, or one device’s event at `seq` to locate a fork.',
     kind: 'json',
     cbor: true,
     callers: 'session',
@@ -192,25 +189,24 @@ export const sync = defineMethods({
   },
   'sync.parts': {
     http: 'POST /api/v1/sync/parts',
-    summary: 'The parts that lie in a scope now, by digest: whoever held less so far asks sync.fill for those that it lacks.',
+    summary: 'Lists the digests of the chunks in a scope. Fetch missing ones with sync.fill.',
     kind: 'json',
     cbor: true,
     callers: 'session',
     capability: 'read',
     input: z.strictObject({
       scope: syncScope,
-      after: count.nullable().default(null).describe('As the answer before gave it.'),
+      after: count.nullable().default(null).describe('The `next` value of the previous response.'),
     }),
     output: z.object({
       parts: z.array(bytes(32)),
-      next: count.nullable().describe('Null at the end. Means something to the node that gave it alone.'),
+      next: count.nullable().describe('Null on the last page. Valid only on the node that issued it.'),
     }),
     errors: [],
   },
   'sync.fill': {
     http: 'POST /api/v1/sync/fill',
-    summary:
-      'Gives parts and pieces of files that the caller lacks, and takes those that this node lacks. What came is checked by its digest. Giving needs the capability to write.',
+    summary: 'Exchanges missing chunks and file pieces, verified by digest. Sending data requires `write`.',
     kind: 'json',
     cbor: true,
     callers: 'session',

@@ -8,7 +8,8 @@ const path = z.string().min(1).max(4096).describe('An absolute path on the nodeâ
 const kind = z
   .enum(['sessions', 'exports'])
   .describe(
-    'sessions: of Claude Code and Codex, in the folder and below; what grows is imported again. exports: downloads, in the folder itself; what is no export of a known service is left alone.',
+    'sessions: Claude Code and Codex files, including subfolders, re-imported as they grow. exports: downloads directly ' +
+      'in the folder; unrecognized files are ignored.',
   )
 const code = z.enum(Object.keys(catalogue) as [ErrorCode, ...ErrorCode[]])
 
@@ -19,18 +20,13 @@ const folder = z
     added: time,
     state: z
       .enum(['looking', 'watching', 'waiting', 'importing', 'held', 'trouble'])
-      .describe(
-        'waiting: there is something, and an import before it, or it is still being written. held: the machine is to rest.',
-      ),
-    files: count.describe('Session files; of a folder of downloads those that were imported.'),
+      .describe('waiting: a file is queued or still being written. held: background work is paused.'),
+    files: count.describe('The number of session files or, for a downloads folder, of imported files.'),
     pending: count.describe('Files that are new or have changed since they were imported.'),
     last: z.object({ import: importId, at: time }).nullable().describe('The last import from it since the node started.'),
-    trouble: z
-      .object({ code, at: time })
-      .nullable()
-      .describe('Why the folder cannot be read, or nothing imported from it, for now.'),
+    trouble: z.object({ code, at: time }).nullable().describe('Why the folder currently cannot be read or imported.'),
     failed: z
-      .array(z.object({ path: z.string().describe('From the folder on.'), code }))
+      .array(z.object({ path: z.string().describe('Relative to the folder.'), code }))
       .describe('The first 20 files that could not be imported; each is tried again when it changes.'),
   })
   .meta({ id: 'WatchedFolder' })
@@ -41,7 +37,7 @@ const suggestion = z
     path,
     kind,
     program: z.enum(['claude-code', 'codex', 'downloads']),
-    files: count.describe('Sessions that are there; of downloads none: only those to come are imported.'),
+    files: count.describe('Existing session files. Zero for downloads, where only new files are imported.'),
     bytes,
     watched: z.boolean(),
   })
@@ -51,7 +47,7 @@ export type FolderSuggestion = z.output<typeof suggestion>
 export const watching = defineMethods({
   'watching.list': {
     http: 'GET /api/v1/watched-folders',
-    summary: 'The folders that are watched for the account, and how that goes.',
+    summary: 'Lists watched folders and their status.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',
@@ -61,7 +57,7 @@ export const watching = defineMethods({
   },
   'watching.suggest': {
     http: 'GET /api/v1/watched-folders/suggestions',
-    summary: 'Folders of this machine that could be watched, with what is in them. Nothing of them is opened.',
+    summary: 'Suggests local folders to watch, with file counts. Does not open any file.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',
@@ -71,22 +67,21 @@ export const watching = defineMethods({
   },
   'watching.set': {
     http: 'POST /api/v1/watched-folders',
-    summary:
-      'Watches a folder of this machine from now on. Not for sessions of a node that holds several accounts: there its owner does it.',
+    summary: 'Starts watching a local folder. On a multi-account node, only the operator can do this.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',
     input: z.strictObject({
       path,
       kind,
-      given: z.boolean().default(false).describe('Of downloads: imports the exports too that are there already.'),
+      given: z.boolean().default(false).describe('For downloads: also import existing exports.'),
     }),
     output: folder,
     errors: ['not-found', 'already-there', 'storage-full'],
   },
   'watching.remove': {
     http: 'DELETE /api/v1/watched-folders',
-    summary: 'Watches a folder no longer; what was imported from it stays.',
+    summary: 'Stops watching a folder. Imported content is kept.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',
