@@ -137,7 +137,7 @@ describe('the passphrase', () => {
       ],
     )
     expect(bad.code).toBe(1)
-    expect(bad.screen).toMatch(/not the passphrase/)
+    expect(bad.screen).toMatch(/Incorrect passphrase/)
     const changed = await atScreen(
       ['account', 'passphrase'],
       [
@@ -152,7 +152,7 @@ describe('the passphrase', () => {
     expect(changed.screen).not.toContain('a new passphrase')
 
     const refused = await machine.vivim(['status'])
-    expect([refused.code, refused.stderr]).toEqual([1, expect.stringMatching(/not the passphrase/)])
+    expect([refused.code, refused.stderr]).toEqual([1, expect.stringMatching(/Incorrect passphrase/)])
     const unasked = await machine.vivim(['status'], { passphraseFile: null })
     expect([unasked.code, unasked.stderr]).toEqual([1, expect.stringMatching(/--passphrase-file/)])
     const asked = await atScreen(

@@ -283,7 +283,7 @@ describe('the built node', () => {
       await writeFile(join(data, 'store.db'), bytes)
       if (table === 'data_key') {
         const ran = await machine.vivim(['status'], { data })
-        expect([ran.code, ran.stderr]).toEqual([1, expect.stringMatching(/fail their authentication/)])
+        expect([ran.code, ran.stderr]).toEqual([1, expect.stringMatching(/could not be decrypted/)])
         continue
       }
       await using other = await machine.serve([], { data })

@@ -7,7 +7,7 @@ it('says what went wrong, the detail of it, and which command tells more', () =>
   const terminal = { json: false, say: (line: string) => void said.push(line) }
   expect(fail(new VivimError('storage-corrupt', 'A stored file is damaged.'), terminal)).toBe(1)
   expect(said).toEqual([
-    'vivim: The store is damaged. A backup brings it back.',
+    'vivim: The database is damaged. Restore it from a backup.',
     'A stored file is damaged.',
     expect.stringContaining('“vivim doctor”'),
   ])
