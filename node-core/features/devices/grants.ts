@@ -1,5 +1,4 @@
-/** Letting devices in: this node's device signs the grant and says it in its own chain. */
-
+/** Authorizes devices. This node's device signs the grant and appends it to its own chain. */
 import type { KeyObject } from 'node:crypto'
 import { encode } from '@ipld/dag-cbor'
 import type { devices } from '../../contract/api/devices.ts'
@@ -33,13 +32,13 @@ export interface GrantDeps {
   accountOf(did: Did): Account
   /** Appends as the account's own device, or with the root's key. */
   append(account: number, changes: readonly Change[], root?: { did: Did; key: KeyObject }): Promise<unknown>
-  /** When devices that are signed in were last seen: milliseconds since 1970. */
+  /** When each signed-in device was last seen, in Unix milliseconds. */
   signedIn(account: Did): ReadonlyMap<Did, number>
-  /** When devices last held all that this node held, by the account’s local number. */
+  /** When each device was last fully synced. */
   synced?(account: number): Promise<ReadonlyMap<Did, number>>
 }
 export type Item = Output<(typeof devices)['devices.list']>['items'][number]
-/** What is stored of a device's chain. */
+/** A row of the `device` table. */
 export interface Row {
   did: Did
   seq: number
@@ -48,7 +47,7 @@ export interface Row {
 }
 export type Grants = ReturnType<typeof createGrants>
 
-/** Where a node was paired without the right to let devices in. */
+/** Error detail for a node paired without the `grant` capability. */
 const mayNot =
   'This node may not let devices in: that was not given to it when it was paired. “vivim account root --warm” gives it that, with the 24 words.'
 
@@ -122,9 +121,9 @@ export function createGrants(parts: GrantDeps) {
       return { device: itemOf(account, made, undefined), grant: Buffer.from(encode(grant)).toString('base64url') }
     },
     /**
-     * Lets in a device that proved its key. One that is in already stays what it was: it comes to a node that is new to it.
-     * Errors: those of `grant`; `event-revoked` where it was thrown out, `device-forked` where its key was in use twice,
-     * `conflict` where it is to let others in and was let in without that.
+     * Authorizes a device that proved its key. An already authorized device keeps its grant.
+     * Errors: those of `grant`, `event-revoked`, `device-forked`, and `conflict` if it requests the `grant` capability but
+     * its existing grant lacks it.
      */
     async letIn(did: Did, asked: Input<(typeof devices)['devices.grant']>): Promise<{ device: Item; grant: string }> {
       const account = accountOf(did)
@@ -135,7 +134,7 @@ export function createGrants(parts: GrantDeps) {
       const item = itemOf(account, device, undefined)
       const same = Buffer.from(device.grant.encryption).toString('base64url') === asked.encryption
       if (!same || item.state === 'expired') return await grants.grant(did, asked)
-      // silence would have the person think that devices can be paired there
+      // Fail explicitly, or the user would assume that the other node can now pair devices.
       if (asked.capabilities.includes('grant') && !item.capabilities.includes('grant'))
         throw new VivimError(
           'conflict',

@@ -1,4 +1,4 @@
-/** One function per method of `contract/api/devices.ts`. */
+/** Handlers for `contract/api/devices.ts`. */
 import type { KeyObject } from 'node:crypto'
 import type { devices } from '../../contract/api/devices.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -10,7 +10,7 @@ import { endOfChain } from '../../log/forks.ts'
 import { type Account, createGrants, type GrantDeps, type Row } from './grants.ts'
 
 export interface DeviceDeps extends GrantDeps {
-  /** The root's key; undefined where it is kept cold. */
+  /** The root key, or undefined if it is kept offline. */
   rootOf(account: Account): Promise<{ did: Did; key: KeyObject } | undefined>
 }
 
@@ -59,5 +59,5 @@ export function deviceHandlers(parts: DeviceDeps): Handlers<typeof devices> {
   }
 }
 
-// of one that was forked, the newest of its parts
+// Ordered so that the newest branch of a forked chain wins.
 const selectRows = 'SELECT did, seq, head, milliseconds FROM device WHERE account = ? ORDER BY milliseconds, counter'

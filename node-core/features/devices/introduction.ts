@@ -1,4 +1,4 @@
-/** Letting a device in by its first event alone, where the account's root granted it: a root's grant needs no other event. */
+/** Accepts an unknown device from its first event. Works only for root grants, which depend on no other event. */
 import type { SignedEvent } from '../../contract/api/sync.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import { grantSchema } from '../../contract/events.ts'
@@ -23,8 +23,8 @@ export interface IntroductionDeps {
 }
 
 /**
- * Whoever asks has proved the device's key and nothing else: what is no grant by the present root reaches no writer. Errors:
- * the store's; anything else that does not hold is passed over.
+ * The caller has proved only that it holds the device key, so nothing but a grant from the current root reaches the writer.
+ * Ignores invalid input; throws storage errors.
  */
 export const introduction =
   ({ reader, keysOf, accountOf, accept, refresh }: IntroductionDeps) =>

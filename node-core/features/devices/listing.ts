@@ -1,4 +1,4 @@
-/** The devices of an account, out of what its log says of them. Pure but for reading. */
+/** Derives an account's device list from its authorization events. */
 import { forkSchema, type Grant, grantSchema } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Authority, cutOf, cutUnder, stands } from '../../log/authority.ts'
@@ -7,14 +7,14 @@ import { authorityFrom, type Said } from '../../log/stored-authority.ts'
 
 export interface Device {
   readonly did: Did
-  /** The grant that its chain began with; until then the newest that stands. */
+  /** The grant in the device's first event or, before that exists, its newest valid grant. */
   readonly grant: Grant
   readonly name: string
   /** Whether it has signed its first event. */
   readonly begun: boolean
-  /** Whether its chain is cut, or what let it in is void. */
+  /** Whether the device was revoked or its grant is void. */
   readonly revoked: boolean
-  /** When it was said that its key was in use twice, in milliseconds; it signs no more. */
+  /** When a fork was reported, in Unix milliseconds. A forked device can no longer sign. */
   readonly forked: number | undefined
 }
 export interface Listing {
@@ -22,7 +22,7 @@ export interface Listing {
   readonly devices: ReadonlyMap<Did, Device>
 }
 
-/** Every device that was ever granted, in the order in which they came. */
+/** Every device ever authorized, in log order. */
 export function listDevices(owner: Did, said: readonly Said[]): Listing {
   const authority = authorityFrom(owner, said)
   const devices = new Map<Did, Device>()
@@ -32,7 +32,7 @@ export function listDevices(owner: Did, said: readonly Said[]): Listing {
     if (envelope.type !== 'device.granted') continue
     const { data: grant } = grantSchema.safeParse(value)
     if (!grant) continue
-    // the log has held it to the pattern of a DID
+    // The log has already validated the DID.
     const did = grant.device as Did
     const own = authority.grants.get(did)
     if (own && envelope.device !== did) continue
@@ -51,7 +51,7 @@ export function listDevices(owner: Did, said: readonly Said[]): Listing {
   return { authority, devices }
 }
 
-/** Devices of which a device that may says so; the log has held what it says to be true. */
+/** Earliest fork report per device, from authorized reporters. The log has already verified the proofs. */
 function forkedIn(authority: Authority, said: readonly Said[]): Map<string, number> {
   const found = new Map<string, number>()
   for (const { envelope, id, value } of said) {
@@ -63,7 +63,7 @@ function forkedIn(authority: Authority, said: readonly Said[]): Map<string, numb
   return found
 }
 
-/** The newest name that was given to each device by who may: by `(time, device)`. */
+/** Each device's latest name from an authorized device, ordered by `(time, device)`. */
 function namesIn(authority: Authority, said: readonly Said[]): Map<Did, { name: string; time: Hlc; by: Did; id: Uint8Array }> {
   const names = new Map<Did, { name: string; time: Hlc; by: Did; id: Uint8Array }>()
   for (const { envelope, id, value } of said) {

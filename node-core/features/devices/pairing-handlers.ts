@@ -1,4 +1,4 @@
-/** One function per method of `contract/api/pairings.ts`. */
+/** Handlers for `contract/api/pairings.ts`. */
 import { decode } from '@ipld/dag-cbor'
 import type { pairings as methods, Pairing } from '../../contract/api/pairings.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -9,7 +9,7 @@ import { mayBeFull } from '../../contract/pairing.ts'
 import type { Grants } from './grants.ts'
 import type { OpenPairing, Pairings } from './pairings.ts'
 
-/** A device that was paired may do with the library what its person does, and let nobody else in. */
+/** By default a paired device has full library access but cannot authorize other devices. */
 const usual = ['read', 'write', 'share'] as const
 
 export type Reached = Pick<Output<(typeof methods)['pairings.list']>, 'addresses' | 'certificate'>
@@ -19,7 +19,7 @@ export interface PairingDeps {
   /** The node's own DID. */
   instance: Did
   letIn: Grants['letIn']
-  /** Where other machines reach this node, the best first, and where they get its root certificate. */
+  /** This node's URLs, best first, and the page that serves its root certificate. */
   reached(): Reached
 }
 

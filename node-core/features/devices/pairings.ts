@@ -1,8 +1,7 @@
 /**
- * Pairings under way, in memory: one that was not finished before the node stops is void.
- *
- * Invariants: a pairing is claimed by one device, whose keys never change after; only what was claimed can be confirmed, by
- * the number that the person saw; a code that was guessed at too often takes no more guesses.
+ * Pending pairings. Kept in memory, so a restart cancels them.
+ * Invariants: only one device can claim a pairing, and its keys are then fixed. Confirmation requires a claim and the
+ * fingerprint the user saw. A code stops working after too many wrong guesses.
  */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { encode } from '@ipld/dag-cbor'
@@ -14,12 +13,12 @@ import { verifyFor } from '../../crypto/signing.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 
 export const pairingLifetime = 10 * 60_000
-/** Wrong codes that may come in while a pairing is open: the chance to guess its 40 bits stays below 10^-11. */
+/** Wrong guesses allowed per pairing. Keeps the chance of guessing the 40-bit code below 10^-11. */
 export const wrongCodes = 10
-/** Of one account; the oldest makes room. */
+/** Pairings per account. The oldest is evicted. */
 const most = 8
 
-/** What a device says of itself. */
+/** The details a device submits when it claims a pairing. */
 export interface Claim {
   readonly device: Did
   /** Its X25519 public key, 32 bytes in base64url. */
@@ -33,7 +32,7 @@ export interface OpenPairing {
   readonly expires: number
   /** 32 bytes in base64url; undefined once it was claimed. */
   readonly secret: string | undefined
-  /** Undefined once it was claimed, or was guessed at too often. */
+  /** Undefined once claimed or after too many wrong guesses. */
   readonly code: string | undefined
   readonly claim: (Claim & { readonly fingerprint: string }) | undefined
 }
@@ -51,7 +50,7 @@ interface Entry {
   outcome: Outcome
 }
 
-/** What a device signs to claim (purpose `pairing`): it holds the key, and nobody on the way changed its name. */
+/** The bytes a claiming device signs (purpose `pairing`), proving key possession and protecting its details from tampering. */
 export const claimBytes = (secret: string, { device, encryption, name, kind }: Claim): Uint8Array =>
   encode([secret, device, encryption, name, kind])
 
@@ -60,9 +59,9 @@ export type Pairings = ReturnType<typeof createPairings>
 export interface PairingsDeps {
   clock: Clock
   random: RandomBytes
-  /** Whether a device's key was in use twice: it has to come with another. */
+  /** Whether a device's chain has forked. If so, it must pair with a new key. */
   isForked(account: Did, device: Did): boolean
-  /** Whether what a device signs under a grant counts nowhere: the same. */
+  /** Whether a grant is void. If so, the device must pair with a new key. */
   isVoid(account: Did, grant: Grant): boolean
 }
 
@@ -89,7 +88,7 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
       fingerprint: fingerprintOf(claimed.claim.device, claimed.claim.encryption),
     },
   })
-  /** Every one is compared, in constant time each: the time taken tells nothing about any of them. */
+  /** Finds a pairing by secret or code. Compares every entry in constant time to avoid timing leaks. */
   const meant = (secret: string): Entry | undefined => {
     const byCode = secret.length < 43
     const fits = ({ misses, ...entry }: Entry) =>
@@ -118,7 +117,7 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
       return shown(entry)
     },
 
-    /** An account's, the newest first. */
+    /** An account's pending pairings, newest first. */
     list: (account: Did): OpenPairing[] =>
       current()
         .filter((entry) => entry.account === account && entry.outcome.state === 'waiting')
@@ -126,9 +125,9 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
         .reverse(),
 
     /**
-     * Takes the device that proves its key by `signature` (64 bytes); once claimed, only the very same device. Errors:
-     * `event-signature`, which costs nothing; `device-forked`, and `device-revoked` for one that comes with its `grant`, after
-     * which it can come with another key; `pairing-invalid` whatever else it is.
+     * Claims a pairing with a 64-byte device signature. Only the same device can repeat the claim.
+     * Errors: `event-signature` (not counted as a guess); `device-forked`, or `device-revoked` if `grant` is void (retry
+     * with a new key); otherwise `pairing-invalid`.
      */
     claim(secret: string, claim: Claim, signature: Uint8Array, grant?: Grant): { account: Did; ticket: string; expires: number } {
       if (!verifyFor('pairing', claimBytes(secret, claim), signature, claim.device)) throw new VivimError('event-signature')
@@ -144,7 +143,7 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
       return { account: found.account, ticket: found.claimed.ticket, expires: found.expires }
     },
 
-    /** How the pairing of a ticket stands. Error: `pairing-invalid`. */
+    /** The state of a ticket's pairing. Error: `pairing-invalid`. */
     progress(ticket: string): Outcome & { expires: number } {
       const found = current().filter(({ claimed }) => claimed && equal(claimed.ticket, ticket))[0]
       if (!found) throw new VivimError('pairing-invalid')
@@ -152,9 +151,9 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
     },
 
     /**
-     * Lets `grant` sign for the device whose number the person saw; answers what it does. Errors: `not-found`; `conflict`
-     * where another device claimed it, none has, or somebody confirms it already; those of `grant`, after which it can be
-     * tried again.
+     * Calls `grant` for the claiming device if its fingerprint matches, and returns the result.
+     * Errors: `not-found`; `conflict` (unclaimed, different device or already being confirmed); those of `grant`, which can
+     * be retried.
      */
     async confirm<T extends { grant: string }>(
       account: Did,
@@ -170,7 +169,7 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
       try {
         const made = await grant(found.claimed.claim)
         found.outcome = { state: 'confirmed', grant: made.grant }
-        // The device must be able to hear of it, however late the person was.
+        // Extend the expiry, so the device can still fetch a last-moment confirmation.
         found.expires = Math.max(found.expires, clock.now() + pairingLifetime)
         if (!entries.includes(found)) entries = [...entries, found]
         return made

@@ -1,4 +1,4 @@
-/** Revocations that no other node takes yet, because the clock that dated them is ahead. */
+/** Handles revocations that peers reject because their timestamps are in the future. */
 import type { KeyObject } from 'node:crypto'
 import { type Revocation, revocationSchema } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -15,8 +15,8 @@ export interface RepeatDeps {
 }
 
 /**
- * Says them again as the root, whose word goes by no clock: who was thrown out must not read on elsewhere until a clock is set
- * right. `now`: the other node's time. Errors: the store's.
+ * Re-signs future-dated revocations with the root key, whose events do not depend on the clock. Otherwise a revoked device
+ * would keep access on peers until the clock is fixed. `now` is the peer's time. Throws storage errors.
  */
 export async function repeatRevocations(
   { reader, keysOf, append }: RepeatDeps,

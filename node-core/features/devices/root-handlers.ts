@@ -1,4 +1,4 @@
-/** One function per method of `contract/api/roots.ts`: what the person does with the 24 words. */
+/** Handlers for `contract/api/roots.ts`: operations that need the recovery phrase. */
 import type { roots } from '../../contract/api/roots.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -19,7 +19,7 @@ export interface RootDeps {
   keysOf: KeysOf
   accountOf(did: Did): OpenAccount
   standing: { refresh(account: { id: number; did: Did }): Promise<void> }
-  /** Has the device take another key where it needs one and the root's key is here. */
+  /** Replaces the device key if needed and the root key is available. */
   renew(account: number): Promise<void>
 }
 
@@ -27,7 +27,7 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
   const { reader, writer } = accountDeps
   const listingOf = async ({ id, did }: OpenAccount): Promise<Listing> =>
     listDevices(did, await saidOf(reader, id, keysOf(id).sealer))
-  /** A root's first event; where two nodes put the same root in, each by a word of its own, the one that holds. */
+  /** The ID of a root's first event. If two nodes rotated to the same root, the statement with the lowest hash wins. */
   const firstOf = async ({ id, did }: OpenAccount, root: Did): Promise<Uint8Array> => {
     const said = await saidOf(reader, id, keysOf(id).sealer)
     const firsts = said.filter(({ envelope }) => envelope.device === root && envelope.seq === 1)
@@ -37,7 +37,7 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
     return first.id
   }
 
-  /** Where a device ends that shall write no more: where it was revoked, else at its newest event. */
+  /** Where to cut a device's chain: its existing revocation point, or its newest event. */
   const endOf = async (account: OpenAccount, { authority }: Listing, { did, grant, revoked }: Device): Promise<Cut> => {
     if (revoked) return cutOf(authority, did) ?? cutUnder(authority, grant) ?? nothing
     return await endOfChain(reader, account.id, did)
@@ -46,7 +46,7 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
   return {
     async 'account.set-root'({ cold, phrase }, { account: did }) {
       const account = accountOf(did)
-      // asked for either way: who has not got the words at hand would lock themselves out
+      // Require the phrase even to remove the root key, so users cannot lock themselves out.
       const root = presentRoot(phraseKeys(phrase, did), rootsOf((await listingOf(account)).authority))
       await keepRoot(accountDeps, account, cold ? undefined : root)
       if (!cold) await renew(account.id)
@@ -79,7 +79,7 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
       const ended: (Cut & { device: Did })[] = []
       for (const one of before.devices.values()) {
         if (staying.has(one.did)) continue
-        // nobody takes anything more under its key, and what it wrote stays
+        // A forked device cannot write any more, so keeping it only preserves its existing events.
         if (one.forked !== undefined && !one.revoked && !drop.includes(one.did)) {
           staying.add(one.did)
           continue
@@ -87,14 +87,14 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
         ended.push({ device: one.did, ...(drop.includes(one.did) ? nothing : await endOf(account, before, one)) })
       }
       const devices = [...staying, ...ended.filter(({ seq }) => seq > 0).map(({ device }) => device)]
-      // nobody can tell which of the old root's words were the thief's: it keeps its beginning alone
+      // Any of the old root's events could be an attacker's, so keep only its first.
       const last = { seq: 1, id: first }
       const { statement, root } = successionBy(phraseKeys(phrase, did), known, { account: did, last, devices })
       await writer.append(
         account.id,
         [
           { type: 'account.succeeded', parts: [statement] },
-          // what the old root had revoked would stand again with its word void
+          // Repeat the old root's revocations, which are voided with its other events.
           ...ended.map((cut): Change => ({ type: 'device.revoked', parts: [cut] })),
         ],
         root,

@@ -1,4 +1,4 @@
-/** Signing and proving account records. Pure. */
+/** Signs and verifies account records. Pure. */
 import type { KeyObject } from 'node:crypto'
 import { decode, encode } from '@ipld/dag-cbor'
 import { type AccountRecord, accountRecordSchema, RECORD_BYTES } from '../../contract/account-record.ts'
@@ -13,13 +13,13 @@ import { valueIn } from '../../log/chunk.ts'
 import { digestOf } from '../../log/cid.ts'
 import { limits, parseEnvelope, verifyEnvelope } from '../../log/envelope.ts'
 
-/** The record's bytes as they are published. */
+/** Signs a record and returns the bytes to publish. */
 export const signRecord = (record: Omit<AccountRecord, 'sig'>, device: KeyObject): Uint8Array =>
   encode({ ...record, sig: signFor('account-record', encode(record), device) })
 
 /**
- * A record of `account` out of bytes that came from anywhere, at the time `now`.
- * Errors: `record-invalid` where it is none, another's, or its signer was not let in to publish; `record-expired`.
+ * Parses and verifies an untrusted record for `account` at time `now`.
+ * Errors: `record-invalid` (malformed, wrong account or unauthorized signer), `record-expired`.
  */
 export function openRecord(bytes: Uint8Array, account: Did, now: number): AccountRecord {
   const { sig, ...said } = parse(bytes)
@@ -29,14 +29,14 @@ export function openRecord(bytes: Uint8Array, account: Did, now: number): Accoun
   if (!mayPublish(said, authorityOf(said), now))
     throw new VivimError('record-invalid', 'Whoever signed it was not let in to publish.')
   if (said.expires <= now) throw new VivimError('record-expired')
-  // one from far ahead would outrank every later one
+  // A far-future sequence would outrank every later record.
   if (said.sequence > now + limits.clockAheadMs) throw new VivimError('record-invalid', 'It is of a time that has not come.')
   return { ...said, sig }
 }
 
 /**
- * Of two records of one account that both open, the one that holds: the one that proves more successions, as whoever stole
- * a root can sign with that one only; then the higher number, then the lower hash.
+ * Picks the winner of two valid records for one account. More root rotations win, since a thief holds only the old root.
+ * Ties go to the higher sequence, then the lower hash.
  */
 export function newerRecord(a: Uint8Array, b: Uint8Array): Uint8Array {
   const [one, other] = [parse(a), parse(b)]
@@ -49,7 +49,7 @@ function parse(bytes: Uint8Array): AccountRecord {
   try {
     if (bytes.length > RECORD_BYTES) throw new RangeError('too large')
     const record = accountRecordSchema.parse(decode(bytes))
-    // one form only: else its hash would be anybody's choice
+    // Require canonical encoding, or anyone could change the record's hash.
     if (Buffer.compare(encode(record), bytes) !== 0) throw new TypeError('not canonical')
     return record
   } catch (cause) {
@@ -82,7 +82,7 @@ function authorityOf({ account, roots }: Said): Authority {
   return authority
 }
 
-/** Whether the grants lead from the device that signed up to a root, each with no more than the one above it. */
+/** Whether the grants form a valid chain from the signer to a root, none exceeding its issuer's rights. */
 function mayPublish({ account, device, grants }: Said, authority: Authority, now: number): boolean {
   const top = grants.at(-1)
   if (!top || grants[0]?.device !== device || cutUnder(authority, top) !== undefined) return false

@@ -1,8 +1,7 @@
 /**
- * Making, opening and recovering accounts.
- *
- * Invariants: a store whose keychain entry is gone gets no new key: it is opened with the phrase or not at all.
- * The keychain holds an account's keys before the store holds anything sealed with them.
+ * Creates and opens accounts.
+ * Invariants: a lost keychain entry is never silently regenerated; only the recovery phrase can reopen the store. Keys are
+ * saved in the keychain before any data is encrypted with them.
  */
 import { createSecretKey, type KeyObject } from 'node:crypto'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
@@ -25,19 +24,19 @@ import { genesisOf } from './genesis.ts'
 import type { OpenAccount } from './keyring.ts'
 import { commitmentTo, type RootKey } from './roots.ts'
 
-/** What this node's device is called and may do. */
+/** The name and kind of this node's device. */
 export interface DeviceInfo {
   name: string
   kind: Grant['kind']
 }
 
-/** The writer as accounts need it. */
+/** The writer operations that this module needs. */
 export interface AccountWriter {
   write(queries: readonly Query[]): Promise<void>
   open(account: OpenAccount): Promise<void>
   /** Appends as the account's own device, or with the root key. */
   append(account: number, changes: readonly Change[], root?: { did: Did; key: KeyObject }): Promise<readonly { id: Uint8Array }[]>
-  /** Takes in an event that was signed already: the genesis. */
+  /** Stores already signed events, such as the genesis. */
   accept(account: number, events: readonly Incoming[], makers: EventOrigin): Promise<Outcome[]>
   /** Marks the projections of a new account as current. */
   begin(account: number): Promise<void>
@@ -57,7 +56,10 @@ export interface AccountRow {
   device: Did
   recovery: Uint8Array
 }
-/** Makes an account from a new phrase, or from one that a person gives. Errors: `phrase-invalid`, `already-there` where it is here already, the keychain's. */
+/**
+ * Creates an account from the given recovery phrase, or a new one. Errors: `phrase-invalid`, `already-there`, keychain
+ * errors.
+ */
 export async function createAccount(parts: AccountDeps, given?: string): Promise<OpenAccount> {
   const { reader, writer, keychain, clock, random } = parts
   const phrase = given === undefined ? newPhrase(random) : parsePhrase(given)
@@ -93,8 +95,8 @@ export async function createAccount(parts: AccountDeps, given?: string): Promise
 }
 
 /**
- * Opens every account of the store whose keys are there; `missing` names the others. Errors: `keys-missing` where it
- * has accounts and none can be opened, the keychain's, `seal-broken`.
+ * Opens every account whose keys are available; `missing` lists the rest.
+ * Errors: `keys-missing` if accounts exist but none opens, `seal-broken`, keychain errors.
  */
 export async function openAccounts(parts: AccountDeps): Promise<{ opened: OpenAccount[]; missing: Did[] }> {
   const opened: OpenAccount[] = []
@@ -125,7 +127,7 @@ async function openAccount(parts: AccountDeps, row: AccountRow): Promise<OpenAcc
   return startAccount(parts, row, bundle, keys)
 }
 
-/** Hands the keys to the writer and sees to it that the chains have begun: a crash may have come between. */
+/** Passes the keys to the writer and writes the genesis and first device event if missing, for example after a crash. */
 export async function startAccount(
   parts: AccountDeps,
   row: AccountRow,
@@ -182,7 +184,7 @@ export async function startAccount(
   return account
 }
 
-/** The root's key of an account; undefined where it is kept cold. Errors: the keychain's. */
+/** An account's root key, or undefined if it is kept offline. Throws keychain errors. */
 export async function rootKeyOf(
   { keychain }: Pick<AccountDeps, 'keychain'>,
   account: { did: Did; device: Did },
@@ -193,9 +195,9 @@ export async function rootKeyOf(
 }
 
 /**
- * Keeps a root's key in the keychain, or none: the person keeps it cold. They have just shown that they have the words, so
- * the phrase is not kept any longer either. `unlessCold` leaves a root cold that is so. Errors: `keys-missing`, the keychain's, the
- * store's.
+ * Saves the root key in the keychain, or removes it if `root` is undefined. Also deletes the stored recovery phrase, which
+ * the user has just entered. With `unlessCold`, an offline root stays offline.
+ * Errors: `keys-missing`, keychain and storage errors.
  */
 export async function keepRoot(
   { keychain, reader, writer }: Pick<AccountDeps, 'keychain' | 'reader' | 'writer'>,
@@ -213,8 +215,8 @@ export async function keepRoot(
 }
 
 /**
- * The keychain keeps the keys of the devices that this node was before, for a copy of the store that is put back: none of them
- * has the words or the root's key. Errors: the keychain's, the store's.
+ * Removes the recovery phrase and root key from the keychain entries of this node's former devices. The entries remain so
+ * older copies of the store still open. Throws keychain and storage errors.
  */
 export async function forgetUnderOlderNames(
   { keychain, reader }: Pick<AccountDeps, 'keychain' | 'reader'>,
@@ -237,7 +239,7 @@ function rootIn({ root }: KeyBundle): { did: Did; key: KeyObject } {
   return { did: didOf(key), key }
 }
 
-/** The phrase, until it was confirmed; `device` is the one that the store writes as. Error: `phrase-confirmed`. */
+/** The recovery phrase, available until confirmed. `device` is the store's local device. Error: `phrase-confirmed`. */
 export async function phraseOf({ keychain }: Pick<AccountDeps, 'keychain'>, device: Did): Promise<string> {
   const stored = await keychain.get(entryOf(device))
   const phrase = stored && decodeBundle(stored).phrase
@@ -245,7 +247,10 @@ export async function phraseOf({ keychain }: Pick<AccountDeps, 'keychain'>, devi
   return phrase
 }
 
-/** Takes the phrase back as proof, then forgets it. Errors: `phrase-invalid`, `phrase-mismatch`, `phrase-confirmed`. */
+/**
+ * Checks the user's copy of the recovery phrase, then deletes the stored one. Errors: `phrase-invalid`, `phrase-mismatch`,
+ * `phrase-confirmed`.
+ */
 export async function confirmPhrase(
   { keychain, reader, writer }: Pick<AccountDeps, 'keychain' | 'reader' | 'writer'>,
   account: { id: number; device: Did },

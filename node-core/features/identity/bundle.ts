@@ -1,6 +1,6 @@
 /**
- * What the keychain keeps for an account while the node is not running: one entry, small enough for every backend.
- * Invariant: the phrase is in it only until the person confirmed having written it down; backups never hold it.
+ * An account's keychain entry, small enough for every keychain backend.
+ * Invariant: it holds the recovery phrase only until the user confirms it, and is never included in backups.
  */
 import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
@@ -12,20 +12,20 @@ const schema = z.object({
   v: z.literal(1),
   /** Wraps the data keys. */
   kek: seed,
-  /** Ed25519 seed of the account; absent where the person keeps it cold. */
+  /** The root key's Ed25519 seed. Absent if the root key is kept offline. */
   root: seed.optional(),
   /** Ed25519 and X25519 seeds of this node's device of the account. */
   device: seed,
   encryption: seed,
-  /** SHA-256 of the successor's public key: what the genesis commits to. */
+  /** SHA-256 of the successor public key, as committed in the genesis event. */
   successor: seed,
   phrase: z.string().optional(),
-  /** DAG-CBOR of the grant by another device, until this one’s chain has begun with it. */
+  /** A DAG-CBOR grant from another device, kept until this device writes its first event. */
   grant: z.custom<Uint8Array>((value) => value instanceof Uint8Array, 'bytes').optional(),
 })
 export type KeyBundle = z.infer<typeof schema>
 
-/** By the device that the store writes as: two stores of one account on one machine do not share their keys. */
+/** Entries are named by device, so two stores of one account on the same machine have separate keys. */
 export const entryOf = (device: Did): string => `device:${device}`
 export const encodeBundle = (bundle: KeyBundle): Uint8Array => encode(bundle)
 /** Error: `keychain-corrupt`. */

@@ -18,12 +18,12 @@ export interface DataKeyRow {
   sealed: number
 }
 
-/** Seals after which the next key begins: half of what a key may seal, so that counts lost in a crash do not matter. */
+/** Encryptions before a key is rotated. Half the limit, to allow for counts lost in a crash. */
 export const ROTATE_AT = SEALS_PER_KEY / 2
 
 const placeOf = (did: Did, kind: DataKeyKind, number: number): string => `data_key/${did}/${kind}/${number}`
 
-/** Makes one more key of a kind; the row to insert holds it wrapped twice. */
+/** Generates a data key and the statement that stores it, wrapped for both the keychain and recovery. */
 export async function newDataKey(
   to: { account: number; did: Did; kek: KeyObject; recovery: Uint8Array },
   kind: DataKeyKind,
@@ -48,12 +48,15 @@ export async function newDataKey(
   }
 }
 
-/** All keys of an account by kind, opened with the keychain's key. Error: `seal-broken`. */
+/** Unwraps an account's data keys with the keychain's key. Error: `seal-broken`. */
 export function openDataKeys(did: Did, rows: readonly DataKeyRow[], kek: KeyObject): Record<DataKeyKind, SealerKeys> {
   return byKind(rows.map((row) => ({ row, key: unwrapKey(kek, placeOf(did, row.kind, row.number), row.by_keychain) })))
 }
 
-/** The same with the phrase's recovery key, and the statements that wrap each for a new keychain key. Error: `seal-broken`. */
+/**
+ * Unwraps the data keys with the recovery key, and returns statements that rewrap them for a new keychain key. Error:
+ * `seal-broken`.
+ */
 export async function recoverDataKeys(
   to: { account: number; did: Did; kek: KeyObject },
   rows: readonly DataKeyRow[],

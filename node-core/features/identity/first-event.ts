@@ -1,4 +1,4 @@
-/** The first event of a device that a root let in. */
+/** Builds the first event of a newly authorized device. */
 import type { KeyObject } from 'node:crypto'
 import type { Grant } from '../../contract/events.ts'
 import { grantSchema } from '../../contract/events.ts'
@@ -9,7 +9,7 @@ import { digestOf } from '../../log/cid.ts'
 import { signEnvelope } from '../../log/envelope.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 
-/** A chain's first event. It names no causes, so that a node that lacks some can take it in and let the device sign in. */
+/** The event has no dependencies, so a node that is behind can still accept it and let the device sign in. */
 export function beginning(grant: Grant, key: KeyObject, random: RandomBytes): Incoming {
   const chunk = chunkOf(encodeValue(grantSchema.parse(grant)), random)
   const { account: owner, device, notBefore } = grant as Grant & { account: Did; device: Did }

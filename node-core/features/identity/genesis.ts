@@ -1,4 +1,4 @@
-/** The first event of every account. It follows from the phrase alone, so that each node that grows the account again has the same one. */
+/** An account's first event. Derived from the recovery phrase alone, so every node recreates the same one. */
 import { createHash, type KeyObject } from 'node:crypto'
 import { didOf } from '../../crypto/ed25519.ts'
 import type { Incoming } from '../../log/accept-check.ts'
@@ -7,9 +7,9 @@ import { digestOf } from '../../log/cid.ts'
 import { signEnvelope } from '../../log/envelope.ts'
 
 /**
- * The genesis by the root's key; `successor` is the digest of the successor's public key, and what the genesis commits to.
- * Its time is the beginning of time, and its chunk's 16 bytes are the first of SHA-256 over `"vivim/v1/genesis" NUL did`:
- * a digest of a random key needs no others to confirm no guess.
+ * Signs the genesis event, which commits to `successor`, the digest of the successor public key. Its timestamp is zero and
+ * its chunk salt is the first 16 bytes of SHA-256 over `"vivim/v1/genesis" NUL did`. A predictable salt is safe because the
+ * payload cannot be guessed.
  */
 export function genesisOf(root: KeyObject, successor: Uint8Array): Incoming {
   const did = didOf(root)

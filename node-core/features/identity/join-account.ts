@@ -1,8 +1,7 @@
 /**
- * An account on a machine that is new to it, as a device that another one let in: there is no root's key here, and no phrase.
- *
- * Invariant: until the device's own chain has begun with its grant, the keychain's entry holds that grant; the account is not
- * opened for anything else before.
+ * Sets up an account on a new machine from another device's grant, without the root key or recovery phrase.
+ * Invariant: the grant stays in the keychain entry until the device writes its first event. The account cannot be used
+ * before then.
  */
 import { createSecretKey, type KeyObject } from 'node:crypto'
 import { decode } from '@ipld/dag-cbor'
@@ -16,7 +15,7 @@ import { decodeBundle, encodeBundle, entryOf, type KeyBundle } from './bundle.ts
 import { dataKeyKinds, newDataKey, openDataKeys } from './data-keys.ts'
 import type { OpenAccount } from './keyring.ts'
 
-/** Keys of a device that nobody let in yet. */
+/** Keys for a device that is not yet authorized. */
 export interface FreshKeys {
   /** Seeds, 32 bytes each. */
   readonly seeds: { readonly device: Uint8Array; readonly encryption: Uint8Array }
@@ -31,17 +30,17 @@ export function freshKeys(random: (length: number) => Uint8Array): FreshKeys {
   return { seeds, device: didOf(deviceKey), deviceKey, encryption: x25519Of(seeds.encryption).publicKey }
 }
 
-/** What the other node says of the account. */
+/** Account details received from the other node. */
 export interface Joined {
   did: Did
-  /** The account's X25519 recovery key, and what its genesis commits to; 32 bytes each. */
+  /** The X25519 recovery public key. It and the successor commitment are 32 bytes each. */
   recovery: Uint8Array
   successor: Uint8Array
   /** DAG-CBOR. */
   grant: Uint8Array
 }
 
-/** Makes the account's rows in a store that has none, and opens it for the writer alone. Errors: the keychain's, the store's. */
+/** Creates the account in an empty store and opens it for the writer only. Throws keychain and storage errors. */
 export async function beginJoined(
   { writer, keychain, clock, random, reader }: AccountDeps,
   { did, recovery, successor, grant }: Joined,
@@ -62,7 +61,7 @@ export async function beginJoined(
   return await openBundle({ reader, writer }, { id: 1, did }, bundle)
 }
 
-/** The one account of a store that was not brought here to the end; undefined where there is none. Errors: the keychain's, `seal-broken`. */
+/** Opens the account of an interrupted join, if any. Errors: `seal-broken`, keychain errors. */
 export async function unfinishedJoin(
   parts: Pick<AccountDeps, 'reader' | 'writer' | 'keychain'>,
 ): Promise<OpenAccount | undefined> {
@@ -72,7 +71,7 @@ export async function unfinishedJoin(
   return row && bundle?.grant ? await openBundle(parts, row, bundle) : undefined
 }
 
-/** Begins the device's chain, once what let it in is here. Errors: `keys-missing`, the store's. */
+/** Writes the device's first event. Call after its grant has synced. Errors: `keys-missing`, storage errors. */
 export async function finishJoined({ writer, keychain, reader }: AccountDeps, account: OpenAccount): Promise<void> {
   const stored = await keychain.get(entryOf(account.device))
   if (!stored) throw new VivimError('keys-missing')

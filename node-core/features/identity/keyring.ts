@@ -1,4 +1,4 @@
-/** The open accounts of a thread: their keys in memory, and what signs and seals with them. */
+/** A thread's open accounts: their in-memory keys, signers and ciphers. */
 import type { KeyObject } from 'node:crypto'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -7,7 +7,7 @@ import type { Signer } from '../../log/append.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { AccountKeys, KeysOf, Sealer } from '../../ports/sealer.ts'
 
-/** An account's keys as they travel between threads of this process, and nowhere else. */
+/** An account's keys. May be passed between threads but must never leave the process. */
 export interface OpenAccount {
   readonly id: number
   readonly did: Did
@@ -16,7 +16,7 @@ export interface OpenAccount {
   readonly store: SealerKeys
   readonly search: SealerKeys
   readonly blobs: SealerKeys
-  /** Keyed hashes of names. */
+  /** The key for hashing names. */
   readonly names: KeyObject
 }
 
@@ -28,15 +28,15 @@ interface Open extends AccountKeys {
 }
 
 export interface Keyring {
-  /** Opens an account here, or gives it newer data keys. */
+  /** Opens an account or updates its keys. */
   open(account: OpenAccount): void
   readonly accounts: readonly OpenAccount[]
-  /** By local number or DID. Error: `unavailable`. */
+  /** Looks up by local ID or DID. Error: `unavailable`. */
   get(account: number | Did): OpenAccount
   signer(account: number): Signer | undefined
   readonly keysOf: KeysOf
   searchSealer(account: number): Sealer
-  /** Seals made since the last call, by account and kind, for counting against the keys' limit. */
+  /** Encryptions per key since the last call, for tracking usage limits. */
   takeUsed(): { account: number; kind: 'store' | 'search'; number: number; seals: number }[]
 }
 

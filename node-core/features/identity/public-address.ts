@@ -1,4 +1,4 @@
-/** Whether a node's public address leads to it, asked as anybody would: by its DID document, over the public internet. */
+/** Checks that a public URL reaches this node by fetching its DID document over the internet. */
 import { isIP } from 'node:net'
 import { didWebOf } from '../../contract/did-document.ts'
 import { isVivimError } from '../../contract/errors.ts'
@@ -7,8 +7,8 @@ import type { Web } from '../../ports/web.ts'
 import { resolveDid } from './resolve.ts'
 
 /**
- * `unknown` where the address is of a home network, which is not asked; `other` where somebody else answers. Errors: none; what
- * does not answer as a node does is `silent`.
+ * Returns `unknown` for private addresses, which are not contacted, `other` if a different node responds, and `silent`
+ * without a valid response.
  */
 export async function leadsHere(
   web: Web,
@@ -22,7 +22,7 @@ export async function leadsHere(
     const { alsoKnownAs } = await resolveDid(web, didWebOf(host), signal)
     return alsoKnownAs.includes(instance) ? 'here' : 'other'
   } catch (error) {
-    // a name of a home network: its address is not on the public internet
+    // The name resolves to a private address.
     return isVivimError(error, 'forbidden') ? 'unknown' : 'silent'
   }
 }

@@ -1,7 +1,7 @@
 /**
- * What this machine wrote in vain, said again by the device that comes after: where it was let in by the words, and nobody knew
- * here that the root that grows from them had been replaced, by itself; where it was revoked, if the person vouches for it, as a
- * thief may have written it.
+ * Re-signs this machine's voided events with its new device key. This is automatic if the old device was unknowingly
+ * authorized by an already replaced root. If it was revoked, the user must confirm, since an attacker may have written the
+ * events.
  */
 import type { KeyObject } from 'node:crypto'
 import type { Did } from '../../contract/ids.ts'
@@ -16,25 +16,25 @@ import type { Sealer } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import type { AccountDeps } from './accounts.ts'
 
-/** So many events are said at once: an import's are large. */
+/** Events per batch. Small, because import events are large. */
 const PAGE = 16
 
 interface Before {
   id: number
   did: Did
-  /** The account's device so far. */
+  /** The device being replaced. */
   device: Did
 }
 
-/** How many changes are lost with a device that was revoked, unless somebody vouches for them. Errors: the store's. */
+/** Counts a revoked device's changes that will be lost unless the user confirms them. Throws storage errors. */
 export async function countRevoked(reader: Reader, { id, did, device }: Before, sealer: Sealer): Promise<number> {
   const count = await countVoid(reader, id, device)
   return count === 0 || isUnknowing(authorityFrom(did, await saidOf(reader, id, sealer)), device) ? 0 : count
 }
 
 /**
- * Says, as `by`, what the account's device so far wrote in vain; of one that was revoked only where the person `vouches`.
- * What is cut off and said once more says the same. Errors: the store's.
+ * Re-signs the old device's voided events as `by`. A revoked device requires `vouches`. Safe to repeat after an
+ * interruption. Throws storage errors.
  */
 export async function sayAgain(
   { reader, writer }: Pick<AccountDeps, 'reader' | 'writer'>,
@@ -47,7 +47,7 @@ export async function sayAgain(
   const places: Places = new Map()
   for (let position = 0; ; ) {
     const page = await readVoid(reader, account, sealer, { device, position, limit: PAGE })
-    // what an import vouches for is said before it
+    // `imports.vouched` refers to earlier events by ID, so append those first.
     const vouches = page.findIndex(({ type }, n) => n > 0 && type === 'imports.vouched')
     const events = vouches < 0 ? page : page.slice(0, vouches)
     const last = events.at(-1)

@@ -1,4 +1,4 @@
-/** Bringing an account's keys back with its phrase. */
+/** Recovers an account's keys from its recovery phrase. */
 import { createSecretKey } from 'node:crypto'
 import { VivimError } from '../../contract/errors.ts'
 import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
@@ -15,10 +15,9 @@ import { countRevoked, sayAgain } from './re-sign.ts'
 import { commitmentTo, phraseKeys, presentRoot } from './roots.ts'
 
 /**
- * Opens a store whose keychain entry is lost, with the phrase: the data keys come back, and this node becomes a new
- * device of the account (the lost device's key signs no more). Where that one was revoked, `vouch` says whether so many changes
- * that were made here after that are the person's: else they stay void. Without it they are taken
- * for theirs: whoever has the words vouches.
+ * Recovers the data keys after the keychain entry is lost, and replaces this node's device with a new one. If the old device
+ * was revoked, `vouch` decides whether to keep its later changes. They are kept by default, since the phrase proves
+ * ownership.
  * Errors: `phrase-invalid`, `phrase-mismatch`, `seal-broken`.
  */
 export async function recoverAccount(
@@ -45,7 +44,7 @@ export async function recoverAccount(
   const bundle: KeyBundle = {
     v: 1,
     kek,
-    // the one that lets devices in now: the first was replaced where it was stolen
+    // Use the current root, since the original may have been rotated.
     root: presentRoot(phrase, rootsOf(authorityFrom(did, said))).seed,
     device: random(32),
     encryption: random(32),
@@ -57,7 +56,7 @@ export async function recoverAccount(
   await keychain.set(entryOf(device), encodeBundle(bundle))
   const account = await startAccount(parts, { ...row, device }, bundle, keys)
   await sayAgain(parts, row, sealer, { did: device, key: account.deviceKey }, vouches)
-  // last: what is cut off before that is said again by the next try
+  // Switch devices last, so an interrupted recovery re-signs the events on the next attempt.
   await writer.write([
     ...rewrap,
     { sql: 'UPDATE account SET device = ?, phrase_confirmed = 1 WHERE id = ?', parameters: [device, row.id] },

@@ -1,9 +1,8 @@
 /**
- * A new key for this node's device, in place of one under which nothing is taken any more, or which may let nobody in though the
- * root's key is here (PROTOCOL.md, Events): a device that the root grants, or one that another node of the account let in.
- *
- * Invariant: the keychain holds the new keys, and the log their grant, before the store names them; what is cut off before
- * that leaves the old device.
+ * Replaces this node's device key when it is forked, revoked, or lacks the `grant` capability although the root key is
+ * available (PROTOCOL.md, Events). The root key or another node authorizes the new key.
+ * Invariant: the new keys are in the keychain and their grant is in the log before the store switches. An earlier
+ * interruption leaves the old device in place.
  */
 import { decode } from '@ipld/dag-cbor'
 import { VivimError } from '../../contract/errors.ts'
@@ -25,27 +24,27 @@ import type { OpenAccount } from './keyring.ts'
 import { sayAgain } from './re-sign.ts'
 
 export interface RenewDeps extends Pick<AccountDeps, 'reader' | 'writer' | 'keychain' | 'clock' | 'random'> {
-  /** What else the keychain keeps under the device's name, by the words before it: it goes to the new one as well. */
+  /** Prefixes of other per-device keychain entries to copy to the new device. */
   alongside: readonly string[]
 }
-/** How another node of the account let this one in anew. */
+/** New device keys and the grant another node issued for them. */
 export interface LetIn {
   seeds: FreshKeys['seeds']
   /** DAG-CBOR. */
   grant: Uint8Array
-  /** Whether the person says that what was written here after the old device was revoked is theirs: it is said again. */
+  /** Whether the user confirmed the changes made after revocation, so they should be re-signed. */
   vouches: boolean
 }
 export interface RenewedDevice {
   account: OpenAccount
-  /** Its first event: another node that holds the account lets it in by this. */
+  /** The new device's first event, which introduces it to the account's other nodes. */
   first: Incoming
 }
 
 /**
- * Opens the account as the new device; undefined where this node has not got the root's key, which it may be kept cold, or was
- * never given. `ends`: the old one is revoked behind all that it wrote; not where its key is in use elsewhere, as nobody knows what
- * was written there. Errors: the keychain's, the store's.
+ * Switches to a new device authorized by the root key. Returns undefined if this node lacks the current root key. `ends`
+ * revokes the old device after its last event; do not set it after a fork, as the other branch may have unseen events.
+ * Throws keychain and storage errors.
  */
 export async function renewDevice(
   parts: RenewDeps,
@@ -60,18 +59,18 @@ export async function renewDevice(
   const authority = authorityFrom(account.did, await saidOf(reader, account.id, sealer))
   const root = privateKeyOf(bundle.root)
   const before = authority.grants.get(account.device)
-  // the root was replaced: what this one signs counts nowhere
+  // A replaced root cannot issue valid grants.
   if (!before || rootsOf(authority).at(-1)?.did !== didOf(root)) return undefined
   const fresh = { ...bundle, device: random(32), encryption: random(32) }
   const { sig: _sig, ...said } = before
   const encryption = x25519Of(fresh.encryption).publicKey
   const device = didOf(privateKeyOf(fresh.device))
-  // whoever holds the root's key may do everything
+  // A device holding the root key gets every capability.
   const may = { capabilities: [...capabilities], issuer: didOf(root) }
   const grant = signGrant({ ...said, ...atOnce(clock.now()), device, encryption, ...may }, root)
   const renewed = await become(parts, account, sealer, { fresh, grant, vouches: false })
   if (ends) {
-    // what the old one was writing is there behind this
+    // An empty write waits for the old device's pending writes.
     await parts.writer.write([])
     const revocation = { device: account.device, ...(await endOfChain(reader, account.id, account.device)) }
     await parts.writer.append(account.id, [{ type: 'device.revoked', parts: [revocation] }], { did: didOf(root), key: root })
@@ -80,8 +79,8 @@ export async function renewDevice(
 }
 
 /**
- * The same by a grant that another node of the account gave, and said: its word is here. Errors: those of an event that is
- * taken in, `keys-missing`, the keychain's, the store's.
+ * Switches to a new device authorized by another node. The grant event must already be in the local log.
+ * Errors: `keys-missing`, and event validation, keychain and storage errors.
  */
 export async function renewByGrant(
   parts: RenewDeps,

@@ -1,4 +1,4 @@
-/** Others' DIDs: did:key says its key itself, did:web is read from its host. */
+/** Resolves did:key locally and did:web over HTTPS. */
 
 import { didDocument, keyDocument, type ReadDocument } from '../../contract/did-document.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -9,7 +9,7 @@ import type { Web } from '../../ports/web.ts'
 const LIMIT = 64 * 1024
 const host = /^[A-Za-z0-9](?:[A-Za-z0-9.-]{0,251}[A-Za-z0-9])?(?::[0-9]{1,5})?$/
 
-/** The address of a did:web's document; undefined where the text is no did:web. */
+/** The document URL for a did:web, or undefined if the DID is invalid. */
 export function addressOfDidWeb(did: string): string | undefined {
   const [scheme, method, first, ...path] = did.split(':')
   if (scheme !== 'did' || method !== 'web' || !first || did.length > 2048) return undefined
@@ -29,12 +29,12 @@ function decoded(text: string): string | undefined {
 }
 
 /**
- * The document of a DID. Errors: `bad-request` where it is neither a usable did:key nor a did:web, `not-found` where what
- * is at its address is no document of it, the web's.
+ * Resolves a DID document. Errors: `bad-request` (not a valid did:key or did:web), `not-found` (no matching document),
+ * network errors.
  */
 export async function resolveDid(web: Web, did: string, signal: AbortSignal): Promise<ReadDocument> {
   if (didPattern.test(did)) {
-    // held to the pattern; throws where the key proves nothing
+    // Throws if the key is invalid or weak.
     publicKeyOf(did as Did)
     return didDocument.parse(keyDocument(did as Did))
   }
@@ -42,7 +42,7 @@ export async function resolveDid(web: Web, did: string, signal: AbortSignal): Pr
   if (!address) throw new VivimError('bad-request', 'That is neither a did:key of Ed25519 nor a did:web.')
   const { body } = await web.get(address, { accept: 'application/did+json, application/json', limit: LIMIT, signal })
   const read = didDocument.safeParse(jsonIn(body))
-  // a document of another subject is nobody's word for this one
+  // Reject a document that describes a different DID.
   if (!read.success || read.data.id !== did)
     throw new VivimError('not-found', 'What is at that DID’s address is no document of it.')
   return read.data

@@ -1,4 +1,4 @@
-/** The roots that grow from a phrase, the first one and those that succeed it (PROTOCOL.md, Identity and keys). */
+/** Derives the original and successor root keys from a recovery phrase (PROTOCOL.md, Identity and keys). */
 import type { KeyObject } from 'node:crypto'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Succession } from '../../contract/events.ts'
@@ -8,11 +8,10 @@ import { signSuccession } from '../../crypto/grants.ts'
 import { deriveSeed, parsePhrase, seedOf } from '../../crypto/phrase.ts'
 import { digestOf } from '../../log/cid.ts'
 
-/** A root of an account. */
 export interface RootKey {
   did: Did
   key: KeyObject
-  /** What the keychain keeps of it. */
+  /** The value stored in the keychain. */
   seed: Uint8Array
 }
 /** A root as the log knows it: its DID, and the hash of the key that may replace it. */
@@ -28,7 +27,7 @@ export interface PhraseKeys {
   successor(n: number): KeyObject
 }
 
-/** Errors: `phrase-invalid`, `phrase-mismatch` where the account does not grow from it. */
+/** Errors: `phrase-invalid`, or `phrase-mismatch` if the phrase belongs to another account. */
 export function phraseKeys(text: string, account: Did): PhraseKeys {
   const seed = seedOf(parsePhrase(text))
   const keys: PhraseKeys = {
@@ -43,7 +42,7 @@ export function phraseKeys(text: string, account: Did): PhraseKeys {
   return keys
 }
 
-/** Whether the account grows from these words. Error: `phrase-invalid`. */
+/** Whether the recovery phrase belongs to the account. Error: `phrase-invalid`. */
 export function growsFrom(text: string, account: Did): boolean {
   try {
     phraseKeys(text, account)
@@ -54,10 +53,10 @@ export function growsFrom(text: string, account: Did): boolean {
   }
 }
 
-/** The hash of a key that may replace a root, as the root commits to it. */
+/** The hash by which a root commits to its successor key. */
 export const commitmentTo = (successor: KeyObject): Uint8Array => digestOf(publicBytesOf(successor))
 
-/** The root that holds now. Error: `phrase-mismatch` where it grows from something else. */
+/** The current root key. Throws `phrase-mismatch` if it was not derived from this phrase. */
 export function presentRoot(keys: PhraseKeys, known: readonly KnownRoot[]): RootKey {
   const root = keys.root(known.length - 1)
   if (root.did !== known.at(-1)?.did)
@@ -66,8 +65,8 @@ export function presentRoot(keys: PhraseKeys, known: readonly KnownRoot[]): Root
 }
 
 /**
- * The statement by which the phrase's next root replaces the last of `known`, whose chain ends at `last`; `devices` are those
- * that stay. Error: `phrase-mismatch` where that one had committed to another key.
+ * Signs a rotation from the current root to the phrase's next one. The old root's chain ends at `last`, and `devices` stay
+ * authorized. Throws `phrase-mismatch` if the old root committed to a different successor.
  */
 export function successionBy(
   keys: PhraseKeys,

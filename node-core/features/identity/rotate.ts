@@ -1,4 +1,4 @@
-/** The next data key begins long before one has sealed as often as it may. */
+/** Rotates data keys well before their usage limit. */
 import { createSecretKey } from 'node:crypto'
 import { VivimError } from '../../contract/errors.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
@@ -17,9 +17,8 @@ export interface RotateDeps {
 }
 
 /**
- * Gives an account new data keys of the kinds whose newest has sealed `limit` times; undefined where none has. The
- * caller opens what is answered wherever the account is open, the writer first. Blobs count no seals: each file has a
- * key of its own.
+ * Rotates each data key used at least `limit` times, or returns undefined if none was. The caller must reopen the returned
+ * account in every thread, the writer first. Blobs need no rotation because each has its own key.
  */
 export async function rotateKeys(parts: RotateDeps, account: OpenAccount, limit = ROTATE_AT): Promise<OpenAccount | undefined> {
   const rows = await dataKeysOf(parts.reader, account.id)

@@ -1,9 +1,7 @@
 /**
- * How a device proves itself: it signs a challenge of this node with the key of its grant, and goes on with refresh tokens
- * of which each works once.
- *
- * Invariants: asking for challenges takes no memory, so nobody can crowd out a device's; a challenge that was answered
- * rightly is not taken again; a family of refresh tokens keeps one secret and a number, and yet knows each of its tokens.
+ * Device authentication: a signed challenge, followed by single-use refresh tokens.
+ * Invariants: issuing a challenge is stateless, so a flood cannot evict valid ones. An answered challenge cannot be
+ * replayed. A refresh token family recognizes all its tokens from one secret and a counter.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import { encode } from '@ipld/dag-cbor'
@@ -13,14 +11,17 @@ import { verifyFor } from '../../crypto/signing.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 import { challengeLifetime } from './proofs.ts'
 
-/** What a device signs (purpose `challenge`), and the node's own device to answer it (`host`): DAG-CBOR `[challenge, audience, did]`. */
+/**
+ * DAG-CBOR `[challenge, audience, did]`, signed by the client (purpose `challenge`) and by this node's device in reply
+ * (`host`).
+ */
 export const deviceProofBytes = (challenge: string, audience: Did, account: Did): Uint8Array =>
   encode([challenge, audience, account])
 
 export interface DeviceChallenges {
-  /** A challenge for devices of an account, whether it is here or not: whoever asks learns nothing. */
+  /** Works for any account, so it does not reveal which are hosted here. */
   create(account: Did): { challenge: string; expires: number }
-  /** True once for a challenge of this node for that account, in time, with the device's signature (64 bytes in base64url). */
+  /** Accepts an unexpired challenge for the account once, given the device's signature (64 bytes, base64url). */
   answer(proof: { account: Did; device: Did; challenge: string; signature: string }): boolean
 }
 
@@ -31,7 +32,7 @@ export function createDeviceChallenges(
   { clock, random }: { clock: Clock; random: RandomBytes },
   audience: Did,
 ): DeviceChallenges {
-  // challenges are void after a restart
+  // A restart invalidates all challenges.
   const key = random(32)
   const answered = new Map<string, number>()
   const macOf = (body: Uint8Array, account: Did): Uint8Array =>
@@ -48,7 +49,7 @@ export function createDeviceChallenges(
       const bytes = Buffer.from(challenge, 'base64url')
       const body = bytes.subarray(0, RANDOM + EXPIRES)
       const mac = macOf(body, account)
-      // one spelling of each challenge: another would be another entry among the answered
+      // Require canonical base64url, or a different encoding would bypass the replay check.
       if (bytes.length !== body.length + mac.length || bytes.toString('base64url') !== challenge) return false
       if (!timingSafeEqual(bytes.subarray(body.length), mac)) return false
       const now = clock.now()
@@ -63,27 +64,27 @@ export function createDeviceChallenges(
   }
 }
 
-/** What a session of a device keeps for its refresh tokens. */
+/** A device session's refresh token state. */
 export interface Family {
   readonly secret: Uint8Array
-  /** The number of the token that works. */
+  /** The current token's counter. */
   turn: number
 }
 
 const markOf = (session: SessionId, turn: number, secret: Uint8Array): Uint8Array =>
   createHmac('sha256', secret).update(`vivim/v1/refresh\0${session}\0${turn}`).digest()
 
-/** The token that works now: `<session>.<turn>.<32 bytes in base64url>`. */
+/** The current refresh token: `<session>.<turn>.<32 bytes in base64url>`. */
 export const refreshTokenOf = (session: SessionId, { secret, turn }: Family): string =>
   `${session}.${turn}.${Buffer.from(markOf(session, turn, secret)).toString('base64url')}`
 
-/** The session that a refresh token names, and its turn; it must have passed the contract's pattern. */
+/** Parses a refresh token that already matched the contract's pattern. */
 export function splitRefreshToken(token: string): { session: SessionId; turn: number; mark: string } {
   const [session, turn, mark] = token.split('.') as [SessionId, string, string]
   return { session, turn: Number(turn), mark }
 }
 
-/** `current`: it works. `used`: it did once, so somebody has a copy. `none`: it never was one of the family's. */
+/** `current`: valid. `used`: replayed, so it may be stolen. `none`: never issued by this family. */
 export function judgeToken(
   { session, turn, mark }: { session: SessionId; turn: number; mark: string },
   family: Family,

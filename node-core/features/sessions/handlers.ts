@@ -1,4 +1,4 @@
-/** One function per method of `contract/api/auth.ts`. */
+/** Handlers for `contract/api/auth.ts`. */
 import type { KeyObject } from 'node:crypto'
 import type { auth } from '../../contract/api/auth.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -12,7 +12,7 @@ export interface SessionHandlerDeps {
   readonly sessions: Sessions
   /** The node's own DID. */
   readonly instance: Did
-  /** The device that this node is for an account, with its key. */
+  /** This node's device and signing key for an account. */
   readonly hostOf: (account: Did) => { readonly device: Did; readonly deviceKey: KeyObject }
 }
 

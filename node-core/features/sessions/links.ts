@@ -1,6 +1,6 @@
 /**
- * Sign-in links: a random secret that works once, within five minutes. Only its hash is kept, in memory: a link
- * that was not used before the node stops is void.
+ * Single-use sign-in links, valid for five minutes. Only the secret's hash is kept, in memory, so a restart invalidates
+ * them.
  */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { Did } from '../../contract/ids.ts'
@@ -8,7 +8,7 @@ import type { Capability } from '../../contract/method.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 
 export const linkLifetime = 5 * 60_000
-/** Open links at one time; the oldest makes room. */
+/** Maximum unused links. The oldest is evicted. */
 const most = 50
 
 export interface LinkGrant {
@@ -22,9 +22,9 @@ interface Open extends LinkGrant {
 const hashOf = (secret: string): Uint8Array => createHash('sha256').update(`vivim/v1/link\0${secret}`).digest()
 
 export interface Links {
-  /** Makes a link; answers its secret (43 characters of base64url) and its end in milliseconds since 1970. */
+  /** Returns the new link's secret (43 base64url characters) and expiry in Unix milliseconds. */
   create(grant: LinkGrant): { secret: string; expires: number }
-  /** What the secret grants, once; undefined where it is wrong, used or expired. */
+  /** Consumes a link. Returns undefined if the secret is wrong, used or expired. */
   redeem(secret: string): LinkGrant | undefined
   /** Voids every link of an account. */
   revoke(account: Did): void
@@ -41,7 +41,7 @@ export function createLinks({ clock, random }: { clock: Clock; random: RandomByt
     },
     redeem(secret) {
       const hash = hashOf(secret)
-      // Every open link is compared, in constant time each: the time taken tells nothing about any of them.
+      // Compare every link in constant time to avoid timing leaks.
       const found = open.filter((link) => timingSafeEqual(link.hash, hash))[0]
       if (!found) return undefined
       open = open.filter((link) => link !== found)

@@ -1,4 +1,4 @@
-/** The node's own key: its instance DID, which signs session tokens and handshakes. Not an account's, not a device's. */
+/** The node key, which defines the instance DID and signs tokens and handshakes. Separate from account and device keys. */
 import { createPublicKey } from 'node:crypto'
 import type { Did } from '../../contract/ids.ts'
 import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
@@ -7,8 +7,8 @@ import type { Keychain } from '../../ports/keychain.ts'
 import type { NodeKey } from './index.ts'
 
 /**
- * Opens the key, or makes it. `owner` is the device of the store's first account: one keychain may serve several stores. Nothing is
- * sealed with this key, so a new one over an old store loses no data; it only ends the sessions.
+ * Loads or creates the node key. `owner`, the first account's device, names the entry because stores can share a keychain.
+ * The key encrypts nothing, so replacing it ends sessions but loses no data.
  */
 export async function openNodeKey(keychain: Keychain, owner: Did, random: RandomBytes): Promise<NodeKey> {
   const entry = `node:${owner}`

@@ -1,4 +1,4 @@
-/** Challenges that a session answers with its key, and the check of the answer. */
+/** Challenge-response authentication for renewing a session with its key. */
 import { createPublicKey, type KeyObject, verify } from 'node:crypto'
 import type { PublicKey } from '../../contract/api/auth.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -7,15 +7,15 @@ import type { SessionId } from '../../contract/method.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 
 export const challengeLifetime = 60_000
-/** Unanswered challenges of one session, and of all. */
+/** Pending challenges per session. */
 const mostEach = 8
 const mostSessions = 1000
 
-/** The bytes that are signed: the purpose keeps this signature from meaning anything elsewhere. */
+/** The signed bytes, with a prefix for domain separation. */
 export const proofBytes = (challenge: string, audience: Did, session: SessionId): Uint8Array =>
   Buffer.from(`vivim/v1/session\0${challenge}\0${audience}\0${session}`)
 
-/** A key from outside; `bad-request` where it is not a point of its curve. */
+/** Parses an untrusted key. Throws `bad-request` if it is not on its curve. */
 export function parsePublicKey(jwk: PublicKey): KeyObject {
   try {
     return createPublicKey({ key: jwk, format: 'jwk' })
@@ -33,9 +33,9 @@ export function verifyProof(key: KeyObject, bytes: Uint8Array, signature: string
 }
 
 export interface Challenges {
-  /** Only a known session's is kept; any other gets one that nothing will ever answer, and cannot fill the memory. */
+  /** Stores the challenge only for known sessions. Others get a decoy that uses no memory. */
   create(session: SessionId, known: boolean): { challenge: string; expires: number }
-  /** True once for each challenge of that very session, while it lasts. */
+  /** Consumes a challenge. True if it belongs to the session and has not expired. */
   take(session: SessionId, challenge: string): boolean
   forget(session: SessionId): void
 }

@@ -1,7 +1,4 @@
-/**
- * Sessions: who is signed in. All of them stand in memory, so that every request sees a revocation at once;
- * those that can be renewed rest in the store too.
- */
+/** Manages sessions. All are kept in memory, so revocation is immediate. Renewable sessions are also stored in the database. */
 import type { KeyObject } from 'node:crypto'
 import type { AccessToken, DeviceToken, PublicKey } from '../../contract/api/auth.ts'
 import type { SignedEvent } from '../../contract/api/sync.ts'
@@ -15,11 +12,11 @@ import { createChallenges, parsePublicKey, proofBytes, verifyProof } from './pro
 import type { SessionRecord, SessionStore } from './store.ts'
 import { createTokens, type NodeKey, tokenLifetime } from './tokens.ts'
 
-/** A session that nobody renewed for so long ends. */
+/** A session expires after this long without renewal. */
 export const sessionLifetime = 90 * 24 * 3_600_000
-/** Of one account; the one longest unused makes room. */
+/** Sessions per account. The least recently used is evicted. */
 const mostSessions = 100
-/** Of one device: each of a browser's pages has one. */
+/** Sessions per device. Each browser tab has its own. */
 const mostOfDevice = 16
 
 interface Live {
@@ -28,32 +25,32 @@ interface Live {
   readonly ended: AbortController
 }
 
-/** A session whose token is genuine, in time, and not ended. */
+/** An active session with a valid token. */
 export interface ActiveSession {
   readonly account: Did
   readonly session: SessionId
-  /** The device that proved itself; absent for a session of a link. */
+  /** The authenticated device. Absent for sessions from a sign-in link. */
   readonly device?: Did
   readonly capabilities: readonly Capability[]
   /** Aborted when the session ends. */
   readonly ended: AbortSignal
 }
 
-/** What sessions need to know of devices, as it is now. */
+/** Queries the current authorization state of devices. */
 export interface DeviceCheck {
-  /** What the device's grant allows; undefined where it has none that stands at this moment. */
+  /** The device's capabilities, or undefined if it has no valid grant. */
   capabilitiesOf(account: Did, device: Did): readonly Capability[] | undefined
   /** Whether it was granted and then revoked. */
   isRevoked(account: Did, device: Did): boolean
-  /** Whether its key was in use twice. */
+  /** Whether its chain has forked. */
   isForked(account: Did, device: Did): boolean
-  /** Takes in a device that is not known yet by its first event, where the account's root let it in; else nothing happens. */
+  /** Registers an unknown device if its first event holds a root grant. Otherwise does nothing. */
   introduce(account: Did, device: Did, first: SignedEvent): Promise<void>
 }
 
 export type Sessions = Awaited<ReturnType<typeof createSessions>>
 
-/** Reads the sessions that the store keeps. */
+/** Creates the session manager and loads stored sessions. */
 export async function createSessions({
   clock,
   random,
@@ -85,14 +82,14 @@ export async function createSessions({
     const found = live.get(id)
     return found && endOf(found.record) > clock.now() ? found : undefined
   }
-  /** Ended, and still in the store, which had no room to take them out: each later try is one for them as well. */
+  /** Ended sessions that could not be deleted because the disk was full. Retried with each later deletion. */
   const owed = new Map<SessionId, SessionRecord>()
   const endAll = async (which: (record: SessionRecord) => boolean): Promise<void> => {
     const records = [...live.values()].map(({ record }) => record).filter(which)
     for (const record of records) {
       const { id } = record
       owed.set(id, record)
-      // In memory first: from here on nothing is answered, even if the store fails.
+      // Revoke in memory first, so access ends even if the write fails.
       live.get(id)?.ended.abort(new VivimError('session-expired'))
       live.delete(id)
       challenges.forget(id)
@@ -123,8 +120,8 @@ export async function createSessions({
     return { ...active, capabilities: claims.capabilities.filter((one) => granted.includes(one)) }
   }
   /**
-   * Takes a new session in; the longest unused make room for it. A full disk keeps nobody out, who may come to make room there:
-   * the session then ends with the node.
+   * Adds a session, evicting the least recently used. On a full disk it lasts until restart, so users can still sign in to
+   * free space.
    */
   const begin = async (record: SessionRecord): Promise<void> => {
     await unlessFull(endAll((one) => endOf(one) <= record.created))
@@ -143,7 +140,7 @@ export async function createSessions({
     const { id: session, account, device } = record
     const granted = device && devices.capabilitiesOf(account, device.did)
     if (!granted) throw new VivimError('session-expired')
-    // before the wait: another turn may come meanwhile
+    // Compute before awaiting, since a concurrent refresh could advance the counter.
     const refreshToken = refreshTokenOf(session, device.family)
     const claims = { account, session, device: device.did, capabilities: granted }
     const { token, expires } = await tokens.issue({ ...claims, expires: clock.now() + tokenLifetime })
@@ -155,13 +152,13 @@ export async function createSessions({
   await unlessFull(sweep())
 
   return {
-    /** Makes a sign-in link; answers its path and fragment. */
+    /** Creates a sign-in link and returns its path and fragment. */
     createLink(account: Did, capabilities: readonly Capability[]): { link: string; expires: number } {
       const { secret, expires } = links.create({ account, capabilities })
       return { link: `/#link=${secret}`, expires }
     },
 
-    /** Exchanges a link's secret for a session; `link-invalid`. */
+    /** Exchanges a link's secret for a session. Error: `link-invalid`. */
     async redeemLink(secret: string, key: PublicKey | undefined, name: string | undefined): Promise<AccessToken> {
       if (key) parsePublicKey(key)
       const grant = links.redeem(secret)
@@ -179,12 +176,12 @@ export async function createSessions({
       return tokenFor(record)
     },
 
-    /** A challenge, for unknown sessions too: whoever asks learns nothing. */
+    /** Also works for unknown sessions, so it does not reveal which exist. */
     challenge(session: SessionId): { challenge: string; expires: number } {
       return challenges.create(session, find(session) !== undefined)
     },
 
-    /** A new access token for a signed challenge; `session-expired`, `unauthenticated`. */
+    /** Exchanges a signed challenge for an access token. Errors: `session-expired`, `unauthenticated`. */
     async renew(session: SessionId, challenge: string, signature: string): Promise<AccessToken> {
       const fresh = challenges.take(session, challenge)
       const found = find(session)
@@ -192,20 +189,19 @@ export async function createSessions({
       const proven = fresh && verifyProof(found.key, proofBytes(challenge, nodeKey.did, session), signature)
       if (!proven) throw new VivimError('unauthenticated', 'The proof does not hold; ask for a new challenge.')
       found.record.used = clock.now()
-      // A full disk must not sign anybody out: only the day of the last use is lost.
+      // A full disk must not sign users out. Only the last-used time is lost.
       await unlessFull(store.touch(found.record))
-      // It may have been ended while the store wrote.
+      // The session may have ended during the write.
       if (live.get(session) !== found) throw new VivimError('session-expired')
       return tokenFor(found.record)
     },
 
-    /** A challenge for devices of an account, here or not. */
+    /** Creates a device challenge, whether or not the account is hosted here. */
     deviceChallenge: (account: Did): { challenge: string; expires: number } => deviceChallenges.create(account),
 
     /**
-     * A session for a device that signed a challenge; `unauthenticated`, whatever it was that did not hold. One that proved
-     * its key is told that it was revoked, or that the key was in use twice (`device-revoked`, `device-forked`): nobody else
-     * learns that.
+     * Signs in a device with a signed challenge. Only a caller that proved the key gets `device-revoked` or `device-forked`;
+     * every other failure is `unauthenticated`.
      */
     async signInDevice(
       proof: { account: Did; device: Did; challenge: string; signature: string },
@@ -234,7 +230,10 @@ export async function createSessions({
       return deviceTokenFor(record)
     },
 
-    /** The next tokens of a device; `unauthenticated` for what is no token of ours, `session-expired`, also where it was used before. */
+    /**
+     * Rotates a device's tokens. Errors: `unauthenticated` (invalid token), `session-expired` (session ended or token
+     * reused).
+     */
     async refreshDevice(refreshToken: string): Promise<DeviceToken> {
       const given = splitRefreshToken(refreshToken)
       const found = find(given.session)
@@ -249,7 +248,7 @@ export async function createSessions({
       device.family.turn++
       found.record.used = clock.now()
       const next = deviceTokenFor(found.record)
-      // Where the disk is full the next token is one too many after a restart: the device then signs in anew.
+      // On a full disk the counter is not saved, so the device must sign in again after a restart.
       await unlessFull(store.touch(found.record))
       if (live.get(given.session) !== found) throw new VivimError('session-expired')
       return next
@@ -270,18 +269,18 @@ export async function createSessions({
     },
 
     /**
-     * Whose token this is; `unauthenticated` when it is not ours or out of time, `session-expired` when its session
-     * has ended. A promise only when the token was not seen before.
+     * Resolves a token to its session, synchronously if cached. Errors: `unauthenticated` (invalid or expired token),
+     * `session-expired`.
      */
     verify(token: string): ActiveSession | Promise<ActiveSession> {
       const claims = tokens.verify(token)
       return claims instanceof Promise ? claims.then(ownActive) : ownActive(claims)
     },
 
-    /** Ends what has run out, and with it the streams that it has open: these ask for no token again. */
+    /** Ends expired sessions and their streams, which never recheck their token. */
     sweep,
 
-    /** Whether a session has not ended, nor run out. */
+    /** Whether a session is still active. */
     lasts: (session: SessionId): boolean => find(session) !== undefined,
 
     /** An account's sessions, the last used first. */
@@ -293,14 +292,14 @@ export async function createSessions({
         .map((record) => ({ ...record, expires: endOf(record) }))
     },
 
-    /** Ends one session of an account; `not-found` where it has no such session. */
+    /** Ends one of an account's sessions. Error: `not-found`. */
     async end(account: Did, session: SessionId): Promise<void> {
       const known = live.get(session)?.record ?? owed.get(session)
       if (known?.account !== account) throw new VivimError('not-found')
       await endAll((record) => record.id === session)
     },
 
-    /** Ends everything of an account at once: sessions, their tokens and streams, and open links. */
+    /** Revokes all of an account's sessions, tokens, streams and unused links. */
     async endAccount(account: Did): Promise<void> {
       links.revoke(account)
       await endAll((record) => record.account === account)
@@ -308,7 +307,7 @@ export async function createSessions({
   }
 }
 
-/** Waits for a write that may be left out where there is no room for it. */
+/** Awaits a best-effort write, ignoring a full disk or busy database. */
 const unlessFull = (written: Promise<void>): Promise<void> =>
   written.catch((error: unknown) => {
     if (!isVivimError(error, 'storage-full', 'storage-busy')) throw error

@@ -1,4 +1,4 @@
-/** Where sessions rest: one row each, the name that a person's browser gave itself sealed. */
+/** Stores sessions, one row each. Session names are encrypted. */
 import { z } from 'zod'
 import { type PublicKey, publicKey } from '../../contract/api/auth.ts'
 import { isVivimError } from '../../contract/errors.ts'
@@ -9,8 +9,8 @@ import type { Transactor } from '../../ports/storage.ts'
 import type { Family } from './device-proofs.ts'
 
 /**
- * `session`: who is signed in, by a link (then `key` renews it) or as a device (then `family`, sealed, and `turn` tell its
- * refresh tokens). Numbers, public keys, and a sealed name.
+ * Link sessions renew with the public `key`. Device sessions derive refresh tokens from `family` and `turn`. `name` and
+ * `family` are encrypted.
  */
 export const sessionsMigration = `
 CREATE TABLE session (
@@ -36,15 +36,14 @@ export interface SessionRecord {
   /** Milliseconds since 1970 of the last renewal. */
   used: number
   readonly capabilities: readonly Capability[]
-  /** Absent, where it is no device's either: the session ends with its first token. */
+  /** The renewal key. Without it or a device, the session ends when its first token expires. */
   readonly key: PublicKey | undefined
-  /** The device that proved itself. */
+  /** The authenticated device. */
   readonly device?: { readonly did: Did; readonly family: Family }
 }
 
-/** What sessions need of the store. */
 export interface SessionStore {
-  /** Those of open accounts. */
+  /** The sessions of all open accounts. */
   all(): Promise<SessionRecord[]>
   put(record: SessionRecord): Promise<void>
   touch(record: SessionRecord): Promise<void>
@@ -86,7 +85,7 @@ export function createSessionStore({
       for (const row of rows) await tx.run(sql, row)
     })
   }
-  /** Undefined where the account is closed, its keys missing, or the row damaged: nobody is signed in by what cannot be read. */
+  /** Returns undefined if the account is closed or the row cannot be decrypted, so unreadable rows grant no access. */
   const read = (row: Row): SessionRecord | undefined => {
     const { did: account, created, used, capabilities: bits } = row
     const id = toBase32(row.id) as SessionId

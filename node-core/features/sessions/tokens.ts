@@ -1,7 +1,7 @@
 /**
- * Access tokens: JWTs by the node's key, for fifteen minutes at most, bound to a session.
- * Invariant: the algorithm is pinned to EdDSA, and issuer and audience are this very node. The key also signs
- * other things, but those begin with `vivim/v1/…` NUL, which no JWT does.
+ * Access tokens: session-bound JWTs signed with the node key, valid for up to 15 minutes.
+ * Invariant: the algorithm is pinned to EdDSA, and this node is both issuer and audience. Everything else the key signs
+ * starts with `vivim/v1/…` NUL, so it cannot pass as a JWT.
  */
 import { hash, type KeyObject } from 'node:crypto'
 import { jwtVerify, SignJWT } from 'jose'
@@ -13,12 +13,12 @@ import { type Capability, capabilities, type SessionId } from '../../contract/me
 import type { Clock } from '../../ports/clock.ts'
 
 export const tokenLifetime = 15 * 60_000
-/** Verified tokens that are remembered. */
+/** Capacity of the verified-token cache. */
 const mostCached = 4096
-/** No token of ours is longer. */
+/** Maximum token length. */
 const longest = 2048
 
-/** The node's own key, which is not any account's. */
+/** The node's key, independent of any account. */
 export interface NodeKey {
   readonly did: Did
   readonly privateKey: KeyObject
@@ -27,7 +27,7 @@ export interface NodeKey {
 export interface Claims {
   readonly account: Did
   readonly session: SessionId
-  /** The device that proved itself; absent for a session of a link. */
+  /** The authenticated device. Absent for sessions from a sign-in link. */
   readonly device?: Did
   readonly capabilities: readonly Capability[]
   /** Milliseconds since 1970. */
@@ -42,9 +42,9 @@ const payload = z.object({
 })
 
 export interface Tokens {
-  /** Signs a token; `expires` is cut to whole seconds and to the longest lifetime. */
+  /** Signs a token. `expires` is rounded down to seconds and capped at the maximum lifetime. */
   issue(claims: Claims): Promise<{ token: string; expires: number }>
-  /** The claims of a genuine token in time; `unauthenticated` for any other. A promise only the first time. */
+  /** Returns a valid token's claims, synchronously if cached. Error: `unauthenticated`. */
   verify(token: string): Claims | Promise<Claims>
 }
 

@@ -1,6 +1,6 @@
 /**
- * When each device last held everything, by what it said when it asked: in memory, and in the store from time to time. It may
- * lag behind the truth, never run ahead of it.
+ * Tracks when each device last reported being fully synced. Kept in memory and saved periodically, so a value may be too old
+ * but never too new.
  */
 import type { Did } from '../../contract/ids.ts'
 import type { Clock } from '../../ports/clock.ts'
@@ -14,12 +14,12 @@ CREATE TABLE acknowledged (
   PRIMARY KEY (account, device)
 ) STRICT, WITHOUT ROWID;
 `
-/** Milliseconds between two writes for one device: a device that follows live acknowledges with each event. */
+/** Minimum milliseconds between writes per device, since live devices acknowledge every event. */
 const EVERY = 60_000
 
 interface Known {
   synced: number
-  /** When it was last written; undefined while it was not. */
+  /** When this entry was last saved, if at all. */
   written: number | undefined
   dirty: boolean
 }
@@ -55,7 +55,7 @@ export function createAcknowledged({ reader, clock, write }: AcknowledgedDeps) {
     }
   }
   return {
-    /** Notes that a device holds all that this node does. Errors: the store's, but for its writing. */
+    /** Records that a device is fully synced. Throws read errors but not write errors. */
     async note(account: number, device: Did): Promise<void> {
       const devices = await of(account)
       const known = devices.get(device) ?? { synced: 0, written: undefined, dirty: false }
@@ -63,18 +63,18 @@ export function createAcknowledged({ reader, clock, write }: AcknowledgedDeps) {
       known.synced = clock.now()
       known.dirty = true
       if (known.written !== undefined && clock.now() - known.written < EVERY) return
-      // nobody waits for it, and nothing depends on it: where the disk is full it is written the next time
+      // Best effort: a failed write is retried later.
       const written = write([put(account, device, known)]).catch(() => {
         known.dirty = true
       })
       writing.add(written)
       written.finally(() => writing.delete(written))
     },
-    /** When each device last held everything; milliseconds since 1970. */
+    /** When each device was last fully synced, in Unix milliseconds. */
     async synced(account: number): Promise<ReadonlyMap<Did, number>> {
       return new Map([...(await of(account))].map(([device, { synced }]) => [device, synced]))
     },
-    /** Writes what is not written yet. */
+    /** Flushes unsaved entries. */
     async close(): Promise<void> {
       await Promise.all(writing)
       const queries: Query[] = []

@@ -1,13 +1,13 @@
 /**
- * This node's clock held against those of the account's other devices: each says its time when it syncs (PROTOCOL.md, Events).
- * What a clock that was ahead has dated nobody takes. Once two nodes agree on the time, it is said anew.
+ * Detects clock skew from the times that devices report during sync (PROTOCOL.md, Events). Peers reject future-dated events,
+ * so these are re-signed once two nodes agree on the time.
  */
 import type { Times } from '../../contract/api/sync.ts'
 import { limits } from '../../log/envelope.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Reader } from '../../ports/storage.ts'
 
-/** How a clock is wrong, as far as it shows. Milliseconds. */
+/** A detected clock problem. `by` is in milliseconds. */
 export interface ClockTrouble {
   /** differs: this clock is ahead of another device's by `by` (negative: behind). past: the log's newest event is ahead of this clock. */
   kind: 'differs' | 'past'
@@ -16,16 +16,16 @@ export interface ClockTrouble {
 export interface ClockDeps {
   reader: Reader
   clock: Clock
-  /** Says anew what is dated later than that; answers how many events there were. */
+  /** Re-signs events timestamped after `latest` and returns their count. */
   redate(account: number, latest: number): Promise<number>
-  /** Told where this clock is ahead of another's, which shows `now`. */
+  /** Called when the local clock is ahead of a peer's. `now` is the peer's time. */
   onAhead(account: number, now: number): Promise<void>
 }
 export type Clocks = ReturnType<typeof createClocks>
 
-/** A clock that was set, or slept, has moved by so much: what was compared before that means nothing. */
+/** A clock jump this large (adjustment or sleep) invalidates earlier comparisons. */
 const MOVED = 60_000
-/** No event is older than this: a machine that lost its time begins far before it. */
+/** The earliest plausible time. A clock that was reset reads far earlier. */
 const FIRST = Date.UTC(2026, 0, 1)
 
 export function createClocks({ reader, clock, redate, onAhead }: ClockDeps) {
@@ -33,23 +33,23 @@ export function createClocks({ reader, clock, redate, onAhead }: ClockDeps) {
   const started = (): number => clock.now() - clock.monotonic()
   return {
     times: (account: number): Promise<Times> => timesOf({ reader, clock }, account),
-    /** Another device says its times. Answers whether events here are others since. Errors: the store's. */
+    /** Processes a peer's clock reading. Returns true if local events were re-signed. Throws storage errors. */
     async heard(account: number, device: string, { now, newest }: Times): Promise<boolean> {
       if (now === undefined) return false
       const by = clock.now() - now
       const others = compared.get(account) ?? new Map<string, { by: number; started: number }>()
       compared.set(account, others.set(device, { by, started: started() }))
-      // a page holds no log
+      // Browser clients have no log, so they omit `newest`.
       if (newest === undefined || clock.now() < FIRST) return false
       if (by > limits.clockAheadMs) await onAhead(account, now)
-      // which of the two is wrong shows nowhere
+      // There is no way to tell which clock is wrong.
       if (Math.abs(by) > limits.clockAheadMs) return false
-      // what the other holds, it took: it may as well be the present that is wrong. Twice the limit, as by a third clock, right
-      // within the same limit, somebody may have taken what is less far ahead
+      // Leave events the peer may have accepted, since the current time could be the wrong one. Allow twice the skew limit,
+      // because a third node within the limit may have accepted events that far ahead.
       const latest = Math.max(clock.now() + 2 * limits.clockAheadMs, newest)
       return (await newestTime(reader, account)) > latest && (await redate(account, latest)) > 0
     },
-    /** What is wrong, by the others that were heard, else by what the log holds; undefined where nothing shows. */
+    /** Reports any skew against peers, or else future-dated events in the log. */
     async troubleOf(account: number): Promise<ClockTrouble | undefined> {
       const valid = [...(compared.get(account)?.values() ?? [])].filter((one) => Math.abs(started() - one.started) < MOVED)
       const by = valid.reduce((most, one) => (Math.abs(one.by) > Math.abs(most) ? one.by : most), 0)
@@ -60,7 +60,7 @@ export function createClocks({ reader, clock, redate, onAhead }: ClockDeps) {
   }
 }
 
-/** What a node says of its time. */
+/** The local time and newest event timestamp to send to peers. */
 export const timesOf = async ({ reader, clock }: Pick<ClockDeps, 'reader' | 'clock'>, account: number): Promise<Times> => ({
   now: clock.now(),
   newest: await newestTime(reader, account),

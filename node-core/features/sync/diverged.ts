@@ -1,17 +1,17 @@
-/** Finding where two nodes' chains of one device part. */
+/** Finds where two nodes' copies of a device's chain diverge. */
 import type { ChainId } from '../../contract/ids.ts'
 import { eventIdOf } from '../../log/cid.ts'
 import type { Reader } from '../../ports/storage.ts'
 import type { SyncPeer } from './peer.ts'
 import { type Held, readId } from './read.ts'
 
-/** A chain, and the first number under which two nodes hold different events of it. */
+/** A chain and the first sequence number at which the nodes differ. */
 export interface Parting {
   device: ChainId
   seq: number
 }
 
-/** The first one that is found; undefined where no chain but those in `known` differs. */
+/** Returns the first fork found, ignoring the chains in `known`. */
 export async function partingOf(
   reader: Reader,
   account: number,
@@ -32,7 +32,7 @@ export async function partingOf(
     }
     let differs = Math.min(ours.seq, newest)
     if (await same(differs)) continue
-    // everything up to `equal` is the same on both: each event names the one before it
+    // Binary search works because events are hash-linked: if one matches, all earlier ones do.
     let equal = 0
     while (differs - equal > 1) {
       const middle = (equal + differs) >> 1

@@ -1,4 +1,4 @@
-/** Fetching what this node lacks from another, and giving that one what it lacks. */
+/** Exchanges missing chunks and blobs with a peer. */
 import type { Behind, Given, Wanted } from '../../contract/api/sync.ts'
 import type { AccountRef, Filler } from './fill.ts'
 import type { SyncPeer } from './peer.ts'
@@ -8,7 +8,7 @@ export interface FillPeerDeps {
   filler: Filler
   peer: Pick<SyncPeer, 'fill'>
 }
-/** What came of it: parts and pieces of files that moved, and whether either still lacks what the other has not. */
+/** Counts of chunks and blob pieces transferred, and whether either node is still missing data. */
 export interface FillReport {
   pulled: number
   pushed: number
@@ -19,8 +19,8 @@ const nothing: Given & Wanted = { parts: [], blobs: [] }
 const isNothing = ({ parts, blobs }: Given | Wanted): boolean => parts.length + blobs.length === 0
 
 /**
- * Both ways until neither can give the other more. What broke off goes on where it was. Errors: the peer's, the store's
- * (`quota-exceeded`, `storage-full`).
+ * Transfers in both directions until no progress is possible. Resumes interrupted transfers.
+ * Errors: peer and storage errors, including `quota-exceeded` and `storage-full`.
  */
 export async function fillOnce(parts: FillPeerDeps, signal: AbortSignal): Promise<FillReport> {
   const pulled = await pull(parts, signal)
@@ -37,7 +37,7 @@ async function pull({ account, filler, peer }: FillPeerDeps, signal: AbortSignal
     const { given } = isNothing(wanted) ? { given: nothing } : await peer.fill({ given: nothing, wanted, after: null }, signal)
     const taken = isNothing(given) ? 0 : await filler.take(account, given)
     moved += taken
-    // what is whole now has left the list
+    // Completed items leave the list, so read the same page again.
     if (taken > 0) continue
     left ||= !isNothing(wanted)
     if (next === null) return { moved, left }
@@ -55,7 +55,7 @@ async function push({ account, filler, peer }: FillPeerDeps, signal: AbortSignal
     const { lacking, next } = await peer.fill({ given, wanted: nothing, after }, signal)
     given = await filler.read(account, lacking)
     const said = JSON.stringify(lacking, (_, value: unknown) => (value instanceof Uint8Array ? [...value] : value))
-    // the same list again: the other does not take what it was given
+    // An unchanged list means that the peer is rejecting the data.
     if (!isNothing(given) && said !== before) {
       moved += given.parts.length + given.blobs.length
       before = said

@@ -1,8 +1,7 @@
 /**
- * What events name and a node may lack: parts whose bytes did not come with them, and files. Each node lists what it
- * lacks, and is given it by any other that has it, whoever of the two asks. Nothing else waits for it.
- *
- * Invariant: what is stored matched its digest; what came of a large file is kept, and is not asked for again.
+ * Backfills chunks and blobs that events reference but this node lacks. Any peer can supply them, whichever side connects.
+ * Event sync never waits for this.
+ * Invariant: completed data matches its digest. Pieces of a large file are kept, so transfers resume.
  */
 import { type Behind, FILL_MOST, type FilePiece, type Given, PIECE_BYTES, type Wanted } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -32,39 +31,42 @@ export interface AccountRef {
   id: number
   did: Did
 }
-/** Some of what a node lacks. */
+/** One page of missing items. */
 export interface Lacking {
   wanted: Wanted
-  /** Where the list goes on; null at its end. */
+  /** Cursor for the next page, or null on the last. */
   next: Behind | null
 }
 export interface Filler {
-  /** How many parts and files are lacking, as far as anybody has looked. */
+  /** Number of chunks and blobs known to be missing. */
   count(account: number): Promise<number>
   lacking(account: AccountRef, after: Behind | null): Promise<Lacking>
-  /** Of what another node wants that which is here. Errors: `seal-broken`, `storage-corrupt`. */
+  /** Reads the requested items that are available locally. Errors: `seal-broken`, `storage-corrupt`. */
   read(account: AccountRef, wanted: Wanted): Promise<Given>
-  /** Stores what was lacking; answers how much of it that was. Errors: `quota-exceeded`, `storage-full`, those of a part. */
+  /**
+   * Stores missing items and returns how many were accepted. Errors: `quota-exceeded`, `storage-full`, chunk validation
+   * errors.
+   */
   take(account: AccountRef, given: Given): Promise<number>
 }
 
-/** Bytes of chance before a piece: its blob is then no other file's. */
+/** Random bytes prepended to a piece, so it never shares a blob with another file. */
 const SALT = 16
-/** Files looked at at once. */
+/** Files checked per query. */
 const LOOK = 64
 const START: Behind = { part: 0, blob: new Uint8Array(0) }
 
 export function createFiller(parts: FillDeps): Filler {
   const { reader, keysOf, blobs, files, writer } = parts
   const turns = new Map<number, Promise<unknown>>()
-  /** One after the other: two nodes may give the same. */
+  /** Serializes writes per account, since two peers may send the same data. */
   const inTurn = <T>(account: number, work: () => Promise<T>): Promise<T> => {
     const turn = (turns.get(account) ?? Promise.resolve()).catch(() => {}).then(work)
     turns.set(account, turn)
     return turn
   }
 
-  /** The next files that are not here. Those that are, because something else brought them, are awaited no longer. */
+  /** Lists the next missing files, and marks any that already exist as received. */
   async function lackingFiles(
     { id, did }: AccountRef,
     after: Uint8Array,
@@ -99,7 +101,7 @@ export function createFiller(parts: FillDeps): Filler {
   const countFiles = (account: number, added: number): Promise<void> =>
     writer.write([{ sql: 'UPDATE account SET files = max(0, files + ?) WHERE id = ?', parameters: [added, account] }])
 
-  /** Lets go of the pieces of a file. */
+  /** Deletes a file's temporary pieces. */
   async function dropPieces(account: AccountRef, of: BlobId, pieces: FilePieces | undefined): Promise<void> {
     if (!pieces) return
     await files.keep(account.id, of, undefined)
@@ -109,7 +111,7 @@ export function createFiller(parts: FillDeps): Filler {
     }
   }
 
-  /** Stores a piece; true where the file has got longer, or is whole. */
+  /** Stores a piece. Returns true if it extended or completed the file. */
   async function takePiece(account: AccountRef, { blob, from, size, bytes }: FilePiece): Promise<boolean> {
     const file = await files.get(account.id, blob)
     if (!file || bytes.length !== Math.min(PIECE_BYTES, size - from)) return false
@@ -125,7 +127,7 @@ export function createFiller(parts: FillDeps): Filler {
       return true
     }
     const salted = Buffer.concat([parts.random(SALT), bytes])
-    // all of it must find room, not only the piece
+    // Check the quota against the rest of the file, not just this piece.
     const kept = await store(account, once(salted), size - from)
     const pieces: FilePieces = { size, pieces: [...(file.pieces?.pieces ?? []), [kept.id, bytes.length, kept.added]] }
     await files.keep(account.id, blob, pieces)
@@ -138,7 +140,7 @@ export function createFiller(parts: FillDeps): Filler {
     await dropPieces(account, blob, pieces)
     return right
   }
-  /** Pieces that waited long were swept. */
+  /** Whether maintenance has deleted any piece of a stalled transfer. */
   async function isGone(account: AccountRef, { pieces }: FilePieces): Promise<boolean> {
     for (const [blob] of pieces) if ((await blobs.size(account.did, blob)) === undefined) return true
     return false
@@ -188,5 +190,5 @@ const received = (pieces: FilePieces | undefined): number => pieces?.pieces.redu
 async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes
 }
-/** What is encoded knows bytes as `Uint8Array` alone. */
+/** Views a Buffer as a plain `Uint8Array`, which the encoder requires. */
 const plain = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)

@@ -1,4 +1,4 @@
-/** The methods by which another device brings itself and this node to the same state. */
+/** The server side of the sync API. */
 import type { SyncAnswer, sync } from '../../contract/api/sync.ts'
 import { catalogue, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -22,13 +22,13 @@ export interface SyncDeps {
   accept(account: number, events: readonly Incoming[], makers: EventOrigin): Promise<Outcome[]>
   filler: Filler
   scopes: Scopes
-  /** Where it is noted which devices hold everything. */
+  /** Records which devices are fully synced. */
   acknowledged?: Acknowledged
-  /** What devices' clocks show. */
+  /** Clock skew detection. */
   clocks: Pick<Clocks, 'times' | 'heard'>
 }
 
-/** Live connections exchange too. */
+/** Narrows the return type of `sync.exchange`, which live connections call directly. */
 export type SyncHandlers = Omit<Handlers<typeof sync>, 'sync.exchange'> & {
   'sync.exchange'(...call: Parameters<Handlers<typeof sync>['sync.exchange']>): Promise<SyncAnswer>
 }

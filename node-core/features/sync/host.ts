@@ -1,13 +1,13 @@
-/** The device that another node is: whether it is one to talk to. */
+/** Checks that a peer node's device is authorized. */
 import { VivimError } from '../../contract/errors.ts'
 import { type OutboundDeps, takeUntil } from './outbound.ts'
 
-/** How a device stands by what is held here; undefined for one that is not known. */
+/** A device's state in the local log: `stands` (authorized), `revoked`, or undefined (unknown). */
 export type HostStanding = 'stands' | 'revoked' | undefined
 
 /**
- * Before anything is given to another node. What let its device in may be news that it has itself: that is taken in first. Errors:
- * `node-revoked`, the peer's, the store's.
+ * Call before sending any events to a peer. If its device is unknown, first pulls events to find its grant.
+ * Errors: `node-revoked`, peer and storage errors.
  */
 export async function checkHost(parts: OutboundDeps, standing: () => Promise<HostStanding>, signal: AbortSignal): Promise<void> {
   if (!(await standing())) await takeUntil(parts, async () => !!(await standing()), signal)

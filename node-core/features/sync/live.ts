@@ -1,6 +1,6 @@
 /**
- * Sync over live connections: an exchange as in a request, and from the first answer that held everything, new events as
- * they come. What was given to a connection is kept in memory alone: who comes again says by its clock what it holds.
+ * The sync channel for live connections. Serves exchanges until the client has caught up, then pushes new events. Progress
+ * is kept only in memory, since a reconnecting client sends its vector clock.
  */
 import { type SyncAnswer, type SyncRequest, sync, type VectorClock } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -27,7 +27,7 @@ function openEnd(parts: SyncChannelDeps, link: LiveLink): LiveEnd {
   const { accountOf, exchange, changed, onError } = parts
   const { signal } = link
   const { id } = accountOf(link.caller.account)
-  /** Undefined while the caller is far behind: it asks until it holds everything. */
+  /** Undefined until the client has caught up. */
   let given: Given | undefined
   let pushing = false
   let turn: Promise<unknown> = Promise.resolve()
@@ -37,7 +37,7 @@ function openEnd(parts: SyncChannelDeps, link: LiveLink): LiveEnd {
     return mine
   }
 
-  /** Sends what is new; answers whether there is more. */
+  /** Pushes one page of new events and returns whether more remain. */
   async function pushPage(): Promise<{ more: boolean } | undefined> {
     const news = given && !signal.aborted ? await readNews(parts, id, given) : undefined
     if (!news) return undefined
@@ -53,7 +53,7 @@ function openEnd(parts: SyncChannelDeps, link: LiveLink): LiveEnd {
         signal,
         () => inTurn(pushPage),
       )
-      // who reads slowly is waited for; who does not answer a heartbeat meanwhile is given up
+      // Wait for slow clients. The heartbeat disconnects unresponsive ones.
       for await (const _ of pages) await link.drained()
     } finally {
       pushing = false
@@ -77,7 +77,7 @@ function openEnd(parts: SyncChannelDeps, link: LiveLink): LiveEnd {
   }
 }
 
-/** The higher number of each device. */
+/** The element-wise maximum of two vector clocks. */
 function merged(a: VectorClock, b: VectorClock): VectorClock {
   const next = { ...a }
   for (const [device, seq] of Object.entries(b) as [ChainId, number][]) next[device] = Math.max(next[device] ?? 0, seq)

@@ -1,12 +1,9 @@
-/**
- * One hash that says what a node holds: the Merkle tree hash of RFC 6962 over the newest event of each device, and of each part
- * of a chain that was forked.
- */
+/** Summarizes a node's log as an RFC 6962 Merkle tree hash over the head of every chain and fork branch. */
 import { encode } from '@ipld/dag-cbor'
 import { cidOf, digestOf } from '../../log/cid.ts'
 import type { ChainEnd } from './read.ts'
 
-/** The tree hash over leaves as they are, 32 bytes. */
+/** The 32-byte tree hash of the leaves in the given order. */
 export function treeHash(leaves: readonly Uint8Array[]): Uint8Array {
   const [only] = leaves
   if (!only) return digestOf(new Uint8Array(0))

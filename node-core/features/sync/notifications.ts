@@ -1,4 +1,4 @@
-/** New events as they come, page by page: for live connections and for event streams. */
+/** Reads pages of new events for live connections and event streams. */
 import type { SyncAnswer, SyncScope, VectorClock } from '../../contract/api/sync.ts'
 import { liveMessageBytes } from '../../contract/live.ts'
 import type { Scopes } from '../../ports/scopes.ts'
@@ -13,30 +13,30 @@ export interface NewsDeps {
   /** Resolves when an account has new events after the call, or the signal aborts. */
   changed(account: number, signal: AbortSignal): Promise<void>
   scopes: Scopes
-  /** How much a node lacks of what events name. */
+  /** Number of referenced chunks and blobs missing locally. */
   lacking(account: number): Promise<number>
 }
 
-/** Bytes of events in one message: in base64url, with what is around them, they stay below what a message may be. */
+/** Event bytes per message, leaving room for base64url and framing. */
 const MOST = (liveMessageBytes / 4) * 3 - 64 * 1024
 
-/** What a caller holds, as far as it is known; what lies behind is new to it. */
+/** The events a subscriber is known to have. */
 export interface Given {
-  /** Absent: all that stands up to `floor`, and nothing behind it. */
+  /** If absent, the subscriber has exactly the events up to `floor`. */
   clock?: VectorClock
   floor: number
-  /** What it wants. */
+  /** The subscriber's partial-sync filter. */
   scope: SyncScope | undefined
 }
 export interface News {
   answer: SyncAnswer
-  /** False where the events are too large for a message: the answer says only that there are some. */
+  /** False if the events exceed the message limit. The response then only signals that more exist. */
   fits: boolean
-  /** What the caller holds once it has them. */
+  /** The subscriber's state after this page. */
   next: Given
 }
 
-/** The next page of what is new to a caller; undefined where nothing is. */
+/** A subscriber's next page of events, or undefined if it is up to date. */
 export async function readNews(parts: NewsDeps, id: number, given: Given): Promise<News | undefined> {
   const { reader, keysOf, scopes } = parts
   const held = await readHeld(reader, id)
@@ -53,7 +53,7 @@ export async function readNews(parts: NewsDeps, id: number, given: Given): Promi
   }
 }
 
-/** An answer to an exchange that nobody asked for. */
+/** Builds an exchange response for a server push. */
 export async function answerWith(
   { reader, lacking }: Pick<NewsDeps, 'reader' | 'lacking'>,
   id: number,
@@ -72,8 +72,8 @@ export async function answerWith(
 }
 
 /**
- * Asks `read` for what is new, at once and whenever something is, and hands on what it answers, until the signal aborts.
- * Nothing is read ahead of who takes it.
+ * Yields the results of `read`, immediately and after each change, until the signal aborts. Never reads ahead of the
+ * consumer.
  */
 export async function* newsOf<T extends { more: boolean }>(
   changed: (signal: AbortSignal) => Promise<void>,
@@ -82,7 +82,7 @@ export async function* newsOf<T extends { more: boolean }>(
 ): AsyncGenerator<T> {
   while (!signal.aborted) {
     const rest = new AbortController()
-    // asked for before reading, so that a commit between the two is not slept over
+    // Subscribe before reading, so a commit in between is not missed.
     const news = changed(AbortSignal.any([signal, rest.signal]))
     try {
       const found = await read()
@@ -94,7 +94,7 @@ export async function* newsOf<T extends { more: boolean }>(
   }
 }
 
-/** Whether events are too many bytes for a message. */
+/** Whether the events exceed the message limit. */
 export const isTooLarge = (answer: Pick<SyncAnswer, 'events'>): boolean => sizeOf(answer) > MOST
 
 const sizeOf = ({ events }: Pick<Page | SyncAnswer, 'events'>): number =>
@@ -103,7 +103,7 @@ const sizeOf = ({ events }: Pick<Page | SyncAnswer, 'events'>): number =>
     0,
   )
 
-/** Events of one device are sent without gaps. */
+/** Advances a vector clock. Relies on each chain being sent without gaps. */
 function advanced(clock: VectorClock, places: Page['places']): VectorClock {
   const next = { ...clock }
   for (const { device, seq } of places) next[device] = seq

@@ -1,4 +1,4 @@
-/** How this node becomes a device at another one of its account, or shows that it is one. */
+/** Gets this node's device authorized by another node of the account, or proves that it already is. */
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Grant } from '../../../contract/events.ts'
 import type { Did } from '../../../contract/ids.ts'
@@ -28,14 +28,14 @@ export interface LettingInDeps {
   keysOf: KeysOf
   random: RandomBytes
   accept: OutboundDeps['accept']
-  /** How a device of an account stands by what is held here. */
+  /** A device's authorization state according to the local log. */
   standingOf(account: number, device: Did): Promise<HostStanding>
 }
-/** As what this node comes: `seeds` where it is by new keys. */
+/** The device this node pairs as. `seeds` is set if its keys are new. */
 export type Comes = NewDevice & Partial<FreshKeys>
 
 export function lettingIn({ keychain, clock, device: own, reader, keysOf, random, accept, standingOf }: LettingInDeps) {
-  /** As the device that it is. */
+  /** The current device's details. */
   async function asItself(account: FollowedAccount): Promise<Comes> {
     const stored = await keychain.get(entryOf(account.device))
     if (!stored) throw new VivimError('keys-missing')
@@ -53,8 +53,8 @@ export function lettingIn({ keychain, clock, device: own, reader, keysOf, random
 
   return {
     /**
-     * Claims the pairing; by new keys where nothing is taken under this node's own any more, by what is held here or by the
-     * other's word: they were in use twice, or it was revoked, as by a succession that is not known here yet.
+     * Claims a pairing. Uses new keys if the local log or the peer says that the current device is forked or revoked, for
+     * example by a root rotation that has not synced yet.
      */
     async claim(
       peer: PeerAddress,
@@ -73,8 +73,8 @@ export function lettingIn({ keychain, clock, device: own, reader, keysOf, random
     },
 
     /**
-     * Takes in what the other node holds, as the device that it let in: its grant, and why nothing is taken under the old key.
-     * Error: `conflict` where that is not shown: a mere word makes no node give its key up.
+     * Syncs as the new device to fetch its grant and proof that the old key is invalid. Throws `conflict` without that
+     * proof, so a peer cannot force a key change.
      */
     async bringProof(peer: PeerAddress, account: FollowedAccount, who: PeerIdentity, signal: AbortSignal): Promise<void> {
       const { id, device } = account
@@ -88,8 +88,8 @@ export function lettingIn({ keychain, clock, device: own, reader, keysOf, random
     },
 
     /**
-     * Whether this device may sign in there: it was let in, perhaps by another one or by the words. Error: `node-revoked` where the
-     * device that the other node is may write nothing, as by a succession that it has not heard of.
+     * Whether this device can already sign in to the peer. Throws `node-revoked` if the peer's own device is no longer
+     * authorized, for example after a root rotation it has not seen.
      */
     async isKnown(peer: PeerAddress, account: FollowedAccount, instance: Did, signal: AbortSignal): Promise<boolean> {
       const meets = (host: Did, token: string): Promise<void> =>

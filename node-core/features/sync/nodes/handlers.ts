@@ -1,4 +1,4 @@
-/** One function per method of `contract/api/nodes.ts`. */
+/** Handlers for `contract/api/nodes.ts`. */
 import type { nodes as methods } from '../../../contract/api/nodes.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
@@ -19,7 +19,7 @@ export interface NodeDeps extends LettingInDeps {
   following: Following
   accountOf(did: Did): FollowedAccount
   peers: Peers
-  /** This node's device goes on under new keys: nothing more is taken under its own. Answers the account as it is then. */
+  /** Replaces this node's invalid device key and returns the updated account. */
   letInAnew(account: number, letIn: LetIn): Promise<FollowedAccount>
   after(milliseconds: number, run: () => void): () => void
 }
@@ -27,7 +27,7 @@ export interface NodeDeps extends LettingInDeps {
 export function nodeHandlers(parts: NodeDeps): Handlers<typeof methods> {
   const { following, accountOf, peers, after, reader, keysOf } = parts
   const { claim, bringProof, isKnown } = lettingIn(parts)
-  /** By account, how it was let in anew, until the node goes on so: a person may be asked before that. */
+  /** New grants by account, held while the user decides whether to keep changes made after revocation. */
   const waiting = new Map<Did, Omit<LetIn, 'vouches'> & { secret: string; instance: Did }>()
   return {
     'nodes.list': async (_, { account }) => ({ items: await following.list(accountOf(account).id) }),
@@ -55,7 +55,7 @@ export function nodeHandlers(parts: NodeDeps): Handlers<typeof methods> {
           grant = await confirmed(peer, claimed, (milliseconds, ended) => waitFor(after, milliseconds, ended), signal)
         }
         if (!seeds || !grant) {
-          // now, not by a trouble that nobody looks at later
+          // Check now, so the user sees any failure immediately.
           if (!known) await isKnown(peer, account, instance, signal)
           yield { event: 'done' as const, data: await following.add(account, { url, instance, authority }, { again: !known }) }
           return
@@ -82,7 +82,7 @@ export function nodeHandlers(parts: NodeDeps): Handlers<typeof methods> {
   }
 }
 
-/** Where a person said that the other node is, and the secret or code of its pairing. Error: `bad-request`. */
+/** Parses the node address and the pairing secret or code that the user entered. Error: `bad-request`. */
 export function meant(text: string, code: string | undefined): { url: string; secret: string } {
   const { url, secret } = addressIn(text)
   const typed = code === undefined ? undefined : readCode(code)
@@ -95,8 +95,8 @@ export function meant(text: string, code: string | undefined): { url: string; se
 }
 
 /**
- * Which authority vouches for the node at an address: none where the machine trusts one that does; the one that the person
- * compared; else `unknown`, to be compared. Errors: `certificate-unknown` where it is another one than was compared.
+ * Determines which CA to pin for a node: none if the system trusts its certificate, or the CA matching `agreed`. Otherwise
+ * returns an `unknown` fingerprint for the user to confirm. Throws `certificate-unknown` on a mismatch.
  */
 export async function vouchedBy(
   peers: Peers,

@@ -1,4 +1,4 @@
-/** The nodes that this one follows, as they rest: where they are is sealed. */
+/** Stores the nodes this one replicates with. Their addresses are encrypted. */
 import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
 import { did } from '../../../contract/api/fields.ts'
@@ -27,7 +27,7 @@ export interface KnownNode {
   readonly instance: Did
   /** Milliseconds since 1970. */
   readonly added: number
-  /** The root certificate (DER) that alone may vouch for it, where a person compared that. */
+  /** The pinned root certificate (DER), if the user confirmed one. No other CA is then trusted. */
   readonly authority?: Uint8Array | undefined
 }
 const content = z.object({ url: z.string(), instance: did, authority: z.instanceof(Uint8Array).optional() })
@@ -60,7 +60,7 @@ export const dropNode = (account: number, id: string): Query => ({
   parameters: [account, fromBase32(id)],
 })
 
-/** The address of a node that a person named, and the secret of a pairing link's fragment. Error: `bad-request`. */
+/** Parses a node address or pairing link into an origin and optional secret. Error: `bad-request`. */
 export function addressIn(text: string): { url: string; secret: string | undefined } {
   let url: URL
   try {

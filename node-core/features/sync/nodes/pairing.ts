@@ -1,4 +1,4 @@
-/** Becoming a device of an account at another node: its pairing claimed by this node's own keys (PROTOCOL.md, Signing in). */
+/** The client side of pairing with another node (PROTOCOL.md, Signing in). */
 import type { KeyObject } from 'node:crypto'
 import { encode } from '@ipld/dag-cbor'
 import { pairings } from '../../../contract/api/pairings.ts'
@@ -16,7 +16,7 @@ export interface NewDevice {
   readonly encryption: Uint8Array
   readonly name: string
   readonly kind: Grant['kind']
-  /** Under which it signs already. */
+  /** The device's existing grant, if any. */
   readonly grant?: Grant | undefined
 }
 export interface Claimed {
@@ -27,13 +27,10 @@ export interface Claimed {
   /** Milliseconds since 1970. */
   readonly expiresAt: number
 }
-/** Milliseconds between two questions whether the person has confirmed. */
+/** Polling interval while waiting for confirmation, in milliseconds. */
 const STEP = 1000
 
-/**
- * Claims a pairing by its secret or code. Errors: `device-forked`, `device-revoked` where nothing is taken under that key any
- * more, `pairing-invalid`, the peer's.
- */
+/** Claims a pairing with its secret or code. Errors: `device-forked`, `device-revoked`, `pairing-invalid`, peer errors. */
 export async function claimPairing(
   peer: PeerAddress,
   secret: string,
@@ -49,7 +46,7 @@ export async function claimPairing(
 
 const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64url')
 
-/** Waits until the person confirms; answers the grant, DAG-CBOR. Errors: `pairing-invalid` where it ran out, `forbidden` where they refused. */
+/** Waits for the user to confirm and returns the DAG-CBOR grant. Errors: `pairing-invalid` (expired), `forbidden` (rejected). */
 export async function confirmed(
   peer: PeerAddress,
   { ticket }: Claimed,
