@@ -43,7 +43,7 @@ describe('a node with an authority of its own', () => {
     const asked = await second.vivim(['device', 'add-node', link])
     expect([asked.code, asked.stderr]).toEqual([1, expect.stringContaining(fingerprint)])
     const wrong = await second.vivim(['device', 'add-node', link, '--authority', Array(32).fill('00').join(':')])
-    expect([wrong.code, wrong.stderr]).toEqual([1, expect.stringContaining('vouches')])
+    expect([wrong.code, wrong.stderr]).toEqual([1, expect.stringContaining('certificate is not trusted')])
     expect(await claimed()).toBeNull()
   })
 
