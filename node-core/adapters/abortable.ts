@@ -1,7 +1,7 @@
-/** A stream that a signal ends, also while it waits for its source. */
+/** Makes an async iterable abortable, even while it waits on its source. */
 import { VivimError } from '../contract/errors.ts'
 
-/** The source's pieces until `signal` aborts; then fails with `cancelled` and lets the source clean up in its own time. */
+/** Yields from `source` until `signal` aborts, then throws `cancelled` without waiting for the source's cleanup. */
 export async function* abortable<T>(source: AsyncIterable<T>, signal: AbortSignal | undefined): AsyncGenerator<T> {
   if (!signal) return yield* source
   const pieces = source[Symbol.asyncIterator]()
@@ -12,7 +12,7 @@ export async function* abortable<T>(source: AsyncIterable<T>, signal: AbortSigna
   signal.addEventListener('abort', aborted, { once: true })
   try {
     while (!done) {
-      // A promise of its own for every piece: racing one that lives as long as the stream would keep all pieces alive.
+      // One promise per item: racing against a long-lived promise would retain every item.
       const piece = await new Promise<IteratorResult<T>>((resolve, reject) => {
         abort = () => reject(cancelled())
         if (signal.aborted) abort()

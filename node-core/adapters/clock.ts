@@ -1,10 +1,10 @@
-/** The machine's time and chance. */
+/** System clock and randomness. */
 import { randomBytes, randomFillSync } from 'node:crypto'
 import type { Clock, RandomBytes } from '../ports/clock.ts'
 
 export const systemClock: Clock = { now: () => Date.now(), monotonic: () => performance.now() }
 
-// Asking the system costs the same for sixteen bytes as for thousands. Each byte is handed out once and wiped here.
+// Pooled because a call costs the same for 16 bytes as for 4 KiB. Each byte is used once, then zeroed.
 const pool = Buffer.alloc(4096)
 const pooled = 64
 let next = pool.length

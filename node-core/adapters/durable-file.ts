@@ -1,15 +1,15 @@
-/** Files that are whole or absent after a crash: written aside, flushed, renamed, the folder flushed. */
+/** Crash-safe writes: write a temporary file, fsync, rename, then fsync the directory. */
 import { mkdir, open, rename, rm } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { VivimError } from '../contract/errors.ts'
 
-/** Replaces the file at `path`; readable and writable by its owner alone. Durable when it resolves. Error: `storage-full`. */
+/** Atomically and durably replaces the file at `path`, with mode 0600. Error: `storage-full`. */
 export async function replaceFile(path: string, bytes: Uint8Array): Promise<void> {
   const aside = `${path}.new`
   try {
     const file = await open(aside, 'w', 0o600)
     try {
-      // A file left there by a crash keeps its mode.
+      // A temporary file left by a crash would keep its old mode.
       await file.chmod(0o600)
       await file.writeFile(bytes)
       await file.sync()
@@ -24,15 +24,15 @@ export async function replaceFile(path: string, bytes: Uint8Array): Promise<void
   }
 }
 
-/** Makes a folder and those above it, closed to other users; what is new is durable when it resolves. */
+/** Durably creates a directory and its parents, with mode 0700. */
 export async function makeFolder(path: string): Promise<void> {
-  // mkdir answers the first folder that it made, as an absolute path.
+  // mkdir returns the absolute path of the first directory it created.
   const first = await mkdir(path, { recursive: true, mode: 0o700 })
   if (first === undefined) return
   for (let made = resolve(path); made.length >= first.length; made = dirname(made)) await syncFolder(dirname(made))
 }
 
-/** Makes the names in a folder durable. Windows has no such call, and its journal needs none. */
+/** Fsyncs a directory. Unsupported on Windows, where journaling makes it unnecessary. */
 export async function syncFolder(path: string): Promise<void> {
   if (process.platform === 'win32') return
   const folder = await open(path, 'r')
@@ -43,11 +43,10 @@ export async function syncFolder(path: string): Promise<void> {
   }
 }
 
-/** `storage-full` for a full disk or a used-up disk quota; any other error unchanged. */
+/** Maps ENOSPC and EDQUOT to `storage-full`. Returns other errors unchanged. */
 export const diskError = (error: unknown): unknown =>
   codeOf(error) === 'ENOSPC' || codeOf(error) === 'EDQUOT' ? new VivimError('storage-full', undefined, { cause: error }) : error
 
-/** True for the system's “no such file or folder”. */
 export const isMissing = (error: unknown): boolean => codeOf(error) === 'ENOENT'
 
 const codeOf = (error: unknown): unknown => (error instanceof Error && 'code' in error ? error.code : undefined)

@@ -1,8 +1,8 @@
-/** A file of the disk as random access bytes. */
+/** Random-access reads from a file. */
 import { type FileHandle, open } from 'node:fs/promises'
 import type { RandomAccess } from '../crypto/frames.ts'
 
-/** Opens a file for reading; its size is that of this moment. Fails with the system's own error. */
+/** Opens a file for reading, capturing its current size. File system errors propagate unchanged. */
 export async function openRandomAccess(path: string): Promise<RandomAccess> {
   const file = await open(path, 'r')
   try {

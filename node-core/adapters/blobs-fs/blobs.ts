@@ -1,9 +1,8 @@
 /**
- * Blobs as sealed files: `<directory>/<account>/<aa>/<name>`, where account and name are keyed hashes and `aa` is the
- * name's beginning. `<directory>/incoming` holds what is being written.
- *
- * Invariant: a file under an account is whole and flushed; what a crash leaves is in `incoming` alone. The bytes
- * matched their id when they were put; when they are read, their authentication ties them to that id's place.
+ * Stores blobs as encrypted files at `<directory>/<account>/<aa>/<name>`. Account and name are keyed hashes, and `aa` is the
+ * name's prefix. Writes are staged in `<directory>/incoming`.
+ * Invariant: files under an account are complete and fsynced; a crash leaves partial files only in `incoming`. The id is
+ * computed from the content on write and authenticated as associated data on read.
  */
 import { createHash, type Hash } from 'node:crypto'
 import { open, readdir, rename, rm, stat, utimes } from 'node:fs/promises'
@@ -21,19 +20,19 @@ import { diskError, isMissing, makeFolder, syncFolder } from '../durable-file.ts
 import { openRandomAccess } from '../random-access-file.ts'
 import { gather } from './gather.ts'
 
-/** What an account's blobs are sealed and named with. */
+/** Keys that encrypt and name an account's blobs. */
 export interface BlobKeys {
   readonly seal: SealerKeys
   readonly name: KeyedHash
 }
 export interface FsBlobsOptions {
   readonly directory: string
-  /** Throws where the account is not one of this node's. */
+  /** Throws for an unknown account. */
   readonly keys: (account: Did) => BlobKeys
   readonly random: RandomBytes
 }
 
-/** Opens the folder, makes it where it is missing, and removes what a crash left half-written. */
+/** Opens or creates the directory and removes partial files left by a crash. */
 export async function openFsBlobs({ directory, keys, random }: FsBlobsOptions): Promise<Blobs> {
   const incoming = join(directory, 'incoming')
   await rm(incoming, { recursive: true, force: true })
@@ -41,7 +40,7 @@ export async function openFsBlobs({ directory, keys, random }: FsBlobsOptions): 
   return new FsBlobs(directory, incoming, keys, random)
 }
 
-/** Up to here bytes are held until their id is known: what is stored already is then not written again. */
+/** Blobs up to this size are hashed in memory first, so duplicates are not rewritten. */
 const HELD = 1 << 20
 
 class FsBlobs implements Blobs {
@@ -86,7 +85,7 @@ class FsBlobs implements Blobs {
     }
   }
 
-  /** `hash` has taken in all of `bytes` when they end. */
+  /** `hash` must cover all of `bytes` by the time the stream ends. */
   async #write(
     account: Did,
     keys: BlobKeys,
@@ -107,7 +106,7 @@ class FsBlobs implements Blobs {
       const id = blobIdOf(hash.digest())
       const path = this.#path(account, id)
       await makeFolder(dirname(path))
-      // Equal bytes that are there already, damaged perhaps, give way to these.
+      // Replaces any existing copy, which may be corrupt.
       const added = (await sizeOf(aside)) - (await sizeOf(path))
       await rename(aside, path)
       await syncFolder(dirname(path))
@@ -202,7 +201,7 @@ class FsBlobs implements Blobs {
     }
   }
 
-  /** True where exactly these bytes are stored and open: a damaged copy does not stand in the way of a good one. */
+  /** Whether the stored copy decrypts to `expected`. A corrupt copy must not prevent a rewrite. */
   async #intact(account: Did, id: BlobId, expected: Uint8Array): Promise<boolean> {
     if ((await sizeOf(this.#path(account, id))) !== sealedSize(expected.length)) return false
     try {
@@ -212,9 +211,9 @@ class FsBlobs implements Blobs {
       } finally {
         await reader.close()
       }
-      // Whoever put it may not have come to this yet.
+      // A concurrent writer may not have synced the directory yet.
       await syncFolder(dirname(this.#path(account, id)))
-      // put now: a sweep leaves it until it is in use
+      // Refresh the mtime so that a sweep does not delete the blob before it is referenced.
       const now = new Date()
       await utimes(this.#path(account, id), now, now)
       return true
@@ -251,7 +250,7 @@ const namesIn = async (folder: string): Promise<string[]> => {
     throw error
   }
 }
-/** Bytes of a file; 0 where it is gone meanwhile. */
+/** File size in bytes, or 0 if the file is missing. */
 const sizeOf = async (path: string): Promise<number> => {
   try {
     return (await stat(path)).size

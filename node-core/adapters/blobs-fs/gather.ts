@@ -1,14 +1,14 @@
-/** Holding the beginning of a stream without losing the rest. */
+/** Buffers the start of a stream while keeping the rest readable. */
 
 export interface Gathered {
-  /** Everything where `whole`, else only the beginning. */
+  /** The entire stream if `whole`, otherwise its prefix. */
   readonly held: Uint8Array
   readonly whole: boolean
-  /** All of the stream, once. */
+  /** Replays the entire stream. Can be consumed once. */
   all(): AsyncIterable<Uint8Array>
 }
 
-/** Reads until the stream ends or more than `limit` bytes have come. A stream that fails here fails the call. */
+/** Reads until the stream ends or exceeds `limit` bytes. Propagates stream errors. */
 export async function gather(source: AsyncIterable<Uint8Array>, limit: number): Promise<Gathered> {
   const pieces = source[Symbol.asyncIterator]()
   const parts: Uint8Array[] = []
@@ -20,7 +20,7 @@ export async function gather(source: AsyncIterable<Uint8Array>, limit: number): 
       whole = true
       break
     }
-    // A source may use its buffer again for the next piece.
+    // The source may reuse its buffer.
     parts.push(next.value.slice())
     size += next.value.length
   }

@@ -1,4 +1,4 @@
-/** Blobs for tests: plain, and gone with the process. */
+/** Unencrypted in-memory blob store for tests. */
 import { createHash } from 'node:crypto'
 import { VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'

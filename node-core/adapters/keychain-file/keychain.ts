@@ -1,8 +1,7 @@
 /**
- * The keychain where the system has none: one file, `keychain.json`, sealed with a passphrase.
- *
- * Invariant: the file is replaced whole or not at all; it is written first by the first `set`, so that opening
- * alone never puts an empty keychain where a lost one was.
+ * Fallback keychain: a passphrase-encrypted `keychain.json`.
+ * Invariant: the file is replaced atomically. It is created by the first `set`, so opening never replaces a lost keychain
+ * with an empty one.
  */
 import type { KeyObject } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
@@ -18,16 +17,16 @@ const LIMIT = 2048
 const schema = z.record(z.string(), z.base64())
 
 export interface FileKeychainOptions {
-  /** The folder of `keychain.json`; made where it is missing. */
+  /** Directory of `keychain.json`. Created if missing. */
   readonly directory: string
-  /** As `crypto/passphrase.ts` makes it of text. Filled with zeros once the key is derived. */
+  /** Encoded by `crypto/passphrase.ts`. Zeroed after key derivation. */
   readonly passphrase: Uint8Array
   readonly random: RandomBytes
-  /** Cost for a file that is new; an existing one names its own. */
+  /** KDF cost for a new file. An existing file stores its own. */
   readonly cost?: KdfCost
 }
 
-/** True where a passphrase file is there: its passphrase has to be asked for, not chosen. */
+/** Whether a keychain file exists, so the user must enter its passphrase instead of choosing one. */
 export const hasFileKeychain = async (directory: string): Promise<boolean> => (await readIfThere(pathIn(directory))) !== undefined
 
 /** Opens the file, or prepares a new one. Errors: `keychain-wrong-passphrase`, `keychain-corrupt`, `keychain-unavailable`. */
@@ -55,10 +54,10 @@ export class FileKeychain implements Keychain {
   readonly name = 'passphrase file'
   readonly #path: string
   readonly #random: RandomBytes
-  /** The file as this keychain last read or wrote it; undefined while there is none. */
+  /** File content as last read or written. Undefined until the file exists. */
   #text: string | undefined
   #state: Unlocked
-  /** Writes follow one another. */
+  /** Serializes writes. */
   #last: Promise<void> = Promise.resolve()
 
   constructor({ path, random, text, ...state }: { path: string; random: RandomBytes; text: string | undefined } & Unlocked) {
@@ -75,7 +74,7 @@ export class FileKeychain implements Keychain {
   }
 
   set(entry: string, secret: Uint8Array): Promise<void> {
-    // A Buffer’s own slice would be the same bytes.
+    // Buffer.slice would not copy.
     const kept = Uint8Array.from(secret)
     return this.#inTurn(async () => {
       if (kept.length > LIMIT) throw new VivimError('too-large', 'A keychain entry holds at most 2 KiB.')
@@ -90,13 +89,13 @@ export class FileKeychain implements Keychain {
     })
   }
 
-  /** The names of what it holds. */
+  /** Lists entry names. */
   async entries(): Promise<string[]> {
     await this.#last
     return [...this.#state.entries.keys()]
   }
 
-  /** Filled with zeros. Error: `keychain-wrong-passphrase` where it does not open the file. */
+  /** Verifies and then zeroes `passphrase`. Error: `keychain-wrong-passphrase`. */
   checkPassphrase(passphrase: Uint8Array): Promise<void> {
     return this.#inTurn(async () => {
       try {
@@ -108,8 +107,8 @@ export class FileKeychain implements Keychain {
   }
 
   /**
-   * Seals the file anew under another passphrase, with a new salt. Both are filled with zeros.
-   * Errors: `keychain-wrong-passphrase` where `current` does not open the file, `bad-request` for an empty one.
+   * Re-encrypts the file with a new passphrase and salt, then zeroes both passphrases.
+   * Errors: `keychain-wrong-passphrase` if `current` is wrong, `bad-request` if `next` is empty.
    */
   changePassphrase(current: Uint8Array, next: Uint8Array, cost?: KdfCost): Promise<void> {
     return this.#inTurn(async () => {
@@ -126,7 +125,7 @@ export class FileKeychain implements Keychain {
   }
 
   async #write(state: Unlocked): Promise<void> {
-    // Another process, the command line perhaps, may have written: overwriting it would lose keys.
+    // Overwriting a change by another process, such as the CLI, would lose keys.
     if ((await readIfThere(this.#path)) !== this.#text)
       throw new VivimError('conflict', 'The key file was changed by another process.')
     const plain = Buffer.from(

@@ -1,28 +1,26 @@
 /**
- * The system's keychain as a node has it whose app keeps it: what the app handed over at the start is held in memory,
- * everything else is asked of the app.
- *
- * Invariants: `set` and `delete` resolve once the app has said that its keychain really did it, and only then is what is
- * held here changed; what was not handed over is asked for, never taken for absent.
+ * Keychain that delegates to the desktop app. Secrets passed at startup are cached in memory.
+ * Invariants: `set` and `delete` update the cache and resolve only after the app confirms. A cache miss always queries the
+ * app.
  */
 import { VivimError } from '../../contract/errors.ts'
 import type { Keychain } from '../../ports/keychain.ts'
 
 const LIMIT = 2048
 
-/** Who has the keychain. Every call throws `VivimError` where the keychain does, or where nobody answers any more. */
+/** The process that owns the keychain. Calls throw `VivimError` if the keychain fails or the process is gone. */
 export interface KeychainHolder extends Omit<Keychain, 'name'> {
-  /** The keychain's name, once it has proved to keep what it is given. Error: `keychain-unavailable`. */
+  /** Verifies that the keychain works and returns its name. Error: `keychain-unavailable`. */
   open(): Promise<string>
 }
 
 export interface HandedKeychainOptions {
   readonly holder: KeychainHolder
-  /** What was handed over. Taken, not copied. */
+  /** Secrets passed at startup. The keychain takes ownership of these buffers. */
   readonly held: ReadonlyMap<string, Uint8Array>
 }
 
-/** Error: `keychain-unavailable`, as the holder says. */
+/** Error: `keychain-unavailable`. */
 export async function openHandedKeychain({ holder, held }: HandedKeychainOptions): Promise<HandedKeychain> {
   return new HandedKeychain(await holder.open(), holder, held)
 }
@@ -31,7 +29,7 @@ export class HandedKeychain implements Keychain {
   readonly name: string
   readonly #holder: KeychainHolder
   readonly #held: Map<string, Uint8Array>
-  /** What changes follows one another, so that what is held is what the keychain has. */
+  /** Serializes operations so that the cache matches the keychain. */
   #last: Promise<unknown> = Promise.resolve()
 
   constructor(name: string, holder: KeychainHolder, held: ReadonlyMap<string, Uint8Array>) {
@@ -66,7 +64,7 @@ export class HandedKeychain implements Keychain {
     })
   }
 
-  /** Fills what is held with zeros; what is asked for from now on comes from the holder. */
+  /** Zeroes and clears the cache. Later reads go to the holder. */
   forget(): void {
     for (const secret of this.#held.values()) secret.fill(0)
     this.#held.clear()

@@ -1,4 +1,4 @@
-/** A keychain for tests: nothing outlives the process. */
+/** In-memory keychain for tests. */
 import { VivimError } from '../../contract/errors.ts'
 import type { Keychain } from '../../ports/keychain.ts'
 

@@ -1,9 +1,7 @@
 /**
- * The keychain of the system: Secret Service (Linux), macOS Keychain, Windows Credential Manager.
- *
- * Invariant: on Linux the store is pinned to the Secret Service, because the library would otherwise fall back to the
- * kernel's keyring, which forgets at the next start; and nothing is taken for absent before the backend has proved
- * that it keeps what it is given.
+ * OS keychain: Secret Service (Linux), macOS Keychain or Windows Credential Manager.
+ * Invariants: Linux always uses the Secret Service, because the library's fallback, the kernel keyring, is lost on reboot.
+ * An entry is reported missing only after the backend passes a write-and-read probe.
  */
 import type { AsyncEntry } from '@napi-rs/keyring'
 import { VivimError } from '../../contract/errors.ts'
@@ -21,16 +19,13 @@ const names: Partial<Record<NodeJS.Platform, string>> = {
 
 export interface OsKeychainOptions {
   readonly random: RandomBytes
-  /** What the entries are filed under. */
+  /** Service name for the entries. */
   readonly service?: string
-  /** How long an answer may take, in milliseconds: a person may have to unlock it first. */
+  /** Per-call timeout. Allow time for the user to unlock the keychain. */
   readonly timeoutMs?: number
 }
 
-/**
- * The system's keychain, proved to keep what it is given. Error: `keychain-unavailable` where there is none, where it
- * is locked, or where it does not answer in time.
- */
+/** Opens and probes the OS keychain. Error: `keychain-unavailable` if it is missing, locked or times out. */
 export async function openOsKeychain({
   random,
   service = 'vivim-node',
@@ -41,7 +36,7 @@ export async function openOsKeychain({
   return keychain
 }
 
-/** The library with its machine code. Where that is missing or does not fit there is no keychain, and all else goes on. */
+/** Loads the native module lazily, so a missing or incompatible binary disables only the keychain. */
 async function loadedEntry(): Promise<typeof AsyncEntry> {
   try {
     return (await import('@napi-rs/keyring')).AsyncEntry
@@ -74,7 +69,7 @@ class OsKeychain implements Keychain {
 
   async set(entry: string, secret: Uint8Array): Promise<void> {
     if (secret.length > LIMIT) throw new VivimError('too-large', 'A keychain entry holds at most 2 KiB.')
-    // Bytes, not base64: Windows holds 2,560 bytes in all.
+    // Raw bytes, not base64: Windows limits an entry to 2,560 bytes.
     const kept = Uint8Array.from(secret)
     await this.#ask(entry, (backend, signal) => backend.setSecret(kept, signal))
   }
@@ -83,7 +78,7 @@ class OsKeychain implements Keychain {
     await this.#ask(entry, (backend, signal) => backend.deleteCredential(signal))
   }
 
-  /** Writes, reads and deletes an entry of its own. */
+  /** Writes, reads and deletes a temporary entry. */
   async probe(): Promise<void> {
     const entry = `probe:${Buffer.from(this.#random(8)).toString('hex')}`
     const secret = this.#random(32)
@@ -104,7 +99,7 @@ class OsKeychain implements Keychain {
     const signal = AbortSignal.timeout(this.#timeoutMs)
     const { promise: late, reject } = Promise.withResolvers<never>()
     late.catch(() => undefined)
-    // The library's own abort only reaches calls that have not begun.
+    // The library can only abort calls that have not started.
     signal.addEventListener('abort', () => reject(signal.reason), { once: true })
     try {
       return await Promise.race([question(new this.#Entry(this.#service, entry, options), signal), late])

@@ -1,11 +1,11 @@
 /**
- * Whether the D-Bus session bus answers. The keyring library connects while it blocks the thread, for ever where a
- * socket is there and nobody listens to it; so the greeting is tried here first, bounded.
+ * Probes the D-Bus session bus with a timeout. The keyring library connects synchronously and hangs forever on an
+ * unresponsive socket.
  */
 import { connect } from 'node:net'
 import { VivimError } from '../../contract/errors.ts'
 
-/** Resolves when the bus at an address list (`DBUS_SESSION_BUS_ADDRESS`) accepts this user. Error: `keychain-unavailable`. */
+/** Resolves if the bus at `addresses` (`DBUS_SESSION_BUS_ADDRESS`) authenticates this user. Error: `keychain-unavailable`. */
 export async function greetSessionBus(addresses: string | undefined, timeoutMs: number): Promise<void> {
   const path = socketOf(addresses)
   if (path === undefined)
@@ -17,7 +17,7 @@ export async function greetSessionBus(addresses: string | undefined, timeoutMs: 
   }
 }
 
-/** The first Unix socket of the list: a path, or a name in the abstract namespace as Node writes it. */
+/** The first Unix socket in the list. Abstract names get Node's NUL prefix. */
 export function socketOf(addresses: string | undefined): string | undefined {
   for (const address of addresses?.split(';') ?? []) {
     const found = /^unix:(?:.*,)?(path|abstract)=([^,]+)/.exec(address)
@@ -26,7 +26,7 @@ export function socketOf(addresses: string | undefined): string | undefined {
   return undefined
 }
 
-/** SASL EXTERNAL, as every bus speaks it: a zero byte, the user's number in hex, `OK`. */
+/** SASL EXTERNAL handshake: send NUL and the hex-encoded uid, then expect `OK`. */
 function greet(path: string, timeoutMs: number): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   const socket = connect({ path })

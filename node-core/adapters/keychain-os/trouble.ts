@@ -1,20 +1,20 @@
-/** What is the matter where the system's keychain cannot be used, as far as its library says. */
+/** Classifies OS keychain errors by their message. */
 
 import { VivimError } from '../../contract/errors.ts'
 
-/** `none`: there is none. `locked`: nobody unlocked it. `silent`: it does not answer, or says nothing that is known. */
+/** `none`: no keychain is installed. `locked`: it was not unlocked. `silent`: a timeout or unrecognized error. */
 export type Trouble = 'none' | 'locked' | 'silent'
 
 const signs: readonly (readonly [RegExp, Trouble])[] = [
   [/missing for this processor|no session bus|not provided by any|ServiceUnknown|NameHasNoOwner/, 'none'],
-  // GNOME and KDE; macOS where nobody may be asked, or said no.
+  // GNOME and KDE messages, then macOS messages for a disallowed or cancelled prompt.
   [/dismissed|is locked|interaction is not allowed|user canceled|user name or passphrase/i, 'locked'],
 ]
 
-/** @param error as the keychain threw it, with its causes */
+/** @param error the keychain error, including its cause chain */
 export function troubleOf(error: unknown): Trouble {
   for (let at: unknown = error; at instanceof Error; at = at.cause) {
-    // The catalogue's own words name every trouble at once.
+    // Match only the detail, because the generic title mentions every kind of failure.
     const message = at instanceof VivimError ? (at.detail ?? '') : at.message
     const found = signs.find(([sign]) => sign.test(message))
     if (found) return found[1]

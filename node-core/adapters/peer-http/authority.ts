@@ -1,22 +1,22 @@
-/** Who vouches for another node's certificate: a node in a local network has an authority of its own, which nobody knows. */
+/** Discovers a peer's certificate authority. LAN nodes use their own CA, which is not in the system trust store. */
 import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { connect, type DetailedPeerCertificate } from 'node:tls'
 import { VivimError } from '../../contract/errors.ts'
 import type { PeerAuthority } from '../../ports/peer-transport.ts'
 
-/** Milliseconds for the handshake. */
+/** TLS handshake timeout, in milliseconds. */
 const TIME = 15_000
-/** Certificates in a chain, at most. */
+/** Maximum certificate chain length. */
 const LONGEST = 10
 
 export const pemOf = (certificate: Uint8Array): string => new X509Certificate(certificate).toString()
 
-/** What OpenSSL and Node say where a chain ends at nobody who is trusted, or the name is another. */
+/** OpenSSL and Node error codes for an untrusted chain or a host name mismatch. */
 const ofCertificates =
   /^(UNABLE_TO_|DEPTH_ZERO_SELF_SIGNED_CERT|SELF_SIGNED_CERT_IN_CHAIN|CERT_|ERR_TLS_CERT_ALTNAME_INVALID|INVALID_CA|HOSTNAME_MISMATCH|PERMITTED_VIOLATION|EXCLUDED_VIOLATION)/
 
-/** What a connection that failed means for who asked. */
+/** Maps a connection failure to a `VivimError`. */
 export function unreached(cause: unknown, signal: AbortSignal): VivimError {
   if (signal.aborted) return new VivimError('cancelled', 'The other node cannot be reached.', { cause })
   const code = cause instanceof Error && 'code' in cause && typeof cause.code === 'string' ? cause.code : ''
@@ -33,7 +33,7 @@ function wordsOf(code: string): string {
   return 'Another authority vouches for it than the one that is trusted.'
 }
 
-/** As {@link Peers.authorityAt} says. */
+/** Implements {@link Peers.authorityAt}. */
 export async function authorityAt(origin: string, signal: AbortSignal): Promise<PeerAuthority | undefined> {
   const url = new URL(origin)
   if (url.protocol !== 'https:') return undefined
@@ -44,7 +44,7 @@ export async function authorityAt(origin: string, signal: AbortSignal): Promise<
       socket.destroy()
       reject(cause instanceof VivimError ? cause : unreached(cause, signal))
     }
-    // nothing is sent over it, and nothing of what it says is used but for whom to ask the person about
+    // Verification is off because no data is sent. The certificate is only shown to the user for approval.
     const socket = connect({
       ...{ host, port: Number(url.port || 443), rejectUnauthorized: false, signal: time },
       ...(isIP(host) ? {} : { servername: host }),
@@ -71,7 +71,7 @@ export async function authorityAt(origin: string, signal: AbortSignal): Promise<
   })
 }
 
-/** The last certificate of a chain, if it vouches for itself. */
+/** The chain's self-signed root, if present. */
 function rootOf(shown: DetailedPeerCertificate): X509Certificate | undefined {
   let at: DetailedPeerCertificate | undefined = shown
   for (let n = 0; n < LONGEST && at?.raw; n++) {

@@ -1,23 +1,26 @@
-/** A live connection with another node, as its caller. */
+/** WebSocket client for a live connection to another node. */
 import WebSocket from 'ws'
 import { VivimError } from '../../contract/errors.ts'
 import type { PeerLink } from '../../ports/peer-transport.ts'
 import { unreached } from './authority.ts'
 
-/** As the other node has them (PROTOCOL.md, Live). */
+/** These must match the server (PROTOCOL.md, Live). */
 const PATH = '/ws'
 const PROTOCOL = 'vivim.v1.cbor'
 const MOST = 4 * 1024 * 1024
-/** Milliseconds without a sign of life, of which the node gives one every half minute. */
+/** Idle timeout, in milliseconds. The server pings every 30 seconds. */
 const SILENCE = 75_000
-/** Milliseconds for opening. */
+/** Handshake timeout, in milliseconds. */
 const OPENING = 20_000
-/** Messages that are read ahead of who asks for them. */
+/** Messages to buffer before pausing the socket. */
 const AHEAD = 4
-/** Bytes that may wait to be read by the other node: two of the largest messages. */
+/** Send buffer limit: two maximum-size messages. */
 const MOST_UNSENT = 2 * MOST
 
-/** Resolves when it is open; `ca`: PEM of the one authority that may vouch for it. Errors: `unavailable`, `unauthenticated`, `certificate-unknown`. */
+/**
+ * Resolves once connected. `ca` is the only trusted authority, as PEM.
+ * Errors: `unavailable`, `unauthenticated`, `certificate-unknown`.
+ */
 export function openLink(origin: string, token: string, signal: AbortSignal, ca: string | undefined): Promise<PeerLink> {
   const url = new URL(PATH, origin)
   url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:'
@@ -61,7 +64,7 @@ export function openLink(origin: string, token: string, signal: AbortSignal, ca:
       socket.terminate()
       reject(unreached(cause, signal))
     }
-    // later errors end it, and that is all that they do
+    // After the socket opens, errors only close it.
     socket.on('error', failed)
     socket.once('unexpected-response', (_request, { statusCode }) => {
       socket.terminate()

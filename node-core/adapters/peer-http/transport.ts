@@ -1,4 +1,4 @@
-/** Another node over HTTP. */
+/** HTTP client for other nodes. */
 import { Agent as PlainAgent, request as plainRequest } from 'node:http'
 import { Agent, request as secureRequest } from 'node:https'
 import { VivimError } from '../../contract/errors.ts'
@@ -6,9 +6,9 @@ import type { LiveDoor, PeerAddress, Peers } from '../../ports/peer-transport.ts
 import { authorityAt, pemOf, unreached } from './authority.ts'
 import { openLink } from './link.ts'
 
-/** Bytes of an answer, at most: the largest event fits. */
+/** Maximum response size in bytes, enough for the largest event. */
 const MOST = 272 * 1024 * 1024
-/** Milliseconds that a connection is kept for the next question: less than the node keeps it. */
+/** Keep-alive timeout in milliseconds, shorter than the server's. */
 const KEPT = 15_000
 
 interface Answer {
@@ -20,12 +20,12 @@ interface Question {
   headers: Record<string, string>
   body?: string | Uint8Array
 }
-/** Asks once: whatever the node answers is the answer, a redirect too. */
+/** Sends one request, without retrying or following redirects. */
 type Ask = (path: string, question: Question, signal: AbortSignal) => Promise<Answer>
 
 export const httpPeers: Peers = { at: (url, authority) => httpPeer(url, authority), authorityAt }
 
-/** `origin`: `http://host:port`; `authority`: a root certificate, DER, that alone may vouch for it. */
+/** `origin` is `http://host:port`. `authority` is the only trusted root certificate, as DER. */
 export function httpPeer(origin: string, authority?: Uint8Array): PeerAddress {
   const ask = asks(origin, authority)
   return {
@@ -35,7 +35,7 @@ export function httpPeer(origin: string, authority?: Uint8Array): PeerAddress {
   }
 }
 
-/** `token` gives the session's present access token; asked with one that was refused, another, where it can. */
+/** `token` returns the current access token. Given a rejected token, it tries to refresh it. */
 export const httpPeerDoor = (origin: string, token: (refused?: string) => Promise<string>): LiveDoor =>
   doorOf(origin, undefined, asks(origin, undefined), token)
 

@@ -1,6 +1,6 @@
 /**
- * The store in memory, for tests and trials: real SQL in the calling thread, no files, no lock, gone when closed.
- * There is one connection, so what is read outside of a transaction waits for the transactions asked for before.
+ * In-memory SQLite storage for tests, without files or locks. It has one connection, so reads outside a transaction wait for
+ * queued transactions.
  */
 import { VivimError } from '../../contract/errors.ts'
 import type { Migration, Storage, StorageFacts, Transaction, Value } from '../../ports/storage.ts'
@@ -50,7 +50,7 @@ export class MemoryStorage implements Storage {
   async *iterate<Row>(sql: string, parameters?: readonly Value[]): AsyncGenerator<Row, void, undefined> {
     const rows = this.#reading(sql).iterate<Row>(sql, parameters)
     try {
-      // The first row fixes the moment; what is written later makes the connection read the rest into memory first.
+      // The first row fixes the snapshot: a later write buffers the remaining rows before it runs.
       let next = await this.#queue.run(() => rows.next())
       while (!next.done) {
         yield next.value
@@ -96,7 +96,7 @@ export class MemoryStorage implements Storage {
     return Number(this.#connection.pragma('page_count')) * Number(this.#connection.pragma('page_size'))
   }
 
-  /** The connection, for a statement that only reads: outside of a transaction nothing else is allowed. */
+  /** Returns the connection after checking that `sql` is read-only, as required outside a transaction. */
   #reading(sql: string): Connection {
     if (!this.#connection.onlyReads(sql))
       throw new VivimError('internal', 'A statement that writes was run outside of a transaction.')

@@ -1,6 +1,6 @@
 /**
- * One connection to one SQLite database: statements prepared once, values as the port defines them, errors as the
- * catalogue names them. Synchronous: it belongs to the thread that opened it.
+ * Synchronous SQLite connection with a statement cache, integer conversion and error mapping. Usable only on the thread that
+ * opened it.
  */
 import type Database from 'better-sqlite3'
 import type { VivimError } from '../../contract/errors.ts'
@@ -14,32 +14,32 @@ const generation = 250
 
 interface Prepared {
   readonly statement: Database.Statement<unknown[], unknown>
-  /** Whether integers come as bigint, because some of this statement's do not fit a number. */
+  /** Whether integers are read as bigint because they may exceed the safe range. */
   exact: boolean
 }
 
 export class Connection {
   readonly #db: Database.Database
   readonly #directory: string | undefined
-  /** By SQL text. What is used moves to the younger generation; when that is full, the older one is forgotten. */
+  /** Two-generation cache keyed by SQL. Hits move to the younger one; when it fills, the older is dropped. */
   #younger = new Map<string, Prepared>()
   #older = new Map<string, Prepared>()
   readonly #cursors = new Set<Cursor>()
-  /** Set by every error: asking the engine whether it undid the transaction costs too much to do before each statement. */
+  /** Set after any error. Checking for an automatic rollback before every statement would be too slow. */
   #doubtful = false
 
-  /** @param directory where the store lies, for telling a full disk; absent in memory */
+  /** @param directory the database directory, used to detect a full disk; omitted for in-memory databases */
   constructor(db: Database.Database, directory?: string) {
     this.#db = db
     this.#directory = directory
   }
 
-  /** Whether a transaction is open; the engine undoes one by itself when the disk is full. */
+  /** Whether a transaction is open. SQLite rolls back automatically when the disk is full. */
   get inTransaction(): boolean {
     return this.#db.inTransaction
   }
 
-  /** As {@link inTransaction}, for one that was open when this last answered true or `BEGIN` ran. */
+  /** A cheaper {@link inTransaction}, valid only after `BEGIN`. It queries SQLite only after an error. */
   get stillInTransaction(): boolean {
     if (this.#doubtful) this.#doubtful = !this.#db.inTransaction
     return !this.#doubtful
@@ -78,7 +78,7 @@ export class Connection {
     }
   }
 
-  /** Rows one by one, as of the first. A statement that writes reads the rest of them into memory first. */
+  /** Streams rows from a snapshot taken at the first row. A later write buffers the remaining rows first. */
   async *iterate<R>(sql: string, parameters: readonly Value[] = []): AsyncGenerator<R, void, undefined> {
     const cursor = this.#try(() => {
       // Not from the cache: a statement cannot run twice at once, and a cursor may stay open for long.
@@ -99,7 +99,7 @@ export class Connection {
     }
   }
 
-  /** Runs statements that take no parameters, to their end and without a result: schemas, and pragmas that work in steps. */
+  /** Runs parameterless SQL to completion, such as schema changes and multi-step pragmas. */
   exec(sql: string): void {
     this.#try(() => {
       this.settle()
@@ -117,12 +117,12 @@ export class Connection {
     return this.#try(() => this.#db.pragma(source, { simple: true }))
   }
 
-  /** Reads the rest of every open cursor into memory: the engine's binding writes only when none is open. */
+  /** Buffers all open cursors, because better-sqlite3 cannot write while one is open. */
   settle(): void {
     for (const cursor of this.#cursors) cursor.drain()
   }
 
-  /** Copies the database page by page into the file at `path`, `pages` at a time, giving way between. */
+  /** Copies the database to `path`, yielding after every `pages` pages. */
   async backup(path: string, pages: number): Promise<void> {
     try {
       await this.#db.backup(path, { progress: () => pages })
@@ -146,7 +146,7 @@ export class Connection {
 
   #rejuvenate(sql: string): Prepared {
     const prepared = this.#older.get(sql) ?? { statement: this.#db.prepare(sql), exact: false }
-    // What changes rows cannot be run again to get its integers exactly.
+    // A write cannot be rerun to get exact integers, so use bigint from the start.
     if (prepared.statement.reader && !prepared.statement.readonly) exactly(prepared)
     if (this.#younger.size >= generation) {
       this.#older = this.#younger

@@ -1,4 +1,4 @@
-/** Files that hold a copy of a whole store: named only when they are complete, checked and durable. */
+/** Database copies. A copy gets its final name only when it is complete, verified and durable. */
 import { open, readdir, rename, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { VivimError } from '../../contract/errors.ts'
@@ -7,15 +7,15 @@ import { makePrivateDirectory, sizeOf, storeFiles, syncDirectory } from './files
 import { ensureFree } from './free-disk.ts'
 import { copyPages } from './job.ts'
 
-/** How many copies from before migrations are kept. */
+/** Number of pre-migration backups to keep. */
 const keptCopies = 2
 
 const copyName = /^store-before-v(\d+)\.db$/
 
 /**
- * Makes the new file `path` by `fill`, which is given an empty file beside it.
- * @param bytes how large it will be, about
- * Errors: `bad-request` where there is such a file, `storage-full`, and those of `fill`.
+ * Creates `path` by calling `fill` on an empty temporary file next to it.
+ * Errors: `bad-request` if `path` exists, `storage-full`, errors from `fill`.
+ * @param bytes estimated size
  */
 export async function makeCopy(path: string, bytes: number, fill: (unfinished: string) => Promise<void>): Promise<void> {
   const directory = dirname(path)
@@ -41,12 +41,12 @@ export async function copyStore(store: string, path: string, signal?: AbortSigna
   await makeCopy(path, bytes, (unfinished) => copyPages(store, unfinished, signal))
 }
 
-/** Copies the store aside before the step to `version` changes it, and drops all but the newest such copies. */
+/** Backs up the database before migrating to `version`, and prunes old backups. */
 export async function copyBeforeMigration(directory: string, version: number): Promise<void> {
   const { backups, store } = storeFiles(directory)
   await makePrivateDirectory(backups)
   const named = (v: number) => join(backups, `store-before-v${v}.db`)
-  // One of this name is from an earlier attempt at the same step: the store still has what it holds.
+  // An existing backup is from a failed attempt at this migration, so the database still has its data.
   await removeStore(named(version))
   await copyStore(store, named(version))
   const versions = (await readdir(backups)).flatMap((name) => copyName.exec(name)?.[1] ?? []).map(Number)

@@ -1,4 +1,4 @@
-/** A result read row by row that can be cut loose from its connection at any time without losing a row. */
+/** Row cursor that can detach from its connection by buffering the remaining rows. */
 import { VivimError } from '../../contract/errors.ts'
 import type { Row } from './values.ts'
 
@@ -12,7 +12,7 @@ export class Cursor {
     this.#native = native
   }
 
-  /** The next row, or undefined at the end. Error: `unavailable` when the connection was closed under it. */
+  /** The next row, or undefined at the end. Error: `unavailable` if the connection was closed. */
   next(): Row | undefined {
     if (this.#abandoned) throw new VivimError('unavailable')
     if (!this.#native) return this.#rest[this.#next++]
@@ -22,7 +22,7 @@ export class Cursor {
     return undefined
   }
 
-  /** Reads what is left into memory and gives the connection free. */
+  /** Buffers the remaining rows and releases the connection. */
   drain(): void {
     if (!this.#native) return
     this.#rest = [...this.#native]
@@ -35,7 +35,7 @@ export class Cursor {
     this.#rest = []
   }
 
-  /** Closes it because its connection closes; whoever still reads gets an error, not an early end. */
+  /** Called when the connection closes. Readers get an error instead of a truncated result. */
   abandon(): void {
     this.close()
     this.#abandoned = true

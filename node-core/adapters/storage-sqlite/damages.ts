@@ -1,11 +1,11 @@
-/** What the engine finds wrong with a store. */
+/** SQLite integrity checks. */
 import type { Connection } from './connection.ts'
 import { toStorageError } from './errors.ts'
 
 /**
- * Damages as sentences; none means sound. `quick` reads every page once: its structure and that none is lost or used
- * twice. `full` compares every index with its table, one table after the other, so that no snapshot is held for long.
- * Invariant: the sentences name tables, rows and pages, never what is in them.
+ * Returns the problems found, or none if healthy. `quick` checks page structure and allocation. `full` checks indexes one
+ * table at a time, to keep snapshots short.
+ * Invariant: messages identify tables, rows and pages but never include content.
  */
 export function damagesOf(connection: Connection, stage: 'quick' | 'full'): string[] {
   try {
@@ -15,7 +15,7 @@ export function damagesOf(connection: Connection, stage: 'quick' | 'full'): stri
       found(connection, 'SELECT integrity_check AS damage FROM pragma_integrity_check(?)', [name]),
     )
   } catch (error) {
-    // Damage can be such that the engine cannot even go on reading.
+    // Severe corruption can abort the check itself.
     const failure = toStorageError(error)
     if (failure.code === 'storage-corrupt') return ['The store cannot be read to its end.']
     throw failure

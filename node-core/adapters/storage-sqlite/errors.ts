@@ -1,18 +1,17 @@
-/** What SQLite and the file system say, in the catalogue's terms. */
+/** Maps SQLite and file system errors to `VivimError` codes. */
 import { statfsSync } from 'node:fs'
 import Database from 'better-sqlite3'
 import { type ErrorCode, VivimError } from '../../contract/errors.ts'
 
-/** Below this many free bytes an input/output error is taken for a full disk. */
+/** With fewer free bytes than this, an I/O error is treated as a full disk. */
 const nothingLeft = 1 << 20
 
-/** Damage seen while reading, as against a disk that does not take what is written. */
+/** Codes that indicate corruption, as opposed to a failed write. */
 const damage = /^SQLITE_(CORRUPT|NOTADB|IOERR_(CORRUPTFS|DATA|SHORT_READ))/
 
 /**
- * The catalogue's error for anything that a statement or a file operation threw; `VivimError` passes unchanged.
- * Constraint violations and wrong SQL are `internal`: statements are written so that neither happens.
- * @param directory where the store lies, to tell a full disk from a broken one
+ * Converts any error to a `VivimError`. Constraint violations and invalid SQL are bugs, so they map to `internal`.
+ * @param directory the database directory, used to distinguish a full disk from an I/O failure
  */
 export function toStorageError(error: unknown, directory?: string): VivimError {
   if (error instanceof VivimError) return error
@@ -25,7 +24,7 @@ function kindOf(code: string, directory: string | undefined): ErrorCode {
   if (code.startsWith('SQLITE_BUSY') || code.startsWith('SQLITE_LOCKED')) return 'storage-busy'
   if (damage.test(code)) return 'storage-corrupt'
   if (code.startsWith('SQLITE_CANTOPEN')) return 'unavailable'
-  // The engine does not pass the system's error number on: syncing or growing a file fails so on a full disk.
+  // SQLite hides errno, so a sync or file extension on a full disk surfaces as IOERR.
   if (code.startsWith('SQLITE_IOERR') && isFull(directory)) return 'storage-full'
   return 'internal'
 }

@@ -1,16 +1,16 @@
-/** What is wrong with a store that does not open, as far as its file tells. */
+/** Diagnoses a database file that fails to open. */
 import { open } from 'node:fs/promises'
 import { isVivimError } from '../../contract/errors.ts'
 import { damagesOf } from './damages.ts'
 import { sizeOf, storeFiles } from './files.ts'
 import { applicationId, openReadOnly } from './open.ts'
 
-/** Where the header of a SQLite file keeps what is looked at (file format, 1.3); numbers are big endian. */
+/** SQLite header offsets (file format, section 1.3). Values are big-endian. */
 const header = { length: 100, pageSize: 16, pages: 28, mark: 68 } as const
 const magic = Buffer.from('SQLite format 3\0')
 const shownDamages = 5
 
-/** The store's file and sentences that go on from its name; none where it can be read to its end. */
+/** Returns the file path and its problems, each phrased to follow the file name. */
 export async function examineStore(directory: string): Promise<{ file: string; damages: string[] }> {
   const file = storeFiles(directory).store
   const size = await sizeOf(file)
@@ -30,7 +30,7 @@ export async function examineStore(directory: string): Promise<{ file: string; d
   if (head.readUInt32BE(header.mark) !== applicationId) return { file, damages: ['is another program’s database.'] }
   const whole =
     (head.readUInt16BE(header.pageSize) === 1 ? 65_536 : head.readUInt16BE(header.pageSize)) * head.readUInt32BE(header.pages)
-  // what a crash left in the write-ahead log may still make it whole
+  // A write-ahead log left by a crash may hold the missing pages.
   const unfinished = ((await sizeOf(`${file}-wal`)) ?? 0) > 0
   if (size < whole && !unfinished) return { file, damages: [cutOff(size, whole)] }
   return { file, damages: pageDamages(file, directory) }

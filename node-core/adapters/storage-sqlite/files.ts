@@ -1,8 +1,8 @@
-/** The files of a store, and how they are made so that only their owner reads them and a power cut loses none. */
+/** Database file paths, and helpers to create them privately and durably. */
 import { chmod, mkdir, open, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 
-/** Where everything of the store in `directory` lies. `store` is followed by `-wal` and `-shm` while it is in use. */
+/** Paths within `directory`. An open `store` also has `-wal` and `-shm` files. */
 export const storeFiles = (directory: string) => ({
   store: join(directory, 'store.db'),
   lock: join(directory, 'lock.db'),
@@ -10,16 +10,13 @@ export const storeFiles = (directory: string) => ({
   backups: join(directory, 'backups'),
 })
 
-/** Makes `directory` if need be; only its owner enters. */
+/** Ensures that `directory` exists with mode 0700. */
 export async function makePrivateDirectory(directory: string): Promise<void> {
   const made = await mkdir(directory, { recursive: true, mode: 0o700 })
   if (made === undefined) await chmod(directory, 0o700)
 }
 
-/**
- * Makes the file if need be, readable for its owner alone; SQLite gives its side files the same mode.
- * Answers whether it was there.
- */
+/** Ensures that the file exists with mode 0600, which SQLite copies to its side files. Returns whether it already existed. */
 export async function makePrivateFile(path: string): Promise<boolean> {
   const existed = (await sizeOf(path)) !== undefined
   const file = await open(path, 'a', 0o600)
@@ -31,7 +28,7 @@ export async function makePrivateFile(path: string): Promise<boolean> {
   return existed
 }
 
-/** Bytes of a file, or undefined where there is none. */
+/** File size in bytes, or undefined if the file is missing. */
 export async function sizeOf(path: string): Promise<number | undefined> {
   try {
     return (await stat(path)).size
@@ -41,7 +38,7 @@ export async function sizeOf(path: string): Promise<number | undefined> {
   }
 }
 
-/** Makes the names in `directory` durable: a new, renamed or removed file is only then so after a power cut. */
+/** Fsyncs `directory` so that created, renamed and removed entries survive a power loss. */
 export async function syncDirectory(directory: string): Promise<void> {
   if (process.platform === 'win32') return // directories cannot be opened there; NTFS journals names
   const handle = await open(directory, 'r')

@@ -1,4 +1,4 @@
-/** Room on the disk, looked at before big work, so that it fails early and leaves the disk usable. */
+/** Free-space checks, so that large operations fail early instead of filling the disk. */
 import { statfs } from 'node:fs/promises'
 import { VivimError } from '../../contract/errors.ts'
 
@@ -8,7 +8,7 @@ export async function freeBytes(directory: string): Promise<number> {
   return bavail * bsize
 }
 
-/** Throws `storage-full`, naming both figures, unless `bytes` are free on the disk that holds `directory`. */
+/** Throws `storage-full` unless `bytes` are free on the disk that holds `directory`. */
 export async function ensureFree(directory: string, bytes: number): Promise<void> {
   const free = await freeBytes(directory)
   if (free >= bytes) return

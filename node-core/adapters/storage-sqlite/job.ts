@@ -1,24 +1,24 @@
-/** Long work on a whole store, in a thread and on a connection of its own, so that it holds nobody up. */
+/** Runs database checks and copies in a worker thread with its own connection. */
 import { Worker } from 'node:worker_threads'
 import { type ErrorCode, VivimError } from '../../contract/errors.ts'
 import { toStorageError } from './errors.ts'
 
-/** What one stage of a check found: `quick` comes first, `full` ends the check. */
+/** Result of one check stage. `quick` runs first, then `full`. */
 export interface CheckStage {
   readonly stage: 'quick' | 'full'
-  /** Sentences; none means sound. */
+  /** Problems found. Empty if healthy. */
   readonly damages: readonly string[]
 }
 
 export type Job =
   | { readonly kind: 'check'; readonly store: string }
-  /** `to` is an empty file; the copy is as of the moment the job begins. */
+  /** `to` must be an empty file. The copy is a snapshot from the start of the job. */
   | { readonly kind: 'copy'; readonly store: string; readonly to: string }
 
-/** Where the thread's code is: beside this file as source, or beside the bundle that this file went into. */
+/** The worker entry point, next to this source file or its bundle. */
 const thread = new URL(import.meta.url.endsWith('.ts') ? './storage-thread.ts' : './storage-thread.js', import.meta.url)
 
-/** What the thread posts. */
+/** Messages from the worker. */
 export type JobMessage =
   | { readonly found: CheckStage }
   | { readonly failed: { readonly code: ErrorCode; readonly detail: string | undefined } }
@@ -31,13 +31,13 @@ export const checkStore = (store: string, onStage: (found: CheckStage) => void, 
   runJob({ kind: 'check', store }, onStage, signal)
 
 /**
- * Copies the store file into the empty file `to`, and checks the copy.
- * Errors: `cancelled`, `storage-full`, `storage-corrupt` where the copy is not sound.
+ * Copies the database into the empty file `to` and verifies the copy.
+ * Errors: `cancelled`, `storage-full`, `storage-corrupt` if verification fails.
  */
 export const copyPages = (store: string, to: string, signal?: AbortSignal): Promise<void> =>
   runJob({ kind: 'copy', store, to }, () => {}, signal)
 
-/** Settles when the thread is gone and with it its connection. */
+/** Settles after the worker has exited and closed its connection. */
 async function runJob(job: Job, onStage: (found: CheckStage) => void, signal?: AbortSignal): Promise<void> {
   if (signal?.aborted) throw new VivimError('cancelled')
   const worker = new Worker(thread, { workerData: job, execArgv: [], env: {} })

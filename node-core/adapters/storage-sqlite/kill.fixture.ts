@@ -1,6 +1,6 @@
 /**
- * A process to be killed: opens the store in its first argument, says `open`, then writes transactions of one to
- * three rows for ever and says the number of each once it is durable.
+ * Child process for crash tests. Opens the store in its first argument, prints `open`, then commits transactions of one to
+ * three rows forever, printing each number once durable.
  */
 import { writeSync } from 'node:fs'
 import { rowMigrations } from './rows.fixture.ts'

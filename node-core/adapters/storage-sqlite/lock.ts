@@ -1,10 +1,8 @@
 /**
- * One process per data directory. The lock is the kernel's, on `lock.db`, held by SQLite for as long as the
- * process lives: nothing is left to clean up after a kill. Beside it, the file `running` holds the process's
- * number, for the message to a second one, and outlives an unclean end, which the next start sees.
- *
- * Invariant: nobody else in this process opens `lock.db` or `store.db` as a plain file: on POSIX, closing any
- * descriptor of a file drops every lock that the process holds on it.
+ * Limits a data directory to one process. SQLite holds an OS lock on `lock.db`, released automatically on exit. The
+ * `running` file holds the PID for error messages; finding it at startup means an unclean shutdown.
+ * Invariant: nothing else in this process opens `lock.db` or `store.db` directly. On POSIX, closing any descriptor of a file
+ * drops all of the process's locks on it.
  */
 import { open, readFile, rm } from 'node:fs/promises'
 import Database from 'better-sqlite3'
@@ -15,11 +13,11 @@ import { isMissing, makePrivateFile, storeFiles, syncDirectory } from './files.t
 export interface DirectoryLock {
   /** Whether the last holder ended without a clean release. */
   readonly unclean: boolean
-  /** Lets others in; `clean` says that the store was closed properly. */
+  /** Releases the lock. `clean` records that the database closed properly. */
   release(clean: boolean): Promise<void>
 }
 
-/** Takes the lock of `directory`. Errors: `store-locked` with the holder's process number, where known. */
+/** Locks `directory`. Error: `store-locked`, with the holder's PID if known. */
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const files = storeFiles(directory)
   await makePrivateFile(files.lock)
@@ -46,7 +44,7 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   }
 }
 
-/** The connection that holds the lock, or undefined where another one does. */
+/** Returns the connection holding the lock, or undefined if it is already taken. */
 function takeLock(path: string): Database.Database | undefined {
   const db = new Database(path, { timeout: 0 })
   try {
@@ -74,7 +72,7 @@ async function readIfThere(path: string): Promise<string | undefined> {
   }
 }
 
-/** Durable before the store is touched, so that no power cut leaves an unclean store that looks clean. */
+/** Synced before the database is touched, so that a power loss is always detected as unclean. */
 async function writeRunning(path: string, directory: string): Promise<void> {
   const file = await open(path, 'w', 0o600)
   try {

@@ -1,10 +1,10 @@
-/** Bringing a store's schema to the version that the program wants, step by step. */
+/** Schema migrations. */
 import { VivimError } from '../../contract/errors.ts'
 import type { Migration } from '../../ports/storage.ts'
 import type { Connection } from './connection.ts'
 import { runTransaction } from './transaction.ts'
 
-/** The version that `migrations` lead to. Error: `internal` where there are none, or their numbers have gaps. */
+/** The final schema version. Error: `internal` if `migrations` is empty or not consecutive. */
 export function newestVersion(migrations: readonly Migration[]): number {
   const first = firstVersion(migrations)
   migrations.forEach(({ version, name }, index) => {
@@ -14,7 +14,7 @@ export function newestVersion(migrations: readonly Migration[]): number {
   return first + migrations.length - 1
 }
 
-/** The version of the step that begins a store: stores of before are not read. */
+/** The baseline version. Older databases are unsupported. */
 function firstVersion([first]: readonly Migration[]): number {
   if (!first || first.version < 1) throw new VivimError('internal', 'No migration begins a store.')
   return first.version
@@ -24,10 +24,10 @@ function firstVersion([first]: readonly Migration[]): number {
 export const schemaVersion = (connection: Connection): number => Number(connection.pragma('user_version'))
 
 /**
- * Runs the steps that the store has not seen, each in a transaction of its own with its new version, so that a
- * kill between two leaves a store of the version in between.
- * @param beforeChange called once with the first pending version, before anything changes
- * Errors: `store-too-new`, `store-too-old`; `internal` for a step that fails, leaves a table that is not STRICT or breaks a reference.
+ * Runs pending migrations. Each commits together with its version, so a crash leaves a consistent schema.
+ * Errors: `store-too-new`, `store-too-old`; `internal` if a migration fails, leaves a non-STRICT table or violates a foreign
+ * key.
+ * @param beforeChange called once with the first pending version, before any change
  */
 export async function migrate(
   connection: Connection,
@@ -47,7 +47,7 @@ export async function migrate(
   const [next] = pending
   if (!next) return
   await beforeChange(next.version)
-  // A step may rebuild a table that others refer to; references are checked as a whole at its end instead.
+  // A migration may rebuild a referenced table, so foreign keys are checked at its end instead.
   connection.pragma('foreign_keys = OFF')
   try {
     for (const migration of pending) await step(connection, migration)

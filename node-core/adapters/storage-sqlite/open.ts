@@ -1,32 +1,29 @@
-/** Opening SQLite connections the way this store needs them. */
+/** Opens and configures SQLite connections. */
 import { existsSync } from 'node:fs'
 import Database from 'better-sqlite3'
 import { VivimError } from '../../contract/errors.ts'
 import { Connection } from './connection.ts'
 import { toStorageError } from './errors.ts'
 
-/** `VIVM`: what tells our file from any other SQLite database. */
+/** ASCII `VIVM`. Identifies our database files. */
 export const applicationId = 0x5649564d
 
-/** Milliseconds to wait for a moment's exclusive use: only the recovery of a write-ahead log after a crash takes one. */
+/** Busy timeout, in milliseconds. Only WAL recovery after a crash takes an exclusive lock. */
 const timeout = 2000
 
-/** 8 KiB read the usual 3 to 16 KB chunk a fifth faster than 4 KiB, for a tenth more disk; 16 KiB only cost more disk. */
+/** 8 KiB pages read a typical 3–16 KB chunk 20% faster than 4 KiB, for 10% more disk. 16 KiB was no faster. */
 const pageSize = 8192
 
-/** So many pages of log (4 MiB) are worth carrying into the store when the writer rests ({@link restWriter}). */
+/** WAL pages (4 MiB) that trigger an idle checkpoint in {@link restWriter}. */
 const checkpointPages = 512
-/**
- * A writer that never rests carries them itself, with the commit that reaches this number: an import or a first sync
- * writes many pages again and again, and the fewer times each goes to the store, the better.
- */
+/** Auto-checkpoint threshold for a busy writer. Set high because imports and initial syncs rewrite the same pages repeatedly. */
 const fullPages = 4 * checkpointPages
 
-/** Every connection: nothing unsealed in files of its own, no code from the schema, damaged pages seen early. */
+/** For all connections: no plaintext temporary files, no trust in schema code, early corruption detection. */
 const common = ['temp_store = MEMORY', 'trusted_schema = OFF', 'cell_size_check = ON', 'mmap_size = 0']
 
 /**
- * The one connection that writes. A new file gets its page size, its mark and its write-ahead log.
+ * Opens the single write connection. Sets the page size, application id and WAL mode of a new file.
  * Errors: `store-foreign`, `storage-corrupt`.
  */
 export function openWriter(path: string, directory: string): Connection {
@@ -43,7 +40,7 @@ export function openWriter(path: string, directory: string): Connection {
       db.pragma('synchronous = FULL')
       db.pragma('secure_delete = ON')
       db.pragma('foreign_keys = ON')
-      // what is derived from many events at once stands all over the store; given back when the writer rests
+      // Large batches touch pages across the whole database. The cache is released when idle.
       db.pragma('cache_size = -32000')
       db.pragma(`wal_autocheckpoint = ${fullPages}`)
       db.pragma(`journal_size_limit = ${2 * fullPages * pageSize}`)
@@ -53,14 +50,14 @@ export function openWriter(path: string, directory: string): Connection {
   })
 }
 
-/** Carries the log into the store where it has grown, so that no commit waits for that, and gives back the memory of its pages. */
+/** Checkpoints a large WAL so that no commit has to, and frees the page cache. */
 export function restWriter(writer: Connection): void {
   const [state] = writer.all<{ log: number; checkpointed: number }>('PRAGMA wal_checkpoint(NOOP)')
   if (state && state.log - state.checkpointed >= checkpointPages) writer.pragma('wal_checkpoint(PASSIVE)')
   writer.exec('PRAGMA shrink_memory')
 }
 
-/** A connection that cannot write, for any thread, while or after a writer has the store open. */
+/** Opens a read-only connection on any thread. A writer must have created the database. */
 export function openReadOnly(path: string, directory: string): Connection {
   return opening(directory, () => {
     if (!existsSync(path)) throw new VivimError('unavailable', 'There is no store yet.')
@@ -75,7 +72,7 @@ export function openReadOnly(path: string, directory: string): Connection {
   })
 }
 
-/** A store of its own in memory, which ends with its connection. */
+/** Opens a private in-memory database. */
 export function openInMemory(): Connection {
   const db = new Database(':memory:')
   db.pragma('auto_vacuum = INCREMENTAL')
@@ -85,7 +82,7 @@ export function openInMemory(): Connection {
   return new Connection(db)
 }
 
-/** Tells our store from an empty file; throws `store-foreign` for any other database. */
+/** Distinguishes our database from an empty file. Throws `store-foreign` for any other database. */
 function isOurs(db: Database.Database): 'ours' | 'new' {
   const mark = db.pragma('application_id', { simple: true })
   if (mark === applicationId) return 'ours'

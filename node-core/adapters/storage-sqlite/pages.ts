@@ -1,18 +1,18 @@
-/** Copying a store's pages into another file. */
+/** Page-level database copy. */
 import Database from 'better-sqlite3'
 import { VivimError } from '../../contract/errors.ts'
 import type { Connection } from './connection.ts'
 
-/** Pages between two chances to be stopped: 8 MiB. */
+/** Pages (8 MiB) copied between cancellation points. */
 const stride = 1024
 
 /**
- * Copies what `connection` sees into the empty file `path`, which becomes one sound database without side files,
- * durable and read through once. Invariant: the connection is not used for anything else meanwhile.
- * Errors: `storage-full`, `storage-corrupt` where the copy is not sound.
+ * Copies the database into the empty file `path` as a single durable, verified file. Nothing else may use `connection`
+ * meanwhile.
+ * Errors: `storage-full`, `storage-corrupt` if verification fails.
  */
 export async function copyInto(connection: Connection, path: string): Promise<void> {
-  // One moment for the whole copy: without it, every commit elsewhere would start the copy again.
+  // Hold one snapshot. Otherwise every concurrent commit would restart the copy.
   connection.run('BEGIN')
   connection.get('SELECT count(*) FROM sqlite_schema')
   try {

@@ -1,11 +1,11 @@
-/** One piece of work at a time, in the order asked for: how the only writer is shared. */
+/** FIFO queue that serializes access to the write connection. */
 import { VivimError } from '../../contract/errors.ts'
 
 export class Queue {
   #tail: Promise<unknown> = Promise.resolve()
   #closed = false
 
-  /** Runs `work` after everything asked for before it, whether that succeeded or not. Error: `unavailable` once closed. */
+  /** Runs `work` after all earlier tasks have settled. Error: `unavailable` once closed. */
   run<T>(work: () => Promise<T> | T): Promise<T> {
     if (this.#closed) return Promise.reject(new VivimError('unavailable'))
     const turn = this.#tail.then(work)
@@ -13,7 +13,7 @@ export class Queue {
     return turn
   }
 
-  /** Takes no more work, and resolves when what was asked for before is done. */
+  /** Rejects new tasks and waits for queued ones. */
   async close(): Promise<void> {
     this.#closed = true
     await this.#tail

@@ -1,4 +1,4 @@
-/** Reading a store beside its writer, in this or any other thread. */
+/** Read-only database access from any thread, concurrent with the writer. */
 
 import { VivimError } from '../../contract/errors.ts'
 import type { Reader, Value } from '../../ports/storage.ts'
@@ -6,13 +6,13 @@ import type { Connection } from './connection.ts'
 import { storeFiles } from './files.ts'
 import { openReadOnly } from './open.ts'
 
-/** Read-only connections kept for the next long result. */
+/** Idle connections pooled for `iterate`. */
 const keptIdle = 2
 
 /**
- * Opens the store in `directory` for reading; a writer must have made it. Each statement sees what was committed
- * when it began; a long result keeps its own moment to its end, and the write-ahead log grows meanwhile.
- * Errors: `unavailable` where there is no store yet, `store-foreign`, `storage-corrupt`.
+ * Opens an existing database for reading. Each statement sees a snapshot from its start. The WAL grows while an iterator
+ * stays open.
+ * Errors: `unavailable` if the database does not exist, `store-foreign`, `storage-corrupt`.
  */
 export async function openSqliteReader(options: { directory: string }): Promise<SqliteReader> {
   return new SqliteReader(options.directory)
@@ -21,7 +21,7 @@ export async function openSqliteReader(options: { directory: string }): Promise<
 export class SqliteReader implements Reader, AsyncDisposable {
   readonly #directory: string
   readonly #connection: Connection
-  /** For long results: while one is being read, its connection shows every statement the same old moment. */
+  /** Iterators need their own connections, because an open one pins its connection to an old snapshot. */
   readonly #idle: Connection[] = []
   readonly #busy = new Set<Connection>()
   #closed = false
@@ -52,7 +52,7 @@ export class SqliteReader implements Reader, AsyncDisposable {
     }
   }
 
-  /** Ends at once; results still being read fail with `unavailable`. */
+  /** Closes immediately. Open iterators fail with `unavailable`. */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#closed) return
     this.#closed = true

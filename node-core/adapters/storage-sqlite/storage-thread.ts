@@ -1,4 +1,4 @@
-/** The thread of `job.ts`. */
+/** Worker entry point for `job.ts`. */
 import { dirname } from 'node:path'
 import { parentPort, workerData } from 'node:worker_threads'
 import { damagesOf } from './damages.ts'
@@ -19,7 +19,7 @@ try {
     connection.close()
   }
 } catch (error) {
-  // An error's class does not survive the way to another thread; its code does.
+  // Error classes do not survive postMessage, so send the code.
   const { code, detail } = toStorageError(error, dirname(job.store))
   post({ failed: { code, detail } })
 }

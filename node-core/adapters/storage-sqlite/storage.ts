@@ -1,6 +1,6 @@
 /**
- * The store in one SQLite file, for one machine. One connection writes, in the thread that opened it; what is read
- * outside of a transaction is read on connections that cannot write and see only what was committed.
+ * Single-file SQLite storage. One connection writes, on the opening thread. Reads outside a transaction use read-only
+ * connections and see only committed data.
  */
 import { VivimError } from '../../contract/errors.ts'
 import type { Migration, Storage, StorageFacts, Transaction, Value } from '../../ports/storage.ts'
@@ -17,23 +17,23 @@ import { Queue } from './queue.ts'
 import { openSqliteReader, type SqliteReader } from './reader.ts'
 import { runTransaction } from './transaction.ts'
 
-/** Freed pages given back at a time: 2 MiB, some milliseconds. */
+/** Pages per incremental vacuum step: 2 MiB, a few milliseconds. */
 const shrinkPages = 256
-/** Milliseconds without a transaction after which the writer rests. */
+/** Milliseconds without a transaction before the idle checkpoint. */
 const restsAfter = 1000
 
 export interface SqliteOptions {
-  /** The data directory; made if need be, readable for its owner alone. */
+  /** The data directory. Created with mode 0700 if missing. */
   readonly directory: string
   readonly migrations: readonly Migration[]
-  /** Told what the check in the background after an unclean end finds, stage by stage; without it none runs. */
+  /** Receives each stage of the background check after an unclean shutdown. Omit it to skip the check. */
   readonly onIntegrity?: (found: CheckStage) => void
 }
 
 /**
- * Opens the store in a directory for writing, and makes or migrates it where needed.
- * Errors: `store-locked`, `store-foreign`, `store-too-new`, `store-too-old`, `storage-corrupt`, `storage-full` (no room for
- * the copy before a migration).
+ * Opens the database for writing, creating or migrating it as needed.
+ * Errors: `store-locked`, `store-foreign`, `store-too-new`, `store-too-old`, `storage-corrupt`, `storage-full` (no space for
+ * the pre-migration backup).
  */
 export async function openSqliteStorage(options: SqliteOptions): Promise<SqliteStorage> {
   const { directory, migrations, onIntegrity } = options
@@ -86,7 +86,7 @@ export class SqliteStorage implements Storage {
   readonly #closing = new AbortController()
   /** Checks and copies under way. */
   readonly #jobs = new Set<Promise<void>>()
-  /** Begins anew with each transaction. */
+  /** Idle timer, reset by each transaction. */
   readonly #rest = setTimeout(() => void this.#queue.run(() => restWriter(this.#writer)).catch(nothing), restsAfter).unref()
   #closed: Promise<void> | undefined
 
@@ -150,7 +150,7 @@ export class SqliteStorage implements Storage {
     return this.#job(signal, (either) => copyStore(this.#store, path, either))
   }
 
-  /** Waits for the transactions asked for, carries the log into the store, and lets others in. */
+  /** Waits for queued transactions, checkpoints the WAL and releases the lock. */
   [Symbol.asyncDispose](): Promise<void> {
     this.#closed ??= this.#close()
     return this.#closed
@@ -169,13 +169,13 @@ export class SqliteStorage implements Storage {
     try {
       await this.#job(undefined, (closing) => checkStore(this.#store, onIntegrity, closing))
     } catch (error) {
-      // Closing ends the check early; what else stops it is worth knowing about, as a damage.
+      // Report any failure other than shutdown as an integrity problem.
       if (!this.#closing.signal.aborted)
         onIntegrity({ stage: 'full', damages: [`The check failed: ${toStorageError(error).message}`] })
     }
   }
 
-  /** Runs long work that ends early when `signal` says so or the store closes. */
+  /** Runs a job that is cancelled by `signal` or by closing the store. */
   async #job(signal: AbortSignal | undefined, work: (either: AbortSignal) => Promise<void>): Promise<void> {
     const job = work(signal ? AbortSignal.any([signal, this.#closing.signal]) : this.#closing.signal)
     this.#jobs.add(job)
@@ -187,7 +187,7 @@ export class SqliteStorage implements Storage {
   }
 }
 
-/** Closes the writer; answers whether the store is whole in its one file. What fails here costs nothing but a check at the next start. */
+/** Closes the writer and returns whether it closed cleanly. A failure only triggers a check at the next start. */
 function tidyUp(writer: Connection): boolean {
   try {
     writer.exec('PRAGMA optimize')
@@ -200,7 +200,7 @@ function tidyUp(writer: Connection): boolean {
   }
 }
 
-/** Carries the write-ahead log into the store and cuts it to nothing, unless a reader in another thread still needs it. */
+/** Checkpoints and truncates the WAL, unless a reader on another thread still needs it. */
 function emptyLog(writer: Connection): void {
   writer.pragma('busy_timeout = 0')
   try {
@@ -210,6 +210,6 @@ function emptyLog(writer: Connection): void {
   }
 }
 
-/** The log stays as it is where it cannot be carried now, and the next commits say why. */
+/** A failed idle checkpoint is harmless. Later commits report the underlying error. */
 const nothing = () => {}
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))

@@ -1,11 +1,11 @@
-/** What a transaction's work is handed: the writing connection, for as long as the transaction lasts. */
+/** Transactions on the write connection. */
 import { VivimError } from '../../contract/errors.ts'
 import type { Transaction, Value } from '../../ports/storage.ts'
 import type { Connection } from './connection.ts'
 
 /**
- * Runs `work` between `BEGIN IMMEDIATE` and `COMMIT`; whatever it throws, after a rollback, is thrown on.
- * The caller sees to it that one runs at a time.
+ * Runs `work` between `BEGIN IMMEDIATE` and `COMMIT`. On error, rolls back and rethrows. Callers must serialize
+ * transactions.
  */
 export async function runTransaction<T>(connection: Connection, work: (tx: Transaction) => Promise<T>): Promise<T> {
   connection.settle()
@@ -49,14 +49,14 @@ class OpenTransaction implements Transaction {
     return this.#live().run(sql, parameters)
   }
 
-  /** From here on every call fails: a statement that comes late must not slip into the next transaction. */
+  /** Makes later calls fail, so that a late statement cannot run in the next transaction. */
   end(): void {
     this.#ended = true
   }
 
   #live(): Connection {
     if (this.#ended) throw new VivimError('internal', 'A transaction was used after its end.')
-    // A full disk makes the engine undo the transaction; each later statement would then be durable by itself.
+    // SQLite rolls back on a full disk. Later statements would then autocommit.
     if (!this.#connection.stillInTransaction) throw new VivimError('internal', 'The engine undid the transaction.')
     return this.#connection
   }

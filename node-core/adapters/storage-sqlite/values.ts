@@ -1,4 +1,4 @@
-/** SQLite's 64-bit integers as numbers wherever they fit, as bigint where they do not. */
+/** Converts SQLite's 64-bit integers to numbers when safe, and to bigint otherwise. */
 import type { Value } from '../../ports/storage.ts'
 
 export type Row = Record<string, Value>

@@ -1,4 +1,4 @@
-/** Which addresses are the public internet's (IANA special-purpose registries): everything else is refused. */
+/** Classifies IP addresses as public or not, using the IANA special-purpose registries. */
 import { BlockList, isIP } from 'node:net'
 
 const special4 = [
@@ -21,7 +21,7 @@ const special4 = [
   '224.0.0.0/4', // multicast
   '240.0.0.0/4', // reserved, broadcast
 ]
-/** Of 2000::/3, which is all that is given out: IPv4-mapped, NAT64, unique local, link-local and multicast lie outside. */
+/** Exceptions within global unicast (2000::/3). IPv4-mapped, NAT64, unique local, link-local and multicast are outside it. */
 const special6 = [
   '2001::/23', // protocol assignments: Teredo, benchmarks, ORCHID
   '2001:db8::/32', // documentation
@@ -42,11 +42,11 @@ const refused4 = listOf(special4, 'ipv4')
 const given6 = listOf(['2000::/3'], 'ipv6')
 const refused6 = listOf(special6, 'ipv6')
 
-/** Whether an address, in any spelling, is one of the public internet. */
+/** Whether an IP address, in any notation, is publicly routable. */
 export function isPublicAddress(address: string): boolean {
   const family = isIP(address)
   if (family === 4) return !refused4.check(address, 'ipv4')
-  // an address with a zone is a link's own
+  // An address with a zone id is link-local.
   if (family !== 6 || address.includes('%')) return false
   return given6.check(address, 'ipv6') && !refused6.check(address, 'ipv6')
 }

@@ -1,9 +1,7 @@
 /**
- * Requests to addresses that others name (security cases 6, 7, 10).
- *
- * Invariants: only https, to the public internet; a name's addresses are all checked, and the connection goes to one of
- * those very addresses, whatever the name says a moment later; every redirect is such a request anew, a few at most, and
- * none comes back to where it was. An answer is bounded in bytes and in time.
+ * SSRF-safe HTTP client for untrusted URLs.
+ * Invariants: HTTPS to public addresses only. Every resolved address is checked and the connection is pinned to one, which
+ * prevents DNS rebinding. Redirects are rechecked, limited and cannot loop. Responses have size and time limits.
  */
 import { lookup } from 'node:dns/promises'
 import { request } from 'node:https'
@@ -14,24 +12,24 @@ import { isPublicAddress } from './addresses.ts'
 
 export interface GuardedDeps {
   names: Names
-  /** Which addresses may be reached; the public internet's unless a test has a server of its own. */
+  /** Address policy. Defaults to public addresses; tests override it for local servers. */
   allows?: (address: string) => boolean
-  /** Certificates of further authorities, PEM. */
+  /** Trusted CA certificates, as PEM. */
   authorities?: string
-  /** Milliseconds for the whole of it, redirects included. */
+  /** Total timeout in milliseconds, including redirects. */
   time?: number
 }
 const REDIRECTS = 5
 const TIME = 10_000
 const again = new Set([301, 302, 303, 307, 308])
 
-/** The machine's own resolver. */
+/** The system DNS resolver. */
 export const systemNames: Names = {
   addressesOf: async (host) => (await lookup(host, { all: true })).map(({ address }) => address),
 }
 
 export function createGuardedWeb({ names, allows = isPublicAddress, authorities, time = TIME }: GuardedDeps): Web {
-  /** The one address to connect to. All must be allowed: a name that mixes them means no good. */
+  /** Picks the address to connect to. Rejects the host if any of its addresses is disallowed. */
   async function addressOf(url: URL): Promise<string> {
     const host = url.hostname.replace(/^\[(.*)\]$/, '$1')
     const addresses = isIP(host)
@@ -107,7 +105,7 @@ export function createGuardedWeb({ names, allows = isPublicAddress, authorities,
   }
 }
 
-/** An https address without a user's name in it. Error: `bad-request`. */
+/** Parses an HTTPS URL that has no credentials. Error: `bad-request`. */
 function plain(text: string, base?: URL): URL {
   const url = URL.parse(text, base?.href)
   if (url?.protocol !== 'https:' || url.username !== '' || url.password !== '')

@@ -1,6 +1,6 @@
 /**
- * A certificate authority for one node and the machines of its person: a root that may vouch for private addresses and
- * local names alone, and short-lived certificates under it. ECDSA P-256 with SHA-256, which every system takes.
+ * A node's private CA: a root constrained to private addresses and local names, which issues short-lived certificates. Uses
+ * ECDSA P-256 with SHA-256 for compatibility.
  */
 import { createHash, createPrivateKey, generateKeyPairSync, type KeyObject, sign, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
@@ -42,14 +42,14 @@ import {
 import type { RandomBytes } from '../../ports/clock.ts'
 import { day, leafLifetime, permitted, rootLifetime } from './policy.ts'
 
-/** Clocks of phones are not always right. */
+/** Backdates certificates to tolerate clock skew on phones. */
 const early = day
 
 export interface Root {
   readonly key: KeyObject
   readonly certificate: X509Certificate
 }
-/** As PEM, as TLS servers take it. */
+/** PEM key and certificate for a TLS server. */
 export interface Pair {
   readonly key: string
   readonly cert: string
@@ -58,7 +58,7 @@ export interface Pair {
 const ecdsaWithSha256 = '1.2.840.10045.4.3.2'
 const commonName = '2.5.4.3'
 
-/** A new root, named for people, from `now` (milliseconds since 1970). */
+/** Creates a root with display name `name`. `now` is in Unix milliseconds. */
 export function makeRoot(name: string, now: number, random: RandomBytes): Root {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   const subject = nameOf(name)
@@ -79,7 +79,7 @@ export function makeRoot(name: string, now: number, random: RandomBytes): Root {
   return { key: privateKey, certificate }
 }
 
-/** A certificate for the names and addresses, by the root. Those that the root may not vouch for must not be among them. */
+/** Issues a server certificate. All `names` must satisfy the root's name constraints. */
 export function makeLeaf(root: Root, names: readonly string[], now: number, random: RandomBytes): Pair {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   const issuer = AsnConvert.parse(root.certificate.raw, Certificate).tbsCertificate.subject
@@ -106,7 +106,7 @@ export function makeLeaf(root: Root, names: readonly string[], now: number, rand
   return { key: privateKey.export({ format: 'pem', type: 'pkcs8' }).toString(), cert: leaf.toString() }
 }
 
-/** A root as bytes, for a keychain: two bytes of the key's length, the key (PKCS #8), the certificate. */
+/** Serializes a root for the keychain: 2-byte key length, PKCS #8 key, certificate. */
 export function packRoot({ key, certificate }: Root): Uint8Array {
   const plain = key.export({ format: 'der', type: 'pkcs8' })
   const head = Buffer.alloc(2)
@@ -136,7 +136,7 @@ function issue({ issuer, subject, publicKey, by, serial, validity, extensions }:
   const algorithm = new AlgorithmIdentifier({ algorithm: ecdsaWithSha256 })
   const body = new TBSCertificate({
     version: Version.v3,
-    // positive, and never shortened
+    // Force a positive serial number with no leading zero byte.
     serialNumber: bufferOf(Uint8Array.of(((serial[0] ?? 0) % 64) | 0x40, ...serial.subarray(1))),
     signature: algorithm,
     issuer,
@@ -166,7 +166,7 @@ const nameOf = (text: string): Name =>
       new AttributeTypeAndValue({ type: commonName, value: new AttributeValue({ utf8String: text }) }),
     ]),
   ])
-/** RFC 5280's first way: SHA-1 of the key's bits. It names the key and protects nothing. */
+/** RFC 5280 key identifier, method 1. SHA-1 only identifies the key here and has no security role. */
 const keyIdOf = (key: KeyObject): ArrayBuffer => {
   const info = AsnConvert.parse(key.export({ format: 'der', type: 'spki' }), SubjectPublicKeyInfo)
   return bufferOf(createHash('sha1').update(new Uint8Array(info.subjectPublicKey)).digest())

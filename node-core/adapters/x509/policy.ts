@@ -1,10 +1,10 @@
-/** For how long, and for what, a node's own certificates hold. Apart from how they are made, which few nodes load. */
+/** Certificate lifetimes and name constraints. Separate from `certificates.ts`, which most nodes never load. */
 
 export const day = 24 * 3_600_000
 export const rootLifetime = 3650 * day
 export const leafLifetime = 30 * day
 
-/** What a root may vouch for: whoever steals its key can pass for no site of the internet. */
+/** Name constraints, so that a stolen root key cannot impersonate a public site. */
 export const permitted = {
   addresses: [
     '10.0.0.0/8',

@@ -1,4 +1,4 @@
-/** A ZIP archive as it is made: one file at a time, never faster than it is read, nothing kept but its directory. */
+/** Streaming ZIP writer with backpressure. Only the central directory is kept in memory. */
 import { pipeline } from 'node:stream/promises'
 import { promisify } from 'node:util'
 import { crc32, createDeflateRaw, deflateRaw } from 'node:zlib'
@@ -9,28 +9,25 @@ export interface ArchiveEntry {
   path: string
   /** Milliseconds since 1970. */
   time: number
-  /** False for what is packed already. */
+  /** False for already compressed content. */
   compress: boolean
-  /** Bytes, about; where known. */
+  /** Approximate size in bytes, if known. */
   size?: number
   content: AsyncIterable<Uint8Array>
 }
 
-/** What is not larger is packed at once, and its sizes stand in front of it. */
+/** Entries up to this size are buffered, so their sizes go in the local header. */
 const SMALL = 256 * 1024
-/** From here on an entry is announced as one of Zip64. */
+/** Larger entries are declared as Zip64. */
 const LARGE = 0xf000_0000
-/** Twice as fast as the usual 6, and some 4 % larger. */
+/** Twice as fast as the default level 6, with about 4% larger output. */
 const LEVEL = 4
-/** Bytes of the directory handed out at once. */
+/** Central directory bytes per yielded buffer. */
 const DIRECTORY_PIECE = 64 * 1024
 
 const deflated = promisify(deflateRaw)
 
-/**
- * The archive of `entries`, which are asked for one by one as their bytes are taken. Fails with what they fail with,
- * and with `cancelled`; what was given until then is no whole archive.
- */
+/** Streams a ZIP archive, pulling `entries` on demand. Throws their errors or `cancelled`, leaving the output incomplete. */
 export async function* archiveOf(entries: AsyncIterable<ArchiveEntry>, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
   const directory: Buffer[] = []
   let offset = 0
@@ -61,7 +58,7 @@ export async function* archiveOf(entries: AsyncIterable<ArchiveEntry>, signal?: 
   yield endRecords(directory.length, start, offset - start)
 }
 
-/** Header, data and what follows; completes `record`. */
+/** Yields an entry's header, data and descriptor, and fills in `record`. */
 async function* entryBytes({ content, compress, size }: ArchiveEntry, record: ZipRecord): AsyncGenerator<Uint8Array> {
   const pieces = content[Symbol.asyncIterator]()
   try {

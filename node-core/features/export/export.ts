@@ -1,4 +1,4 @@
-/** `export.get`: everything, or what the filters choose, as one archive. */
+/** Handler for `export.get`: exports the whole library, or a filtered subset, as a ZIP archive. */
 import type { store } from '../../contract/api/store.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers, Input } from '../../contract/method.ts'
@@ -44,7 +44,7 @@ export function exportHandlers({
   }
 }
 
-/** The local numbers of those ids that the filters let pass. Error: `not-found`. */
+/** Local ids of the requested conversations that match the filters. Error: `not-found`. */
 async function named(
   library: Library,
   account: AccountRef,
@@ -58,7 +58,7 @@ async function named(
   return [...found].filter((local) => passing.has(local))
 }
 
-/** Local numbers, conversations first, the oldest first. */
+/** Matching local ids: conversations, then documents, each oldest first. */
 async function all(library: Library, account: AccountRef, filters: Filters | undefined): Promise<number[]> {
   const query = await chosenQuery(library.facets, account.id, filters ?? {})
   const rows = await library.reader.all<{ id: number }>(
@@ -68,7 +68,7 @@ async function all(library: Library, account: AccountRef, filters: Filters | und
   return [...rows.map(({ id }) => id), ...(await documents(library, account, filters))]
 }
 
-/** Documents are few: each is looked at. */
+/** Documents are few, so they are filtered in memory. */
 async function documents(library: Library, account: AccountRef, filters: Filters | undefined): Promise<number[]> {
   const rows = await library.reader.all<StoredRow>(
     `SELECT ${rowColumns} FROM conversation WHERE account = ? AND state = ${states.shown} AND document = 1 ORDER BY created, id`,
@@ -82,7 +82,7 @@ async function documents(library: Library, account: AccountRef, filters: Filters
   return passing
 }
 
-/** The filters' meaning, as in listing. */
+/** Applies the same filter semantics as the conversation list. */
 async function passes(library: Library, shown: Shown, { source, model, project, tag, from, to }: Filters): Promise<boolean> {
   const summary = summaryOf(shown, tag ? await tagsOf(library, shown.account, shown.row.id) : [])
   return (

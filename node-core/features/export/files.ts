@@ -1,4 +1,4 @@
-/** The files of an export, one after the other, each made as it is read. */
+/** Lazily generates the files of an export. */
 import type { Attachment } from '../../contract/content.ts'
 import {
   type ExportedPersonal,
@@ -20,15 +20,15 @@ export interface ExportDeps {
   library: Library
   blobs: Blobs
   account: AccountRef
-  /** Local numbers of the conversations and documents, in the order of the export. */
+  /** Local ids of conversations and documents, in export order. */
   chosen: readonly number[]
-  /** Whether notes that hang on nothing belong to it. */
+  /** Whether to include standalone notes. */
   withNotes: boolean
   /** Milliseconds since 1970. */
   now: number
 }
 
-/** A file above this is stored as it is: packing much of the same further than an importer takes for honest helps nobody. */
+/** Larger files are stored uncompressed, so that they cannot trip an importer's zip bomb check. */
 const LARGE = 32 * 1024 * 1024
 
 export async function* exportFiles(parts: ExportDeps): AsyncGenerator<ArchiveEntry> {
@@ -45,7 +45,7 @@ export async function* exportFiles(parts: ExportDeps): AsyncGenerator<ArchiveEnt
   yield { path: 'README.md', time: 0, compress: true, content: once(readme) }
   for (const local of chosen) {
     const shown = await library.at(account, local)
-    // deleted since the export began, or damaged
+    // The conversation may be corrupt, or deleted since the export began.
     const tree = shown && (await readable(library.tree(shown)))
     if (tree) yield* conversationFiles(parts, tree, manifest, files)
     else if (shown)
@@ -57,7 +57,7 @@ export async function* exportFiles(parts: ExportDeps): AsyncGenerator<ArchiveEnt
   const notes = parts.withNotes ? await notesAlone(library, account) : []
   manifest.counts.notes += notes.length
   if (notes.length > 0) yield personalFile(notesName, notes.at(-1)?.updated ?? 0, { tags: [], notes })
-  // comes last: only now is it known what could not be read
+  // The manifest is last because it lists everything that could not be read.
   yield { path: manifestName, time: now, compress: true, content: once(`${JSON.stringify(manifest, undefined, 2)}\n`) }
 }
 
@@ -98,7 +98,7 @@ const personalFile = (name: string, time: number, personal: ExportedPersonal): A
   content: once(`${JSON.stringify(personal, undefined, 1)}\n`),
 })
 
-/** The contract's `Conversation`, a message a line. Says which files it refers to. */
+/** Streams a `Conversation` as JSON, one message per line, and registers its attachments with `files`. */
 async function* jsonOf(library: Library, tree: ShownTree, messages: MessageReader, files: BlobFiles): AsyncGenerator<string> {
   const fields = JSON.stringify(await fieldsOf(library, tree, messages))
   yield `${fields.slice(0, -1)},"messages":[`
@@ -111,17 +111,17 @@ async function* jsonOf(library: Library, tree: ShownTree, messages: MessageReade
   yield '\n]}\n'
 }
 
-/** The files that attachments refer to: each is written once, after the first conversation that has it. */
+/** Attachment files. Each is written once, after the first conversation that references it. */
 interface BlobFiles {
   meet(attachment: Attachment): Promise<void>
-  /** The path of a file that was met and is there. */
+  /** Archive path of a registered attachment, if its file is available. */
   pathOf(attachment: Attachment): string | undefined
-  /** Those met since the last call. */
+  /** Entries for the files registered since the last call. */
   fresh(time: number): AsyncIterable<ArchiveEntry>
 }
 
 function blobFiles({ blobs, account }: ExportDeps, manifest: ExportManifest): BlobFiles {
-  /** Null: not on this node. */
+  /** Null if the file is not on this node. */
   const paths = new Map<string, string | null>()
   let waiting: { id: BlobId; path: string; size: number; mime: string }[] = []
 
@@ -163,7 +163,7 @@ function blobFiles({ blobs, account }: ExportDeps, manifest: ExportManifest): Bl
 async function* pieces(texts: AsyncIterable<string>): AsyncGenerator<Uint8Array> {
   for await (const text of texts) if (text !== '') yield Buffer.from(text)
 }
-/** Without the control characters that make editors, and importers, take a page for something else. */
+/** Replaces control characters, which make editors and importers treat a file as binary. */
 async function* readableText(texts: AsyncIterable<string>): AsyncGenerator<Uint8Array> {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
   for await (const text of texts) yield Buffer.from(text.replace(/[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/g, '\ufffd'))

@@ -1,10 +1,13 @@
-/** Parts of messages as Markdown for people to read. What is exact stands in the JSON beside. Pure. */
+/** Renders message parts as readable Markdown. The JSON export is the lossless form. Pure. */
 import type { Attachment, Json, Part } from '../../contract/content.ts'
 
-/** The path of an attachment's file, as seen from the page; undefined where the bytes are not there. */
+/** Relative path to an attachment's file, or undefined if it is unavailable. */
 export type LinkOf = (attachment: Attachment) => string | undefined
 
-/** One part, without line breaks around it. `folded`: it stands inside a fold, which it cannot end. */
+/**
+ * Renders one part without surrounding line breaks. `folded` means it is inside a `<details>` element that it must not
+ * close.
+ */
 export function partMarkdown(part: Part, linkOf: LinkOf, folded = false): string {
   switch (part.type) {
     case 'text':
@@ -41,24 +44,24 @@ function quoted(text: string, title: string | undefined, url: string | undefined
   return `${body}\n>\n> — [${inline(title ?? url)}](<${url.replace(/[<>\n\r]/g, (bad) => encodeURIComponent(bad))}>)`
 }
 
-/** Something that is folded until somebody opens it. */
+/** A collapsed section. */
 export const details = (summary: string, body: string): string =>
   `<details>\n<summary>${escapeHtml(oneLine(summary))}</summary>\n\n${body}\n\n</details>`
 
-/** Text that stays inside its fold. */
+/** Escapes text so that it cannot close its enclosing `<details>`. */
 const kept = (text: string): string =>
   closed(text)
     .trim()
     .replace(/<(?=\/?details)/gi, '&lt;')
 
-/** A code block, its fence longer than any inside. */
+/** A code block whose fence is longer than any backtick run in `text`. */
 export function fenced(text: string, language: string): string {
   const longest = (text.match(/`{3,}/g) ?? []).reduce((most, run) => Math.max(most, run.length), 2)
   const fence = '`'.repeat(longest + 1)
   return `${fence}${/^[\w+#.-]{1,40}$/.test(language) ? language : ''}\n${text}${text.endsWith('\n') || text === '' ? '' : '\n'}${fence}`
 }
 
-/** Text with the code block ended that it leaves open: what follows is not its. */
+/** Closes an unterminated code fence so that it does not swallow the following text. */
 export function closed(text: string): string {
   let open: string | undefined
   for (const [, fence, rest] of text.matchAll(/^ {0,3}(`{3,}|~{3,})(.*)$/gm)) {
@@ -69,7 +72,7 @@ export function closed(text: string): string {
   return open === undefined ? text : `${text}${text.endsWith('\n') ? '' : '\n'}${open}`
 }
 
-/** Words inside a line of Markdown, as they are. */
+/** Escapes text for use within one Markdown line. */
 export const inline = (text: string): string => oneLine(text).replace(/[\\`*_[\]<>#|]/g, '\\$&')
 
 const oneLine = (text: string): string => text.replace(/\s+/g, ' ').trim().slice(0, 500)

@@ -1,4 +1,4 @@
-/** A conversation as a Markdown page: the path that is shown first, then what lies beside it. */
+/** Renders a conversation as Markdown: the active path, then the other branches. */
 import type { Attachment, Message } from '../../contract/content.ts'
 import type { ExportedPersonal } from '../../contract/export.ts'
 import { byIdOf, childrenOf, pathTo } from '../../contract/tree.ts'
@@ -10,13 +10,13 @@ import type { MessageReader } from './read.ts'
 export interface Page {
   tree: ShownTree
   messages: MessageReader
-  /** The person's own tags and notes. */
+  /** The user's tags and notes. */
   personal: ExportedPersonal | undefined
   /** The path of an attachment's file from the archive's root. */
   fileOf(attachment: Attachment): string | undefined
 }
 
-/** The page, piece by piece; long conversations are read as they are written. */
+/** Streams the Markdown, loading messages incrementally. */
 export async function* markdownOf({ tree, messages, personal, fileOf }: Page): AsyncGenerator<string> {
   const summary = summaryOf(
     tree,
@@ -34,7 +34,7 @@ export async function* markdownOf({ tree, messages, personal, fileOf }: Page): A
     ['starred', summary.starred],
     ['archived', summary.archived],
   ]
-  // JSON is YAML
+  // JSON values are valid YAML.
   const lines = facts.filter(([, value]) => isSaid(value)).map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`)
   yield `---\n${lines.join('')}---\n\n# ${inline(summary.title ?? 'Untitled')}\n`
   if (summary.inferred) yield '\n*The provider keeps no conversations: this one was put together from single messages.*\n'
@@ -105,6 +105,6 @@ const names = { user: 'You', assistant: 'Assistant', system: 'System', tool: 'To
 const who = ({ role }: TreeEntry): string => names[role]
 const isSaid = (value: unknown): boolean => value !== null && value !== false && (!Array.isArray(value) || value.length > 0)
 
-/** `2026-05-01 12:30 UTC` of milliseconds since 1970. */
+/** Formats Unix milliseconds as `2026-05-01 12:30 UTC`. */
 const when = (time: number): string =>
   Math.abs(time) <= 8.64e15 ? `${new Date(time).toISOString().slice(0, -8).replace('T', ' ')} UTC` : String(time)

@@ -1,16 +1,16 @@
-/** Names of an export's files: readable, and safe on every system. Pure. */
+/** Readable, cross-platform file names for exports. Pure. */
 import type { ConversationId } from '../../contract/ids.ts'
 
-/** With date, id and ending a name stays below 120 characters, and below the 255 bytes that file systems take. */
+/** Keeps the full name, with date, id and extension, under 120 characters and 255 bytes. */
 const TITLE = { characters: 80, bytes: 180 } as const
 const ID = 10
 
-/** `2026-05-01 Title of it a1b2c3d4e5`; `time` in milliseconds since 1970. The id's part tells equal titles of one day apart. */
+/** For example `2026-05-01 Title a1b2c3d4e5`. `time` is in Unix milliseconds. The id prefix disambiguates equal titles. */
 export function fileNameOf(id: ConversationId, title: string | null, time: number | null): string {
   return `${dateOf(time) ?? 'undated'} ${safeTitle(title ?? '') || 'Untitled'} ${id.slice(0, ID)}`
 }
 
-/** A title without what Windows, macOS or Linux refuse in names, or that cannot be seen. */
+/** Removes invisible characters and those invalid in Windows, macOS or Linux file names. */
 export function safeTitle(title: string): string {
   const clean = title
     .slice(0, 1000)
@@ -27,7 +27,7 @@ export function safeTitle(title: string): string {
   return kept.replace(/[. ]+$/, '')
 }
 
-/** `2026-05-01` (UTC) of milliseconds since 1970. */
+/** Formats Unix milliseconds as a UTC date such as `2026-05-01`. */
 export function dateOf(time: number | null | undefined): string | undefined {
   return time == null || !(Math.abs(time) <= 8.64e15) ? undefined : new Date(time).toISOString().slice(0, -14)
 }
@@ -53,12 +53,12 @@ const endings: Readonly<Record<string, string>> = {
   'text/html': 'html',
 }
 
-/** `blobs/<id>.<ending>`: the ending of the file's own name, or of its media type. */
+/** `blobs/<id>.<extension>`, with the extension from the file name or else the media type. */
 export function blobPathOf(id: string, name: string, mime: string): string {
   const own = /\.([a-z0-9]{1,8})$/i.exec(name)?.[1]?.toLowerCase()
   return `blobs/${id}.${own ?? (Object.hasOwn(endings, mime) ? endings[mime] : undefined) ?? 'bin'}`
 }
 
-/** What is packed already gains nothing from being packed again. */
+/** Whether a media type is already compressed. */
 export const isPacked = (mime: string): boolean =>
   /^(image\/(?!svg|bmp|tiff)|audio\/(?!wav)|video\/|application\/(zip|pdf|gzip|vnd\.openxml))/.test(mime)

@@ -1,4 +1,4 @@
-/** Reading a conversation for its export: a few messages at a time, and past what is damaged. */
+/** Reads conversations for export in small batches, skipping corrupt data. */
 import type { Conversation, Message } from '../../contract/content.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { EventTarget } from '../../contract/events.ts'
@@ -7,18 +7,18 @@ import { toBase32 } from '../../contract/ids.ts'
 import type { AccountRef, Library, ShownTree, TreeEntry } from '../library/index.ts'
 import { hexOf, loadStamps, openNote, taggingsIn, textIn } from '../library/index.ts'
 
-/** Messages read at once. */
+/** Messages per batch. */
 const STEP = 32
 
-/** Gives a conversation's messages by their entries, as often as they are asked for. */
+/** Loads a conversation's messages. Can be iterated repeatedly. */
 export interface MessageReader {
-  /** In the order of `entries`; what cannot be read is left out. */
+  /** Yields messages in the order of `entries`, skipping unreadable ones. */
   each(entries: readonly TreeEntry[]): AsyncIterable<[entry: TreeEntry, message: Message]>
-  /** How many cannot be read, so far. */
+  /** Number of unreadable messages so far. */
   readonly lost: number
 }
 
-/** A short conversation is kept while it is written, a long one read anew for each file. */
+/** Short conversations are cached. Long ones are re-read for each output file. */
 export function messageReader(library: Library, tree: ShownTree): MessageReader {
   const kept = tree.entries.length <= STEP ? new Map<TreeEntry, Message>() : undefined
   const lost = new Set<string>()
@@ -51,17 +51,17 @@ export function messageReader(library: Library, tree: ShownTree): MessageReader 
   }
 }
 
-/** All at once where that goes, else one by one, so that a damaged chunk costs its own messages only. */
+/** Reads a batch, falling back to single reads so that a corrupt chunk loses only its own messages. */
 async function readOrEach(library: Library, tree: ShownTree, entries: readonly TreeEntry[]): Promise<(Message | undefined)[]> {
   const together = await readable(library.messages(tree, entries))
-  // fewer come where a chunk was dropped: then it must be seen which
+  // A short result means a chunk was erased. Single reads identify the affected messages.
   if (together?.length === entries.length) return together
   const alone: (Message | undefined)[] = []
   for (const entry of entries) alone.push((await readable(library.messages(tree, [entry])))?.[0])
   return alone
 }
 
-/** Undefined for what is damaged or gone; any other failure is one. */
+/** Returns undefined for corrupt or missing data. Rethrows other errors. */
 export async function readable<T>(reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading
@@ -71,7 +71,7 @@ export async function readable<T>(reading: Promise<T>): Promise<T | undefined> {
   }
 }
 
-/** A conversation's own fields as they were imported: all of {@link Conversation} but its messages. */
+/** The imported fields of a {@link Conversation}, without its messages. */
 export async function fieldsOf(
   library: Library,
   tree: ShownTree,
@@ -99,12 +99,12 @@ export async function fieldsOf(
     ...(tags && { tags: tags[0] }),
     ...(currentId !== undefined && { current: currentId }),
     ...(inferred && { inferred: inferred[0] }),
-    // it came out of JSON, and through the log unchanged
+    // Safe cast: the value was parsed from JSON and stored unchanged.
     ...(extra && { extra: extra as NonNullable<Conversation['extra']> }),
   }
 }
 
-/** What the person said of a conversation; undefined where that is nothing. */
+/** The user's edits, tags and notes on a conversation, or undefined if there are none. */
 export async function personalOf(
   library: Library,
   tree: ShownTree,
@@ -126,7 +126,7 @@ export async function personalOf(
     messages,
     [...taggings, ...written].map(({ target }) => target),
   )
-  /** Undefined for what hangs on a message that is no more. */
+  /** Undefined if the target message no longer exists. */
   const place = (target: EventTarget | null): { message?: string; unit?: number } | undefined => {
     if (!target?.message) return {}
     const message = providerIds.get(hexOf(target.message))
@@ -144,7 +144,7 @@ export async function personalOf(
   return { conversation: { source: tree.source, key: head.key }, ...(Object.keys(edits).length > 0 && { edits }), tags, notes }
 }
 
-/** The notes that hang on nothing. */
+/** Notes not attached to a conversation. */
 export const notesAlone = async (library: Library, account: AccountRef): Promise<ExportedPersonal['notes']> =>
   (await notesOf(library, account, 0)).map(({ note }) => note)
 
@@ -155,7 +155,7 @@ interface NoteRow {
   sealed: Uint8Array
 }
 
-/** Notes inside a conversation, or (0) those on their own, the oldest first. */
+/** A conversation's notes, oldest first. `local` 0 selects standalone notes. */
 async function notesOf(
   library: Library,
   account: AccountRef,
@@ -172,7 +172,7 @@ async function notesOf(
   return notes.sort(({ note: a }, { note: b }) => a.created - b.created || order(a.id, b.id))
 }
 
-/** The provider's ids of the messages that something hangs on, by our own. */
+/** Maps the targeted messages' internal ids to provider ids. */
 async function providerIdsOf(
   tree: ShownTree,
   messages: MessageReader,

@@ -1,19 +1,19 @@
 /** The records of a ZIP archive (APPNOTE 6.3.9), names in UTF-8, times in UTC. Pure. */
 
-/** A file of the archive; what of it is known only at its end may be missing in front of it. */
+/** An archive entry. The CRC and sizes may be unknown when its local header is written. */
 export interface ZipRecord {
   path: string
   /** Milliseconds since 1970. */
   time: number
   deflated: boolean
-  /** Sizes and sum follow the data instead of standing in front of it. */
+  /** Whether the CRC and sizes follow the data in a descriptor. */
   streamed: boolean
-  /** Above what 32 bits say, as was known before. */
+  /** Whether the entry was declared as Zip64 in advance. */
   large: boolean
   crc: number
   packed: number
   unpacked: number
-  /** Where its own header stands. */
+  /** Offset of the local header. */
   offset: number
 }
 
@@ -23,7 +23,7 @@ const LATEST = Date.UTC(2107, 11, 31, 23, 59, 58)
 const regularFile = (0o100644 << 16) >>> 0
 const unix = (3 << 8) | 63
 
-/** What stands in front of the data. */
+/** The local file header, which precedes the data. */
 export function localHeader(file: ZipRecord): Buffer {
   const name = Buffer.from(file.path)
   const extra = Buffer.concat([timeExtra(file.time), ...(file.large ? [zip64Extra([0, 0])] : [])])
@@ -40,7 +40,7 @@ export function localHeader(file: ZipRecord): Buffer {
   return header
 }
 
-/** What stands behind the data of a streamed file. */
+/** The data descriptor, which follows a streamed entry. */
 export function descriptor(file: ZipRecord): Buffer {
   const large = file.large || isLarge(file)
   const bytes = Buffer.alloc(large ? 24 : 16)
@@ -54,12 +54,12 @@ export function descriptor(file: ZipRecord): Buffer {
   return bytes
 }
 
-/** The file's entry in the directory. */
+/** The entry's central directory record. */
 export function directoryEntry(file: ZipRecord): Buffer {
   const large = file.large || isLarge(file) || file.offset >= MOST
   const name = Buffer.from(file.path)
   const extra = Buffer.concat([timeExtra(file.time), ...(large ? [zip64Extra([file.unpacked, file.packed, file.offset])] : [])])
-  // not one of the pool: it lives as long as the archive
+  // Unpooled, because it is retained until the archive is finished.
   const entry = Buffer.alloc(46 + name.length + extra.length)
   entry.writeUInt32LE(0x02014b50, 0)
   entry.writeUInt16LE(unix, 4)
@@ -78,7 +78,7 @@ export function directoryEntry(file: ZipRecord): Buffer {
   return entry
 }
 
-/** The archive's end; `offset` and `size` are the directory's. */
+/** End-of-central-directory records. `offset` and `size` describe the directory. */
 export function endRecords(count: number, offset: number, size: number): Buffer {
   const large = count >= 0xffff || offset >= MOST || size >= MOST
   const end = Buffer.alloc(22)
@@ -108,7 +108,7 @@ export function endRecords(count: number, offset: number, size: number): Buffer 
 
 const isLarge = ({ packed, unpacked }: ZipRecord): boolean => packed >= MOST || unpacked >= MOST
 
-/** Flags, method and time: alike in both headers. */
+/** Writes the flags, method and time shared by local and central headers. */
 function writeCommon(bytes: Buffer, at: number, { streamed, deflated, time }: ZipRecord): void {
   bytes.writeUInt16LE(0x800 | (streamed ? 8 : 0), at)
   bytes.writeUInt16LE(deflated ? 8 : 0, at + 2)
@@ -123,7 +123,7 @@ function writeSums(bytes: Buffer, at: number, { crc, packed, unpacked }: ZipReco
   bytes.writeUInt32LE(unpacked, at + 8)
 }
 
-/** “Extended timestamp”: the time of the last change in seconds, which does not depend on where it is read. */
+/** Extended timestamp field: the modification time in Unix seconds, independent of time zone. */
 function timeExtra(time: number): Buffer {
   const extra = Buffer.alloc(9)
   extra.writeUInt16LE(0x5455, 0)

@@ -1,7 +1,4 @@
-/**
- * What notes leave in the log as they are written: many small parts, said again in one and then dropped; and parts that
- * were written while their note was deleted elsewhere.
- */
+/** Log cleanup for notes: merges many small updates into one, and erases writes made concurrently with a deletion. */
 import { eventTypes } from '../../contract/events.ts'
 import type { Change } from '../../log/append.ts'
 import { openChunk, valueIn } from '../../log/chunk.ts'
@@ -16,7 +13,7 @@ export interface CompactionDeps {
   append(account: number, changes: readonly Change[]): Promise<unknown>
 }
 
-/** Parts that a note may have in the log before they are made one. */
+/** A note is compacted once it has this many parts. */
 const MANY = 32
 
 interface NoteRow {
@@ -26,7 +23,7 @@ interface NoteRow {
   updated: number
 }
 
-/** Makes one part of each note that has many, of those written last from `from` up to but without `to`. Answers how many notes. */
+/** Compacts notes last updated in [`from`, `to`) that have at least `many` parts. Returns their count. */
 export async function compactNotes(
   parts: CompactionDeps,
   account: number,
@@ -46,7 +43,7 @@ export async function compactNotes(
 
 async function compact({ reader, keysOf, append }: CompactionDeps, account: number, row: NoteRow): Promise<void> {
   const { name, conversation, created, updated } = row
-  // the parts first: what is read after them holds all that they say
+  // Read the chunks first, so that the state read next includes all of them.
   const chunks = await reader.all<{ digest: Uint8Array }>(
     'SELECT k.digest FROM said_chunk s JOIN chunk k ON k.id = s.chunk WHERE s.account = ? AND s.conversation = ? AND s.name = ?',
     [account, conversation, name],
@@ -73,7 +70,7 @@ async function compact({ reader, keysOf, append }: CompactionDeps, account: numb
   ])
 }
 
-/** Names the parts of deleted notes that no tombstone names yet. */
+/** Appends tombstones for the remaining parts of deleted notes. */
 export async function dropLate({ reader, keysOf, append }: CompactionDeps, account: number): Promise<void> {
   const rows = await reader.all<{ digest: Uint8Array; sealed: Uint8Array }>(
     `SELECT k.digest, k.sealed FROM said_chunk s JOIN note n ON n.account = s.account AND n.name = s.name AND n.deleted = 1

@@ -1,4 +1,4 @@
-/** One function per method of `contract/api/notes.ts`. */
+/** Handlers for `contract/api/notes.ts`. */
 import type { notes } from '../../contract/api/notes.ts'
 import { longestTag } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -42,7 +42,7 @@ interface NoteRow {
 export function noteHandlers({ library, accountOf, append, random }: NoteHandlerDeps): Handlers<typeof notes> {
   const { reader, keysOf } = library
 
-  /** Parses a target and proves that it is there. Error: `not-found`. */
+  /** Parses a target and checks that it exists. Error: `not-found`. */
   const targetOf = async (account: AccountRef, id: TargetId): Promise<{ target: EventTarget; local: number }> => {
     const { conversation, message, index } = partsOf(id)
     const shown = await library.find(account, conversation)
@@ -101,7 +101,7 @@ export function noteHandlers({ library, accountOf, append, random }: NoteHandler
       const { target: on, local } = await targetOf(account, target)
       await append(account.id, [{ type: 'library.tagged', parts: [{ target: on, tag, on: true }] }])
       const stored = await taggingOf(library, account, local, on, tag)
-      // taken off again meanwhile
+      // The tag was removed concurrently.
       if (!stored) throw new VivimError('conflict')
       return tagView(stored)
     },
@@ -131,7 +131,7 @@ export function noteHandlers({ library, accountOf, append, random }: NoteHandler
         'SELECT name, created, updated, sealed FROM note WHERE account = ? AND conversation = ? AND deleted = 0 ORDER BY updated DESC, name',
         [account.id, local],
       )
-      // of a conversation: all notes inside it; of a message or unit: those on exactly that
+      // Include notes on the target and on anything inside it.
       const all = rows
         .map((row) => view(account, row))
         .filter((note) => note.target === target || note.target?.startsWith(`${target}-`) === true)
@@ -142,7 +142,7 @@ export function noteHandlers({ library, accountOf, append, random }: NoteHandler
       const id = given ?? (toBase32(random(16)) as NoteId)
       const note = fromBase32(id)
       if (given !== undefined) {
-        // whoever got no answer asks again
+        // Idempotent: a retry returns the existing note.
         const known = await reader.get<NoteRow & { deleted: number }>(
           'SELECT name, created, updated, sealed, deleted FROM note WHERE account = ? AND name = ?',
           [account.id, noteName(keysOf(account.id), note)],

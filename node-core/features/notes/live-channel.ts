@@ -1,4 +1,4 @@
-/** Open notes over live connections: one connection may have several open. */
+/** WebSocket channel for live note editing. One connection can have several notes open. */
 import { noteMessage } from '../../contract/api/live-notes.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { NoteId } from '../../contract/ids.ts'
@@ -8,7 +8,7 @@ import type { Room } from './live-room.ts'
 import { vectorIn } from './live-updates.ts'
 import type { Letter } from './message-queue.ts'
 
-/** Notes that one connection may have open. */
+/** Maximum open notes per connection. */
 const MOST = 32
 
 export const noteChannel = (notes: LiveNotes): LiveChannel => ({
@@ -65,7 +65,7 @@ function openEnd(notes: LiveNotes, link: LiveLink): LiveEnd {
   }
 }
 
-/** One object for all connections, so that it is encoded once. */
+/** All connections share one message object, so it is encoded only once. */
 const known = new WeakMap<Letter, object>()
 function addressed(note: NoteId, letter: Letter): object {
   const one = known.get(letter) ?? { note, ...letter }

@@ -1,4 +1,4 @@
-/** Notes that are open: a room for each, opened by the first who follows it and closed behind the last. */
+/** Manages one room per open note, created for the first client and closed after the last leaves. */
 import * as Y from 'yjs'
 import type { liveNotes } from '../../contract/api/live-notes.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -20,36 +20,35 @@ export interface LiveNoteDeps extends Pick<RoomDeps, 'after' | 'onError'> {
   accountOf(did: Did): AccountRef
   append(account: number, changes: readonly Change[]): Promise<unknown>
   random: RandomBytes
-  /** What a session is called; null where it has no name. */
+  /** The session's display name, if any. */
   nameOf(caller: Caller): string | null
 }
 type Caller = Pick<Call<(typeof liveNotes)['notes.follow']>, 'account' | 'session'>
 export interface LiveNotes {
   readonly handlers: Handlers<typeof liveNotes>
   /**
-   * Opens a note for one more; for a node that follows this one, with the `vector` of what it holds. Errors: `not-found`;
-   * `unavailable` while the library is made anew.
+   * Joins a note's room. Replica nodes pass their state `vector`.
+   * Errors: `not-found`; `unavailable` during a library rebuild.
    */
   join(
     caller: Caller,
     note: NoteId,
     vector?: Uint8Array,
   ): Promise<{ peer: string; room: Room; letters: LetterBox; leave(): void }>
-  /** Tells of the notes that somebody at this node has open; answers how to end that. */
+  /** Reports notes that local clients open and close. Returns an unsubscribe function. */
   watch(account: number, watcher: Watcher): () => void
-  /** There is something new in an account's log. */
+  /** Signals that an account's log has new events. */
   touched(account: number): void
-  /** Puts what was written so far into the log; what could not be is told to `onError`, and kept. */
+  /** Saves pending edits. Edits that fail are reported to `onError` and kept. */
   settle(): Promise<void>
-  /** Puts what was written into the log. */
+  /** Saves pending edits and closes all rooms. */
   close(): Promise<void>
 }
 export interface Watcher {
-  /** May be told again of one that is open. `peer`: what the watcher may join the room as. */
+  /** May be called repeatedly for an open note. The watcher can join the room with the id `peer`. */
   opened(note: NoteId, room: Room, peer: string): void
   closed(note: NoteId): void
 }
-/** An update that says nothing. */
 const nothing = Y.encodeStateAsUpdate(new Y.Doc())
 
 interface Open {
@@ -57,10 +56,10 @@ interface Open {
   readonly account: number
   readonly name: Uint8Array
   readonly room: Room
-  /** Its row's ordinal, which every write changes; undefined where the library has none. */
+  /** The row's ordinal, which changes on every write. Undefined if there is no row. */
   ordinal: number | undefined
   looking: Promise<void>
-  /** Whether the next look at the log has not begun yet. */
+  /** Whether a reload is queued but has not started. */
   waits: boolean
 }
 
@@ -98,7 +97,7 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
     await find(account.id, noteName(keysOf(account.id), fromBase32(note)))
     throw new VivimError('conflict', 'The note is not open: follow it first.')
   }
-  /** Joins the room of a note, which is opened for the first. Errors: `not-found`, `unavailable`. */
+  /** Joins a note's room, opening it if needed. Errors: `not-found`, `unavailable`. */
   async function enter(account: AccountRef, note: NoteId, join: (room: Room) => LetterBox) {
     const key = keyOf(account, note)
     for (;;) {
@@ -109,10 +108,10 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
       }
       try {
         const held = await opening
-        // what came into the log while it was being opened
+        // Pick up events appended while the room was opening.
         await look(held)
         if (held.room.isEnded()) throw new VivimError('not-found')
-        // else the last one left it meanwhile
+        // Retry if the last client left and closed the room in the meantime.
         if (rooms.get(key) === opening) return { held, letters: join(held.room) }
       } catch (error) {
         if (rooms.get(key) === opening) rooms.delete(key)
@@ -129,7 +128,7 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
     if (held?.room === room && room.isEmpty()) rooms.delete(key)
   }
 
-  /** Reads what the log has of a note by now; what is asked for while it waits its turn is answered by one reading. */
+  /** Reloads a note from storage. Calls made while a reload is queued share that reload. */
   function look(open: Open): Promise<void> {
     if (open.waits) return open.looking
     open.waits = true
@@ -141,7 +140,7 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
         if (isDeleted) open.room.end()
         else if (!isRemade && note?.ordinal !== open.ordinal) {
           open.ordinal = note?.ordinal
-          // where a revocation left nothing of it, what is written next brings all that stands here
+          // If a revocation voided the stored note, the next save writes the room's full state.
           open.room.take(note?.update ?? nothing)
         }
       })
@@ -212,7 +211,7 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
   }
 }
 
-/** As “notes.change”, in the note's room. */
+/** Applies a `notes.change` request to a room. */
 export async function changeIn(
   room: Room,
   { peer, update, save }: Pick<Input<(typeof liveNotes)['notes.change']>, 'peer' | 'update' | 'save'>,

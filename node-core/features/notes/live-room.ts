@@ -1,7 +1,6 @@
 /**
- * One note that is open: the document as all who have it open see it, and what each of them has written that is not in
- * the log yet. What one writes goes to the others at once, and into the log after a rest, as one event. Other nodes of the
- * person have it open as well: what they bring is in their logs, and comes into this one's from there.
+ * An open note: the shared document and each client's unsaved edits. Edits are broadcast immediately and saved as one event
+ * after a debounce. Edits from the user's other nodes are saved there and reach this log through sync.
  */
 import * as Y from 'yjs'
 import { VivimError } from '../../contract/errors.ts'
@@ -10,40 +9,40 @@ import { textName } from '../../text/update.ts'
 import { changed, lengthIn, textOf, withGround } from './live-updates.ts'
 import { type Letter, letterBox } from './message-queue.ts'
 
-/** A write is in the log after so many milliseconds in which its writer wrote nothing, and at the latest after so many. */
+/** In milliseconds: the save debounce (`rest`), the maximum save delay (`work`) and the retry delay (`again`). */
 export const pace = { rest: 2000, work: 10_000, again: 10_000 } as const
-/** UTF-16 code units that a note may grow to while it is open; a page stops its person far below. */
+/** Maximum length of an open note, in UTF-16 code units. The UI enforces a much lower limit. */
 const LONGEST = 200_000
-/** Of so many at another node it is shown where they are. */
+/** Maximum cursors tracked per remote node. */
 const MOST_SEEN = 32
 
-/** Who has a note open: somebody at this node, a node that follows this one, or one that this one follows. */
+/** A participant: a local client, a downstream replica (`follower`) or an upstream node (`followed`). */
 export type Side = 'here' | 'follower' | 'followed'
 /**
- * Whether those of one side are told who of another is where: this goes up to a node that is followed and down to its
- * followers, and no further, so that it never comes round. What is written goes everywhere: it is new but once.
+ * Whether presence is forwarded between two sides. It travels to an upstream node and that node's replicas only, to prevent
+ * loops. Edits go everywhere, because duplicates are not rebroadcast.
  */
 const isTold = (to: Side, from: Side): boolean => to === 'here' || from === 'here' || (to === 'follower' && from === 'follower')
 
-/** Where one is in the text. */
+/** A participant's cursor. */
 export type Seen = Extract<Letter, { event: 'seen' }>['data']
 export interface RoomDeps {
-  /** The document's state as the log has it. */
+  /** The stored document state. */
   state: Uint8Array
-  /** Puts updates into the log as one event. */
+  /** Appends updates to the log as one event. */
   save(updates: readonly Uint8Array[]): Promise<unknown>
-  /** Runs something later; answers how to call it off. */
+  /** Schedules `run` and returns a cancel function. */
   after(milliseconds: number, run: () => void): () => void
   onError(error: unknown): void
 }
 interface Writer {
   readonly side: Side
   readonly letters: ReturnType<typeof letterBox>
-  /** Itself; of another node those at it. */
+  /** A local client's own cursor, or the cursors of a remote node's clients. */
   readonly seen: Map<string, Seen>
-  /** What is not in the log yet, in the order in which it was written. */
+  /** Unsaved updates, in order. */
   pending: Uint8Array[]
-  /** How many changes came, and how many are in the log. */
+  /** Number of changes received. `saved` counts those in the log. */
   came: number
   saved: number
   cancelTimer: (() => void)[]
@@ -63,7 +62,7 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
   }
   const stateOf = (): Uint8Array => (made ? Y.encodeStateAsUpdate(made) : logged)
   let made: Y.Doc | undefined
-  /** Made when something changes first: who only opens the note is sent what the log has. */
+  /** Created on the first change. Until then, clients are sent the stored state. */
   const docOf = (): Y.Doc => {
     if (made) return made
     const doc = new Y.Doc({ gc: true })
@@ -90,7 +89,7 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
     for (const cancelTimer of writer.cancelTimer.splice(0)) cancelTimer()
   }
 
-  /** Puts what one has written into the log, behind what of it is on its way. Rejects where it could not be; it is kept then. */
+  /** Saves a writer's pending updates after any save in progress. On failure, keeps them and rejects. */
   function settle(writer: Writer): Promise<void> {
     calm(writer)
     writer.saving = writer.saving
@@ -130,8 +129,8 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
 
   return {
     /**
-     * Opens the note for one more; its letters begin with the state, or what of it is not in `vector`. `name`: what somebody
-     * at this node is called.
+     * Adds a participant. Its queue starts with the full state, or the diff from `vector`. `name` is a local client's
+     * display name.
      */
     join(peer: string, side: Side, name: string | null, vector?: Uint8Array) {
       const letters = letterBox()
@@ -152,7 +151,7 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
       writers.set(peer, writer)
       return letters
     },
-    /** Applies a change. Errors: `bad-request` for what is no update of a text, `conflict` where something before it is missing. */
+    /** Applies an update. Errors: `bad-request` if it is invalid, `conflict` if it depends on missing updates. */
     change(peer: string, update: Uint8Array): void {
       const writer = find(peer)
       const doc = docOf()
@@ -170,9 +169,9 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
         throw new VivimError('conflict', 'Something before this change is missing: follow the note again.')
       }
     },
-    /** Errors: `conflict`, and what saving answers. */
+    /** Errors: `conflict`, errors from `save`. */
     settle: (peer: string): Promise<void> => settle(find(peer)),
-    /** Puts what each has written so far into the log. */
+    /** Saves every writer's pending updates. */
     async settleAll(): Promise<void> {
       for (const writer of writers.values()) await settle(writer)
     },
@@ -181,19 +180,19 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
       const self = writer.seen.get(peer)
       if (self) see(writer, { ...self, caret })
     },
-    /** Another node says where somebody at it is. */
+    /** Records the cursor of a client on another node. */
     see: (peer: string, seen: Seen): void => see(find(peer), seen),
-    /** Another node says that somebody at it has left the note. */
+    /** Records that a client on another node has left. */
     lose(peer: string, gone: string): void {
       const writer = find(peer)
       if (writer.seen.delete(gone)) tellOf(writer, { event: 'left', data: { peer: gone } })
     },
-    /** Takes in what came into the log from elsewhere. */
+    /** Merges the latest stored state into the room. */
     take(update: Uint8Array): void {
       logged = update
       Y.applyUpdate(docOf(), update)
     },
-    /** One is gone: what it wrote goes into the log now, or as soon as the log takes it. */
+    /** Removes a participant and saves its pending updates, retrying on failure. */
     async leave(peer: string): Promise<void> {
       const writer = writers.get(peer)
       if (!writer) return
@@ -212,7 +211,7 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
       }
       leaving--
     },
-    /** The node stops: all that was written goes into the log, or is told to `onError`. */
+    /** Saves all pending updates at shutdown. Failures go to `onError`. */
     async close(): Promise<void> {
       ended = true
       const last = [...writers.values()]
@@ -220,7 +219,7 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
       for (const writer of last) writer.letters.end()
       await Promise.all(last.map((writer) => settle(writer).catch(onError)))
     },
-    /** The note is gone: nothing of it is written any more. */
+    /** Closes the room of a deleted note and discards pending updates. */
     end(): void {
       ended = true
       for (const writer of writers.values()) {
@@ -232,9 +231,9 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
       writers.clear()
     },
     isEnded: (): boolean => ended,
-    /** Says what of the document is held here. */
+    /** The document's state vector. */
     vector: (): Uint8Array => Y.encodeStateVectorFromUpdate(stateOf()),
-    /** Whether somebody at this node has it open. */
+    /** Whether a local client has the note open. */
     isOpenHere: (): boolean => [...writers.values()].some(({ side }) => side === 'here'),
     isEmpty: (): boolean => writers.size === 0 && leaving === 0,
   }

@@ -1,14 +1,14 @@
-/** Updates of a note that is open: as they come from its writers, go to the others, and go into the log. */
+/** Validates and encodes Yjs updates for live notes. */
 import * as Y from 'yjs'
 import { VivimError } from '../../contract/errors.ts'
 import { cutUpdate } from '../../text/split.ts'
 import { readUpdate, type TextUpdate, updateLimits } from '../../text/update.ts'
 import type { Letter } from './message-queue.ts'
 
-/** Bytes in which no update holds more than one may. */
+/** Updates up to this many bytes cannot exceed any limit and need no splitting. */
 const SHORT = 1000
 
-/** Letters that bring an update, as many as it takes. */
+/** Splits an update into `changed` messages. */
 export const changed = (update: Uint8Array): Letter[] =>
   (update.length <= SHORT ? [update] : cutUpdate(update)).map((one) => ({
     event: 'changed',
@@ -17,7 +17,7 @@ export const changed = (update: Uint8Array): Letter[] =>
 export const textOf = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64url')
 
-/** A state vector as it is sent. Error: `bad-request`. */
+/** Parses a base64url state vector. Error: `bad-request`. */
 export function vectorIn(text: string): Uint8Array {
   const vector = Buffer.from(text, 'base64url')
   try {
@@ -28,7 +28,7 @@ export function vectorIn(text: string): Uint8Array {
   }
 }
 
-/** Characters that an update may add, less those that it deletes. Error: `bad-request` for what is no update of a text. */
+/** Characters an update may insert, minus those it deletes. Error: `bad-request` for an invalid update. */
 export function lengthIn(update: Uint8Array): number {
   const { clients, deletions } = parsed(update)
   let length = 0
@@ -40,14 +40,14 @@ function parsed(update: Uint8Array): TextUpdate {
   try {
     if (update.length <= updateLimits.bytes) return readUpdate(update)
   } catch {
-    // answered below
+    // Reported below.
   }
   throw new VivimError('bad-request', 'update: not an update of a text.')
 }
 
 /**
- * What one wrote, as the log takes it: where it stands on words of others that the log lacks, these come along. Whoever wrote
- * them may never bring them, and without them it could not be shown.
+ * Adds other writers' unsaved updates if `written` depends on them. Their authors may never save them, which would make
+ * `written` impossible to apply.
  */
 export function withGround(written: Uint8Array, logged: Uint8Array, doc: Y.Doc): Uint8Array {
   const known = new Y.Doc()

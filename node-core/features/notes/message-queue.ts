@@ -1,10 +1,10 @@
-/** What one who has a note open is to be told, in order; bounded: who does not read it is left behind and starts anew. */
+/** Bounded outgoing queue for a note participant. On overflow it closes and the client must rejoin. */
 import type { liveNotes } from '../../contract/api/live-notes.ts'
 import type { Output } from '../../contract/method.ts'
 
 export type Letter = Output<(typeof liveNotes)['notes.follow']>
 
-/** Letters that may wait. */
+/** Maximum queued messages. */
 const MOST = 2000
 
 export function letterBox() {
@@ -28,14 +28,14 @@ export function letterBox() {
       else wake()
     },
     end,
-    /** Hands each letter on at once, to one who keeps no caller waiting; `over` is told the end of the box. Instead of `read`. */
+    /** Push alternative to `read`. `to` must not block; `over` is called when the queue ends. */
     deliver(to: (letter: Letter) => void, over: () => void): void {
       for (const letter of waiting.splice(0)) to(letter)
       give = to
       wake = over
       if (ended) over()
     },
-    /** The letters as they come; ends with the box, or when `signal` aborts. To be read once. */
+    /** Yields messages until the queue ends or `signal` aborts. Can be consumed once. */
     async *read(signal: AbortSignal): AsyncGenerator<Letter, void, undefined> {
       signal.addEventListener('abort', end, { once: true })
       try {

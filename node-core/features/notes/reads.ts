@@ -1,4 +1,4 @@
-/** What the library has of one note, while it is made anew from the log as well. */
+/** Reads a note, taking library rebuilds into account. */
 import { VivimError } from '../../contract/errors.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
@@ -10,12 +10,12 @@ interface Row {
   sealed: Uint8Array | null
   remade: number
 }
-// as of one moment: a note that is not there yet is told from one that is gone
+// One query, so that a note not yet rebuilt can be distinguished from a missing one.
 const selectNote = `SELECT n.ordinal, n.deleted, n.sealed, p.version = 0 OR p.position IS NOT NULL AS remade
   FROM projection p LEFT JOIN note n ON n.account = p.account AND n.name = ? WHERE p.account = ? AND p.name = 'library'`
 
 export function noteReads({ reader, keysOf }: { reader: Reader; keysOf: KeysOf }) {
-  /** `isRemade`: the library is being made anew, and what it has of the note may be old, or nothing. */
+  /** `isRemade` means a rebuild is running, so the note may be stale or missing. */
   const read = async (account: number, name: Uint8Array) => {
     const { ordinal, deleted, sealed, remade } = (await reader.get<Row>(selectNote, [name, account])) ?? {}
     const note = sealed && ordinal != null ? { ordinal, ...openNote(account, keysOf(account), name, sealed) } : undefined
@@ -23,7 +23,7 @@ export function noteReads({ reader, keysOf }: { reader: Reader; keysOf: KeysOf }
   }
   return {
     read,
-    /** Errors: `not-found`; `unavailable` while the library is made anew. */
+    /** Errors: `not-found`; `unavailable` during a library rebuild. */
     async find(account: number, name: Uint8Array) {
       const { note, isDeleted, isRemade } = await read(account, name)
       if (isRemade && !isDeleted) throw new VivimError('unavailable', 'The library is being made anew.')

@@ -1,4 +1,4 @@
-/** Open notes at the nodes that this one follows: what is written at either is seen at the other at once. */
+/** Relays live note edits and cursors between this node and the nodes it replicates. */
 import { z } from 'zod'
 import { noteId } from '../../contract/api/fields.ts'
 import { liveNotes, type noteMessage } from '../../contract/api/live-notes.ts'
@@ -9,10 +9,7 @@ import type { Room, RoomDeps } from './live-room.ts'
 import { textOf, vectorIn } from './live-updates.ts'
 import type { Letter } from './message-queue.ts'
 
-/**
- * Milliseconds until a note is followed anew that the other node did not open, or not yet, or of which it refused something;
- * doubled each time up to the most.
- */
+/** Exponential backoff, in milliseconds, for resubscribing after the other node rejects a subscription or message. */
 export const pauses = { first: 250, most: 30_000 } as const
 
 export const followedNotes = (notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after']): FollowedChannel => ({
@@ -24,9 +21,9 @@ const letterOf = z.object({ note: noteId }).and(liveNotes['notes.follow'].output
 type Message = z.input<typeof noteMessage>
 interface Followed {
   readonly room: Room
-  /** What the other node is called in the room. */
+  /** The other node's peer id in the room. */
   readonly peer: string
-  /** The number of all that is said of the note: who refuses something names it. None while it is not followed. */
+  /** Request id on this note's messages, echoed in rejections. Undefined while unsubscribed. */
   id: number | undefined
   pause: number
   cancelTimer(): void
@@ -55,21 +52,21 @@ function openEnd(notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after'], link
     one.cancelTimer = after(one.pause, () => follow(note, one))
     one.pause = Math.min(2 * one.pause, pauses.most)
   }
-  /** Tells the other node what happens here. */
+  /** Forwards a local room event to the other node. */
   const tell = (note: NoteId, { id }: Followed, { event, data }: Letter): void => {
     if (event === 'changed') say({ do: 'change', note, update: data.update }, id)
     else if (event === 'opened') for (const seen of data.others) say({ do: 'see', note, seen }, id)
     else if (event === 'seen') say({ do: 'see', note, seen: data }, id)
     else if (event === 'left') say({ do: 'lose', note, peer: data.peer }, id)
   }
-  /** Does here what happens there. */
+  /** Applies the other node's event to the local room. */
   const hear = (note: NoteId, one: Followed, { event, data }: Letter): void => {
     const { room, peer } = one
     if (event === 'changed') room.change(peer, Buffer.from(data.update, 'base64url'))
     else if (event === 'seen') room.see(peer, data)
     else if (event === 'left') room.lose(peer, data.peer)
     else if (event === 'opened') {
-      // now it is known what is lacking there: the letters begin anew, with that
+      // Rejoin with the other node's state vector, to send it the updates it lacks.
       void room.leave(peer)
       const letters = room.join(peer, 'followed', null, vectorIn(data.vector))
       letters.deliver(
@@ -111,7 +108,7 @@ function openEnd(notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after'], link
       try {
         hear(data.note, one, data)
       } catch {
-        // both together are too long, or something before it is missing
+        // The merged note is too long, or an earlier update is missing.
         followAgain(data.note, one)
       }
     },

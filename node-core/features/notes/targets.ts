@@ -1,4 +1,4 @@
-/** What notes and tags hang on, as events say it and as the contract does. Pure. */
+/** Converts note and tag targets between event form and API ids. Pure. */
 import type { EventTarget } from '../../contract/events.ts'
 import {
   type ConversationId,

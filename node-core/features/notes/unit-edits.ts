@@ -1,4 +1,4 @@
-/** A person's own version of a unit's text: a note that stands in its place. */
+/** User edits of a unit's text, stored as a note that replaces the original. */
 import { VivimError } from '../../contract/errors.ts'
 import { longestEdited } from '../../contract/events.ts'
 import { fromBase32, splitMessageId, splitUnitId, type UnitId } from '../../contract/ids.ts'
@@ -11,13 +11,14 @@ import { idOf } from './targets.ts'
 export interface UnitEditDeps {
   library: Library
   append(account: number, changes: readonly Change[]): Promise<unknown>
-  /** A random 32-bit number: who writes. */
+  /** Returns a random 32-bit Yjs client id. */
   client(): number
 }
 
 /**
- * Makes a person's version of a unit's text, or changes it; without `text` it begins as what is shown. Answers its note's
- * name. Errors: `not-found`, `bad-request` for what is no text or too long a one, the store's.
+ * Creates or updates the user's version of a unit. Without `text`, it starts from the displayed text. Returns the note's
+ * keyed hash.
+ * Errors: `not-found`, `bad-request` for a non-text or oversized unit, storage errors.
  */
 export async function editUnit(
   { library, append, client }: UnitEditDeps,
@@ -56,11 +57,11 @@ export async function editUnit(
     return same.name
   }
 
-  // the text came anew since: what the person made of the one before is made of this one
+  // If a re-import changed the original, carry the user's earlier edits over to the new text.
   const [last] = versions
   const begin = text ?? (last?.edits ? carried(last.edits.original, textIn(last.update), original) : original)
   let id = editId(unit, original, 0)
-  // one that was given up stays deleted
+  // Discarded edits stay deleted, so find an unused id.
   for (
     let time = 1;
     await reader.get('SELECT 1 FROM note WHERE account = ? AND name = ?', [account.id, noteName(keys, id)]);

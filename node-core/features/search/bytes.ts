@@ -1,5 +1,5 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** Growing bytes, and the variable-length integers of the index: seven bits a byte, least first, the top bit for “more”. */
+/** Byte buffers and unsigned LEB128 varints for the index. */
 
 /** Compares `a[from..to]` with `b[from..to]` byte by byte. */
 export function compareBytes(a: Uint8Array, aFrom: number, aTo: number, b: Uint8Array, bFrom: number, bTo: number): number {
@@ -11,7 +11,7 @@ export function compareBytes(a: Uint8Array, aFrom: number, aTo: number, b: Uint8
   return aTo - aFrom - (bTo - bFrom)
 }
 
-/** Bytes that grow as they are written. */
+/** A growable byte buffer. */
 export class ByteWriter {
   bytes: Uint8Array
   length = 0
@@ -27,7 +27,7 @@ export class ByteWriter {
     this.bytes = grown
   }
 
-  /** An integer from 0 below 2^32. */
+  /** Writes an unsigned integer below 2^32. */
   varint(value: number): void {
     if (this.length + 5 > this.bytes.length) this.reserve(5)
     const bytes = this.bytes
@@ -41,7 +41,7 @@ export class ByteWriter {
     this.length = at
   }
 
-  /** An integer from 0 up to 2^53. */
+  /** Writes an unsigned integer up to 2^53. */
   number(value: number): void {
     let rest = value
     while (rest >= 0x80000000) {
@@ -61,18 +61,18 @@ export class ByteWriter {
     this.length += to - from
   }
 
-  /** A text with its length before it. */
+  /** Writes a length-prefixed UTF-8 string. */
   text(value: string): void {
     const bytes = new TextEncoder().encode(value)
     this.varint(bytes.length)
     this.append(bytes)
   }
 
-  /** What was written, without a copy: good until the next write. */
+  /** A view of the written bytes, valid until the next write. */
   view(): Uint8Array {
     return this.bytes.subarray(0, this.length)
   }
-  /** What was written, as bytes of their own. */
+  /** A copy of the written bytes. */
   copy(): Uint8Array {
     return this.bytes.slice(0, this.length)
   }

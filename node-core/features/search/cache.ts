@@ -1,10 +1,10 @@
-/** Opened blocks in memory, the least lately used let go first. Bounded in bytes, whatever number of accounts share it. */
+/** LRU cache of decrypted blocks, with one byte limit across all accounts. */
 export class BlockCache {
   readonly #most: number
   readonly #entries = new Map<string, { value: object; bytes: number }>()
   #bytes = 0
 
-  /** `most`: bytes. */
+  /** `most` is the capacity in bytes. */
   constructor(most: number) {
     this.#most = most
   }

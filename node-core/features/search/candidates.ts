@@ -6,10 +6,10 @@ import type { Matches } from './matches.ts'
 import type { OpenSegment } from './open-segment.ts'
 import { seek } from './postings.ts'
 
-/** Roles from here on are no messages': see `documentRoles`. */
+/** Roles from this value up are titles and notes. See `documentRoles`. */
 const firstOtherRole = 4
 
-/** What hits are narrowed by; all that are given must hold. */
+/** Search filters. A hit must satisfy all that are set. */
 export interface SearchFilter {
   /** Role numbers. */
   roles?: ReadonlySet<number> | undefined
@@ -21,7 +21,7 @@ export interface SearchFilter {
   conversation?: ((conversation: number) => boolean) | undefined
 }
 
-/** Documents in order; `times[c]`, `exact[c]`: clause `c`'s figures for each. */
+/** Sorted documents. `times[c]` and `exact[c]` hold each document's match counts for clause `c`. */
 export interface Candidates {
   count: number
   documents: Uint32Array
@@ -29,7 +29,7 @@ export interface Candidates {
   exact: (Uint16Array | undefined)[]
 }
 
-/** Documents that all of `matches` hold. Takes the arrays over. */
+/** Intersects `matches`, taking ownership of their arrays. */
 export function allOf(matches: readonly Matches[]): Candidates {
   const least = matches.reduce((a, m) => (m.count < a.count ? m : a))
   const kept = least.documents.slice(0, least.count)
@@ -83,7 +83,7 @@ function retain(candidates: Candidates, keep: (document: number) => boolean): vo
   candidates.count = count
 }
 
-/** Takes out what is deleted or matches an excluded clause. */
+/** Removes candidates that are deleted or match an excluded clause. */
 export function without(candidates: Candidates, deleted: Uint8Array | undefined, excluded: readonly Matches[]): void {
   if (deleted) retain(candidates, (document) => !isDeleted(deleted, document))
   for (const { documents, count } of excluded) {
@@ -95,11 +95,11 @@ export function without(candidates: Candidates, deleted: Uint8Array | undefined,
   }
 }
 
-/** Whether a filter asks for anything. */
+/** Whether any filter is set. */
 export const narrows = ({ roles, models, from, to, conversation }: SearchFilter): boolean =>
   roles !== undefined || models !== undefined || from !== undefined || to !== undefined || conversation !== undefined
 
-/** Takes out what the filter refuses. */
+/** Removes candidates that fail the filter. */
 export async function narrow(segment: OpenSegment, candidates: Candidates, filter: SearchFilter): Promise<void> {
   const accepts = acceptor(segment, filter)
   const blocks = new Map<number, DocumentBlock>()
@@ -116,7 +116,7 @@ function acceptor(segment: OpenSegment, { roles, models, from = 0, to = 2 ** 32,
   let answer = false
   return (block: DocumentBlock, at: number): boolean => {
     if (roles && !roles.has(block.role(at))) return false
-    // titles and notes have no model of their own: whether they count is the conversation's
+    // Titles and notes have no model, so the conversation filter decides for them.
     if (numbers && block.role(at) < firstOtherRole && !numbers.has(block.model(at))) return false
     const time = block.time(at)
     if (time < from || time >= to) return false

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /**
- * What the index knows of each document, in blocks of {@link documentsPerBlock}, each column packed to the fewest
- * whole bytes above its smallest value: any document is read without unpacking the others.
+ * Columnar document metadata in blocks of {@link documentsPerBlock}. Each column stores fixed-width offsets from its
+ * minimum, which allows random access without unpacking.
  */
 
 export const documentsPerBlock = 2048
@@ -95,7 +95,7 @@ export class DocumentBlock {
     return base + bytes[at]! + bytes[at + 1]! * 256 + bytes[at + 2]! * 65536 + (width === 4 ? bytes[at + 3]! * 16777216 : 0)
   }
 
-  /** The first document that is not before (`conversation`, `ordinal`); `count` where all are. */
+  /** Index of the first document at or after (`conversation`, `ordinal`), or `count` if there is none. */
   lowerBound(conversation: number, ordinal: number): number {
     let low = 0
     let high = this.count
@@ -109,11 +109,11 @@ export class DocumentBlock {
   }
 }
 
-/** A length in words as one byte: exact below 64, then in steps of a tenth. */
+/** Encodes a word count in one byte: exact below 64, then in steps of about 10%. */
 export const lengthCode = (words: number): number =>
   words < 64 ? words : Math.min(255, 64 + Math.floor(Math.log2(words / 64) * 8))
 
-/** The length that each code stands for, in whole words: sums of them do not depend on who sums. */
+/** Decoded length per code. Rounded to integers so that sums do not depend on their order. */
 export const codeLength: Float64Array = Float64Array.from({ length: 256 }, (_, code) =>
   code < 64 ? code : Math.round(64 * 2 ** ((code - 64) / 8)),
 )

@@ -1,5 +1,5 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** Which documents of which segments were deleted since those were written. */
+/** Tracks documents deleted after their segment was written. */
 import { setImmediate } from 'node:timers/promises'
 import type { Reader } from '../../ports/storage.ts'
 import type { OpenSegment } from './open-segment.ts'
@@ -11,17 +11,17 @@ export interface Deletion {
   ordinal: number
 }
 
-/** After so many deletions, a few milliseconds, others on this thread get their turn. */
+/** Deletions to apply (a few milliseconds) before yielding to the event loop. */
 const deletionsPerTurn = 512
 
 const selectDeletions = `SELECT before_seq, conversation, ordinal FROM search_deleted
 WHERE account = ? AND before_seq > ? ORDER BY before_seq, conversation, ordinal`
 
-/** Deletions after `after`, in their order. */
+/** Deletions newer than version `after`, in order. */
 export const readDeletions = (reader: Reader, account: number, after: number): Promise<Deletion[]> =>
   reader.all<Deletion>(selectDeletions, [account, after])
 
-/** Marks in `deleted` (one bit a document) what `deletions` take from `segment`; answers how many are newly marked. */
+/** Applies `deletions` to a segment's `deleted` bitmap. Returns the number of newly set bits. */
 export async function markDeleted(segment: OpenSegment, deletions: readonly Deletion[], deleted: Uint8Array): Promise<number> {
   const { ranges, documents } = segment.facts
   const first = ranges[0]?.firstConversation ?? 0
@@ -45,13 +45,13 @@ export async function markDeleted(segment: OpenSegment, deletions: readonly Dele
   return marked
 }
 
-/** A bit for each document of `segment`. */
+/** An empty deletion bitmap for `segment`. */
 export const noneDeleted = (segment: OpenSegment): Uint8Array => new Uint8Array((segment.facts.documents + 7) >>> 3)
 
 export const isDeleted = (deleted: Uint8Array, document: number): boolean =>
   (deleted[document >>> 3]! & (1 << (document & 7))) !== 0
 
-/** Keeps up with the store's deletions; each segment's marks are worked out once and added to. */
+/** Caches each segment's deletion bitmap and updates it incrementally. */
 export class DeletionMarks {
   readonly #reader: Reader
   readonly #account: number
@@ -64,12 +64,12 @@ export class DeletionMarks {
     this.#account = account
   }
 
-  /** The deletions that came after those known. */
+  /** Reads deletions not loaded yet. */
   readNew(): Promise<Deletion[]> {
     return readDeletions(this.#reader, this.#account, this.#newest)
   }
 
-  /** Takes over what {@link readNew} answered. `live`: the segments whose marks stay. */
+  /** Adds the result of {@link readNew} and drops bitmaps of segments not in `live`. */
   add(deletions: readonly Deletion[], live: ReadonlySet<string>): void {
     const more = deletions.filter(({ before_seq }) => before_seq > this.#newest)
     if (more.length > 0) this.#deletions = [...this.#deletions, ...more]
@@ -77,9 +77,9 @@ export class DeletionMarks {
     for (const key of this.#marks.keys()) if (!live.has(key)) this.#marks.delete(key)
   }
 
-  /** The marks of a segment, or undefined where none of its documents is deleted. */
+  /** A segment's deletion bitmap, or undefined if it has no deletions. */
   async of(key: string, segment: OpenSegment): Promise<Uint8Array | undefined> {
-    // Others may add deletions while this waits: they are not among those marked here.
+    // Capture the version now, because more deletions may be added during the await.
     const newest = this.#newest
     if (newest <= segment.row.seq) return undefined
     let mark = this.#marks.get(key)

@@ -7,7 +7,7 @@ import { compareBytes } from './bytes.ts'
 import type { DictionaryBlock } from './format.ts'
 import { termBytes } from './tokenize.ts'
 
-/** Where a term's postings and positions stand in their streams, and in how many documents it is. */
+/** A term's document frequency and its byte ranges in the postings and positions streams. */
 export interface TermEntry {
   documents: number
   postings: number
@@ -21,7 +21,7 @@ export class DictionaryCursor implements TermEntry {
   /** The term: `term[0..length]`. */
   readonly term: Uint8Array = new Uint8Array(termBytes + 8)
   length = 0
-  /** How many bytes it shares with the term before. */
+  /** Length of the prefix shared with the previous term. */
   shared = 0
   documents = 0
   postings = 0
@@ -67,7 +67,7 @@ export class DictionaryCursor implements TermEntry {
   }
 }
 
-/** The last block whose first term is not after `term`, or 0: where `term` stands if it stands anywhere. */
+/** The only block that can contain `term`: the last whose first term is <= `term`, or 0. */
 export function blockFor(blocks: readonly DictionaryBlock[], term: Uint8Array): number {
   let low = 0
   let high = blocks.length
@@ -81,8 +81,8 @@ export function blockFor(blocks: readonly DictionaryBlock[], term: Uint8Array): 
 }
 
 /**
- * Finds one term in a block without putting the others together: `matched` is how far `term` agrees with the entry
- * before, so an entry that shares more is still before `term`, and one that shares less is after it.
+ * Finds a term without reconstructing the others. `matched` is the prefix `term` shares with the previous entry. An entry
+ * that shares more sorts before `term`; one that shares less sorts after it.
  */
 export function findInBlock(bytes: Uint8Array, block: DictionaryBlock, term: Uint8Array): TermEntry | undefined {
   let at = 0

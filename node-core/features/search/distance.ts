@@ -1,10 +1,10 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** How many slips lie between two words: a letter too many, missing, wrong, or two swapped (optimal string alignment). */
+/** Edit distance with insertions, deletions, substitutions and transpositions (optimal string alignment). */
 
 const width = 80
 const rows = [new Uint8Array(width), new Uint8Array(width), new Uint8Array(width)] as const
 
-/** The distance of two words of fewer than 80 letters, or `limit + 1` where it is more than `limit`. */
+/** Distance between two words under 80 letters, capped at `limit + 1`. */
 export function distance(a: ArrayLike<number>, aLength: number, b: ArrayLike<number>, bLength: number, limit: number): number {
   const far = limit + 1
   if (Math.abs(aLength - bLength) > limit || aLength >= width || bLength >= width) return far
@@ -36,17 +36,17 @@ export function distance(a: ArrayLike<number>, aLength: number, b: ArrayLike<num
 }
 
 /**
- * The distances of many words in order of their letters from one: what a word shares with the one before is not worked
- * out again, and where that much is already too far the word is not looked at.
+ * Computes distances from one word to a sorted list of words. Reuses matrix rows for shared prefixes and skips prefixes that
+ * already exceed the limit.
  */
 export class Distances {
   readonly #word: ArrayLike<number>
   readonly #limit: number
-  /** Row `i` is of a word's first `i` letters. */
+  /** Row `i` covers the candidate's first `i` letters. */
   readonly #rows = new Uint8Array(width * width)
-  /** Rows that hold for the last word. */
+  /** Number of rows valid for the previous word. */
   #valid = 0
-  /** So many letters of the last word are too far, whatever follows. */
+  /** Prefix length at which the previous word exceeded the limit. */
   #hopeless = width
 
   constructor(word: ArrayLike<number>, limit: number) {
@@ -55,7 +55,7 @@ export class Distances {
     for (let j = 0; j <= word.length && j < width; j++) this.#rows[j] = Math.min(j, limit + 1)
   }
 
-  /** As {@link distance}. `shared`: how many letters the word begins with like the one asked about before; all are asked about. */
+  /** Like {@link distance}. `shared` is the length of the prefix shared with the previous call's word. */
   of(word: ArrayLike<number>, length: number, shared: number): number {
     const limit = this.#limit
     const far = limit + 1

@@ -1,18 +1,18 @@
-/** The search index as the library's transactions write it. */
+/** Write interface to the search index, used by library transactions. */
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Documents, PreparedDocuments, SearchDocument } from '../../ports/documents.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import { createIndexer, type PreparedSegment, prepareSegment } from './prepare.ts'
 import { clearAccount, deleteDocuments, insertSegment } from './projection.ts'
 
-/** Documents of many messages, indexed and sealed off the writer's thread as they come. */
+/** Indexes and encrypts documents in batches, off the writer thread. */
 export interface DocumentBatches {
   add(document: SearchDocument): void
-  /** What was added since the last time. */
+  /** Returns the documents added since the last call as one batch. */
   finish(): PreparedDocuments | undefined
 }
 
-/** `characters`: about how much text a batch has. */
+/** `characters` is the expected text length per batch. */
 export const documentBatches = (sealer: Sealer, random: RandomBytes, account: number, characters: number): DocumentBatches =>
   createIndexer(sealer, random, account, characters) as unknown as DocumentBatches
 

@@ -1,25 +1,25 @@
 /**
- * How single characters are read for search: case, diacritics and compatibility forms fold away (NFKD); scripts
- * that are written without spaces (Chinese, Japanese, Korean, Thai …) stand alone, character by character.
+ * Character classes and folding for search. Case, diacritics and compatibility forms are folded (NFKD). Chinese, Japanese,
+ * Korean, Thai and similar scripts are handled per character.
  */
 
-/** Between words. */
+/** Separates words. */
 export const separator = 0
 /** Part of a word; the folded code point is in the low bits. */
 export const letter = 1
-/** A character of a script that is searched by pairs; the folded code point is in the low bits. */
+/** A character indexed in bigrams. The folded code point is in the low bits. */
 export const ideograph = 2
-/** Says nothing and ends nothing: combining accents, soft hyphens, joiners. */
+/** Ignored without ending the word: combining accents, soft hyphens, joiners. */
 export const transparent = 3
 /** A letter that folds to several; see {@link expansionOf}. */
 export const expansion = 4
-/** An emoji, or half of a flag: a term of its own with what belongs to it. */
+/** An emoji or regional indicator. Starts a term that includes the rest of its sequence. */
 export const pictograph = 5
 
 const classShift = 21
 const codePointMask = 0x1fffff
 
-/** Letters that NFKD leaves whole though people type them plain. */
+/** Letters that NFKD does not decompose but that users type in a simpler form. */
 const plain: Readonly<Record<string, string>> = {
   ø: 'o',
   ł: 'l',
@@ -36,16 +36,16 @@ const plain: Readonly<Record<string, string>> = {
 const spaceless =
   /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Bopomofo}\p{Script=Thai}\p{Script=Lao}\p{Script=Khmer}\p{Script=Myanmar}ー]/u
 const wordly = /[\p{L}\p{N}\p{M}]/u
-/** Emoji, drawn or as text; but for signs that stand in the middle of names and sentences as punctuation does. */
+/** Emoji, except symbols commonly used like punctuation. */
 const pictured = /[[\p{Extended_Pictographic}\p{Regional_Indicator}]--[©®™‼⁉〰〽]]/v
-/** Accents and vowel points that readers leave out when they type; other marks (Indic vowels …) are letters. */
+/** Accents and vowel points usually omitted in typing. Other marks, such as Indic vowels, count as letters. */
 const accent =
   // biome-ignore lint/suspicious/noMisleadingCharacterClass: single marks are what is meant
   /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c4\u05c5\u05c7\u0640\u064b-\u065f\u0670\u06d6-\u06dc\u06df-\u06e8\u06ea-\u06ed\u1ab0-\u1aff\u1dc0-\u1dff\u20d0-\u20ff\ufe20-\ufe2f]/gu
 // biome-ignore lint/suspicious/noMisleadingCharacterClass: single characters are what is meant
 const invisible = /[\u00ad\u034f\u061c\u180e\u200c-\u200f\u202a-\u202e\u2060-\u2069\ufe00-\ufe0f\ufeff]/u
 
-/** Tables of 256 code points, made when the first of them is met. */
+/** Lazily built lookup tables of 256 code points each. */
 const pages: (Uint32Array | undefined)[] = []
 const expansions = new Map<number, string>()
 
@@ -76,7 +76,7 @@ function makePage(number: number): Uint32Array {
   return page
 }
 
-/** What `codePoint` is and folds to: read it with {@link classOf} and {@link foldedOf}. */
+/** Returns the packed class and folded code point. Unpack with {@link classOf} and {@link foldedOf}. */
 export const lookUp = (codePoint: number): number =>
   (pages[codePoint >>> 8] ?? makePage(codePoint >>> 8))[codePoint & 255] ?? separator
 
@@ -87,7 +87,7 @@ export const foldedOf = (looked: number): number => looked & codePointMask
 /** All the letters that an `expansion` folds to. */
 export const expansionOf = (codePoint: number): string => expansions.get(codePoint) ?? ''
 
-/** Folded byte of each ASCII character; 0 for what stands between words. */
+/** Folded byte for each ASCII character, or 0 for separators. */
 export const asciiFold: Uint8Array = new Uint8Array(128)
 for (let code = 0; code < 128; code++) {
   const lower = code >= 65 && code <= 90 ? code + 32 : code

@@ -1,13 +1,12 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /**
- * A segment on disk: one sealed block of facts, and five streams cut into blocks that are sealed one by one.
- * A small segment keeps its streams inside the facts' block: one row, one seal.
- *
- * - `dictionary`: the terms in the order of their bytes, each with the lengths of its postings and positions;
- * - `documents`: who each document is (columns.ts);
- * - `lengths`: one byte for each document;
- * - `postings`: for each term (document delta × 2 + 1 if once, else the count follows), all terms behind one another;
- * - `positions`: for each posting its positions as deltas, opened by phrases alone.
+ * Segment format: an encrypted header block and five streams of individually encrypted blocks. Small segments inline the
+ * streams in the header, taking one row.
+ * - `dictionary`: terms in byte order, with the lengths of their postings and positions.
+ * - `documents`: document metadata (columns.ts).
+ * - `lengths`: one byte per document.
+ * - `postings`: per term, document delta × 2, plus 1 if the frequency is 1; otherwise the frequency follows.
+ * - `positions`: delta-encoded positions per posting, read only for phrases.
  */
 import { ByteReader, ByteWriter } from './bytes.ts'
 import { documentsPerBlock } from './columns.ts'
@@ -17,18 +16,18 @@ export type Stream = (typeof streams)[number]
 
 /** A dictionary block is closed when it reaches this many bytes. */
 export const dictionaryBlockBytes = 16 * 1024
-/** Blocks of `lengths`, `postings` and `positions` are exactly so long, but for the last. */
+/** Size of every `lengths`, `postings` and `positions` block except the last. */
 export const streamBlockBytes = 32 * 1024
-/** Segments whose streams together stay below keep them inside the facts' block. */
+/** Streams up to this total size are inlined in the header block. */
 export const inlineBytes = 32 * 1024
 const formatVersion = 1
 
-/** The facts' block. */
+/** Block number of the header. */
 export const factsBlock = 0
-/** Where block `index` of a stream stands among a segment's blocks. */
+/** Segment-wide number of a stream's block `index`. */
 export const blockNumber = (stream: Stream, index: number): number => (streams.indexOf(stream) + 1) * 0x1000000 + index
 
-/** The name that a block is sealed under; see `ports/sealer.ts`. */
+/** Associated data for encrypting a block. See `ports/sealer.ts`. */
 export const blockPlace = (account: number, segmentHex: string, number: number): string =>
   `search_block/${account}/${segmentHex}/${number}`
 
@@ -39,7 +38,7 @@ export interface DictionaryBlock {
   positions: number
 }
 
-/** A block of documents: its least and greatest identities and times. */
+/** The id and time range of a document block. */
 export interface DocumentRange {
   firstConversation: number
   firstOrdinal: number
@@ -49,7 +48,7 @@ export interface DocumentRange {
   latest: number
 }
 
-/** What is known of a segment before any of its streams is opened. */
+/** The segment header. */
 export interface SegmentFacts {
   documents: number
   /** Sum of the documents' coded lengths, in words. */
@@ -59,7 +58,7 @@ export interface SegmentFacts {
   ranges: DocumentRange[]
   postingsBytes: number
   positionsBytes: number
-  /** The streams of a small segment; undefined where they are blocks of their own. */
+  /** The streams of a small segment. Undefined if they are stored as separate blocks. */
   inline: Record<Stream, Uint8Array> | undefined
 }
 
@@ -106,7 +105,7 @@ export function encodeFacts(facts: SegmentFacts): Uint8Array {
   return out.view()
 }
 
-/** The inverse of {@link encodeFacts}; `bytes` come from a seal of our own and are kept, not copied. */
+/** The inverse of {@link encodeFacts}. `bytes` must be authenticated, and are referenced without copying. */
 export function decodeFacts(bytes: Uint8Array): SegmentFacts {
   const source = new ByteReader(bytes, 1)
   const documents = source.number()
@@ -138,5 +137,5 @@ export function decodeFacts(bytes: Uint8Array): SegmentFacts {
   return { documents, words, models, dictionary, ranges, postingsBytes, positionsBytes, inline }
 }
 
-/** Receives a finished block; the bytes are its own to keep. */
+/** Receives a finished block and takes ownership of its bytes. */
 export type EmitBlock = (stream: Stream, index: number, bytes: Uint8Array) => void

@@ -1,4 +1,4 @@
-/** The function of `contract/api/search.ts`. */
+/** Handler for `contract/api/search.ts`. */
 import type { search } from '../../contract/api/search.ts'
 import { roles } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -19,7 +19,7 @@ export interface SearchHandlerDeps {
 
 type Input = InputOf<(typeof search)['search.find']>
 
-/** Snippets of messages longer than this are looked for in its beginning alone. */
+/** Characters of a message scanned for a snippet. */
 const SNIPPET_FROM = 200_000
 
 export function searchHandlers({ indexOf, texts, accountOf }: SearchHandlerDeps): Handlers<typeof search> {
@@ -53,7 +53,7 @@ export function searchHandlers({ indexOf, texts, accountOf }: SearchHandlerDeps)
   }
 }
 
-/** What the index calls roles, for kinds and roles together; undefined where everything may be found. */
+/** Maps kind and role filters to index role numbers. Undefined if neither is set. */
 function wantedRoles(kinds: Input['kind'], ofMessages: Input['role']): ReadonlySet<number> | undefined {
   if (!kinds && !ofMessages) return undefined
   const wanted = new Set<number>()
@@ -80,7 +80,7 @@ function hitView(document: FoundDocument, query: Query, score: number) {
   }
 }
 
-/** The line of the snippet that holds its first mark: enough to tell in which unit it stands. */
+/** The snippet line with the first highlight, used to locate the matching unit. */
 function excerptOf({ text, marks }: Snippet): string {
   const [from, to] = marks[0] ?? [0, 0]
   const start = text.lastIndexOf('\n', from) + 1
@@ -96,7 +96,7 @@ function parseCursor(cursor: Cursor): After {
     if (typeof score === 'number' && typeof conversation === 'number' && typeof ordinal === 'number')
       return { score, conversation, ordinal }
   } catch {
-    // falls through to the answer for whatever is no cursor
+    // Reported below.
   }
   throw new VivimError('bad-request', 'cursor: not of this listing.')
 }

@@ -1,5 +1,5 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** A binary heap: what comes first by `before` is on top. */
+/** Binary heap ordered by `before`. */
 export class Heap<T> {
   readonly #items: T[] = []
   readonly #before: (a: T, b: T) => boolean
@@ -12,7 +12,7 @@ export class Heap<T> {
     return this.#items.length
   }
 
-  /** The first item, which stays. */
+  /** The first item, without removing it. */
   get top(): T | undefined {
     return this.#items[0]
   }
@@ -30,7 +30,7 @@ export class Heap<T> {
     items[i] = item
   }
 
-  /** Takes the first item out. */
+  /** Removes and returns the first item. */
   pop(): T | undefined {
     const first = this.#items[0]
     const last = this.#items.pop()
@@ -38,7 +38,7 @@ export class Heap<T> {
     return first
   }
 
-  /** Finds the first item's new place, after it has changed. */
+  /** Restores heap order after the top item has changed. */
   settle(): void {
     if (this.#items.length > 0) this.#sink(this.#items[0]!)
   }

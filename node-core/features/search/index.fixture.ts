@@ -1,4 +1,4 @@
-/** For the index's tests: a sealer, documents by chance, and a plain scan that says what a search must find. */
+/** Search test fixtures: a sealer, random documents and a brute-force reference search. */
 import { createSecretKey } from 'node:crypto'
 import type FastCheck from 'fast-check'
 import { AesSealer } from '../../crypto/seal.ts'
@@ -15,7 +15,7 @@ import { alikePenalty, lengthNorms, rarity, weight } from './rank.ts'
 import type { Hit } from './score.ts'
 import { Tokenizer } from './tokenize.ts'
 
-/** Bytes that come again in every run: good for tests alone. */
+/** Deterministic pseudo-random bytes. For tests only. */
 export function countingBytes(): RandomBytes {
   let state = 1
   return (length) =>
@@ -33,7 +33,7 @@ export const append = (storage: Transactor, documents: readonly SearchDocument[]
 export const remove = (storage: Transactor, conversation: number, ordinals: readonly number[] | 'all'): Promise<void> =>
   storage.transaction((tx) => deleteDocuments(tx, account, conversation, ordinals))
 
-/** Texts, queries that often match them, and documents of a few conversations, each name once, in any order. */
+/** Generators for texts, queries likely to match them, and documents. */
 export function arbitraries(fc: typeof FastCheck) {
   const words = 'a a ab abc database databases datebase the the café CAFE 東京 東京都 京 猫 getUserName snake_case user'.split(
     ' ',
@@ -52,7 +52,7 @@ export function arbitraries(fc: typeof FastCheck) {
     )
     .map((pieces) => pieces.flat().join(' '))
 
-  /** Documents of a few conversations, each name once, in any order. */
+  /** Unordered documents with unique ids, from a few conversations. */
   const anyDocuments = fc
     .uniqueArray(
       fc.record({
@@ -97,7 +97,7 @@ function readDocument(document: SearchDocument): Read {
   return read
 }
 
-/** How often a clause is in a document, by its exact word, and only spelt alike. */
+/** A clause's total, exact and fuzzy match counts in a document. */
 function timesIn(
   { terms, places }: Read,
   clause: Clause,

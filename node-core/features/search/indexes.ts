@@ -1,24 +1,24 @@
-/** The search indexes of the node's accounts, in one memory that is given back when nobody searches. */
+/** Per-account search indexes with a shared cache that is freed when idle. */
 
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { BlockCache } from './cache.ts'
 import { type SearchIndex, searchIndex } from './search.ts'
 
-/** After so long without a search its memory is given back, in milliseconds. */
+/** Milliseconds without a search before the cache is freed. */
 const SEARCH_IDLE = 30_000
 
 export interface SearchIndexes {
-  /** An account's, by its local number. */
+  /** The index for a local account id. */
   of(account: number): SearchIndex
-  /** Opens an account's anew at its next search: its keys have changed. */
+  /** Reopens the index on its next use. Call after the account's keys change. */
   forget(account: number): void
-  /** Gives the memory of all back. */
+  /** Frees the memory of all indexes. */
   release(): void
   close(): void
 }
 
-/** @param bytes what opened blocks may take */
+/** @param bytes cache size for decrypted blocks */
 export function createSearchIndexes(reader: Reader, sealerOf: (account: number) => Sealer, bytes: number): SearchIndexes {
   const cache = new BlockCache(bytes)
   const indexes = new Map<number, SearchIndex>()
@@ -39,7 +39,7 @@ export function createSearchIndexes(reader: Reader, sealerOf: (account: number) 
   }
 }
 
-/** Calls `release` once nothing was used for a while. */
+/** Calls `release` after `milliseconds` without use. */
 function createIdle(milliseconds: number, release: () => void) {
   let timer: NodeJS.Timeout | undefined
   return {

@@ -1,11 +1,11 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** Phrases: documents that hold every word, then places where the words follow one another. */
+/** Phrase matching: intersects documents, then checks word positions. */
 import type { TermEntry } from './dictionary.ts'
 import { addEntries, entriesWith, gather, type Matches, none, type Wanted } from './matches.ts'
 import type { OpenSegment } from './open-segment.ts'
 import { collectPlaces, decodePostings, type Postings, positionSpan, timesLimit } from './postings.ts'
 
-/** `times`: at how many places the phrase begins. */
+/** `times` in the result counts phrase occurrences. */
 export async function matchPhrase(segment: OpenSegment, parts: (Wanted & { kind: 'phrase' })['parts']): Promise<Matches> {
   const entries: TermEntry[][] = []
   for (const part of parts) {
@@ -30,7 +30,7 @@ export async function matchPhrase(segment: OpenSegment, parts: (Wanted & { kind:
   return countPlaces(starts ?? [], wanted)
 }
 
-/** The keys of {@link collectPlaces} in order, for entries that follow one another: their bytes are read in one piece. */
+/** Sorted {@link collectPlaces} keys for adjacent dictionary entries, read as one byte range. */
 async function placesOf(
   segment: OpenSegment,
   group: readonly TermEntry[],
@@ -60,7 +60,7 @@ function decode(bytes: Uint8Array, count: number): Postings {
   return postings
 }
 
-/** Documents that hold every part somewhere; keeps in `decoded` what parts of one word have shown. */
+/** Documents containing every phrase part. Caches single-term postings in `decoded`. */
 async function documentsWithAll(
   segment: OpenSegment,
   entries: readonly TermEntry[][],

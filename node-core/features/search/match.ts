@@ -25,7 +25,7 @@ function matchTerm(segment: OpenSegment, entry: TermEntry): Matches | Promise<Ma
   return bytes instanceof Uint8Array ? matchesOf(bytes) : bytes.then(matchesOf)
 }
 
-/** A word that stands for several: by prefix, or by spelling. Times are added up document by document. */
+/** Matches a prefix or fuzzy word, summing term frequencies per document. */
 async function matchMany(segment: OpenSegment, clause: Wanted & { kind: 'word' }): Promise<Matches> {
   const size = segment.facts.documents
   const times = new Uint16Array(size)

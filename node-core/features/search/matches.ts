@@ -1,14 +1,14 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** What a clause of a query wants of a segment, what it gets, and how postings of several words come together. */
+/** Resolved clauses, their matches, and unions of postings. */
 import { compareBytes } from './bytes.ts'
 import { blockFor, DictionaryCursor, type TermEntry } from './dictionary.ts'
 import type { OpenSegment } from './open-segment.ts'
 import { addPostings } from './postings.ts'
 
-/** Set in `times` where a document was found only by a word that is spelt alike. */
+/** Flag in `times` for a document with only fuzzy matches. */
 export const alikeFlag = 0x8000
 
-/** Documents in order, how often each matches, and how often by the exact word where a prefix was asked. */
+/** Sorted documents with match counts. For prefix clauses, `exact` counts whole-word matches. */
 export interface Matches {
   count: number
   documents: Uint32Array
@@ -16,7 +16,7 @@ export interface Matches {
   exact: Uint16Array | undefined
 }
 
-/** A clause of a query, its terms in bytes and its misspellings looked up. */
+/** A query clause with UTF-8 terms and expanded fuzzy variants. */
 export type Wanted =
   | { kind: 'word'; term: Uint8Array; prefix: boolean; alike: readonly Uint8Array[] }
   | { kind: 'phrase'; parts: readonly { term: Uint8Array; offset: number; prefix: boolean }[] }
@@ -44,7 +44,7 @@ export async function* entriesWith(segment: OpenSegment, prefix: Uint8Array): As
   }
 }
 
-/** Adds the postings of entries that follow one another; answers how many. */
+/** Adds the postings of adjacent entries to `times`. Returns the number of postings. */
 export async function addEntries(segment: OpenSegment, entries: readonly TermEntry[], times: Uint16Array): Promise<number> {
   const start = entries[0]!.postings
   const bytes = await segment.range('postings', start, entries.at(-1)!.postingsEnd)
@@ -56,7 +56,7 @@ export async function addEntries(segment: OpenSegment, entries: readonly TermEnt
   return sum
 }
 
-/** The documents with any times at all. `most`: how many that can be. */
+/** Collects documents with a non-zero count. `most` is an upper bound on their number. */
 export function gather(
   times: Uint16Array,
   exact: Uint16Array | undefined,

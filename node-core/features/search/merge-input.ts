@@ -1,11 +1,11 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** A segment that is being merged, read once from front to back. Memory: one block of each stream. */
+/** Sequential reader for a segment being merged. Holds one block per stream. */
 import { type DocumentBlock, documentsPerBlock } from './columns.ts'
 import { DictionaryCursor } from './dictionary.ts'
 import { streamBlockBytes } from './format.ts'
 import type { LoadBlock, OpenSegment } from './open-segment.ts'
 
-/** Keeps the newest block of each stream: ranges that follow one another read it again and again. */
+/** Caches each stream's latest block, which consecutive reads reuse. */
 export function keepNewest(load: LoadBlock): LoadBlock {
   const kept: ({ number: number; bytes: Uint8Array } | undefined)[] = []
   return (number) => {
@@ -26,16 +26,16 @@ export class MergeInput {
   readonly segment: OpenSegment
   /** One bit for each deleted document. */
   readonly deleted: Uint8Array
-  /** The present document's number in this segment, its block, and its place in the block. */
+  /** The current document's number in the segment. `block` and `at` locate it. */
   document = -1
   block: DocumentBlock | undefined
   at = -1
-  /** The present document's length code. */
+  /** The current document's length code. */
   code = 0
-  /** Where each document goes; undefined where all go behind one another from `base` on. */
+  /** Output number of each document. Undefined if they are consecutive from `base`. */
   map: Uint32Array | undefined
   base = 0
-  /** The present term. */
+  /** The current term. */
   cursor: DictionaryCursor | undefined
   #lengths: Uint8Array = new Uint8Array()
   #dictionaryIndex = 0
@@ -46,7 +46,7 @@ export class MergeInput {
     this.map = new Uint32Array(segment.facts.documents).fill(leftOut)
   }
 
-  /** Goes to the next document; a promise where a block has to be read. */
+  /** Advances to the next document. Returns a promise if a block must be loaded. */
   nextDocument(): boolean | Promise<boolean> {
     if (++this.document >= this.segment.facts.documents) return false
     this.at++
@@ -64,7 +64,7 @@ export class MergeInput {
     return true
   }
 
-  /** After the last document: drops the map where a base says the same. */
+  /** Replaces the map with `base` if it is consecutive. Call after the last document. */
   settleMap(): void {
     const { map } = this
     if (!map || map.length === 0) return
@@ -75,7 +75,7 @@ export class MergeInput {
     this.map = undefined
   }
 
-  /** Goes to the next term; a promise where a block has to be read. */
+  /** Advances to the next term. Returns a promise if a block must be loaded. */
   nextTerm(): boolean | Promise<boolean> {
     return this.cursor?.next() ? true : this.#openDictionary()
   }

@@ -1,14 +1,14 @@
-/** Which segments to merge next: those of about one size, once there are enough of them. */
+/** Tiered merge policy: merges similarly sized segments once enough have accumulated. */
 import type { LiveSegment } from './tables.ts'
 
 export interface MergePolicy {
-  /** So many segments of one tier become one; each tier holds segments this many times larger than the one below. */
+  /** Segment count that triggers a tier's merge. Also the size ratio between tiers. */
   factor: number
-  /** Segments of fewer documents are the lowest tier … */
+  /** Segments with fewer documents are in the lowest tier. */
   smallDocuments: number
-  /** … and are merged when there are so many of them. */
+  /** Segment count that triggers a merge of the lowest tier. */
   smallCount: number
-  /** Rewrites what holds deleted documents, whatever its size, until none is left on the disk. */
+  /** Rewrites every segment with deleted documents, regardless of size, to erase them from disk. */
   purge: boolean
 }
 
@@ -16,14 +16,14 @@ export const usualPolicy: MergePolicy = { factor: 8, smallDocuments: 256, smallC
 
 /** Memory that the inputs of one merge may take. */
 const memoryBudget = 32 * 1024 * 1024
-/** What an input in blocks takes: a block of each stream, sealed or opened, and its facts. */
+/** Memory per large input: its header and one block per stream. */
 const blocksMemory = 256 * 1024
 const inputLimit = 4096
 
 const tierOf = (documents: number, { factor, smallDocuments }: MergePolicy): number =>
   documents < smallDocuments ? 0 : 1 + Math.floor(Math.log(documents / smallDocuments) / Math.log(factor))
 
-/** The segments to merge into one, smallest first; none where there is nothing to gain. */
+/** The segments to merge, smallest first. Empty if no merge is due. */
 export function planMerge(segments: readonly LiveSegment[], policy: MergePolicy): LiveSegment[] {
   const byTier = new Map<number, number>()
   for (const { documents } of segments) {

@@ -1,5 +1,5 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** Several segments to one: documents in the order of their names, then terms in the order of their bytes. */
+/** K-way segment merge: documents in id order, then terms in byte order. */
 import { compareBytes } from './bytes.ts'
 import { isDeleted } from './deletions.ts'
 import { Heap } from './heap.ts'
@@ -7,7 +7,7 @@ import { leftOut, type MergeInput } from './merge-input.ts'
 import { decodePostings } from './postings.ts'
 import type { SegmentWriter } from './segment-writer.ts'
 
-/** Writes `inputs` to `writer`; `step` is awaited now and then, to let what was written go. Answers the models. */
+/** Merges `inputs` into `writer`, awaiting `step` regularly to flush output. Returns the model names. */
 export async function mergeSegments(
   inputs: readonly MergeInput[],
   writer: SegmentWriter,
@@ -113,7 +113,7 @@ function writeHead({ postings }: SegmentWriter, delta: number, times: number): v
   if (times > 1) postings.varint(times)
 }
 
-/** Parts whose documents follow one another, in the order of their bases: numbers are shifted, positions copied whole. */
+/** Fast path for consecutive inputs sorted by base: shifts document numbers and copies positions unchanged. */
 function appendParts(parts: readonly TermPart[], writer: SegmentWriter): number {
   const { postings: out, positions } = writer
   let before = 0
@@ -143,7 +143,7 @@ function appendParts(parts: readonly TermPart[], writer: SegmentWriter): number 
   return documents
 }
 
-/** Parts whose documents mix, or of which some are left out. */
+/** General path for inputs with interleaved or deleted documents. */
 function mixParts(parts: readonly TermPart[], writer: SegmentWriter): number {
   const total = parts.reduce((sum, { count }) => sum + count, 0)
   const target = new Uint32Array(total)

@@ -1,7 +1,7 @@
 /**
- * Merging in the background. A merge writes its segment in many short transactions, out of sight, and puts it in the
- * place of its inputs in one; whatever it is stopped by, the index is whole, and the next run removes what it left.
- * Invariant: one merger per account at a time.
+ * Background merging. A merge writes a hidden segment in short transactions, then swaps it in atomically. An interruption
+ * leaves the index intact, and the next run cleans up.
+ * Invariant: at most one merge runs per account.
  */
 import { setImmediate } from 'node:timers/promises'
 import { VivimError } from '../../contract/errors.ts'
@@ -30,9 +30,9 @@ import {
   selectVersion,
 } from './tables.ts'
 
-/** Bytes that one transaction writes: some milliseconds with its sync. */
+/** Bytes per transaction: a few milliseconds including fsync. */
 const writeBytes = 384 * 1024
-/** After so many documents or terms, or so many bytes of them, others get their turn. */
+/** Documents or terms, and bytes, to process before yielding to the event loop. */
 const callsPerTurn = 2048
 const bytesPerTurn = 64 * 1024
 const together = 64
@@ -43,8 +43,9 @@ const hideOutput = `UPDATE search_segment SET state = ${dead} WHERE account = ? 
 const raiseSeq = `UPDATE search_segment SET seq = ? WHERE account = ? AND id = ? AND seq < ? AND state = ${live}`
 
 /**
- * Does one piece of merging, if there is any; answers whether there was: call it until there is not. Some 10 µs for a
- * document; at most 64 MB. Errors: `seal-broken`, the store's; throws `signal`'s reason when it is aborted.
+ * Runs one merge and returns whether there was one. Call until it returns false. Takes about 10 µs per document and at most
+ * 64 MB.
+ * Errors: `seal-broken`, storage errors, the abort reason of `signal`.
  */
 export async function mergeOnce(
   storage: Transactor,
@@ -72,7 +73,7 @@ interface Merger {
   signal: AbortSignal
 }
 
-/** The first segment that holds deleted documents; those that hold none are marked as free of all deletions so far. */
+/** Finds the first segment with deleted documents. Segments found to have none are marked up to date. */
 async function planPurge({ storage, account, sealer, signal }: Merger, segments: readonly LiveSegment[]): Promise<LiveSegment[]> {
   const state = await storage.get<{ version: number }>(selectVersion, [account])
   const deletions = await readDeletions(storage, account, 0)
@@ -117,7 +118,7 @@ async function merge(merger: Merger, rows: readonly LiveSegment[]): Promise<void
   }
 }
 
-/** Stores what is sealed, and gives others on this thread their turn, every few milliseconds. */
+/** Flushes output or yields to the event loop every few milliseconds. */
 function pacer(writer: SegmentWriter, output: Output): () => Promise<void> | undefined {
   let calls = 0
   let bytes = 0
@@ -140,7 +141,7 @@ async function openInput(
   return new MergeInput(segment, deleted)
 }
 
-/** Puts the merged segment in its inputs' place, unless one of them is no longer live (the account was cleared). */
+/** Swaps the merged segment for its inputs. Fails if an input is no longer live because the index was cleared. */
 async function replace(
   tx: Transaction,
   account: number,
@@ -161,11 +162,11 @@ async function replace(
   await tx.run(bumpVersion, [account])
 }
 
-/** Seals blocks and stores them in short transactions. */
+/** Encrypts blocks and stores them in short transactions. */
 class Output {
-  /** Bytes that wait to be stored. */
+  /** Bytes not stored yet. */
   pending = 0
-  /** Bytes in all. */
+  /** Total bytes. */
   written = 0
   readonly #merger: Merger
   readonly #id: Uint8Array

@@ -1,5 +1,5 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** Where a query's clauses stand in a text, as the index would have found them there. */
+/** Locates query matches in a text, using the same rules as the index. */
 import { distance } from './distance.ts'
 import { type Clause, isIdeograph, type Query } from './query.ts'
 import { Tokenizer, termHash } from './tokenize.ts'
@@ -11,21 +11,21 @@ export interface Occurrence {
   clause: number
 }
 
-/** A term that is looked for: the word of a clause, or one part of a phrase. */
+/** A term to find: a word clause or one part of a phrase. */
 interface Needle {
   clause: number
-  /** Which part of the phrase, and how many it has; 0 of 1 for a word. */
+  /** Index among the phrase's `parts`. A word is part 0 of 1. */
   part: number
   parts: number
   offset: number
   bytes: Uint8Array
   hash: number
   prefix: boolean
-  /** Most UTF-16 units that it marks: of a pair of ideographs the first alone, where one was asked. */
+  /** Maximum UTF-16 units to highlight, so that a single ideograph does not highlight its whole bigram. */
   width: number
 }
 
-/** More places than this are not looked at. */
+/** Scanning stops after this many matches. */
 const most = 4000
 const tokenizer = new Tokenizer()
 
@@ -47,7 +47,7 @@ function needlesOf(clause: Clause, index: number): Needle[] {
   })
 }
 
-/** In the order of their ends; phrases only where they are whole, misspellings only of words that do not occur. */
+/** Returns word and complete phrase matches by end offset, then fuzzy matches for words that did not occur. */
 export function occurrencesOf(text: string, { required }: Query): Occurrence[] {
   const needles = required.flatMap(needlesOf)
   const found: Occurrence[] = []
@@ -77,7 +77,7 @@ export function occurrencesOf(text: string, { required }: Query): Occurrence[] {
   return found
 }
 
-/** Calls `see` with each token of the tokenizer until it answers false. */
+/** Calls `see` for each token until it returns false. */
 function walk(text: string, see: (token: number) => boolean): void {
   tokenizer.open(text)
   for (let count = tokenizer.fill(); count > 0; count = tokenizer.fill()) {

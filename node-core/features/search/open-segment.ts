@@ -1,7 +1,7 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /**
- * A segment opened for reading: its facts, and its streams block by block on demand. What is in memory is answered at
- * once, the rest as a promise; callers that touch many small segments go without a wait for each.
+ * Segment reader that loads blocks on demand. Cached data is returned synchronously, which avoids an await per small
+ * segment.
  */
 import { VivimError } from '../../contract/errors.ts'
 import type { Sealer } from '../../ports/sealer.ts'
@@ -21,10 +21,10 @@ import {
 import { toHex } from './prepare.ts'
 import { type LiveSegment, selectBlock } from './tables.ts'
 
-/** Reads one sealed block. Errors: `conflict` where the segment was merged away meanwhile, `seal-broken`. */
+/** Loads and decrypts a block. Errors: `conflict` if a merge removed the segment, `seal-broken`. */
 export type LoadBlock = (number: number) => Uint8Array | Promise<Uint8Array>
 
-/** Loads a segment's blocks from the store and opens them. */
+/** Creates a loader that reads a segment's blocks from storage. */
 export function blockLoader(reader: Reader, sealer: Sealer, account: number, id: Uint8Array): LoadBlock {
   const hex = toHex(id)
   return async (number) => {
@@ -42,7 +42,7 @@ export async function openSegment(row: LiveSegment, load: LoadBlock): Promise<Op
 export class OpenSegment {
   readonly row: LiveSegment
   readonly facts: SegmentFacts
-  /** Bytes of memory that it holds. */
+  /** Estimated memory use, in bytes. */
   readonly bytes: number
   readonly #load: LoadBlock
 
@@ -71,7 +71,7 @@ export class OpenSegment {
       : bytes.then((opened) => opened.subarray(from - start, to - start))
   }
 
-  /** As {@link range}, of more than one block. */
+  /** Like {@link range}, across several blocks. */
   async #blocks(stream: Stream, from: number, to: number): Promise<Uint8Array> {
     const first = Math.floor(from / streamBlockBytes)
     const whole = new Uint8Array(to - from)
@@ -92,7 +92,7 @@ export class OpenSegment {
       : bytes.then((opened) => new DocumentBlock(opened, count))
   }
 
-  /** A term's entry, where the segment has it. */
+  /** Looks up a term in the dictionary. */
   find(term: Uint8Array): TermEntry | undefined | Promise<TermEntry | undefined> {
     const blocks = this.facts.dictionary
     if (blocks.length === 0) return undefined
@@ -103,7 +103,7 @@ export class OpenSegment {
       : bytes.then((opened) => findInBlock(opened, blocks[index]!, term))
   }
 
-  /** The number of the first document that is not before (`conversation`, `ordinal`). */
+  /** Number of the first document at or after (`conversation`, `ordinal`). */
   async lowerBound(conversation: number, ordinal: number): Promise<number> {
     const { ranges } = this.facts
     let low = 0

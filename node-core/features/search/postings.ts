@@ -1,10 +1,10 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** Decoding postings and positions; see format.ts for their bytes. */
+/** Decodes postings and positions. See format.ts for the encoding. */
 
-/** Times of a term in a document are told apart up to here. */
+/** Term frequencies are capped at this value. */
 export const timesLimit = 0x7fff
 
-/** Decodes `count` postings from the front of `bytes` into `documents` and `times` (a 16-bit one keeps at most {@link timesLimit}). */
+/** Decodes `count` postings into `documents` and `times`. A 16-bit `times` is capped at {@link timesLimit}. */
 export function decodePostings(bytes: Uint8Array, count: number, documents: Uint32Array, times: Uint16Array | Uint32Array): void {
   const most = times instanceof Uint16Array ? timesLimit : 0xffffffff
   let document = 0
@@ -58,7 +58,7 @@ export function addPostings(bytes: Uint8Array, from: number, count: number, time
   }
 }
 
-/** The first index from `at` on whose document is not before `document`: steps that double, then halves. */
+/** Galloping search from `at` for the first index whose document is >= `document`. */
 export function seek(documents: Uint32Array, at: number, count: number, document: number): number {
   if (at >= count || documents[at]! >= document) return at
   let step = 1
@@ -77,7 +77,7 @@ export function seek(documents: Uint32Array, at: number, count: number, document
   return low
 }
 
-/** Positions are told apart below this; so a (document, position) pair is one exact number. */
+/** Upper bound on positions, so that a (document, position) pair fits in one safe integer. */
 export const positionSpan = 2 ** 24
 
 /** A term's postings, decoded. */
@@ -87,8 +87,8 @@ export interface Postings {
 }
 
 /**
- * Appends to `keys`, once each, `document index × positionSpan + position − offset` for each place of a term in the
- * `wanted` documents (ascending). Of a position before `offset` comes a key that no phrase's first word has.
+ * Appends `document index × positionSpan + position − offset` to `keys`, without duplicates, for each occurrence in the
+ * sorted `wanted` documents. Positions below `offset` produce keys that match no phrase start.
  */
 export function collectPlaces(
   { documents, times }: Postings,
@@ -109,7 +109,7 @@ export function collectPlaces(
     if (i === count) return
     const next = documents[i]!
     if (next !== target) {
-      // A prefix stands for thousands of rare words, and none of them may cost a walk through all that is wanted.
+      // Skip ahead: a prefix can expand to thousands of rare terms, too many to scan `wanted` for each.
       w = seek(wanted, w, wanted.length, next) - 1
       continue
     }

@@ -1,4 +1,4 @@
-/** Documents to a sealed segment, ready to be inserted. Pure but for chance: runs on any thread, ahead of the writer. */
+/** Builds encrypted segments ready to insert. Pure except for randomness, so it can run on any thread. */
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { SearchDocument } from '../../ports/documents.ts'
 import type { Sealer } from '../../ports/sealer.ts'
@@ -6,7 +6,7 @@ import { blockNumber, blockPlace, factsBlock } from './format.ts'
 import { SegmentBuilder } from './segment.ts'
 import { Tokenizer } from './tokenize.ts'
 
-/** A sealed segment; plain data, can be posted to another thread (`blocks[].sealed.buffer` transferred). */
+/** An encrypted segment. Can be posted to another thread, transferring `blocks[].sealed.buffer`. */
 export interface PreparedSegment {
   /** 16 random bytes. */
   id: Uint8Array
@@ -14,23 +14,23 @@ export interface PreparedSegment {
   blocks: { number: number; sealed: Uint8Array }[]
 }
 
-// Reused: building is synchronous, and its memory is dear beside a one-message segment.
+// Shared, because building is synchronous and allocation would dominate a one-message segment.
 const tokenizer = new Tokenizer()
 const smallBuilder = new SegmentBuilder(tokenizer, 4096)
-/** Texts of so many characters together are small. */
+/** Batches up to this many characters use the shared builder. */
 const smallCharacters = 16 * 1024
 
 export const toHex = (id: Uint8Array): string => Buffer.from(id.buffer, id.byteOffset, id.length).toString('hex')
 
-/** Makes one segment after another out of documents that come one by one. */
+/** Builds successive segments from a stream of documents. */
 export interface Indexer {
-  /** Takes a document for the next segment; its text is not kept. */
+  /** Adds a document to the next segment. Its text is not retained. */
   add(document: SearchDocument): void
-  /** The segment of what was added since the last one; undefined where nothing was. */
+  /** Builds a segment from the documents added since the last call, if any. */
   finish(): PreparedSegment | undefined
 }
 
-/** An indexer that keeps its memory from segment to segment: for many of them, each of about `characters` of text. */
+/** Creates an indexer that reuses its buffers. `characters` is the expected text length per segment. */
 export function createIndexer(sealer: Sealer, random: RandomBytes, account: number, characters: number): Indexer {
   const builder = new SegmentBuilder(tokenizer, characters)
   return {
@@ -45,9 +45,8 @@ export function createIndexer(sealer: Sealer, random: RandomBytes, account: numb
 }
 
 /**
- * Indexes `documents` as one segment of `account` (its local number). Their (conversation, ordinal) are unique; a
- * document that is in the index already is deleted first, in the transaction that inserts this.
- * Some 15 µs for a message of 80 words in a batch, 35 µs alone.
+ * Indexes `documents` as one segment. Their (conversation, ordinal) ids must be unique; delete any already indexed in the
+ * transaction that inserts the segment. An 80-word message takes about 15 µs in a batch and 35 µs alone.
  */
 export function prepareSegment(
   documents: readonly SearchDocument[],

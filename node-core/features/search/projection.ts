@@ -1,9 +1,9 @@
-/** Writing the index inside an append's transaction: what is appended is found by the next search. */
+/** Updates the index inside the append transaction, so new content is searchable immediately. */
 import type { Transaction } from '../../ports/storage.ts'
 import type { PreparedSegment } from './prepare.ts'
 import { bumpVersion, dead, everyOrdinal, insertBlock, insertSegmentRow, live } from './tables.ts'
 
-/** Makes a prepared segment of `account` findable. After the deletions of what it replaces, in the same transaction. */
+/** Inserts a prepared segment. Delete the documents it replaces first, in the same transaction. */
 export async function insertSegment(tx: Transaction, account: number, prepared: PreparedSegment): Promise<void> {
   if (prepared.documents === 0) return
   const bytes = prepared.blocks.reduce((sum, { sealed }) => sum + sealed.length, 0)
@@ -13,8 +13,8 @@ export async function insertSegment(tx: Transaction, account: number, prepared: 
 }
 
 /**
- * Takes documents out of what can be found, at once; a merge takes their words off the disk later.
- * Documents of the same names that are inserted afterwards count again.
+ * Hides documents from search immediately; a later merge erases them from disk. Documents inserted afterwards with the same
+ * ids are unaffected.
  */
 export async function deleteDocuments(
   tx: Transaction,
@@ -28,7 +28,7 @@ export async function deleteDocuments(
   }
 }
 
-/** Empties an account's index at once; {@link removeDead} (merge.ts) then gives the disk back in short steps. */
+/** Empties an account's index immediately. {@link removeDead} (remove.ts) reclaims the space later. */
 export async function clearAccount(tx: Transaction, account: number): Promise<void> {
   await tx.run(bumpVersion, [account])
   await tx.run('UPDATE search_segment SET state = ? WHERE account = ?', [dead, account])

@@ -1,7 +1,4 @@
-/**
- * What a person typed, as clauses. Words that all must match, "phrases", `word*`, `-without`. Anything is a query:
- * what makes no sense is read as words.
- */
+/** Query parser for required words, "phrases", `prefix*` and `-excluded`. Malformed syntax is treated as plain words. */
 import { classOf, ideograph, lookUp } from './fold.ts'
 import { Tokenizer } from './tokenize.ts'
 
@@ -11,10 +8,10 @@ export interface Word {
   term: string
   /** Whether longer words that begin with it match too. */
   prefix: boolean
-  /** How many slips of typing are forgiven where the word itself is found too seldom. */
+  /** Edit distance allowed when the word itself has few matches. */
   typos: number
 }
-/** Words behind one another; `offset` is each one's distance from the first. */
+/** Consecutive words. `offset` is each word's distance from the first. */
 export interface Phrase {
   kind: 'phrase'
   parts: { term: string; offset: number; prefix: boolean }[]
@@ -22,13 +19,13 @@ export interface Phrase {
 export type Clause = Word | Phrase
 
 export interface Query {
-  /** All must match. None: nothing matches. */
+  /** All must match. An empty list matches nothing. */
   required: Clause[]
   /** None may match. */
   excluded: Clause[]
 }
 
-/** Longer questions are cut; nobody types them. */
+/** Longer queries are truncated. */
 const textLimit = 2000
 const clauseLimit = 32
 const tokenizer = new Tokenizer()
@@ -81,13 +78,13 @@ function read(text: string, prefix: boolean, typos: boolean): Clause | undefined
   return { kind: 'word', term: first.term, prefix: first.prefix, typos: typos ? allowedTypos(first.term) : 0 }
 }
 
-/** One slip from four letters on, two from eight; none in numbers, where each digit tells, nor in emoji. */
+/** Allows one typo from four letters and two from eight, but none in emoji or terms with digits. */
 export function allowedTypos(term: string): number {
   const letters = [...term].length
   return letters < 4 || !/\p{L}/u.test(term) || /\p{N}/u.test(term) ? 0 : letters < 8 ? 1 : 2
 }
 
-/** Whether a term is one character of a script that is indexed by pairs: then it stands for all pairs that it begins. */
+/** Whether a term is one character of a bigram-indexed script. It then matches every bigram it starts. */
 export function isIdeograph(term: string): boolean {
   const codePoint = term.codePointAt(0) ?? 0
   return term.length === (codePoint > 0xffff ? 2 : 1) && classOf(lookUp(codePoint)) === ideograph

@@ -1,25 +1,25 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** bm25, and the best of many. */
+/** BM25 scoring and top-k selection. */
 import { codeLength } from './columns.ts'
 
 const k1 = 1.2
 const b = 0.75
 
-/** Taken off for each clause that only a misspelling satisfied: more than any clauses together can score. */
+/** Subtracted per clause with only a fuzzy match. Exceeds any total score, so exact matches rank first. */
 export const alikePenalty = 4096
 
-/** How rare a clause is: `matching` of `documents` hold it. */
+/** Inverse document frequency of a clause found in `matching` of `documents`. */
 export const rarity = (documents: number, matching: number): number =>
   Math.log(1 + (documents - matching + 0.5) / (matching + 0.5))
 
-/** bm25's length part for each length code, where documents have `average` words. */
+/** BM25 length normalization per length code, given the `average` word count. */
 export const lengthNorms = (average: number): Float64Array =>
   codeLength.map((length) => k1 * (1 - b + (b * length) / Math.max(1, average)))
 
-/** What `times` occurrences in a document of norm `norm` add to its score. */
+/** BM25 score for term frequency `times`. */
 export const weight = (idf: number, times: number, norm: number): number => (idf * times * (k1 + 1)) / (times + norm)
 
-/** Keeps the `size` best (score, document), greatest score first, then least document; documents come in order. */
+/** Keeps the top `size` documents by score, with ties going to the lower number. Offer documents in ascending order. */
 export class Best {
   readonly #size: number
   readonly #scores: Float64Array
@@ -32,18 +32,18 @@ export class Best {
     this.#documents = new Uint32Array(size)
   }
 
-  /** Offers the next document; what is no better than the worst of a full list falls through. */
+  /** Adds a document, unless the heap is full and it does not beat the lowest score. */
   offer(score: number, document: number): void {
     if (this.count < this.#size) this.#up(this.count++, score, document)
     else if (score > this.#scores[0]!) this.#down(score, document)
   }
 
-  /** The least score that still gets in, once the list is full. */
+  /** The score to beat once the heap is full. */
   get least(): number {
     return this.count < this.#size ? Number.NEGATIVE_INFINITY : this.#scores[0]!
   }
 
-  /** What was kept, best first. */
+  /** The results, best first. */
   sorted(): { score: number; document: number }[] {
     return Array.from({ length: this.count }, (_, i) => ({ score: this.#scores[i]!, document: this.#documents[i]! })).sort(
       (x, y) => y.score - x.score || x.document - y.document,

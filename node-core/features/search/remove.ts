@@ -1,14 +1,14 @@
-/** Giving back what no search reads any more, in short transactions. */
+/** Reclaims obsolete index data in short transactions. */
 import { setImmediate } from 'node:timers/promises'
 import type { Transaction, Transactor } from '../../ports/storage.ts'
 import { live } from './tables.ts'
 
-/** What one transaction removes: it is all overwritten on the disk. */
+/** Limits per transaction, because secure delete overwrites every removed byte. */
 const bytesPerStep = 768 * 1024
 const segmentsPerStep = 128
-/** Full blocks are at most so long. */
+/** Upper bound on a full block's size. */
 const blockBytes = 36 * 1024
-/** More blocks than a segment of that size has. */
+/** Upper bound on a small segment's block count. */
 const blocksOfSmall = 16
 const deletionsPerStep = 500
 
@@ -26,14 +26,14 @@ interface Gone {
   bytes: number
 }
 
-/** Removes merged-away segments, and what a merge that was cut off left. Not while a merge of the account runs. */
+/** Removes replaced segments and the output of interrupted merges. Must not run during a merge of the account. */
 export async function removeDead(storage: Transactor, account: number, signal: AbortSignal): Promise<void> {
   for (;;) {
     signal.throwIfAborted()
     const gone = await storage.all<Gone>(selectGone, [account])
     if (gone.length === 0) return
     await storage.transaction((tx) => removeStep(tx, account, gone))
-    // the queue of transactions alone lets nobody in who calls from another thread
+    // Yield, or requests from other threads never reach the transaction queue.
     await setImmediate()
   }
 }
@@ -41,7 +41,7 @@ export async function removeDead(storage: Transactor, account: number, signal: A
 async function removeStep(tx: Transaction, account: number, gone: readonly Gone[]): Promise<void> {
   let left = bytesPerStep
   for (const { id, bytes } of gone) {
-    // A small one has few blocks; what a merge was writing when it was cut off has no size noted yet.
+    // The output of an interrupted merge has a recorded size of 0 but may be large.
     const small = bytes > 0 && bytes <= blockBytes
     const most = small ? blocksOfSmall : Math.max(1, Math.floor(left / blockBytes))
     const { changes } = await tx.run(removeBlocks, [account, id, account, id, most])
@@ -52,7 +52,7 @@ async function removeStep(tx: Transaction, account: number, gone: readonly Gone[
   }
 }
 
-/** Forgets deletions that every live segment is free of. */
+/** Removes deletion records that no longer affect any live segment. */
 export async function forgetDeletions(storage: Transactor, account: number, signal: AbortSignal): Promise<void> {
   const row = await storage.get<{ least: number | null }>(leastSeq, [account])
   const through = row?.least ?? Number.MAX_SAFE_INTEGER

@@ -1,5 +1,5 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** Scores of one segment's candidates, and the best of them as hits. */
+/** Scores a segment's candidates and converts the best to hits. */
 import type { Candidates } from './candidates.ts'
 import { type DocumentBlock, documentsPerBlock } from './columns.ts'
 import { streamBlockBytes } from './format.ts'
@@ -7,7 +7,7 @@ import { alikeFlag } from './matches.ts'
 import type { OpenSegment } from './open-segment.ts'
 import { alikePenalty, type Best, weight } from './rank.ts'
 
-/** A found document. `score`: bm25, or the time where the newest were asked for. */
+/** A matching document. `score` is BM25, or the timestamp when sorting by newest. */
 export interface Hit {
   conversation: number
   ordinal: number
@@ -17,13 +17,13 @@ export interface Hit {
   score: number
 }
 
-/** How much each clause says, and its exact word where a prefix was asked. */
+/** Inverse document frequency of each clause, and of the exact word for prefix clauses. */
 export interface Rarities {
   clauses: number[]
   exact: number[]
 }
 
-/** bm25 of each candidate: the clauses' weights in their order, so that equal documents score equally in any segment. */
+/** BM25 score per candidate. Summed in clause order, so equal documents score identically in any segment. */
 export async function relevance(
   segment: OpenSegment,
   candidates: Candidates,
@@ -81,7 +81,7 @@ export async function times(segment: OpenSegment, { count, documents }: Candidat
   return found
 }
 
-/** A place in the order of hits: what comes after has a lesser score, or an equal one and a later name. */
+/** Pagination position. Later hits have a lower score, or an equal score and a higher id. */
 export type After = Pick<Hit, 'score' | 'conversation' | 'ordinal'>
 
 /** Offers the candidates that come after `after` and score at least `least`. */
@@ -102,7 +102,7 @@ export async function offerAll(
   }
 }
 
-/** Who the kept documents are. */
+/** Loads the metadata of the selected documents. */
 export async function hitsOf(segment: OpenSegment, best: Best): Promise<Hit[]> {
   const hits: Hit[] = []
   for (const { score, document } of best.sorted()) {

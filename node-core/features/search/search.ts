@@ -1,7 +1,7 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /**
- * Searching one account's index. Every required clause must match; the best come first by bm25 over the whole index,
- * whatever its segments. Reads what was committed before the search began.
+ * Searches one account's index as committed when the search starts. Every required clause must match. BM25 uses index-wide
+ * statistics, so ranking does not depend on segmentation.
  */
 import { setImmediate } from 'node:timers/promises'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
@@ -20,9 +20,9 @@ export type { Hit }
 export interface SearchOptions extends SearchFilter {
   /** By relevance (`best`, the default) or by time. */
   order?: 'best' | 'newest' | undefined
-  /** Most hits. */
+  /** Maximum number of hits. */
   limit: number
-  /** The last hit of the page before. */
+  /** The last hit of the previous page. */
   after?: After | undefined
 }
 
@@ -30,25 +30,25 @@ export interface SearchResult {
   hits: Hit[]
   /** Whether there are hits after these. */
   more: boolean
-  /** Documents that match, of all pages. */
+  /** Number of matches across all pages. */
   estimatedTotal: number
 }
 
-/** A word in fewer documents than this is looked for in other spellings too. */
+/** Words in fewer documents than this also get fuzzy matches. */
 const fewDocuments = 3
-/** After a segment of so many documents others get a turn. */
+/** Yield to the event loop after a segment with more documents than this. */
 const largeSegment = 50_000
-/** So often a search begins again because a merge replaced what it was reading. */
+/** Maximum attempts when merges remove segments during a search. */
 const attempts = 8
 
 export interface SearchIndex {
-  /** Errors: `seal-broken`, `storage-corrupt`, the store's; throws `signal`'s reason when it is aborted. */
+  /** Errors: `seal-broken`, `storage-corrupt`, storage errors, the abort reason of `signal`. */
   search(query: Query, options: SearchOptions, signal?: AbortSignal): Promise<SearchResult>
-  /** Lets go of all memory; the next search reads anew. */
+  /** Frees all cached data. */
   release(): void
 }
 
-/** The index of one account. `parts.cache` may be shared by several. */
+/** Creates an account's index. `parts.cache` can be shared between accounts. */
 export function searchIndex(parts: IndexDeps): SearchIndex {
   const segments = new SegmentSet(parts)
   return {
@@ -137,8 +137,8 @@ async function giveWay(signal: AbortSignal | undefined): Promise<void> {
 }
 
 /**
- * Matches of every clause, or undefined where one has none; adds to `matching` how many documents each clause and
- * its exact word match, which has to be known of all segments.
+ * Returns each clause's matches, or undefined if any has none. Always adds document frequencies to `matching`, because
+ * ranking needs them from every segment.
  */
 async function matchAll(
   segment: OpenSegment,
@@ -166,7 +166,7 @@ async function matchAll(
 
 const bytesOf = (term: string): Uint8Array => new TextEncoder().encode(term)
 
-/** A clause in bytes, with other spellings where its word is in too few documents of `segments`. */
+/** Encodes a clause and adds fuzzy variants if its word is rare in `segments`. */
 async function resolve(segments: readonly OpenSegment[], clause: Clause): Promise<Wanted> {
   if (clause.kind === 'phrase')
     return { kind: 'phrase', parts: clause.parts.map((part) => ({ ...part, term: bytesOf(part.term) })) }

@@ -1,9 +1,9 @@
-/** The memory that a segment is written in. */
+/** Buffers for writing a segment. */
 import { ByteWriter } from './bytes.ts'
 import { columnNames, documentsPerBlock } from './columns.ts'
 import { dictionaryBlockBytes, streamBlockBytes } from './format.ts'
 
-/** Good for one segment after another. */
+/** Reusable across segments. */
 export class SegmentBuffers {
   readonly postings: ByteWriter
   readonly positions: ByteWriter
@@ -11,7 +11,7 @@ export class SegmentBuffers {
   readonly lengths: ByteWriter
   readonly columns: Uint32Array[]
 
-  /** `expected`: documents to come, to size the buffers by. */
+  /** `expected` is the estimated document count. */
   constructor(expected: number) {
     const room = Math.min(expected, documentsPerBlock)
     this.postings = new ByteWriter(64 + room * 48)

@@ -1,4 +1,4 @@
-/** The live segments of one account as of its newest version, opened, their blocks kept in a shared cache. */
+/** An account's current live segments, backed by a shared block cache. */
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import type { BlockCache } from './cache.ts'
@@ -11,7 +11,7 @@ import { type LiveSegment, selectLive, selectVersion } from './tables.ts'
 export interface IndexDeps {
   reader: Reader
   sealer: Sealer
-  /** The account's local number. */
+  /** The local account id. */
   account: number
   cache: BlockCache
 }
@@ -21,7 +21,7 @@ interface KeyedRow {
   row: LiveSegment
 }
 
-/** So many facts' blocks are read by one statement. */
+/** Header blocks read per query. */
 const together = 32
 const selectFacts = `SELECT segment, sealed FROM search_block WHERE account = ? AND n = ${factsBlock}
 AND segment IN (${Array.from({ length: together }, () => '?').join(', ')})`
@@ -37,7 +37,7 @@ export class SegmentSet {
     this.#marks = new DeletionMarks(parts.reader, parts.account)
   }
 
-  /** The segments that a search that begins now reads, the largest first. Errors: `conflict` where a merge came between. */
+  /** The current segments, largest first. Error: `conflict` if a merge intervenes. */
   async current(): Promise<OpenSegment[]> {
     const { cache } = this.#parts
     const rows = await this.#newestRows()
@@ -50,7 +50,7 @@ export class SegmentSet {
     })
   }
 
-  /** Segments and deletions of one version: what was read while another was committed is read again. */
+  /** Reads segments and deletions at one version, retrying if a commit intervenes. */
   async #newestRows(): Promise<KeyedRow[]> {
     const { reader, account } = this.#parts
     let version = await this.#readVersion()
@@ -76,17 +76,17 @@ export class SegmentSet {
     return (await reader.get<{ version: number }>(selectVersion, [account]))?.version ?? 0
   }
 
-  /** What is deleted of a segment of the newest version. */
+  /** The deletion bitmap of a current segment. */
   deleted(segment: OpenSegment): Promise<Uint8Array | undefined> {
     return this.#marks.of(this.#key(segment.row), segment)
   }
 
-  /** Forgets the version: the next search reads it anew. */
+  /** Forces the next search to reload the segment list. */
   forget(): void {
     this.#version = -1
   }
 
-  /** Lets go of what was worked out; the shared cache is its owner's to clear. */
+  /** Clears derived state but not the shared cache. */
   clear(): void {
     this.#version = -1
     this.#rows = []

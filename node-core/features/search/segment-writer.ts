@@ -1,5 +1,5 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** Lays a segment out as blocks, from documents in order and then terms in order. Memory: the blocks that are not full. */
+/** Writes sorted documents, then sorted terms, as segment blocks. Only partial blocks stay in memory. */
 import type { ByteWriter } from './bytes.ts'
 import { codeLength, documentsPerBlock, packDocuments } from './columns.ts'
 import {
@@ -51,7 +51,7 @@ export class SegmentWriter {
     return this.#postingsTotal + this.#positionsTotal
   }
 
-  /** The next document, after all before it by (conversation, ordinal). `code`: its length (columns.ts). */
+  /** Adds a document, in (conversation, ordinal) order. `code` is its encoded length (columns.ts). */
   document(conversation: number, ordinal: number, time: number, role: number, model: number, code: number): void {
     const at = this.#inBlock++
     this.#columns[0]![at] = conversation
@@ -88,7 +88,7 @@ export class SegmentWriter {
     })
     const bytes = packDocuments(this.#columns, count)
     this.#inBlock = 0
-    // The first block waits: a small segment keeps it inside its facts.
+    // Hold back the first block, because a small segment inlines it in the header.
     if (this.#ranges.length === 1) {
       this.#packed = bytes
       return
@@ -102,7 +102,7 @@ export class SegmentWriter {
     this.#packed = undefined
   }
 
-  /** Closes the term `bytes[from..to]`, after all before it by bytes, whose postings and positions were just written. */
+  /** Finishes the term `bytes[from..to]` after its postings and positions were written. Terms must come in byte order. */
   term(bytes: Uint8Array, from: number, to: number, documents: number): void {
     const dictionary = this.#dictionary
     if (dictionary.length >= dictionaryBlockBytes) {
@@ -151,7 +151,7 @@ export class SegmentWriter {
     writer.length -= at
   }
 
-  /** Ends the segment; answers its facts, encoded. */
+  /** Finishes the segment and returns its encoded header. */
   finish(models: readonly string[]): Uint8Array {
     this.#closeDocuments()
     const rest = { dictionary: this.#dictionary, lengths: this.#lengths, postings: this.postings, positions: this.positions }

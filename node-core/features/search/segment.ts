@@ -1,5 +1,5 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** Builds a segment from documents, in memory: tokens are noted as they come and turned into postings by one counting sort. */
+/** Builds a segment in memory: collects tokens, then inverts them into postings with one counting sort. */
 import type { SearchDocument } from '../../ports/documents.ts'
 import { lengthCode } from './columns.ts'
 import type { EmitBlock } from './format.ts'
@@ -8,19 +8,19 @@ import { SegmentWriter } from './segment-writer.ts'
 import { TermTable } from './terms.ts'
 import type { Tokenizer } from './tokenize.ts'
 
-/** Set on a token that stands where the token before it stands: a part of an identifier. */
+/** Flags a token at the same position as the previous one (a camelCase part). */
 const samePlace = 0x80000000
 const idMask = 0x7fffffff
 
 const atLeast = (array: Uint32Array, length: number): Uint32Array =>
   array.length >= length ? array : new Uint32Array(length * 2)
 
-/** Documents to one segment: `add` each, then `finish`; then the next. */
+/** Call `add` for each document, then `finish`. Call `clear` before reuse. */
 export class SegmentBuilder {
   documents = 0
   readonly #terms: TermTable
   readonly #tokenizer: Tokenizer
-  /** Of all documents behind one another: term number, and {@link samePlace}. */
+  /** All documents' tokens in sequence: a term id, plus the {@link samePlace} flag. */
   #tokens: Uint32Array
   #tokenCount = 0
   #next: Uint32Array = new Uint32Array(256)
@@ -31,14 +31,14 @@ export class SegmentBuilder {
   readonly #models = new Map<string, number>()
   #ascending = true
 
-  /** `characters`: what the texts will have together, as far as is known, to size the tables by. */
+  /** `characters` is the expected total text length, used to size the tables. */
   constructor(tokenizer: Tokenizer, characters = 0) {
     this.#tokenizer = tokenizer
     this.#terms = new TermTable(Math.min(characters / 12, 65536))
     this.#tokens = new Uint32Array(Math.max(256, characters / 4))
   }
 
-  /** Forgets all documents, and keeps the memory for the next segment's. */
+  /** Removes all documents but keeps the buffers. */
   clear(): void {
     this.documents = 0
     this.#terms.clear()
@@ -48,7 +48,7 @@ export class SegmentBuilder {
     this.#ascending = true
   }
 
-  /** Takes one document; `text` is not kept. */
+  /** Adds a document. `text` is not retained. */
   add({ text, ...document }: SearchDocument): void {
     const tokenizer = this.#tokenizer
     const terms = this.#terms
@@ -83,7 +83,7 @@ export class SegmentBuilder {
     this.documents++
   }
 
-  /** Hands every block to `emit` and answers the facts' block. */
+  /** Passes every stream block to `emit` and returns the header block. */
   finish(emit: EmitBlock): Uint8Array {
     this.#buffers ??= new SegmentBuffers(this.documents)
     const writer = new SegmentWriter(emit, this.#buffers)
@@ -135,7 +135,7 @@ export class SegmentBuilder {
   }
 }
 
-/** Writes one term's sorted tokens as postings and positions; answers in how many documents it is. */
+/** Writes a term's sorted tokens as postings and positions. Returns its document frequency. */
 function writePostings(
   writer: SegmentWriter,
   documentOf: Uint32Array,

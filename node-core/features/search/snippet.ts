@@ -1,22 +1,22 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** The piece of a text that shows best why it was found. */
+/** Selects the excerpt that best shows a match. */
 import { type Occurrence, occurrencesOf } from './occurrences.ts'
 import type { Query } from './query.ts'
 
 export interface Snippet {
-  /** Where it begins in the text, in UTF-16 units. */
+  /** Offset in the source text, in UTF-16 units. */
   start: number
   text: string
-  /** What matched: ranges of `text`, in order, apart from one another. */
+  /** Sorted, non-overlapping ranges of `text` to highlight. */
   marks: [from: number, to: number][]
 }
 
-/** Text shown before the first mark, where there is room. */
+/** Characters of context before the first highlight, if they fit. */
 const lead = 40
-/** How far an end moves to not cut a word. */
+/** Maximum distance a boundary moves to avoid splitting a word. */
 const slack = 24
 
-/** At most `length` UTF-16 units around the densest matches of `query`; the text's beginning where nothing matches. 50 µs for 2 KB. */
+/** Up to `length` UTF-16 units around the densest matches, or the start of the text if there are none. Takes 50 µs for 2 KB. */
 export function snippet(text: string, query: Query, { length = 160 }: { length?: number } = {}): Snippet {
   const occurrences = occurrencesOf(text, query).sort((a, b) => a.start - b.start || a.end - b.end)
   const window = densest(occurrences, length)
@@ -31,7 +31,7 @@ export function snippet(text: string, query: Query, { length = 160 }: { length?:
   return { start, text: text.slice(start, end), marks: marksIn(occurrences, start, end) }
 }
 
-/** The run of occurrences within `length` that satisfies most clauses, then most often, then comes first. */
+/** The window covering the most clauses. Ties go to the most matches, then to the earliest. */
 function densest(occurrences: readonly Occurrence[], length: number): { from: number; to: number } {
   const counts = new Map<number, number>()
   let best = { from: 0, to: 0, score: -1 }
@@ -54,13 +54,13 @@ function densest(occurrences: readonly Occurrence[], length: number): { from: nu
 const isSpace = (code: number): boolean => code === 32 || (code >= 9 && code <= 13) || code === 160 || code === 0x3000
 const isLowSurrogate = (code: number): boolean => code >= 0xdc00 && code <= 0xdfff
 
-/** The first place from `at` to `limit` that begins a word; where there is none, `at`, but inside no character. */
+/** The first word start from `at` to `limit`. Falls back to `at`, without splitting a surrogate pair. */
 function wordStart(text: string, at: number, limit: number): number {
   for (let i = at; i <= limit; i++) if (isSpace(text.charCodeAt(i - 1)) && !isSpace(text.charCodeAt(i))) return i
   return isLowSurrogate(text.charCodeAt(at)) ? at - 1 : at
 }
 
-/** The last place from `at` back to `limit` that ends a word; where there is none, `at`, but inside no character. */
+/** The last word end from `at` back to `limit`. Falls back to `at`, without splitting a surrogate pair. */
 function wordEnd(text: string, at: number, limit: number): number {
   for (let i = at; i >= limit; i--) if (isSpace(text.charCodeAt(i)) && !isSpace(text.charCodeAt(i - 1))) return i
   return isLowSurrogate(text.charCodeAt(at)) ? at - 1 : at

@@ -1,4 +1,4 @@
-/** The index's tables. Plain: random ids, counts, sizes and the library's local numbers; all else is sealed. */
+/** Search tables. Only random ids, counts, sizes and local ids are stored in plaintext. */
 export const searchMigration: string = `
 -- One row per account. Invariant: version grows with every change of what a search can find, and never repeats.
 CREATE TABLE search_state (
@@ -43,7 +43,7 @@ export const building = 0
 export const live = 1
 export const dead = 2
 
-/** `ordinal` of a deletion that takes the whole conversation. */
+/** The `ordinal` that deletes all of a conversation's documents. */
 export const everyOrdinal = -1
 
 export const bumpVersion = `INSERT INTO search_state (account, version) VALUES (?, 1)

@@ -1,8 +1,8 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** The terms of a segment that is being built: numbered as they are met, sorted at the end. */
+/** Interns the terms of a segment being built, and sorts them at the end. */
 import { compareBytes } from './bytes.ts'
 
-/** So many terms fit a sort key beside four bytes of each; beyond it the sort is slower. */
+/** Maximum terms whose index fits in a sort key with four term bytes. Larger sets use a slower sort. */
 const termLimit = 2 ** 21
 
 const grow = (array: Uint32Array): Uint32Array<ArrayBuffer> => {
@@ -14,9 +14,9 @@ const grow = (array: Uint32Array): Uint32Array<ArrayBuffer> => {
 /** Terms by their bytes, in an open-addressing table over one arena. */
 export class TermTable {
   count = 0
-  /** Where each term begins in the arena; one more than there are terms. */
+  /** Each term's arena offset, plus a final end offset. */
   starts: Uint32Array
-  /** How often each term was met. */
+  /** Occurrences per term. */
   uses: Uint32Array
   arena: Uint8Array
   #hashes: Int32Array
@@ -32,13 +32,13 @@ export class TermTable {
     this.#slots = new Int32Array(capacity * 2)
   }
 
-  /** Forgets all terms, and keeps the memory. */
+  /** Removes all terms but keeps the buffers. */
   clear(): void {
     this.count = 0
     this.#slots.fill(0)
   }
 
-  /** The number of the term `bytes[from..to]`, which hashes to `hash`; counts the use. */
+  /** Returns the id of the term `bytes[from..to]` and counts the occurrence. */
   intern(bytes: Uint8Array, from: number, to: number, hash: number): number {
     const mask = this.#slots.length - 1
     const slots = this.#slots
@@ -104,7 +104,7 @@ export class TermTable {
     this.#slots = slots
   }
 
-  /** The terms' numbers in the order of their bytes. */
+  /** Term ids in byte order. */
   sorted(): Uint32Array {
     const ids = new Uint32Array(this.count)
     for (let id = 0; id < ids.length; id++) ids[id] = id

@@ -1,10 +1,11 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /**
- * Text to terms. A term is a folded word in UTF-8 (at most {@link termBytes} bytes), or a pair of ideographs. Every
- * ideograph begins exactly one term: with its right neighbour, or alone at the end of a run; so a longer run is a
- * phrase of its pairs and a single character is a prefix. Identifiers in camelCase also yield their parts, at the
- * same position. An emoji is a term: whole sequences (a family, a flag) are one, told apart from the emoji they are made
- * of, while tones of skin and the choice between picture and text fold away. No stemming: people look for what was written.
+ * Splits text into terms, without stemming.
+ * - Words are folded UTF-8, at most {@link termBytes} bytes. camelCase words also yield their parts at the same position.
+ * - Each ideograph starts one term: a bigram, or a unigram at the end of a run. Queries match a longer run as a phrase and a
+ * single character as a prefix.
+ * - An emoji sequence, such as a family or flag, is one term distinct from its components. Skin tones and variation
+ * selectors are ignored.
  */
 import {
   asciiFold,
@@ -19,13 +20,13 @@ import {
   transparent,
 } from './fold.ts'
 
-/** Longest term; the rest of a longer word is not told apart. */
+/** Maximum term length. Longer words are truncated. */
 export const termBytes = 64
-/** Positions from here on are not told apart. */
+/** Positions are capped at this value. */
 export const positionLimit = 0xffffff
 
 const batch = 1024
-/** Most parts of an identifier; what has more is no identifier but encoded bytes. */
+/** Maximum camelCase parts. A word with more is treated as encoded data and not split. */
 const partLimit = 8
 const basis = 0x811c9dc5 | 0
 const prime = 0x01000193
@@ -37,7 +38,7 @@ export function termHash(bytes: Uint8Array, from: number, to: number): number {
   return hash
 }
 
-/** Composes what macOS and half-width forms take apart: conjoining Hangul, kana with a voicing mark. */
+/** Composes decomposed Hangul and voiced kana, as found in macOS text and half-width forms. */
 function composedIdeograph(text: string, at: number, width: number): { codePoint: number; width: number } | undefined {
   const code = text.charCodeAt(at)
   const next = text.charCodeAt(at + width)
@@ -51,8 +52,8 @@ function composedIdeograph(text: string, at: number, width: number): { codePoint
 }
 
 /**
- * Reads a text in batches: `open(text)`, then `fill()` until it answers 0. Term `i` of a batch is
- * `bytes[from[i]..to[i]]`, stands at `position[i]` and covers the UTF-16 range `start[i]..end[i]` of the text.
+ * Tokenizes in batches: call `open(text)`, then `fill()` until it returns 0. Term `i` is `bytes[from[i]..to[i]]`, at word
+ * position `position[i]` and UTF-16 range `start[i]..end[i]`.
  */
 export class Tokenizer {
   readonly bytes: Uint8Array = new Uint8Array((batch + partLimit) * (termBytes + 4))
@@ -63,7 +64,7 @@ export class Tokenizer {
   readonly start: Uint32Array = new Uint32Array(batch + partLimit)
   readonly end: Uint32Array = new Uint32Array(batch + partLimit)
   count = 0
-  /** Positions passed so far: the length of the text in words. */
+  /** Number of words read so far. */
   positions = 0
   #text = ''
   #at = 0
@@ -73,7 +74,7 @@ export class Tokenizer {
   readonly #partByte = new Uint32Array(partLimit + 1)
   readonly #partStart = new Uint32Array(partLimit + 1)
 
-  /** Begins a text. `asked` reads it as a question: no parts of identifiers, no single ideograph after a pair. */
+  /** Starts a text. `asked` selects query mode, which omits camelCase parts and the unigram after a bigram. */
   open(text: string, asked = false): void {
     this.#text = text
     this.#at = 0
@@ -82,7 +83,7 @@ export class Tokenizer {
     this.positions = 0
   }
 
-  /** The next terms; how many, 0 at the end of the text. */
+  /** Reads the next batch and returns its size, or 0 at the end. */
   fill(): number {
     const text = this.#text
     const length = text.length
@@ -174,7 +175,7 @@ export class Tokenizer {
     return at
   }
 
-  /** The parts of an identifier, two letters and longer, as terms of their own. */
+  /** Emits camelCase parts of two or more letters as separate terms. */
   #parts(parts: number, from: number, to: number, start: number, end: number): void {
     for (let part = 0; part <= parts; part++) {
       const first = part === 0 ? from : this.#partByte[part - 1]!
@@ -210,7 +211,7 @@ export class Tokenizer {
     return next
   }
 
-  /** An emoji with what is joined to it; of regional indicators a pair, which is a flag. */
+  /** Reads an emoji sequence or a pair of regional indicators (a flag). */
   #pictograph(start: number, first: number): number {
     const text = this.#text
     const from = this.#used
@@ -261,10 +262,10 @@ export class Tokenizer {
 }
 
 const joiner = 0x200d
-/** A tone of skin, or the wish for a picture or for text. */
+/** A skin tone modifier or variation selector. */
 const isVariant = (codePoint: number): boolean =>
   codePoint === 0xfe0f || codePoint === 0xfe0e || (codePoint >= 0x1f3fb && codePoint <= 0x1f3ff)
 const isRegional = (codePoint: number): boolean => codePoint >= 0x1f1e6 && codePoint <= 0x1f1ff
-/** What spells a region behind a black flag. */
+/** A tag character of a subdivision flag. */
 const isTag = (codePoint: number): boolean => codePoint >= 0xe0020 && codePoint <= 0xe007f
 const isLower = (code: number): boolean => code >= 97 && code <= 122

@@ -1,16 +1,16 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
-/** Words of the index that are spelt like a word which is found too seldom: their first letter is right, a slip or two after it. */
+/** Fuzzy matching: finds indexed terms with the same first letter as a word and within one or two edits of it. */
 import { blockFor, DictionaryCursor } from './dictionary.ts'
 import { Distances, distance } from './distance.ts'
 import type { OpenSegment } from './open-segment.ts'
 
-/** Most spellings that stand in for one word: the nearest, then the most frequent. */
+/** Maximum variants per word, chosen by distance and then frequency. */
 const alikeLimit = 24
 
 const codePointsOf = (bytes: Uint8Array): number[] =>
   Array.from(new TextDecoder().decode(bytes), (character) => character.codePointAt(0)!)
 
-/** Up to {@link alikeLimit} terms at most `limit` slips from `term`, itself not among them. */
+/** Up to {@link alikeLimit} other terms within `limit` edits of `term`. */
 export async function spelledAlike(segments: readonly OpenSegment[], term: Uint8Array, limit: number): Promise<Uint8Array[]> {
   const letters = codePointsOf(term)
   const firstBytes = new TextEncoder().encode(String.fromCodePoint(letters[0]!))
@@ -33,7 +33,7 @@ async function collect(
   const blocks = segment.facts.dictionary
   const ascii = letters.length === term.length
   const distances = new Distances(letters, limit)
-  /** Letters shared by all terms since the last that `distances` was asked about. */
+  /** Prefix length shared with the last term passed to `distances`. */
   let shared = 0
   for (let index = blockFor(blocks, first); index < blocks.length; index++) {
     const block = blocks[index]!
@@ -44,7 +44,7 @@ async function collect(
       shared = Math.min(shared, cursor.shared)
       if (cursor.term[0]! < first[0]!) continue
       if (after(cursor.term, cursor.length, first)) return
-      // In bytes a slip is up to four, so what is ruled out here is ruled out in letters too.
+      // One edit changes the length by at most four bytes, so this never skips a match.
       if (!ascii && Math.abs(cursor.length - term.length) > limit * 4) continue
       let slips: number
       if (ascii && isAscii(cursor)) {
@@ -61,7 +61,7 @@ async function collect(
   }
 }
 
-/** Whether a term stands after all that begin with `first`. */
+/** Whether a term sorts after all terms that start with `first`. */
 function after(term: Uint8Array, length: number, first: Uint8Array): boolean {
   for (let i = 0; i < first.length; i++) {
     if (i >= length || term[i]! < first[i]!) return false
