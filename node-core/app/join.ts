@@ -88,7 +88,7 @@ export async function joinStore(
   if (!begun && (await storage.get('SELECT id FROM account LIMIT 1', []))) return undefined
   const account = begun ?? (await letIn(composed, text, code, signal))
   const [node] = await readNodes(storage, { id: account.id, sealer: sealerOf(composed, account) })
-  if (!node) throw new VivimError('storage-corrupt', 'It is not noted from which node the account comes.')
+  if (!node) throw new VivimError('storage-corrupt', 'The address of the node to join is missing.')
   return { did: account.did, events: await bring(composed, account, node, signal) }
 }
 
@@ -148,7 +148,7 @@ async function bring(parts: Composed, account: OpenAccount, node: KnownNode, sig
   const state = unknownPeer()
   const pulled = await syncOnce(outbound, state, signal)
   const [refused] = pulled.refused
-  if (refused) throw new VivimError(refused.code, 'An event of the account cannot be taken in.')
+  if (refused) throw new VivimError(refused.code, 'One of the account’s events was rejected.')
   await finishJoined(parts, account)
   await syncOnce(outbound, state, signal)
   return events
@@ -158,7 +158,7 @@ async function recoveryAt(door: LiveDoor, signal: AbortSignal): Promise<Uint8Arr
   const { status, body } = await door.ask('/api/v1/account', undefined, signal)
   const answer =
     status === 200 ? z.object({ recovery: z.string().length(43) }).safeParse(JSON.parse(Buffer.from(body).toString())) : undefined
-  if (!answer?.success) throw new VivimError('unavailable', 'The other node does not say what its account is.')
+  if (!answer?.success) throw new VivimError('unavailable', 'The other node did not return its account details.')
   return Uint8Array.from(Buffer.from(answer.data.recovery, 'base64url'))
 }
 
@@ -171,6 +171,6 @@ async function successorAt(door: LiveDoor, signal: AbortSignal): Promise<Uint8Ar
   const [first] = answer.events
   const [chunk] = first?.chunks ?? []
   if (!first || !chunk || parseEnvelope(first.envelope).envelope.type !== 'account.created')
-    throw new VivimError('unavailable', 'The other node does not begin with the account’s first event.')
+    throw new VivimError('unavailable', 'The other node did not send the account’s first event.')
   return eventTypes['account.created'].parse(valueIn(chunk)).successor
 }

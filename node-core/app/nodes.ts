@@ -36,8 +36,8 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
     async redate(account, latest) {
       const count = await writer.redate(account, latest)
       if (count === 0) return 0
-      store.logger.info({ account, count }, 'a clock was ahead: what it dated is said anew')
-      remake(account).catch(store.failed('what was dated anew'))
+      store.logger.info({ account, count }, 're-signed events with future timestamps')
+      remake(account).catch(store.failed('rebuilding after timestamp repair'))
       return count
     },
     async onAhead(account, now) {
@@ -62,7 +62,7 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
       for (const listener of ofForks) listener(account, by)
     },
     standingOf,
-    onError: store.failed('another node'),
+    onError: store.failed('replicating'),
   })
   closing.push(() => following.close())
   const scopes = createScopes({ reader, keysOf })

@@ -86,7 +86,7 @@ export function createRenewal(
     return done
   }
   const later = (id: number, told?: Did): void => {
-    inTurn(() => renew(id, told)).catch(store.failed('a new key for this device'))
+    inTurn(() => renew(id, told)).catch(store.failed('replacing the device key'))
   }
   closing.push(() => {
     stopping.abort()

@@ -66,7 +66,7 @@ export async function openStore(config: Config, { keychain, logger, onStart }: S
   }
   const { opened, missing } = await openAccounts(accountDeps)
   if (opened.length === 0) opened.push(await createAccount(accountDeps))
-  if (missing.length > 0) logger.error({ accounts: missing.length }, 'accounts whose keys are not in the keychain stay closed')
+  if (missing.length > 0) logger.error({ accounts: missing.length }, 'skipped accounts whose keys are missing from the keychain')
   for (const account of opened) keyring.open(account)
   const first = opened[0]
   if (!first) throw new VivimError('internal')

@@ -44,7 +44,7 @@ async function* bounded(body: Readable, limit: number): AsyncGenerator<Uint8Arra
     }
   } catch (cause) {
     if (cause instanceof VivimError) throw cause
-    throw new VivimError('cancelled', 'The upload broke off.', { cause })
+    throw new VivimError('cancelled', 'The upload was interrupted.', { cause })
   }
 }
 

@@ -25,7 +25,7 @@ export function inputReader(method: Method): (parts: InputDeps) => Record<string
     } else {
       if (body !== undefined && !isObject(body)) throw new VivimError('bad-request', 'The body must be a JSON object.')
       for (const [field, value] of entriesOf(body)) input[field] = value
-      if (entriesOf(query).length > 0) throw new VivimError('bad-request', 'This method takes nothing in the query.')
+      if (entriesOf(query).length > 0) throw new VivimError('bad-request', 'This method does not accept query parameters.')
     }
     if (pathFields.length > 0) {
       for (const [field, value] of entriesOf(params)) input[field] = value

@@ -58,11 +58,11 @@ export function newSharedPort(choose: (socket: Socket, encrypted: boolean) => Se
 export function listening(server: Server | NetServer, logger: Logger, place: string, start: () => void): Promise<void> {
   return new Promise((resolve, reject) => {
     const failed = (cause: Error) =>
-      reject(new VivimError('cannot-listen', `${place}: ${reasons[codeOf(cause)] ?? 'the system does not let it'}.`, { cause }))
+      reject(new VivimError('cannot-listen', `${place}: ${reasons[codeOf(cause)] ?? 'rejected by the operating system'}.`, { cause }))
     server.once('error', failed)
     server.once('listening', () => {
       server.off('error', failed)
-      server.on('error', (error) => logger.error(faultOf('listener', '', toVivimError(error)), 'connection not taken'))
+      server.on('error', (error) => logger.error(faultOf('listener', '', toVivimError(error)), 'failed to accept a connection'))
       resolve()
     })
     start()
@@ -70,11 +70,11 @@ export function listening(server: Server | NetServer, logger: Logger, place: str
 }
 
 const reasons: Readonly<Record<string, string>> = {
-  EADDRINUSE: 'something else listens there already',
-  EADDRNOTAVAIL: 'that is no address of this machine',
-  ENOTFOUND: 'that is no address of this machine',
-  EAI_AGAIN: 'that is no address of this machine',
-  EACCES: 'the system keeps that for others',
+  EADDRINUSE: 'address already in use',
+  EADDRNOTAVAIL: 'address not available on this machine',
+  ENOTFOUND: 'address not available on this machine',
+  EAI_AGAIN: 'address not available on this machine',
+  EACCES: 'permission denied',
 }
 const codeOf = (cause: Error): string => ('code' in cause && typeof cause.code === 'string' ? cause.code : '')
 

@@ -47,5 +47,5 @@ export async function checkLocal(address: string): Promise<void> {
   if (!directory) throw new VivimError('unavailable')
   // Compare UIDs, since a container user may have no passwd entry.
   const own = directory.isDirectory() && directory.uid === process.geteuid?.() && (directory.mode & 0o077) === 0
-  if (!own) throw new VivimError('forbidden', 'The directory of the node’s local socket is not its user’s alone.')
+  if (!own) throw new VivimError('forbidden', 'The local socket’s directory must be owned by this user and inaccessible to others.')
 }

@@ -11,13 +11,13 @@ export function createMetrics() {
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 1000 })
   const requests = new Counter({
     name: 'vivim_http_requests_total',
-    help: 'Answered requests.',
+    help: 'Completed HTTP requests.',
     labelNames: ['method', 'status'],
     registers: [registry],
   })
   const durations = new Histogram({
     name: 'vivim_http_request_seconds',
-    help: 'From a request’s arrival to the end of its answer; uploads and streams apart.',
+    help: 'HTTP request duration in seconds, excluding uploads and streams.',
     labelNames: ['method'],
     buckets: [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
     registers: [registry],

@@ -24,7 +24,7 @@ export async function* filesIn(body: AsyncIterable<Uint8Array>, boundary: string
   let held: Buffer = lineEnd
   const more = async (): Promise<void> => {
     const { value, done } = await pieces.next()
-    if (done) throw new VivimError('bad-request', 'The form breaks off.')
+    if (done) throw new VivimError('bad-request', 'The form data is truncated.')
     held = held.length > 0 ? Buffer.concat([held, value]) : Buffer.from(value.buffer, value.byteOffset, value.length)
   }
   const take = (length: number): Buffer => {
@@ -51,10 +51,10 @@ export async function* filesIn(body: AsyncIterable<Uint8Array>, boundary: string
     while (held.length < 2) await more()
     const mark = take(2).toString('latin1')
     if (mark === '--') break
-    if (mark !== '\r\n') throw new VivimError('bad-request', 'The form’s boundary does not end its line.')
+    if (mark !== '\r\n') throw new VivimError('bad-request', 'A form boundary is not followed by a line break.')
     while (held.indexOf(headEnd) === -1 && held.length <= headLimit) await more()
     const end = held.indexOf(headEnd)
-    if (end === -1 || end > headLimit) throw new VivimError('bad-request', 'A part of the form has too long a head.')
+    if (end === -1 || end > headLimit) throw new VivimError('bad-request', 'A form part’s headers are too large.')
     const name = nameIn(take(end).toString())
     take(headEnd.length)
     const bytes = content()

@@ -20,6 +20,6 @@ export function refusal(methods: Readonly<Record<string, Method>>, prove: (reque
       if (request.caller.kind === 'open') throw new VivimError('unauthenticated')
     }
     if (here.length === 0) throw new VivimError('not-found')
-    throw new VivimError('method-not-allowed', `It takes ${here.map(({ verb }) => verb).join(', ')}.`)
+    throw new VivimError('method-not-allowed', `Allowed methods: ${here.map(({ verb }) => verb).join(', ')}.`)
   }
 }

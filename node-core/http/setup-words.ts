@@ -17,12 +17,12 @@ export type System = (typeof systems)[number]
 export const setupWords: Readonly<Record<string, SetupWords>> = {
   en: {
     title: 'Let this device trust your node',
-    lead: 'Your node speaks over an encrypted connection that it made itself. Install its certificate here once, and the warnings end.',
+    lead: 'Your node encrypts connections with its own certificate. Install it on this device once to stop browser warnings.',
     get: 'Get the certificate',
-    compare: 'Compare before you install it. Where your node shows the way to this page, it must show the same fingerprint:',
+    compare: 'Before installing, check that your node shows this same fingerprint:',
     after: 'Then',
     open: 'open your node',
-    only: 'The certificate can vouch for addresses of private networks only, for no site of the internet.',
+    only: 'The certificate is valid only for private network addresses, not for public websites.',
     steps: {
       'Android': [
         'Tap the button and save the file.',

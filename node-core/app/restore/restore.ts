@@ -53,7 +53,7 @@ export async function restoreBackup(path: string, parts: RestoreDeps): Promise<R
       if (await isThere(join(dataDirectory, name)))
         throw new VivimError(
           'store-exists',
-          `${dataDirectory} holds “${name}”: restore into another directory (--data DIR), or move that one away first.`,
+          `${dataDirectory} already contains “${name}”. Restore into another directory (--data DIR), or move this one first.`,
         )
     }
     await ensureFree(dataDirectory, Math.ceil(chain.size * 1.05))

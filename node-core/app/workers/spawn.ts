@@ -51,7 +51,7 @@ export async function startWriter(
     await writer.ready()
   } catch (error) {
     await worker.terminate()
-    throw crash ? new VivimError('internal', 'The writer’s thread ended.', { cause: crash }) : error
+    throw crash ? new VivimError('internal', 'The writer thread crashed.', { cause: crash }) : error
   }
   return { writer, closed, terminate: () => worker.terminate() }
 }

@@ -9,11 +9,11 @@ export function clockWarning({ kind, by }: ClockTrouble): Warning {
   if (kind === 'past')
     return {
       code: 'clock-was-ahead',
-      text: `What was written here last is dated ${span(by)} ahead of this machine’s clock: that was ahead then, or is behind now. See that the clock is right: have the system set it by the network. Then it is dated anew when another of your nodes syncs, or at once by “vivim doctor --redate”.`,
+      text: `The latest change is dated ${span(by)} ahead of this machine’s clock, so the clock was fast then or is slow now. Turn on automatic date and time. Timestamps are corrected at the next sync with another node, or run “vivim doctor --redate” now.`,
     }
   return {
     code: 'clock-differs',
-    text: `This machine’s clock is ${span(Math.abs(by))} ${by > 0 ? 'ahead of' : 'behind'} that of another of your devices. While one of them is wrong, changes do not come over. See that both are right: have the system set them by the network.`,
+    text: `This machine’s clock is ${span(Math.abs(by))} ${by > 0 ? 'ahead of' : 'behind'} another of your devices. Changes cannot sync until the clocks agree. Turn on automatic date and time on both.`,
   }
 }
 

@@ -34,7 +34,7 @@ export function doctorHandlers(parts: DoctorDeps): Steps {
   /** On a multi-account node, only local callers may run node-wide operations. */
   const only = (caller: Callers) => {
     if (caller !== 'local' && parts.accounts().length > 1)
-      throw new VivimError('forbidden', 'The node holds other accounts too; its owner sees to it.')
+      throw new VivimError('forbidden', 'This node hosts several accounts, so only its operator can do this.')
   }
   return {
     async *'doctor.verify'(_, { caller, signal }) {
@@ -45,7 +45,7 @@ export function doctorHandlers(parts: DoctorDeps): Steps {
         counts.problems++
         return { event: 'problem' as const, data: { where, what } }
       }
-      yield step('The store’s pages', 0, null)
+      yield step('Database pages', 0, null)
       for (const what of await writer.check()) yield problem('store', what)
       for (const account of parts.accounts()) {
         const { sealer } = keysOf(account.id)
@@ -82,7 +82,7 @@ export function doctorHandlers(parts: DoctorDeps): Steps {
       const wanted = projections ?? known
       for (const name of wanted)
         if (!known.includes(name))
-          throw new VivimError('bad-request', `There is no projection “${name}”; there are: ${known.join(', ')}.`)
+          throw new VivimError('bad-request', `There is no projection “${name}”. Available: ${known.join(', ')}.`)
       let events = 0
       for (const account of parts.accounts()) {
         const total =

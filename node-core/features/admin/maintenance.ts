@@ -167,17 +167,17 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
   const notes = (account: { id: number }, since: number) => {
     if (!pace.allows('upkeep')) return void behind.add(account.id)
     const from = behind.delete(account.id) ? 0 : since
-    return void background('making notes one part', async () => {
+    return void background('compacting notes', async () => {
       const within = { reader, keysOf, append: writer.append }
       await compactNotes(within, account.id, from, clock.now() - RESTED)
       await dropLate(within, account.id)
     })
   }
 
-  every(TICK, () => void background('counting seals', parts.countSeals))
+  every(TICK, () => void background('counting key usage', parts.countSeals))
   return {
     watch(account) {
-      void background('erasing what was deleted', () =>
+      void background('erasing deleted data', () =>
         runConsumer(parts.tailOf(account.id), parts.transactor, eraser(account), stopping.signal),
       )
       void background('erasing undone imports', () => erase(account))

@@ -89,17 +89,17 @@ export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & P
       if (!phrase_confirmed)
         warnings.push({
           code: 'phrase-unconfirmed',
-          text: 'The recovery phrase was not confirmed yet: “vivim account phrase” shows it. Without it a lost keychain means lost data.',
+          text: 'Your recovery phrase is not confirmed. Run “vivim account phrase” and write it down. Without it, losing your keychain means losing your data.',
         })
       if (await isRevoked(reader, account))
         warnings.push({
           code: 'device-revoked',
-          text: 'This node’s device was revoked: nothing can be written here. To make it a new device, pair it at another of your nodes (“vivim device add-node”), or stop the node and run “vivim account recover” with the 24 words.',
+          text: 'This node’s device was revoked, so it is read-only. Pair it with another of your nodes (“vivim device add-node”), or stop the node and run “vivim account recover” with your recovery phrase.',
         })
       else if (await isForked(reader, account.id, account.device))
         warnings.push({
           code: 'device-forked',
-          text: 'The key of this node’s device was in use twice, as where a copy of its data went on by itself: nothing can be written here. Nothing is lost. To give it a new key, pair it at another of your nodes once more (“vivim device add-node”), or stop the node and run “vivim account recover” with the 24 words.',
+          text: 'This node’s device key was used in two places, for example by a copy of its data directory. The node is read-only, but no data is lost. To get a new key, pair it with another of your nodes (“vivim device add-node”), or stop the node and run “vivim account recover” with your recovery phrase.',
         })
       const clockTrouble = await parts.clockTrouble(account.id)
       if (clockTrouble) warnings.push(clockWarning(clockTrouble))
@@ -174,7 +174,7 @@ export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & P
     },
     async 'keychain.change-passphrase'({ current, next }) {
       if (!('changePassphrase' in keychain) || typeof keychain.changePassphrase !== 'function') {
-        throw new VivimError('keychain-unavailable', `The keys rest in ${keychain.name}: there is no passphrase of ours.`)
+        throw new VivimError('keychain-unavailable', `The keys are stored in ${keychain.name}, so there is no passphrase to change.`)
       }
       await keychain.changePassphrase(passphraseBytes(current), passphraseBytes(next))
       return {}

@@ -34,7 +34,7 @@ export async function openChain(path: string, phrase: string): Promise<BackupCha
       beside ??= await backupsIn(dirname(last.path))
       const found = beside.get(hex(base.file))
       // Each backup refers to an older one by hash, so no file appears twice.
-      if (!found) throw new VivimError('backup-incomplete', `What ${backups[0]?.path} builds on is not beside it.`)
+      if (!found) throw new VivimError('backup-incomplete', `${backups[0]?.path} depends on an earlier backup that is missing from its folder.`)
       backups.unshift(await openBackup(found, phrase).catch((error: unknown) => inFile(error, found)))
     }
     const size = backups.reduce((sum, one) => sum + one.size, 0)
@@ -154,9 +154,9 @@ async function checkStore({ backups, newest }: BackupChain, signal: AbortSignal 
   for (let number = 0; number * BLOCK < wanted.size; number++) {
     if (signal?.aborted) throw new VivimError('cancelled', undefined, { cause: signal.reason })
     const found = from.get(number)
-    if (!found) throw new VivimError('backup-incomplete', `Block ${number} of the store is in none of them.`)
+    if (!found) throw new VivimError('backup-incomplete', `Database block ${number} is missing from these backups.`)
     hash.update(await found.backup.readStore(found.at, Math.min(BLOCK, wanted.size - number * BLOCK)))
   }
   if (Buffer.compare(hash.digest(), wanted.sha256) !== 0)
-    throw damaged('The store that comes out of these backups is not the one that was saved.')
+    throw damaged('The database rebuilt from these backups does not match its checksum.')
 }

@@ -116,7 +116,7 @@ export async function* backupBytes(
     const accounts = async () => {
       const all = await reader.all<{ did: Did; recovery: Uint8Array }>('SELECT did, recovery FROM account ORDER BY id')
       if (only !== undefined && all.some(({ did }) => did !== only))
-        throw new VivimError('forbidden', 'The node holds other accounts too; its owner backs it up with “vivim backup”.')
+        throw new VivimError('forbidden', 'This node hosts several accounts, so only its operator can back it up (“vivim backup”).')
       return all
     }
     await accounts()
@@ -245,5 +245,5 @@ async function removeCopy(copy: string): Promise<void> {
 }
 
 async function refuseExisting(path: string): Promise<void> {
-  if (await isThere(path)) throw new VivimError('already-there', 'Name a new file.')
+  if (await isThere(path)) throw new VivimError('already-there', 'Choose a different file name.')
 }

@@ -96,9 +96,9 @@ export async function newHeader(
 export function headerLength(front: Uint8Array): number {
   const view = Buffer.from(front.buffer, front.byteOffset, front.length)
   if (view.length < PREFIX || !view.subarray(0, 4).equals(magic)) throw new VivimError('backup-unknown')
-  if (view[4] !== VERSION) throw new VivimError('backup-too-new', `It has version ${view[4]}.`)
+  if (view[4] !== VERSION) throw new VivimError('backup-too-new', `The backup uses format version ${view[4]}.`)
   const length = view.readUInt32BE(8)
-  if (length === 0 || length > LONGEST_HEADER) throw damaged('Its beginning is broken.')
+  if (length === 0 || length > LONGEST_HEADER) throw damaged('The header is corrupt.')
   return length
 }
 
@@ -109,7 +109,7 @@ export async function openHeader(whole: Uint8Array, recoveryKey: Uint8Array): Pr
     const secret = await hpkeOpen('backup', wrapPlace(salt), sealed, recoveryKey).catch(() => undefined)
     if (secret) return keyOf(secret, whole)
   }
-  throw new VivimError('phrase-mismatch', 'No account in the backup grows from it.')
+  throw new VivimError('phrase-mismatch', 'The recovery phrase matches no account in the backup.')
 }
 
 export const encodeManifest = (value: Manifest): Uint8Array => encode(value)
@@ -118,7 +118,7 @@ export const encodeManifest = (value: Manifest): Uint8Array => encode(value)
 export function parseManifest(encoded: Uint8Array): Manifest {
   const parsed = parse(manifest, encoded)
   const names = new Set(parsed.members.map(({ name }) => name))
-  if (names.size !== parsed.members.length || !names.has(storeMember)) throw damaged('Its list of contents is broken.')
+  if (names.size !== parsed.members.length || !names.has(storeMember)) throw damaged('The manifest is corrupt.')
   if (parsed.base) checkChanged(parsed.base.store, parsed.members.find(({ name }) => name === storeMember)?.size)
   return parsed
 }
@@ -132,11 +132,11 @@ function checkChanged(
   let next = 0
   let bytes = 0
   for (const [first, blocks] of changed) {
-    if (first < next || first + blocks > count) throw damaged('Its list of changes is broken.')
+    if (first < next || first + blocks > count) throw damaged('The list of changed blocks is corrupt.')
     next = first + blocks
     bytes += Math.min(whole, next * BLOCK) - first * BLOCK
   }
-  if (bytes !== held) throw damaged('Its list of changes does not fit.')
+  if (bytes !== held) throw damaged('The list of changed blocks does not match the data.')
 }
 
 export const damaged = (detail: string, cause?: unknown): VivimError => new VivimError('backup-damaged', detail, { cause })
@@ -145,7 +145,7 @@ function parse<T extends z.ZodType>(schema: T, encoded: Uint8Array): z.output<T>
   try {
     return schema.parse(decode(encoded))
   } catch (cause) {
-    throw damaged('Its structure is broken.', cause)
+    throw damaged('The header or manifest is malformed.', cause)
   }
 }
 

@@ -46,7 +46,7 @@ export async function createBackups({ config, pace, after, onError, ...parts }: 
   async function only(caller: string, account: Did): Promise<void> {
     if (caller === 'local') return
     if (await parts.reader.get('SELECT id FROM account WHERE did <> ?', [account]))
-      throw new VivimError('forbidden', 'The node holds other accounts too; its owner sees to its backups.')
+      throw new VivimError('forbidden', 'This node hosts several accounts, so only its operator can manage backups.')
   }
   let handingOut = false
   return {

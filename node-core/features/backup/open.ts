@@ -91,7 +91,7 @@ export async function fileIdAt(path: string): Promise<Uint8Array | undefined> {
 async function openFrames(access: RandomAccess, recovery: Uint8Array): Promise<{ reader: FrameReader; file: Uint8Array }> {
   const length = headerLength(await access.read(0, PREFIX))
   const whole = await access.read(0, PREFIX + length)
-  if (whole.length < PREFIX + length) throw damaged('It breaks off.')
+  if (whole.length < PREFIX + length) throw damaged('The file is truncated.')
   const { keys, place, file } = await openHeader(whole, recovery)
   const rest: RandomAccess = {
     size: access.size - whole.length,
@@ -105,9 +105,9 @@ async function readManifest(reader: FrameReader): Promise<Manifest> {
   const trailer = Buffer.from(await sealProved(reader.read(Math.max(0, reader.size - TRAILER), TRAILER)))
   const length = trailer.length === TRAILER ? Number(trailer.readBigUInt64BE()) : Number.POSITIVE_INFINITY
   const start = reader.size - TRAILER - length
-  if (start < 0) throw damaged('Its list of contents is missing.')
+  if (start < 0) throw damaged('The manifest is missing.')
   const manifest = parseManifest(await sealProved(reader.read(start, length)))
-  if (manifest.members.reduce((sum, { size }) => sum + size, 0) !== start) throw damaged('Its list of contents does not fit.')
+  if (manifest.members.reduce((sum, { size }) => sum + size, 0) !== start) throw damaged('The manifest does not match the data.')
   return manifest
 }
 
@@ -128,7 +128,7 @@ async function* checked(
   } catch (error) {
     throw asDamage(error)
   }
-  if (Buffer.compare(hash.digest(), sha256) !== 0) throw damaged(`“${name}” is not what was saved.`)
+  if (Buffer.compare(hash.digest(), sha256) !== 0) throw damaged(`“${name}” does not match its checksum.`)
 }
 
 const sealProved = <T>(reading: Promise<T>): Promise<T> =>
@@ -136,4 +136,4 @@ const sealProved = <T>(reading: Promise<T>): Promise<T> =>
     throw asDamage(error)
   })
 const asDamage = (error: unknown): unknown =>
-  isVivimError(error, 'seal-broken') ? damaged('It is cut off, or bytes of it have changed.', error) : error
+  isVivimError(error, 'seal-broken') ? damaged('The file was truncated or modified.', error) : error

@@ -34,7 +34,7 @@ export async function unpackChain(
   }
   const wanted = newest.manifest.base?.store.sha256
   if (wanted && Buffer.compare(await sha256Of(join(stage, storeMember)), wanted) !== 0)
-    throw damaged('The store that comes out of these backups is not the one that was saved.')
+    throw damaged('The database rebuilt from these backups does not match its checksum.')
 
   async function* counted(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const piece of bytes) {

@@ -100,7 +100,7 @@ export async function createRecords(parts: RecordDeps): Promise<Records> {
       (await reader.get<{ digest: Uint8Array; sealed: Uint8Array }>('SELECT digest, sealed FROM chunk WHERE id = ?', [
         chunkAt(id, genesis.position, 0),
       ]))
-    if (!stored) throw new VivimError('storage-corrupt', 'The account’s genesis is not here.')
+    if (!stored) throw new VivimError('storage-corrupt', 'The account’s genesis event is missing.')
     const chunk = openChunk(id, stored.digest, stored.sealed, keysOf(id).sealer)
     const successions = later.flatMap((root) => authority.successions.find((one) => one.root === root.did) ?? [])
     return { envelope: genesis.envelope, chunk, successions }
@@ -138,7 +138,7 @@ function lineTo({ authority, devices }: Listing, device: Did): Grant[] {
     line.push(at.grant)
     if (roots.has(at.grant.issuer as Did)) return line
   }
-  throw new VivimError('storage-corrupt', 'This device’s grant leads to no root.')
+  throw new VivimError('storage-corrupt', 'This device’s grant does not chain to a root key.')
 }
 
 async function readShown(file: string): Promise<z.output<typeof published>> {

@@ -49,7 +49,7 @@ export type Grants = ReturnType<typeof createGrants>
 
 /** Error detail for a node paired without the `grant` capability. */
 const mayNot =
-  'This node may not let devices in: that was not given to it when it was paired. “vivim account root --warm” gives it that, with the 24 words.'
+  'This node was paired without permission to authorize devices. To enable it, run “vivim account root --warm” and enter your recovery phrase.'
 
 export function createGrants(parts: GrantDeps) {
   const { reader, clock, accountOf, append, standing } = parts
@@ -97,7 +97,7 @@ export function createGrants(parts: GrantDeps) {
       if (listing.devices.has(device) || rootsOf(listing.authority).some((root) => root.did === device))
         throw new VivimError(
           'already-there',
-          'That key is one of the account’s already. A device that comes again makes a new one.',
+          'That key already belongs to the account. Use a new key to add the device again.',
         )
       const grant = signGrant(
         {
@@ -129,7 +129,7 @@ export function createGrants(parts: GrantDeps) {
       const account = accountOf(did)
       const device = (await listingOf(account)).devices.get(asked.device)
       if (!device) return await grants.grant(did, asked)
-      if (device.revoked) throw new VivimError('event-revoked', 'It was thrown out. It can come as a new device, with a new key.')
+      if (device.revoked) throw new VivimError('event-revoked', 'The device was revoked. Pair it again with a new key.')
       if (device.forked !== undefined) throw new VivimError('device-forked')
       const item = itemOf(account, device, undefined)
       const same = Buffer.from(device.grant.encryption).toString('base64url') === asked.encryption
@@ -138,7 +138,7 @@ export function createGrants(parts: GrantDeps) {
       if (asked.capabilities.includes('grant') && !item.capabilities.includes('grant'))
         throw new VivimError(
           'conflict',
-          'It was let in before without that, and a grant is not widened: it comes with a new key.',
+          'The device’s existing grant does not allow authorizing devices. Pair it again with a new key.',
         )
       return { device: item, grant: Buffer.from(encode(device.grant)).toString('base64url') }
     },

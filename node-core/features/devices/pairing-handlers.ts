@@ -32,7 +32,7 @@ export function pairingHandlers({ pairings, instance, letIn, reached }: PairingD
     }),
     async 'pairings.confirm'({ pairing, fingerprint, full }, { account }) {
       const { device } = await pairings.confirm(account, pairing, fingerprint, (claim) => {
-        if (full && !mayBeFull(claim.kind)) throw new VivimError('bad-request', 'Only a node can let devices in.')
+        if (full && !mayBeFull(claim.kind)) throw new VivimError('bad-request', 'Only a node can authorize devices.')
         return letIn(account, { ...claim, capabilities: [...(full ? capabilities : usual)] })
       })
       return { device }
@@ -59,7 +59,7 @@ function grantIn(text: string | undefined): Grant | undefined {
   try {
     return grantSchema.parse(decode(Buffer.from(text, 'base64url')))
   } catch (cause) {
-    throw new VivimError('bad-request', 'That is no grant.', { cause })
+    throw new VivimError('bad-request', 'The grant is malformed.', { cause })
   }
 }
 

@@ -73,7 +73,7 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
   }
   const pending = (account: Did, id: string): Entry => {
     const found = current().find((entry) => entry.id === id && entry.account === account && entry.outcome.state === 'waiting')
-    if (!found) throw new VivimError('not-found', 'That pairing is over.')
+    if (!found) throw new VivimError('not-found', 'That pairing has expired or ended.')
     if (found.confirming) throw new VivimError('conflict', 'That pairing is being confirmed.')
     return found
   }
@@ -164,7 +164,7 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
       const found = pending(account, id)
       const claim = shown(found).claim
       if (!found.claimed || claim?.fingerprint !== fingerprint)
-        throw new VivimError('conflict', 'The device that waits has another number. Look at it again.')
+        throw new VivimError('conflict', 'The fingerprint does not match the waiting device. Check it again.')
       found.confirming = true
       try {
         const made = await grant(found.claimed.claim)

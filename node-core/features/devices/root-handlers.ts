@@ -33,7 +33,7 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
     const firsts = said.filter(({ envelope }) => envelope.device === root && envelope.seq === 1)
     const word = (one: (typeof said)[number]) => digestOf(encode(one.value))
     const [first] = root === did ? firsts : firsts.sort((a, b) => Buffer.compare(word(a), word(b)))
-    if (!first) throw new VivimError('storage-corrupt', 'The root’s chain is not here.')
+    if (!first) throw new VivimError('storage-corrupt', 'The root key’s events are missing.')
     return first.id
   }
 
@@ -55,7 +55,7 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
 
     async 'account.revoke-device'({ device, phrase }, { account: did }) {
       const account = accountOf(did)
-      if (device === account.device) throw new VivimError('conflict', 'That is this node’s own device: revoke it from another.')
+      if (device === account.device) throw new VivimError('conflict', 'A node cannot revoke its own device. Revoke it from another node.')
       const { authority, devices } = await listingOf(account)
       const found = devices.get(device)
       if (!found) throw new VivimError('not-found', 'The account has no such device.')
@@ -73,7 +73,7 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
       for (const one of [...keep, ...drop])
         if (!before.devices.has(one)) throw new VivimError('not-found', `There is no device ${one}.`)
       const staying = new Set([account.device, ...keep])
-      if (drop.some((one) => staying.has(one))) throw new VivimError('bad-request', 'A device stays or goes, not both.')
+      if (drop.some((one) => staying.has(one))) throw new VivimError('bad-request', 'A device cannot be both kept and dropped.')
       const known = rootsOf(before.authority)
       const first = await firstOf(account, known.at(-1)?.did ?? did)
       const ended: (Cut & { device: Did })[] = []

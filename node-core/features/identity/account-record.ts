@@ -23,14 +23,14 @@ export const signRecord = (record: Omit<AccountRecord, 'sig'>, device: KeyObject
  */
 export function openRecord(bytes: Uint8Array, account: Did, now: number): AccountRecord {
   const { sig, ...said } = parse(bytes)
-  if (said.account !== account) throw new VivimError('record-invalid', 'It is another account’s.')
+  if (said.account !== account) throw new VivimError('record-invalid', 'The record belongs to another account.')
   if (!verifyFor('account-record', encode(said), sig, said.device as Did))
-    throw new VivimError('record-invalid', 'Its signature does not verify.')
+    throw new VivimError('record-invalid', 'The signature is invalid.')
   if (!mayPublish(said, authorityOf(said), now))
-    throw new VivimError('record-invalid', 'Whoever signed it was not let in to publish.')
+    throw new VivimError('record-invalid', 'The signer is not authorized to publish.')
   if (said.expires <= now) throw new VivimError('record-expired')
   // A far-future sequence would outrank every later record.
-  if (said.sequence > now + limits.clockAheadMs) throw new VivimError('record-invalid', 'It is of a time that has not come.')
+  if (said.sequence > now + limits.clockAheadMs) throw new VivimError('record-invalid', 'The record is dated in the future.')
   return { ...said, sig }
 }
 
@@ -53,7 +53,7 @@ function parse(bytes: Uint8Array): AccountRecord {
     if (Buffer.compare(encode(record), bytes) !== 0) throw new TypeError('not canonical')
     return record
   } catch (cause) {
-    throw new VivimError('record-invalid', 'It does not have a record’s shape.', { cause })
+    throw new VivimError('record-invalid', 'The record is malformed.', { cause })
   }
 }
 
@@ -72,11 +72,11 @@ function authorityOf({ account, roots }: Said): Authority {
     if (!right || Buffer.compare(digest, digestOf(roots.chunk)) !== 0) throw new TypeError('no genesis')
     note(authority, genesis, eventTypes['account.created'].parse(valueIn(roots.chunk)))
   } catch (cause) {
-    throw new VivimError('record-invalid', 'Its genesis does not hold.', { cause })
+    throw new VivimError('record-invalid', 'The genesis event is invalid.', { cause })
   }
   for (const succession of roots.successions) {
     if (succession.account !== account || !verifySuccession(succession))
-      throw new VivimError('record-invalid', 'One of its successions does not hold.')
+      throw new VivimError('record-invalid', 'A root key rotation is invalid.')
     authority.successions.push(succession)
   }
   return authority

@@ -66,7 +66,7 @@ export async function createAccount(parts: AccountDeps, given?: string): Promise
   const seed = seedOf(phrase)
   const root = deriveSeed(seed, 'root')
   const did = didOf(privateKeyOf(root))
-  if (await findAccount(reader, did)) throw new VivimError('already-there', 'The node holds the account of that phrase.')
+  if (await findAccount(reader, did)) throw new VivimError('already-there', 'The account for that recovery phrase is already on this node.')
   const bundle: KeyBundle = {
     v: 1,
     kek: random(32),
@@ -120,7 +120,7 @@ async function openAccount(parts: AccountDeps, row: AccountRow): Promise<OpenAcc
   if (!stored)
     throw new VivimError(
       'keys-missing',
-      `Run “vivim account recover” and give the phrase of ${row.did}. (Looked in: ${parts.keychain.name}.)`,
+      `Run “vivim account recover” and enter the recovery phrase for ${row.did}. (Keychain: ${parts.keychain.name}.)`,
     )
   const bundle = decodeBundle(stored)
   const keys = openDataKeys(row.did, await dataKeysOf(parts.reader, row.id), createSecretKey(bundle.kek))
@@ -137,7 +137,7 @@ export async function startAccount(
   const deviceKey = privateKeyOf(bundle.device)
   const device = didOf(deviceKey)
   const names = keys.names.keys.get(keys.names.current)
-  if (!names) throw new VivimError('storage-corrupt', 'The store’s header has no key for names.')
+  if (!names) throw new VivimError('storage-corrupt', 'The database has no “names” key.')
   const account: OpenAccount = {
     id: row.id,
     did: row.did,
@@ -155,7 +155,7 @@ export async function startAccount(
   if (bundle.grant && !chains.has(device))
     throw new VivimError(
       'unavailable',
-      'This machine is not yet whole: “vivim device add-node” goes on with bringing the account to it.',
+      'The account has not finished copying to this machine. Run “vivim device add-node” to resume.',
     )
   if (!chains.has(row.did)) {
     const [taken] = await parts.writer.accept(row.id, [genesisOf(rootIn(bundle).key, bundle.successor)], 'any')
@@ -234,7 +234,7 @@ export async function forgetUnderOlderNames(
 }
 
 function rootIn({ root }: KeyBundle): { did: Did; key: KeyObject } {
-  if (!root) throw new VivimError('keys-missing', 'The root key is kept cold: the phrase is needed.')
+  if (!root) throw new VivimError('keys-missing', 'The root key is offline, so the recovery phrase is required.')
   const key = privateKeyOf(root)
   return { did: didOf(key), key }
 }

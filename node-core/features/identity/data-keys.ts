@@ -81,7 +81,7 @@ export async function recoverDataKeys(
 function byKind(opened: readonly { row: DataKeyRow; key: Uint8Array }[]): Record<DataKeyKind, SealerKeys> {
   const keysOf = (kind: DataKeyKind): SealerKeys => {
     const own = opened.filter(({ row }) => row.kind === kind)
-    if (own.length === 0) throw new VivimError('storage-corrupt', `The store’s header has no “${kind}” key.`)
+    if (own.length === 0) throw new VivimError('storage-corrupt', `The database has no “${kind}” key.`)
     return {
       current: Math.max(...own.map(({ row }) => row.number)),
       keys: new Map(own.map(({ row, key }) => [row.number, createSecretKey(key)])),

@@ -88,7 +88,7 @@ async function openBundle(
 ): Promise<OpenAccount> {
   const { store, search, blobs, names: byNumber } = openDataKeys(did, await dataKeysOf(reader, id), createSecretKey(bundle.kek))
   const names = byNumber.keys.get(byNumber.current)
-  if (!names) throw new VivimError('storage-corrupt', 'The store’s header has no key for names.')
+  if (!names) throw new VivimError('storage-corrupt', 'The database has no “names” key.')
   const deviceKey = privateKeyOf(bundle.device)
   const account = { id, did, device: didOf(deviceKey), deviceKey, store, search, blobs, names }
   await writer.open(account)

@@ -29,7 +29,7 @@ export async function recoverAccount(
   const seed = seedOf(parsePhrase(text))
   const did = didOf(privateKeyOf(deriveSeed(seed, 'root')))
   const row = await findAccount(reader, did)
-  if (!row) throw new VivimError('phrase-mismatch', 'No account of this store grows from it.')
+  if (!row) throw new VivimError('phrase-mismatch', 'The recovery phrase matches no account in this data directory.')
   const phrase = phraseKeys(text, did)
   const kek = random(32)
   const recovery = x25519Of(deriveSeed(seed, 'recovery'))

@@ -39,12 +39,12 @@ export async function resolveDid(web: Web, did: string, signal: AbortSignal): Pr
     return didDocument.parse(keyDocument(did as Did))
   }
   const address = addressOfDidWeb(did)
-  if (!address) throw new VivimError('bad-request', 'That is neither a did:key of Ed25519 nor a did:web.')
+  if (!address) throw new VivimError('bad-request', 'Expected an Ed25519 did:key or a did:web.')
   const { body } = await web.get(address, { accept: 'application/did+json, application/json', limit: LIMIT, signal })
   const read = didDocument.safeParse(jsonIn(body))
   // Reject a document that describes a different DID.
   if (!read.success || read.data.id !== did)
-    throw new VivimError('not-found', 'What is at that DID’s address is no document of it.')
+    throw new VivimError('not-found', 'The DID’s URL did not return a matching DID document.')
   return read.data
 }
 

@@ -60,7 +60,7 @@ export const commitmentTo = (successor: KeyObject): Uint8Array => digestOf(publi
 export function presentRoot(keys: PhraseKeys, known: readonly KnownRoot[]): RootKey {
   const root = keys.root(known.length - 1)
   if (root.did !== known.at(-1)?.did)
-    throw new VivimError('phrase-mismatch', 'The account’s root was replaced by a key that does not grow from these words.')
+    throw new VivimError('phrase-mismatch', 'The account’s current root key was not derived from this recovery phrase.')
   return root
 }
 
@@ -76,7 +76,7 @@ export function successionBy(
   const ends = known.at(-1)
   const successor = keys.successor(known.length - 1)
   if (!ends || Buffer.compare(ends.commits, commitmentTo(successor)) !== 0)
-    throw new VivimError('phrase-mismatch', 'The account’s root names another successor than these words do.')
+    throw new VivimError('phrase-mismatch', 'The account’s successor key was not derived from this recovery phrase.')
   const root = keys.root(known.length)
   const statement = signSuccession(
     {

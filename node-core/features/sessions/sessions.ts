@@ -99,7 +99,7 @@ export async function createSessions({
       await store.delete(gone)
     } catch (error) {
       if (!isVivimError(error, 'storage-full')) throw error
-      const detail = 'The sessions have ended, but are back after a restart unless there is room on the disk before.'
+      const detail = 'The sessions have ended, but will return after a restart unless you free disk space first.'
       throw new VivimError('storage-full', detail, { cause: error })
     }
     for (const { id } of gone) owed.delete(id)
@@ -187,7 +187,7 @@ export async function createSessions({
       const found = find(session)
       if (!found?.key) throw new VivimError('session-expired')
       const proven = fresh && verifyProof(found.key, proofBytes(challenge, nodeKey.did, session), signature)
-      if (!proven) throw new VivimError('unauthenticated', 'The proof does not hold; ask for a new challenge.')
+      if (!proven) throw new VivimError('unauthenticated', 'Invalid signature or challenge. Request a new challenge.')
       found.record.used = clock.now()
       // A full disk must not sign users out. Only the last-used time is lost.
       await unlessFull(store.touch(found.record))
@@ -214,7 +214,7 @@ export async function createSessions({
       if (proven && devices.isRevoked(account, device)) throw new VivimError('device-revoked')
       if (proven && devices.isForked(account, device)) throw new VivimError('device-forked')
       if (!proven || !granted)
-        throw new VivimError('unauthenticated', 'The proof does not hold, or the device has no grant that stands.')
+        throw new VivimError('unauthenticated', 'The signature or challenge is invalid, or the device is not authorized.')
       const now = clock.now()
       const record: SessionRecord = {
         account,

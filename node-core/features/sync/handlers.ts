@@ -87,7 +87,7 @@ export function syncHandlers(parts: SyncDeps): SyncHandlers {
       if (device !== undefined && seq !== undefined) {
         const found = await readId(reader, id, held, device, seq)
         heads = found ? [{ device, seq, id: found }] : []
-      } else if (seq !== undefined) throw new VivimError('bad-request', 'A number needs its device.')
+      } else if (seq !== undefined) throw new VivimError('bad-request', 'seq: requires device.')
       return {
         heads: heads.map((head) => ({ device: head.device, seq: head.seq, id: eventIdOf(head.id) })),
         merkleRoot: merkleRoot(held.heads),

@@ -67,7 +67,7 @@ function openEnd(parts: SyncChannelDeps, link: LiveLink): LiveEnd {
       await inTurn(async () => {
         const request = parsed.data
         const answer = await exchange(request, link)
-        if (isTooLarge(answer)) throw new VivimError('too-large', 'Ask for this by POST /api/v1/sync.')
+        if (isTooLarge(answer)) throw new VivimError('too-large', 'Use POST /api/v1/sync instead.')
         link.send(answer, message)
         const clock = merged(request.vectorClock, answer.vectorClock)
         given = answer.more ? undefined : { clock, floor: answer.newCursor.seq, scope: request.scope }

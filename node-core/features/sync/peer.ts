@@ -50,15 +50,15 @@ export function answerOf<T extends z.ZodType>(
   { status, body }: { status: number; body: Uint8Array },
   decoded: (bytes: Uint8Array) => unknown = fromJson,
 ): z.output<T> {
-  if (status !== 200) throw new VivimError(codeIn(body) ?? 'unavailable', `The other node answered ${status}.`)
+  if (status !== 200) throw new VivimError(codeIn(body) ?? 'unavailable', `The other node returned HTTP ${status}.`)
   let value: unknown
   try {
     value = decoded(body)
   } catch (cause) {
-    throw new VivimError('unavailable', 'The other node’s answer broke off or is no answer.', { cause })
+    throw new VivimError('unavailable', 'The other node’s response is truncated or malformed.', { cause })
   }
   const parsed = type.safeParse(value)
-  if (!parsed.success) throw new VivimError('unavailable', 'The other node answers out of contract.', { cause: parsed.error })
+  if (!parsed.success) throw new VivimError('unavailable', 'The other node sent an invalid response.', { cause: parsed.error })
   return parsed.data
 }
 

@@ -120,7 +120,7 @@ export async function readLacking(
       return { events: events.slice(0, count), places: places.slice(0, count), position, more: true }
     }
     const device = names.get(local)
-    if (device === undefined) throw new VivimError('storage-corrupt', 'An event is of no device.')
+    if (device === undefined) throw new VivimError('storage-corrupt', 'An event belongs to an unknown device.')
     places.push({ device, seq })
     size += event.envelope.length + event.chunks.reduce((sum, chunk) => sum + (chunk?.length ?? 0), 0)
     events.push(device.includes('#') ? { ...event, chain: device } : event)

@@ -158,11 +158,11 @@ function createTalk(parts: LiveDeps, state: PeerState, link: SharedLink, onRepor
 function refused(payload: unknown): false {
   const { data: problem } = z.object({ code: z.string() }).safeParse(payload)
   if (problem?.code === 'too-large') return false
-  throw new VivimError('unavailable', `The other node answered ${problem?.code ?? 'with a failure'}.`)
+  throw new VivimError('unavailable', `The other node returned ${problem?.code ?? 'an error'}.`)
 }
 
 function answerIn(payload: unknown): SyncAnswer {
   const answer = syncAnswer.safeParse(payload)
-  if (!answer.success) throw new VivimError('unavailable', 'The other node answers out of contract.', { cause: answer.error })
+  if (!answer.success) throw new VivimError('unavailable', 'The other node sent an invalid response.', { cause: answer.error })
   return answer.data
 }

@@ -53,7 +53,7 @@ export interface FollowingDeps {
   onError(error: unknown): void
 }
 const notKnown =
-  'The other node does not know this one’s device. Let it in there once more: “vivim pair” there, then “vivim device add-node” here.'
+  'The other node does not recognize this device. To pair again, run “vivim pair” there, then “vivim device add-node” here.'
 /** How long to wait for peers to respond, in milliseconds. */
 const HEARING = 5000
 export type Following = ReturnType<typeof createFollowing>
@@ -228,7 +228,7 @@ export function createFollowing(parts: FollowingDeps) {
     ): Promise<OtherNode> {
       const own = [...all.values()].filter((one) => one.account === account.id)
       if (!again && own.some(({ node }) => node.instance === other.instance && node.url === other.url))
-        throw new VivimError('already-there', 'This node follows that one already.')
+        throw new VivimError('already-there', 'Sync with that node is already set up.')
       // Replace stale entries: the node moved, or another node had this URL.
       for (const { node } of own)
         if (node.url === other.url || node.instance === other.instance) await remove(account.id, node.id)

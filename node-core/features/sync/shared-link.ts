@@ -93,9 +93,9 @@ function messageIn(bytes: Uint8Array): Said {
   try {
     value = decode(bytes)
   } catch (cause) {
-    throw new VivimError('unavailable', 'The other node says what is no message.', { cause })
+    throw new VivimError('unavailable', 'The other node sent a malformed message.', { cause })
   }
   const message = liveMessage.safeParse(value)
-  if (!message.success) throw new VivimError('unavailable', 'The other node says what is no message.')
+  if (!message.success) throw new VivimError('unavailable', 'The other node sent a malformed message.')
   return message.data
 }

@@ -83,7 +83,7 @@ export function lettingIn({ keychain, clock, device: own, reader, keysOf, random
       if (!(await signsNoMore(reader, id, device)))
         throw new VivimError(
           'conflict',
-          'The other node says that it takes nothing more under this one’s key, and does not show why.',
+          'The other node rejected this device’s key without proof that it is invalid.',
         )
     },
 

@@ -13,7 +13,7 @@ import { addressIn } from './known-nodes.ts'
 import { confirmed } from './pairing.ts'
 
 const otherAccount =
-  'This node began an account of its own. Bring the other one here by its 24 words first: “Get everything back” in the desktop app, “vivim account new --from-phrase” anywhere; then add the node as that account (“--account”).'
+  'This node has a different account. First restore the other account with its recovery phrase, in the desktop app or with “vivim account new --from-phrase”. Then add the node using that account (“--account”).'
 
 export interface NodeDeps extends LettingInDeps {
   following: Following
@@ -87,10 +87,10 @@ export function meant(text: string, code: string | undefined): { url: string; se
   const { url, secret } = addressIn(text)
   const typed = code === undefined ? undefined : readCode(code)
   if (code !== undefined && typed === undefined)
-    throw new VivimError('bad-request', 'A pairing’s code is eight letters and digits, like ABCD-EFGH.')
+    throw new VivimError('bad-request', 'A pairing code is eight letters and digits, like ABCD-EFGH.')
   const proof = secret ?? typed
   if (proof === undefined)
-    throw new VivimError('bad-request', '“vivim pair” on the other node shows a link and a code: give one of them.')
+    throw new VivimError('bad-request', 'A pairing link or code is required. Run “vivim pair” on the other node to get one.')
   return { url, secret: proof }
 }
 
@@ -110,7 +110,7 @@ export async function vouchedBy(
   if (agreed.toUpperCase() !== shown.fingerprint)
     throw new VivimError(
       'certificate-unknown',
-      'It is another fingerprint than the one that was compared: somebody may stand in between.',
+      'The fingerprint does not match the one you confirmed. Someone may be intercepting the connection.',
     )
   return { authority: shown.certificate }
 }

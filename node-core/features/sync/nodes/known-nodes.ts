@@ -66,13 +66,13 @@ export function addressIn(text: string): { url: string; secret: string | undefin
   try {
     url = new URL(text.includes('://') ? text : `http://${text}`)
   } catch (cause) {
-    throw new VivimError('bad-request', 'That is no address of a node, like http://192.168.1.5:4747.', { cause })
+    throw new VivimError('bad-request', 'Invalid node address. Example: http://192.168.1.5:4747.', { cause })
   }
   const plain = (url.protocol === 'http:' || url.protocol === 'https:') && url.username === '' && url.password === ''
   if (!plain || url.pathname !== '/' || url.search !== '')
-    throw new VivimError('bad-request', 'An address of a node is scheme, host and port, like http://192.168.1.5:4747.')
+    throw new VivimError('bad-request', 'A node address has only a scheme, host and port, like http://192.168.1.5:4747.')
   const secret = /^#pair=([A-Za-z0-9_-]{43})$/.exec(url.hash)?.[1]
   if (url.hash !== '' && secret === undefined)
-    throw new VivimError('bad-request', 'That is no pairing link: “vivim pair” on the other node makes one.')
+    throw new VivimError('bad-request', 'Invalid pairing link. Run “vivim pair” on the other node to get one.')
   return { url: url.origin, secret }
 }

@@ -56,7 +56,7 @@ export async function confirmed(
   for (;;) {
     signal.throwIfAborted()
     const { state, grant } = await askOpen(peer, pairings['pairings.progress'], { ticket }, signal)
-    if (state === 'refused') throw new VivimError('forbidden', 'It was refused at the other node.')
+    if (state === 'refused') throw new VivimError('forbidden', 'Pairing was rejected on the other node.')
     if (state === 'confirmed' && grant !== undefined) return Uint8Array.from(Buffer.from(grant, 'base64url'))
     await wait(STEP, signal)
   }
