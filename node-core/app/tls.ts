@@ -42,11 +42,14 @@ export async function tlsOfFiles(
 ): Promise<NodeTls> {
   const read = async (): Promise<TlsPair> => {
     const [cert, key] = await Promise.all([readFile(paths.cert, 'utf8'), readFile(paths.key, 'utf8')])
-    if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))) throw new TypeError('the key does not match the certificate')
+    if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
+      throw new TypeError('the key does not match the certificate')
     return { cert, key }
   }
   const first = await read().catch((cause: unknown) => {
-    throw new VivimError('cannot-listen', `${paths.cert}, ${paths.key}: expected a PEM certificate and its matching key.`, { cause })
+    throw new VivimError('cannot-listen', `${paths.cert}, ${paths.key}: expected a PEM certificate and its matching key.`, {
+      cause,
+    })
   })
   return watched(first, after, onError, async (now) => {
     const next = await read()

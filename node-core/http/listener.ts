@@ -58,7 +58,9 @@ export function newSharedPort(choose: (socket: Socket, encrypted: boolean) => Se
 export function listening(server: Server | NetServer, logger: Logger, place: string, start: () => void): Promise<void> {
   return new Promise((resolve, reject) => {
     const failed = (cause: Error) =>
-      reject(new VivimError('cannot-listen', `${place}: ${reasons[codeOf(cause)] ?? 'rejected by the operating system'}.`, { cause }))
+      reject(
+        new VivimError('cannot-listen', `${place}: ${reasons[codeOf(cause)] ?? 'rejected by the operating system'}.`, { cause }),
+      )
     server.once('error', failed)
     server.once('listening', () => {
       server.off('error', failed)

@@ -47,5 +47,6 @@ export async function checkLocal(address: string): Promise<void> {
   if (!directory) throw new VivimError('unavailable')
   // Compare UIDs, since a container user may have no passwd entry.
   const own = directory.isDirectory() && directory.uid === process.geteuid?.() && (directory.mode & 0o077) === 0
-  if (!own) throw new VivimError('forbidden', 'The local socket’s directory must be owned by this user and inaccessible to others.')
+  if (!own)
+    throw new VivimError('forbidden', 'The local socket’s directory must be owned by this user and inaccessible to others.')
 }

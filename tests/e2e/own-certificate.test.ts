@@ -56,7 +56,7 @@ describe('vivim serve', () => {
     const alone = await machine.vivim(['serve', '--tls-cert', cert])
     expect(alone).toMatchObject({ code: 2, stderr: expect.stringContaining('both tlsCert and tlsKey') })
     const missing = await machine.vivim(['serve', '--port', '0', '--tls-cert', cert, '--tls-key', key])
-    expect(missing).toMatchObject({ code: 1, stderr: expect.stringContaining('no certificate and its key') })
+    expect(missing).toMatchObject({ code: 1, stderr: expect.stringContaining('expected a PEM certificate') })
 
     const pair = makeLeaf(root, ['127.0.0.1'], Date.now(), random)
     await writeFile(cert, pair.cert)

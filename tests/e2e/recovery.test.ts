@@ -78,7 +78,7 @@ describe('an empty machine', () => {
     await empty.done(['account', 'root', '--cold', '--phrase-file', words])
     expect((await b.json('account.get')).rootCold).toBe(true)
     const revoke = ['device', 'revoke', lost, '--yes']
-    expect((await empty.vivim(revoke)).stderr).toMatch(/needs the account’s phrase/)
+    expect((await empty.vivim(revoke)).stderr).toMatch(/requires the recovery phrase/)
     const noted = (await contentOf(a)).notes
 
     expect((await empty.vivim(['account', 'succeed', '--phrase-file', words])).stderr).toMatch(/--yes/)

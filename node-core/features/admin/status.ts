@@ -174,7 +174,10 @@ export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & P
     },
     async 'keychain.change-passphrase'({ current, next }) {
       if (!('changePassphrase' in keychain) || typeof keychain.changePassphrase !== 'function') {
-        throw new VivimError('keychain-unavailable', `The keys are stored in ${keychain.name}, so there is no passphrase to change.`)
+        throw new VivimError(
+          'keychain-unavailable',
+          `The keys are stored in ${keychain.name}, so there is no passphrase to change.`,
+        )
       }
       await keychain.changePassphrase(passphraseBytes(current), passphraseBytes(next))
       return {}

@@ -34,7 +34,11 @@ export async function openChain(path: string, phrase: string): Promise<BackupCha
       beside ??= await backupsIn(dirname(last.path))
       const found = beside.get(hex(base.file))
       // Each backup refers to an older one by hash, so no file appears twice.
-      if (!found) throw new VivimError('backup-incomplete', `${backups[0]?.path} depends on an earlier backup that is missing from its folder.`)
+      if (!found)
+        throw new VivimError(
+          'backup-incomplete',
+          `${backups[0]?.path} depends on an earlier backup that is missing from its folder.`,
+        )
       backups.unshift(await openBackup(found, phrase).catch((error: unknown) => inFile(error, found)))
     }
     const size = backups.reduce((sum, one) => sum + one.size, 0)

@@ -116,7 +116,10 @@ export async function* backupBytes(
     const accounts = async () => {
       const all = await reader.all<{ did: Did; recovery: Uint8Array }>('SELECT did, recovery FROM account ORDER BY id')
       if (only !== undefined && all.some(({ did }) => did !== only))
-        throw new VivimError('forbidden', 'This node hosts several accounts, so only its operator can back it up (“vivim backup”).')
+        throw new VivimError(
+          'forbidden',
+          'This node hosts several accounts, so only its operator can back it up (“vivim backup”).',
+        )
       return all
     }
     await accounts()

@@ -95,10 +95,7 @@ export function createGrants(parts: GrantDeps) {
       const own = listing.devices.get(account.device)
       if (!own) throw new VivimError('storage-corrupt', 'This device has no grant.')
       if (listing.devices.has(device) || rootsOf(listing.authority).some((root) => root.did === device))
-        throw new VivimError(
-          'already-there',
-          'That key already belongs to the account. Use a new key to add the device again.',
-        )
+        throw new VivimError('already-there', 'That key already belongs to the account. Use a new key to add the device again.')
       const grant = signGrant(
         {
           account: did,

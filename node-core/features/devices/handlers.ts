@@ -31,7 +31,8 @@ export function deviceHandlers(parts: DeviceDeps): Handlers<typeof devices> {
     'devices.grant': (asked, { account }) => grants.grant(account, asked),
     async 'devices.revoke'({ device: target }, { account: did }) {
       const account = accountOf(did)
-      if (target === account.device) throw new VivimError('conflict', 'A node cannot revoke its own device. Revoke it from another node.')
+      if (target === account.device)
+        throw new VivimError('conflict', 'A node cannot revoke its own device. Revoke it from another node.')
       const { listing, device } = await known(account, target)
       if (device.revoked) return {}
       const end = await endOfChain(reader, account.id, target)
@@ -43,7 +44,10 @@ export function deviceHandlers(parts: DeviceDeps): Handlers<typeof devices> {
       else {
         const root = await parts.rootOf(account)
         if (!root || rootsOf(listing.authority).at(-1)?.did !== root.did)
-          throw new VivimError('keys-missing', 'This node did not authorize that device, so revoking it requires the recovery phrase.')
+          throw new VivimError(
+            'keys-missing',
+            'This node did not authorize that device, so revoking it requires the recovery phrase.',
+          )
         await append(account.id, [change], root)
       }
       await standing.refresh(account)

@@ -55,7 +55,8 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
 
     async 'account.revoke-device'({ device, phrase }, { account: did }) {
       const account = accountOf(did)
-      if (device === account.device) throw new VivimError('conflict', 'A node cannot revoke its own device. Revoke it from another node.')
+      if (device === account.device)
+        throw new VivimError('conflict', 'A node cannot revoke its own device. Revoke it from another node.')
       const { authority, devices } = await listingOf(account)
       const found = devices.get(device)
       if (!found) throw new VivimError('not-found', 'The account has no such device.')

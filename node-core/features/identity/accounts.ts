@@ -66,7 +66,8 @@ export async function createAccount(parts: AccountDeps, given?: string): Promise
   const seed = seedOf(phrase)
   const root = deriveSeed(seed, 'root')
   const did = didOf(privateKeyOf(root))
-  if (await findAccount(reader, did)) throw new VivimError('already-there', 'The account for that recovery phrase is already on this node.')
+  if (await findAccount(reader, did))
+    throw new VivimError('already-there', 'The account for that recovery phrase is already on this node.')
   const bundle: KeyBundle = {
     v: 1,
     kek: random(32),

@@ -31,7 +31,12 @@ export function noteReport(one: Followed, { refused: [first], fork, equal }: Syn
   if (equal) one.lastSynced = now
   if (fork && !equal) inTrouble(one, 'event-fork', `${catalogue['event-fork'].title} (${fork.device}, number ${fork.seq})`, now)
   else if (first && !(fork && equal))
-    inTrouble(one, first.code, `${first.by === 'here' ? 'This' : 'The other'} node rejected an event. ${catalogue[first.code].title}`, now)
+    inTrouble(
+      one,
+      first.code,
+      `${first.by === 'here' ? 'This' : 'The other'} node rejected an event. ${catalogue[first.code].title}`,
+      now,
+    )
   else one.trouble = null
 }
 

@@ -81,10 +81,7 @@ export function lettingIn({ keychain, clock, device: own, reader, keysOf, random
       const door = peer.door(peerTokens(peer, who, clock, signal))
       await syncOnce(exchanging(id, door), unknownPeer(), signal)
       if (!(await signsNoMore(reader, id, device)))
-        throw new VivimError(
-          'conflict',
-          'The other node rejected this device’s key without proof that it is invalid.',
-        )
+        throw new VivimError('conflict', 'The other node rejected this device’s key without proof that it is invalid.')
     },
 
     /**
