@@ -41,7 +41,7 @@ async function loadedEntry(): Promise<typeof AsyncEntry> {
   try {
     return (await import('@napi-rs/keyring')).AsyncEntry
   } catch (cause) {
-    throw new VivimError('keychain-unavailable', 'What opens it is missing for this processor.', { cause })
+    throw new VivimError('keychain-unavailable', 'The native keychain module is missing for this processor.', { cause })
   }
 }
 
@@ -86,7 +86,7 @@ class OsKeychain implements Keychain {
     const kept = await this.#read(entry)
     await this.delete(entry)
     if (!kept || Buffer.compare(kept, secret) !== 0)
-      throw new VivimError('keychain-unavailable', 'It does not keep what it is given.')
+      throw new VivimError('keychain-unavailable', 'The keychain failed to store a test entry.')
   }
 
   async #read(entry: string): Promise<Uint8Array | undefined> {
@@ -104,7 +104,9 @@ class OsKeychain implements Keychain {
     try {
       return await Promise.race([question(new this.#Entry(this.#service, entry, options), signal), late])
     } catch (cause) {
-      const detail = signal.aborted ? `It gave no answer in ${Math.ceil(this.#timeoutMs / 1000)} seconds.` : 'It refused.'
+      const detail = signal.aborted
+        ? `The keychain did not respond within ${Math.ceil(this.#timeoutMs / 1000)} seconds.`
+        : 'The keychain denied access.'
       throw new VivimError(
         'keychain-unavailable',
         `${detail} Unlock the ${this.name} and try again, or keep the keys in a passphrase file.`,

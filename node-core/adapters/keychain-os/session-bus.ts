@@ -9,11 +9,11 @@ import { VivimError } from '../../contract/errors.ts'
 export async function greetSessionBus(addresses: string | undefined, timeoutMs: number): Promise<void> {
   const path = socketOf(addresses)
   if (path === undefined)
-    throw new VivimError('keychain-unavailable', 'There is no session bus to reach it by (DBUS_SESSION_BUS_ADDRESS).')
+    throw new VivimError('keychain-unavailable', 'There is no session bus configured (DBUS_SESSION_BUS_ADDRESS).')
   try {
     await greet(path, timeoutMs)
   } catch (cause) {
-    throw new VivimError('keychain-unavailable', 'The session bus does not answer.', { cause })
+    throw new VivimError('keychain-unavailable', 'The session bus is not responding.', { cause })
   }
 }
 

@@ -27,10 +27,10 @@ export function unreached(cause: unknown, signal: AbortSignal): VivimError {
 
 function wordsOf(code: string): string {
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID' || code === 'HOSTNAME_MISMATCH')
-    return 'It is for other addresses than the one that was given.'
-  if (code === 'CERT_HAS_EXPIRED') return 'It has expired there.'
-  if (code === 'CERT_NOT_YET_VALID') return 'It begins in the future: one of the two clocks is wrong.'
-  return 'Another authority vouches for it than the one that is trusted.'
+    return 'The certificate is not valid for this address.'
+  if (code === 'CERT_HAS_EXPIRED') return 'The certificate has expired.'
+  if (code === 'CERT_NOT_YET_VALID') return 'The certificate is not valid yet. Check the clocks on both machines.'
+  return 'The certificate was issued by an untrusted authority.'
 }
 
 /** Implements {@link Peers.authorityAt}. */
@@ -61,7 +61,7 @@ export async function authorityAt(origin: string, signal: AbortSignal): Promise<
         return failed(
           new VivimError(
             'certificate-unknown',
-            'It does not show the certificate of its authority: install that on this machine, and try again.',
+            'The node did not send its root certificate. Install it on this machine and try again.',
             { cause: why },
           ),
         )

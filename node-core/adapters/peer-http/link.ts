@@ -68,7 +68,9 @@ export function openLink(origin: string, token: string, signal: AbortSignal, ca:
     socket.on('error', failed)
     socket.once('unexpected-response', (_request, { statusCode }) => {
       socket.terminate()
-      reject(new VivimError(statusCode === 401 ? 'unauthenticated' : 'unavailable', `The other node answered ${statusCode}.`))
+      reject(
+        new VivimError(statusCode === 401 ? 'unauthenticated' : 'unavailable', `The other node returned HTTP ${statusCode}.`),
+      )
     })
     socket.once('open', () => {
       alive()

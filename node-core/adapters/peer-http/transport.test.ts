@@ -66,7 +66,7 @@ describe('an authority that this machine does not know', () => {
     const named = new Uint8Array(root.certificate.raw)
     await expect(httpPeers.at(url, named).post('/x', '{}', signal)).rejects.toMatchObject({
       code: 'certificate-unknown',
-      detail: expect.stringContaining('other addresses'),
+      detail: expect.stringContaining('not valid for this address'),
     })
     expect(heard).toEqual([])
   })

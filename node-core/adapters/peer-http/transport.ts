@@ -81,7 +81,7 @@ function asks(origin: string, authority: Uint8Array | undefined): Ask {
           size += part.length
           parts.push(part)
           if (size <= MOST) return
-          fail(new VivimError('too-large', 'The other node answers with more than it may.'))
+          fail(new VivimError('too-large', 'The other node’s response is too large.'))
           answer.destroy()
         })
         answer.on('end', () => resolve({ status: answer.statusCode ?? 0, body: Buffer.concat(parts) }))

@@ -21,7 +21,7 @@ export async function makeCopy(path: string, bytes: number, fill: (unfinished: s
   const directory = dirname(path)
   const unfinished = `${path}.part`
   try {
-    if ((await sizeOf(path)) !== undefined) throw new VivimError('bad-request', 'There is a file of that name already.')
+    if ((await sizeOf(path)) !== undefined) throw new VivimError('bad-request', 'A file with that name already exists.')
     await ensureFree(directory, Math.ceil(bytes * 1.05))
     await removeStore(unfinished)
     await (await open(unfinished, 'wx', 0o600)).close()

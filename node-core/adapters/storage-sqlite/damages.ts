@@ -17,7 +17,7 @@ export function damagesOf(connection: Connection, stage: 'quick' | 'full'): stri
   } catch (error) {
     // Severe corruption can abort the check itself.
     const failure = toStorageError(error)
-    if (failure.code === 'storage-corrupt') return ['The store cannot be read to its end.']
+    if (failure.code === 'storage-corrupt') return ['The database is too damaged to finish the check.']
     throw failure
   }
 }

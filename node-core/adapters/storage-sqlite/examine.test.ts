@@ -30,12 +30,12 @@ it.each<[string, () => Promise<unknown>, RegExp | undefined]>([
   ['nothing', async () => {}, undefined],
   ['a missing file', () => rm(file), /^is missing/],
   ['an empty file', () => truncate(file, 0), /^is empty/],
-  ['a few bytes', () => truncate(file, 50), /^is cut off: 50 bytes are there\.$/],
-  ['half of it', () => truncate(file, 50_000), /^is cut off: 50000 bytes are there, \d+ belong to it\.$/],
+  ['a few bytes', () => truncate(file, 50), /^is truncated: 50 bytes found\.$/],
+  ['half of it', () => truncate(file, 50_000), /^is truncated: 50000 bytes found, \d+ expected\.$/],
   ['zeros', () => overwrite(0, Buffer.alloc(200)), /^begins with zeros/],
-  ['other bytes', () => writeFile(file, 'a letter to a friend '.repeat(5000)), /^does not begin like a store/],
+  ['other bytes', () => writeFile(file, 'a letter to a friend '.repeat(5000)), /^has no SQLite header/],
   ['another mark', () => overwrite(68, Buffer.from([1, 2, 3, 4])), /another program/],
-  ['a broken first page', () => overwrite(100, Buffer.alloc(4000, 0xa5)), /list of its tables/],
+  ['a broken first page', () => overwrite(100, Buffer.alloc(4000, 0xa5)), /schema cannot be read/],
   ['a broken page behind', () => overwrite(5 * 8192, Buffer.alloc(8192, 0xa5)), /damaged pages/],
 ])('tells %s', async (_what, damage, said) => {
   await damage()

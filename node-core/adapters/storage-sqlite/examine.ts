@@ -23,7 +23,7 @@ export async function examineStore(directory: string): Promise<{ file: string; d
       damages: [
         head.every((byte) => byte === 0)
           ? 'begins with zeros: it was overwritten, or never written to the disk.'
-          : 'does not begin like a store: it was overwritten, or is another file.',
+          : 'has no SQLite header: it was overwritten or is not a database.',
       ],
     }
   if (head.length < header.length) return { file, damages: [cutOff(size)] }
@@ -37,7 +37,7 @@ export async function examineStore(directory: string): Promise<{ file: string; d
 }
 
 const cutOff = (size: number, whole?: number): string =>
-  `is cut off: ${size} bytes are there${whole === undefined ? '' : `, ${whole} belong to it`}.`
+  `is truncated: ${size} bytes found${whole === undefined ? '' : `, ${whole} expected`}.`
 
 function pageDamages(file: string, directory: string): string[] {
   try {
@@ -47,14 +47,14 @@ function pageDamages(file: string, directory: string): string[] {
       const more = found.length - shownDamages
       return [
         ...found.slice(0, shownDamages).map((damage) => `has damaged pages: ${damage}`),
-        ...(more > 0 ? [`has ${more} more such damages.`] : []),
+        ...(more > 0 ? [`has ${more} more errors.`] : []),
       ]
     } finally {
       connection.close()
     }
   } catch (error) {
     if (!isVivimError(error, 'storage-corrupt')) throw error
-    return ['has damaged pages at its beginning: not even the list of its tables can be read.']
+    return ['has damaged pages at the start, so its schema cannot be read.']
   }
 }
 

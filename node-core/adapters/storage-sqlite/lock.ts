@@ -60,7 +60,7 @@ function takeLock(path: string): Database.Database | undefined {
 
 async function refuse(running: string): Promise<never> {
   const pid = Number.parseInt((await readIfThere(running)) ?? '', 10)
-  throw new VivimError('store-locked', Number.isInteger(pid) ? `It is process ${pid}.` : undefined)
+  throw new VivimError('store-locked', Number.isInteger(pid) ? `It is locked by process ${pid}.` : undefined)
 }
 
 async function readIfThere(path: string): Promise<string | undefined> {

@@ -9,14 +9,14 @@ export function newestVersion(migrations: readonly Migration[]): number {
   const first = firstVersion(migrations)
   migrations.forEach(({ version, name }, index) => {
     if (version !== first + index)
-      throw new VivimError('internal', `Migration “${name}” has number ${version} at the place of ${first + index}.`)
+      throw new VivimError('internal', `Migration “${name}” has version ${version}, expected ${first + index}.`)
   })
   return first + migrations.length - 1
 }
 
 /** The baseline version. Older databases are unsupported. */
 function firstVersion([first]: readonly Migration[]): number {
-  if (!first || first.version < 1) throw new VivimError('internal', 'No migration begins a store.')
+  if (!first || first.version < 1) throw new VivimError('internal', 'There is no baseline migration.')
   return first.version
 }
 
@@ -36,12 +36,13 @@ export async function migrate(
 ): Promise<void> {
   const newest = newestVersion(migrations)
   const present = schemaVersion(connection)
-  if (present > newest) throw new VivimError('store-too-new', `It has version ${present}, this program knows ${newest}.`)
+  if (present > newest)
+    throw new VivimError('store-too-new', `The database has version ${present}, but this release supports up to ${newest}.`)
   const first = firstVersion(migrations)
   if (present > 0 && present < first)
     throw new VivimError(
       'store-too-old',
-      `It has version ${present}, this program reads ${first} and later. Nothing in it was changed: export everything with the program that wrote it, or import your exports into another data directory (--data DIR).`,
+      `The database has version ${present}, but this release requires ${first} or later. Nothing was changed. Export your data with the release that created it, or import your exports into another data directory (--data DIR).`,
     )
   const pending = migrations.filter(({ version }) => version > present)
   const [next] = pending
@@ -64,7 +65,7 @@ async function step(connection: Connection, migration: Migration): Promise<void>
     if (loose.length > 0)
       throw new VivimError('internal', `Migration “${migration.name}” leaves tables that are not STRICT: ${loose.join(', ')}.`)
     const broken = connection.all('SELECT 1 FROM pragma_foreign_key_check LIMIT 1')
-    if (broken.length > 0) throw new VivimError('internal', `Migration “${migration.name}” breaks a reference.`)
+    if (broken.length > 0) throw new VivimError('internal', `Migration “${migration.name}” violates a foreign key.`)
     connection.pragma(`user_version = ${migration.version}`)
   })
 }

@@ -60,7 +60,7 @@ export function restWriter(writer: Connection): void {
 /** Opens a read-only connection on any thread. A writer must have created the database. */
 export function openReadOnly(path: string, directory: string): Connection {
   return opening(directory, () => {
-    if (!existsSync(path)) throw new VivimError('unavailable', 'There is no store yet.')
+    if (!existsSync(path)) throw new VivimError('unavailable', 'The database does not exist yet.')
     const db = new Database(path, { readonly: true, fileMustExist: true, timeout })
     return guarded(db, () => {
       if (isOurs(db) === 'new') throw new VivimError('unavailable')

@@ -25,7 +25,7 @@ export async function copyInto(connection: Connection, path: string): Promise<vo
     copy.pragma('synchronous = FULL')
     copy.pragma('journal_mode = DELETE')
     if (copy.pragma('quick_check(1)', { simple: true }) !== 'ok')
-      throw new VivimError('storage-corrupt', 'The copy is not sound.')
+      throw new VivimError('storage-corrupt', 'The copy failed its integrity check.')
   } finally {
     copy.close()
   }

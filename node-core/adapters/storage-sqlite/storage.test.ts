@@ -83,7 +83,7 @@ describe('the files', () => {
 describe('opening', () => {
   it('refuses a second time in the same process, and allows it after closing', async () => {
     const storage = await open()
-    await expect(open()).rejects.toMatchObject({ code: 'store-locked', detail: `It is process ${process.pid}.` })
+    await expect(open()).rejects.toMatchObject({ code: 'store-locked', detail: `It is locked by process ${process.pid}.` })
     await storage[Symbol.asyncDispose]()
     await (await open())[Symbol.asyncDispose]()
   })

@@ -57,7 +57,7 @@ class OpenTransaction implements Transaction {
   #live(): Connection {
     if (this.#ended) throw new VivimError('internal', 'A transaction was used after its end.')
     // SQLite rolls back on a full disk. Later statements would then autocommit.
-    if (!this.#connection.stillInTransaction) throw new VivimError('internal', 'The engine undid the transaction.')
+    if (!this.#connection.stillInTransaction) throw new VivimError('internal', 'SQLite rolled back the transaction.')
     return this.#connection
   }
 }

@@ -35,10 +35,10 @@ export function createGuardedWeb({ names, allows = isPublicAddress, authorities,
     const addresses = isIP(host)
       ? [host]
       : await names.addressesOf(host).catch((cause: unknown) => {
-          throw new VivimError('unavailable', 'That host name is not known.', { cause })
+          throw new VivimError('unavailable', 'The host name could not be resolved.', { cause })
         })
     const [first] = addresses
-    if (first === undefined) throw new VivimError('unavailable', 'That host name is not known.')
+    if (first === undefined) throw new VivimError('unavailable', 'The host name could not be resolved.')
     if (!addresses.every(allows)) throw new VivimError('forbidden', 'That address is not on the public internet.')
     return first
   }
@@ -46,7 +46,7 @@ export function createGuardedWeb({ names, allows = isPublicAddress, authorities,
   function once(url: URL, address: string, accept: string, limit: number, signal: AbortSignal) {
     return new Promise<{ body: Uint8Array } | { location: string }>((resolve, reject) => {
       const fail = (cause: unknown) =>
-        reject(cause instanceof VivimError ? cause : new VivimError('unavailable', 'That host does not answer.', { cause }))
+        reject(cause instanceof VivimError ? cause : new VivimError('unavailable', 'The host is not responding.', { cause }))
       const asking = request(
         url,
         {
@@ -73,12 +73,12 @@ export function createGuardedWeb({ names, allows = isPublicAddress, authorities,
             else resolve({ location: headers.location })
             return
           }
-          if (statusCode !== 200) return refuse(new VivimError('not-found', `That address answers ${statusCode}.`))
+          if (statusCode !== 200) return refuse(new VivimError('not-found', `The server returned HTTP ${statusCode}.`))
           const pieces: Uint8Array[] = []
           let size = 0
           answer.on('data', (piece: Uint8Array) => {
             size += piece.length
-            if (size > limit) refuse(new VivimError('too-large', 'The answer is longer than it may be.'))
+            if (size > limit) refuse(new VivimError('too-large', 'The response is too large.'))
             else pieces.push(piece)
           })
           answer.on('end', () => resolve({ body: Buffer.concat(pieces) }))
@@ -100,7 +100,7 @@ export function createGuardedWeb({ names, allows = isPublicAddress, authorities,
         if ('body' in answer) return { url: url.href, body: answer.body }
         url = plain(answer.location, url)
       }
-      throw new VivimError('unavailable', 'That address leads on and on.')
+      throw new VivimError('unavailable', 'Too many redirects.')
     },
   }
 }
@@ -109,7 +109,7 @@ export function createGuardedWeb({ names, allows = isPublicAddress, authorities,
 function plain(text: string, base?: URL): URL {
   const url = URL.parse(text, base?.href)
   if (url?.protocol !== 'https:' || url.username !== '' || url.password !== '')
-    throw new VivimError('bad-request', 'Only https addresses are read.')
+    throw new VivimError('bad-request', 'Only HTTPS URLs without credentials are supported.')
   url.hash = ''
   return url
 }

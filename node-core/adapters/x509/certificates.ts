@@ -119,7 +119,7 @@ export function unpackRoot(bytes: Uint8Array): Root {
   const length = packed.readUInt16BE(0)
   const key = createPrivateKey({ key: packed.subarray(2, 2 + length), format: 'der', type: 'pkcs8' })
   const certificate = new X509Certificate(packed.subarray(2 + length))
-  if (!certificate.checkPrivateKey(key)) throw new TypeError('the key is not the certificate’s')
+  if (!certificate.checkPrivateKey(key)) throw new TypeError('the key does not match the certificate')
   return { key, certificate }
 }
 

@@ -109,7 +109,7 @@ function count(record: ZipRecord, piece: Uint8Array): Uint8Array {
 async function* deflating(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const deflate = createDeflateRaw({ level: LEVEL })
   const feeding = pipeline(source, deflate)
-  feeding.catch(() => {}) // its failure ends the reading below
+  feeding.catch(() => {}) // errors surface in the loop below
   try {
     for await (const piece of deflate) yield piece as Uint8Array
     await feeding

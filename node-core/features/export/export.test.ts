@@ -83,7 +83,7 @@ describe('an export', () => {
       ## System · hidden by the provider
 
       <details>
-      <summary>Not part of the talk</summary>
+      <summary>Additional context</summary>
 
       Be brief.
 
@@ -130,7 +130,7 @@ describe('an export', () => {
       \`\`\`
 
       <details>
-      <summary>Of a type that is not known: hologram</summary>
+      <summary>Unsupported content: hologram</summary>
 
       \`\`\`json
       {

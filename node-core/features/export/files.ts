@@ -174,7 +174,7 @@ async function* once(text: string): AsyncGenerator<Uint8Array> {
 
 const readme = `# Your conversations
 
-This archive holds what you keep in VIVIM: everything, or what you chose.
+This archive contains the data you exported from VIVIM.
 
 - \`conversations/\`: each conversation twice, as a Markdown page to read and as JSON with every branch and detail.
 - \`documents/\`: projects, memories and the like, in the same two forms.
@@ -182,7 +182,7 @@ This archive holds what you keep in VIVIM: everything, or what you chose.
 - \`blobs/\`: pictures and other files. The pages link to them.
 - \`vivim-export.json\`: what the archive holds, and what could not be read.
 
-Importing the archive into a VIVIM node gives the same conversations again, with your tags and notes.
+Importing the archive into a VIVIM node restores these conversations, with your tags and notes.
 
-**It is not encrypted.** Whoever has it can read it.
+**It is not encrypted.** Anyone with the file can read it.
 `

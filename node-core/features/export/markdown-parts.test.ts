@@ -23,7 +23,7 @@ describe('parts as Markdown', () => {
   it('link to files that are there', () => {
     expect(partMarkdown(file, () => '../blobs/x y.pdf')).toBe('[a \\[1\\].pdf](../blobs/x%20y.pdf)')
     expect(partMarkdown({ ...file, kind: 'image', text: 'seen' }, () => '../b')).toContain('![a \\[1\\].pdf](../b)\n\n<details>')
-    expect(partMarkdown(file, () => undefined)).toBe('*a \\[1\\].pdf (the file is not here)*')
+    expect(partMarkdown(file, () => undefined)).toBe('*a \\[1\\].pdf (file unavailable)*')
   })
   it('quote with their source', () => {
     expect(partMarkdown({ type: 'quote', text: 'a\nb', title: 'T', url: 'https://x/>y' }, () => undefined)).toBe(

@@ -27,15 +27,15 @@ export function partMarkdown(part: Part, linkOf: LinkOf, folded = false): string
     case 'attachment':
       return attached(part, linkOf)
     case 'unknown':
-      return details(`Of a type that is not known: ${part.kind}`, fenced(pretty(part.raw), 'json'))
+      return details(`Unsupported content: ${part.kind}`, fenced(pretty(part.raw), 'json'))
   }
 }
 
 function attached(part: Attachment, linkOf: LinkOf): string {
   const name = inline(part.name)
   const link = linkOf(part)
-  const line = link ? `${part.kind === 'image' ? '!' : ''}[${name}](${encodeURI(link)})` : `*${name} (the file is not here)*`
-  return part.text ? `${line}\n\n${details('Text of the file', fenced(part.text, ''))}` : line
+  const line = link ? `${part.kind === 'image' ? '!' : ''}[${name}](${encodeURI(link)})` : `*${name} (file unavailable)*`
+  return part.text ? `${line}\n\n${details('File contents', fenced(part.text, ''))}` : line
 }
 
 function quoted(text: string, title: string | undefined, url: string | undefined): string {

@@ -37,7 +37,7 @@ export async function* markdownOf({ tree, messages, personal, fileOf }: Page): A
   // JSON values are valid YAML.
   const lines = facts.filter(([, value]) => isSaid(value)).map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`)
   yield `---\n${lines.join('')}---\n\n# ${inline(summary.title ?? 'Untitled')}\n`
-  if (summary.inferred) yield '\n*The provider keeps no conversations: this one was put together from single messages.*\n'
+  if (summary.inferred) yield '\n*The provider exports individual messages. This conversation was reconstructed from them.*\n'
 
   const linkOf: LinkOf = (attachment) => {
     const path = fileOf(attachment)
@@ -88,7 +88,7 @@ function messageMarkdown(entry: TreeEntry, message: Message, linkOf: LinkOf): st
   const folded = entry.folded || entry.hidden
   const body = message.parts.map((part) => partMarkdown(part, linkOf, folded)).filter((text) => text !== '')
   const text = body.join('\n\n') || '*(empty)*'
-  return `${heading}${folded ? details('Not part of the talk', text) : text}\n`
+  return `${heading}${folded ? details('Additional context', text) : text}\n`
 }
 
 function notesMarkdown(personal: ExportedPersonal | undefined): string {

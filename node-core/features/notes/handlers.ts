@@ -170,7 +170,8 @@ export function noteHandlers({ library, accountOf, append, random }: NoteHandler
       const row = await find(account, note)
       const { id, target, update, edits } = openNote(account.id, keysOf(account.id), row.name, row.sealed)
       const seen = revision === undefined ? undefined : textAt(update, Buffer.from(revision, 'base64url'))
-      if (revision !== undefined && seen === undefined) throw new VivimError('conflict', 'That revision is not of this note.')
+      if (revision !== undefined && seen === undefined)
+        throw new VivimError('conflict', 'That revision does not belong to this note.')
       await append(account.id, [
         {
           type: 'library.note-written',
@@ -208,7 +209,7 @@ const cursorFor = (offset: number): Cursor => Buffer.from(`o${offset}`).toString
 function offsetIn(cursor: Cursor | undefined): number {
   if (cursor === undefined) return 0
   const match = /^o(\d{1,12})$/.exec(Buffer.from(cursor, 'base64url').toString())
-  if (!match) throw new VivimError('bad-request', 'cursor: not of this listing.')
+  if (!match) throw new VivimError('bad-request', 'cursor: not valid for this list.')
   return Number(match[1])
 }
 function page<T>(all: readonly T[], offset: number, limit: number): { items: T[]; next: Cursor | null } {

@@ -52,7 +52,7 @@ function openEnd(notes: LiveNotes, link: LiveLink): LiveEnd {
       const { note } = data
       if (data.do === 'follow') return follow(note, data.vector)
       const open = followed.get(note)
-      if (!open) throw new VivimError('conflict', 'The note is not open: follow it first.')
+      if (!open) throw new VivimError('conflict', 'The note is not open. Subscribe to it first.')
       const { room, peer } = open
       if (data.do === 'leave') open.stop()
       else if (!caller.capabilities.includes('write')) throw new VivimError('forbidden')

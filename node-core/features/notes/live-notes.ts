@@ -95,7 +95,7 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
     const found = await rooms.get(keyOf(account, note))
     if (found) return found.room
     await find(account.id, noteName(keysOf(account.id), fromBase32(note)))
-    throw new VivimError('conflict', 'The note is not open: follow it first.')
+    throw new VivimError('conflict', 'The note is not open. Subscribe to it first.')
   }
   /** Joins a note's room, opening it if needed. Errors: `not-found`, `unavailable`. */
   async function enter(account: AccountRef, note: NoteId, join: (room: Room) => LetterBox) {

@@ -77,7 +77,7 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
   }
   const find = (peer: string): Writer => {
     const writer = writers.get(peer)
-    if (!writer) throw new VivimError('conflict', 'This stream is not open: follow the note again.')
+    if (!writer) throw new VivimError('conflict', 'This stream is closed. Reopen the note.')
     return writer
   }
   const see = (writer: Writer, seen: Seen): void => {
@@ -166,7 +166,7 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
       if (store.pendingStructs || store.pendingDs) {
         store.pendingStructs = null
         store.pendingDs = null
-        throw new VivimError('conflict', 'Something before this change is missing: follow the note again.')
+        throw new VivimError('conflict', 'An earlier change is missing. Reopen the note.')
       }
     },
     /** Errors: `conflict`, errors from `save`. */

@@ -42,7 +42,7 @@ function parsed(update: Uint8Array): TextUpdate {
   } catch {
     // Reported below.
   }
-  throw new VivimError('bad-request', 'update: not an update of a text.')
+  throw new VivimError('bad-request', 'update: not a valid Yjs text update.')
 }
 
 /**

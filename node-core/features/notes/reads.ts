@@ -26,7 +26,7 @@ export function noteReads({ reader, keysOf }: { reader: Reader; keysOf: KeysOf }
     /** Errors: `not-found`; `unavailable` during a library rebuild. */
     async find(account: number, name: Uint8Array) {
       const { note, isDeleted, isRemade } = await read(account, name)
-      if (isRemade && !isDeleted) throw new VivimError('unavailable', 'The library is being made anew.')
+      if (isRemade && !isDeleted) throw new VivimError('unavailable', 'The library is being rebuilt.')
       if (!note) throw new VivimError('not-found')
       return note
     },

@@ -98,5 +98,5 @@ function parseCursor(cursor: Cursor): After {
   } catch {
     // Reported below.
   }
-  throw new VivimError('bad-request', 'cursor: not of this listing.')
+  throw new VivimError('bad-request', 'cursor: not valid for this list.')
 }

@@ -158,7 +158,7 @@ async function replace(
     replaced += (await tx.run(replaceInputs, [account, ...ids])).changes
   }
   const shown = await tx.run(showOutput, [documents > 0 ? live : dead, documents, bytes, account, id])
-  if (replaced !== rows.length || shown.changes !== 1) throw new VivimError('conflict', 'The index was cleared meanwhile.')
+  if (replaced !== rows.length || shown.changes !== 1) throw new VivimError('conflict', 'The index was cleared during the merge.')
   await tx.run(bumpVersion, [account])
 }
 

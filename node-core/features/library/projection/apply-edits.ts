@@ -81,7 +81,7 @@ export const WHOLE = 'whole'
 async function proveWhole({ tx, event }: ApplyContext, local: number): Promise<void> {
   const named = new Set(event.parts.flatMap((part) => deletion.parse(part.value()).chunks.map(hexOf)))
   for (const { digest } of await digestsOf(tx, event.account, local)) {
-    if (!named.has(hexOf(digest))) throw new VivimError('conflict', 'The conversation grew while it was deleted.')
+    if (!named.has(hexOf(digest))) throw new VivimError('conflict', 'The conversation changed while it was being deleted.')
   }
 }
 const deletion = eventTypes['library.conversation-deleted']

@@ -106,7 +106,7 @@ export async function writePrepared(
   await countItem(tx, account, prepared.import, local, prepared.outcome, prepared.added)
 }
 
-const conflict = (): VivimError => new VivimError('conflict', 'A conversation changed while it was prepared.')
+const conflict = (): VivimError => new VivimError('conflict', 'A conversation changed during the import.')
 
 /** Removes a tombstone row before a re-import under a new local id. Returns false if the row has changed. */
 const removeEnded = async (tx: Transaction, account: number, local: number, version: number): Promise<boolean> =>

@@ -84,6 +84,6 @@ export const cursorOf = (row: StoredRow, order: 'updated' | 'created'): Cursor =
 function parseCursor(cursor: Cursor): [time: number, id: number] {
   const [time, id] = Buffer.from(cursor, 'base64url').toString().split('.').map(Number)
   if (!Number.isSafeInteger(time) || !Number.isSafeInteger(id))
-    throw new VivimError('bad-request', 'cursor: not of this listing.')
+    throw new VivimError('bad-request', 'cursor: not valid for this list.')
   return [time as number, id as number]
 }

@@ -28,7 +28,7 @@ export const cursorAt = (entry: TreeEntry | undefined, unit: number): Cursor | n
 export function placeOf(path: readonly TreeEntry[], cursor: Cursor): Place {
   const [id, unit] = Buffer.from(cursor, 'base64url').toString().split('.')
   const at = path.findIndex((entry) => entry.id === id)
-  if (at === -1 || !/^\d+$/.test(unit ?? '')) throw new VivimError('bad-request', 'cursor: not of this listing.')
+  if (at === -1 || !/^\d+$/.test(unit ?? '')) throw new VivimError('bad-request', 'cursor: not valid for this list.')
   return { at, unit: Number(unit) }
 }
 
