@@ -241,7 +241,7 @@ describe('the doctor', () => {
       expect(ran.stdout).toContain(join(data, file))
       return ran.stdout
     }
-    expect(await told('store.db', (path) => truncate(path, 100_000))).toMatch(/is cut off: 100000 bytes.*\n→ .*vivim restore/)
+    expect(await told('store.db', (path) => truncate(path, 100_000))).toMatch(/is truncated: 100000 bytes.*\n→ .*vivim restore/)
     expect(await told('keychain.json', (path) => writeFile(path, 'garbage'))).toMatch(/→ .*vivim account recover/)
     expect(await told('store.db', (path) => rm(path))).toMatch(/is missing/)
     // and what is left of it does not become a new store

@@ -7,6 +7,9 @@ import { troubleOf } from '../../node-core/adapters/keychain-os/trouble.ts'
 it('is no keychain, and says why', async () => {
   process.env['NAPI_RS_NATIVE_LIBRARY_PATH'] = '/nonexistent/keyring.node'
   const error: unknown = await openOsKeychain({ random: randomBytes }).catch((reason) => reason)
-  expect(error).toMatchObject({ code: 'keychain-unavailable', detail: 'What opens it is missing for this processor.' })
+  expect(error).toMatchObject({
+    code: 'keychain-unavailable',
+    detail: 'The native keychain module is missing for this processor.',
+  })
   expect(troubleOf(error)).toBe('none')
 })
