@@ -26,7 +26,7 @@ export type Devices = Awaited<ReturnType<typeof createDevices>>
 export async function createDevices(
   store: OpenedStore,
   { remake }: Content,
-  { acknowledged, following }: Nodes,
+  { acknowledged, following, stalled }: Nodes,
   address: () => string | null,
   closing: Closing,
 ) {
@@ -71,6 +71,7 @@ export async function createDevices(
     ...{ reader, keysOf, clock, standing, accountOf, append },
     signedIn: (account) => sessions.signedInDevices(account),
     synced: acknowledged.synced,
+    needsUpdate: stalled.has,
   }
   const records = await createRecords({
     ...{ reader, keysOf, clock, accountOf, dataDirectory: config.dataDirectory },

@@ -16,6 +16,7 @@ import type { HostStanding } from '../features/sync/host.ts'
 import { syncChannel } from '../features/sync/live.ts'
 import { type NodeDeps, nodeHandlers } from '../features/sync/nodes/handlers.ts'
 import { createFollowing } from '../features/sync/replication.ts'
+import { createStalledDevices } from '../features/sync/stalled-devices.ts'
 import { streamHandlers } from '../features/sync/stream.ts'
 import { saidOf } from '../log/stored-authority.ts'
 import type { FollowedChannel } from '../ports/live.ts'
@@ -66,11 +67,13 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
   })
   closing.push(() => following.close())
   const scopes = createScopes({ reader, keysOf })
-  const syncing = syncHandlers({ reader, keysOf, accountOf, filler, scopes, acknowledged, clocks, accept })
+  const stalled = createStalledDevices()
+  const syncing = syncHandlers({ stalled, reader, keysOf, accountOf, filler, scopes, acknowledged, clocks, accept })
   const news = { reader, keysOf, accountOf, scopes, changed: wakeups.next, lacking: filler.count }
   const { keychain, accountDeps } = store
   return {
     acknowledged,
+    stalled,
     clocks,
     following,
     /** Calls `listener` when another node reports that this device's chain has forked. */

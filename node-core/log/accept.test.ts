@@ -175,7 +175,7 @@ describe('accepting', () => {
     const order = [...held.filter(({ envelope: bytes }) => !Buffer.from(bytes).includes('device.revoked')), ...held]
     const answers = await second.writer.accept(1, order, 'none')
     expect(answers.filter(({ code }) => code !== undefined && code !== 'event-missing-cause')).toEqual([])
-    expect(await second.writer.outdated(1)).toEqual(['library'])
+    expect(await second.writer.outdated(1)).toEqual(['library', 'records'])
   })
 
   it('keeps to the quota, and to what was stored before it', async () => {

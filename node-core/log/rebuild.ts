@@ -63,7 +63,9 @@ export async function rebuild(
     signal.throwIfAborted()
     const start = from
     const events = await readEvents(storage, account, sealer, start, STEP)
-    await storage.transaction(async (tx) => {
+    const done = await storage.transaction(async (tx) => {
+      // An event appended since the read was not applied to this projection, so the rebuild must continue.
+      if (events.length === 0 && (await readEvents(tx, account, sealer, start, 1)).length > 0) return false
       for (const event of events) {
         await projection.apply(tx, { ...event, again: true })
         from = event.position
@@ -73,9 +75,10 @@ export async function rebuild(
         if (owner) await projection.finish?.(tx, { id: account, did: owner.did }, from)
       }
       await tx.run(saveState, [account, projection.name, projection.version, events.length === 0 ? null : from])
+      return events.length === 0
     })
     onProgress?.(projection.name, from)
-    if (events.length === 0) return
+    if (done) return
   }
 }
 

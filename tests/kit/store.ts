@@ -160,7 +160,7 @@ export async function testStore(options: TestStoreOptions = {}) {
     },
     /** Makes the library anew from the log; whatever was cached of it is let go. */
     async rebuild() {
-      await writer.rebuild(account.id, 'library', true)
+      for (const name of await writer.projections()) await writer.rebuild(account.id, name, true)
       commits++
       library.release()
       index.release()

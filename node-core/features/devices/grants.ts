@@ -36,6 +36,7 @@ export interface GrantDeps {
   signedIn(account: Did): ReadonlyMap<Did, number>
   /** When each device was last fully synced. */
   synced?(account: number): Promise<ReadonlyMap<Did, number>>
+  needsUpdate?(device: Did): boolean
 }
 export type Item = Output<(typeof devices)['devices.list']>['items'][number]
 /** A row of the `device` table. */
@@ -79,6 +80,7 @@ export function createGrants(parts: GrantDeps) {
       state: revoked ? 'revoked' : forked !== undefined ? 'forked' : expired ? 'expired' : begun ? 'active' : 'invited',
       lastSeen: seen === 0 ? null : seen,
       lastSynced: synced ?? null,
+      ...(parts.needsUpdate?.(did) ? { needsUpdate: true } : {}),
       current: did === account.device,
     }
   }

@@ -1,4 +1,5 @@
 /** The server side of the sync API. */
+
 import type { SyncAnswer, sync } from '../../contract/api/sync.ts'
 import { catalogue, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -14,6 +15,7 @@ import type { Clocks } from './clocks.ts'
 import type { Filler } from './fill.ts'
 import { merkleRoot } from './merkle.ts'
 import { type ChainEnd, clockOf, epochOf, floorOf, readHeld, readId, readLacking, readParts } from './read.ts'
+import type { StalledDevices } from './stalled-devices.ts'
 
 export interface SyncDeps {
   reader: Reader
@@ -24,6 +26,7 @@ export interface SyncDeps {
   scopes: Scopes
   /** Records which devices are fully synced. */
   acknowledged?: Acknowledged
+  stalled?: StalledDevices
   /** Clock skew detection. */
   clocks: Pick<Clocks, 'times' | 'heard'>
 }
@@ -48,6 +51,7 @@ export function syncHandlers(parts: SyncDeps): SyncHandlers {
       const { sealer } = keysOf(id)
       const within = scope && (() => scopes.partsIn(id, scope))
       const page = await readLacking(reader, { id, sealer, within }, held, vectorClock, floorOf(cursor, epoch, held))
+      if (call.device && (cursor === null || whole)) parts.stalled?.sent(call.device, page.events[0]?.envelope)
       return {
         events: page.events,
         newCursor: { epoch, seq: page.position },

@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest'
+import { clocksOf, doorOf, fillerOf, outboundOf, rootOf, scopesOf } from '../../../tests/kit/in-step.ts'
+import { secondNode } from '../../../tests/kit/second-node.ts'
+import { testStore } from '../../../tests/kit/store.ts'
+import { syncHandlers } from './handlers.ts'
+import { syncOnce, unknownPeer } from './outbound.ts'
+import { createStalledDevices } from './stalled-devices.ts'
+
+it('flags a device that rejects newer events, until it is updated and has caught up', async () => {
+  await using host = await testStore()
+  await using old = await secondNode(host, 'old')
+  const stalled = createStalledDevices()
+  const handlers = syncHandlers({
+    ...{ reader: host.reader, keysOf: host.keyring.keysOf, accountOf: host.accountOf, accept: host.writer.accept },
+    ...{ filler: fillerOf(host), scopes: scopesOf(host), clocks: clocksOf(host), stalled },
+  })
+  const { signal } = new AbortController()
+  const { did: account, device } = old.account
+  const deps = outboundOf(old, doorOf(host))
+  deps.peer.exchange = (request) =>
+    handlers['sync.exchange'](request, { caller: 'session', account, device, capabilities: ['write'], signal })
+  const state = unknownPeer()
+  for (let n = 0; n < 4; n++) await syncOnce(deps, state, signal)
+  expect(stalled.has(device)).toBe(false)
+
+  await host.call('library.capture', { text: 'from a newer version' })
+  const outdated: typeof deps = {
+    ...deps,
+    accept: async (_, events) => events.map(() => ({ event: undefined, code: 'event-schema' })),
+  }
+  for (let n = 0; n < 4; n++) await syncOnce(outdated, state, signal)
+  expect(stalled.has(device)).toBe(true)
+
+  await syncOnce(deps, state, signal)
+  expect(stalled.has(device)).toBe(false)
+  expect(await rootOf(old)).toBe(await rootOf(host))
+})
