@@ -1,12 +1,12 @@
 // @ts-check
-// An Electron with nothing in it but what packing touches: its files' names, and a binary that is only the wire of
-// fuses. With it electron-builder really packs where Electron's binary cannot be had; nothing of it ever runs.
+// A non-runnable Electron stub with the expected file names and fuse data. Lets electron-builder run without the real
+// binary.
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 
-/** What Electron's own tools look for in its binary; behind it stand a version, a count and one sign per fuse. */
+/** Marks the fuse data in the binary. Followed by a version, a count and one byte per fuse. */
 const sentinel = 'dL7pKGdnNz796PbbjQWNKmHXBZaB9tsX'
-/** Every fuse the wrong way round, so that each has to be set: see `fuses` in product.mjs for the order's meaning. */
+/** The inverse of `fuses` in product.mjs, so that packaging must flip each one. */
 const wire = '101100110'
 const files = [
   'LICENSE',

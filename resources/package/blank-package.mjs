@@ -1,11 +1,10 @@
 // @ts-check
-// A package of machine code for another processor as the real one is laid out, without the code: with it everything is
-// staged and packed that people get, on a machine that has only its own.
+// Stubs a native package for another architecture, so that all targets can be staged and packed on one machine.
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 /**
- * Answers the package's folder, below `folder`.
+ * Creates the stub under `folder` and returns its path.
  * @param {string} folder
  * @param {string} name such as `@napi-rs/keyring-linux-arm64-gnu`
  * @param {string} version

@@ -1,6 +1,6 @@
 // @ts-check
-// `npm run dist:check`: whether packages could be made, without Electron's binary. Stages for every system twice,
-// packs around a blank Electron twice, and looks at what came out.
+// `npm run dist:check`: verifies packaging and reproducibility without Electron's binary. Stages each platform twice, packs
+// a stub Electron twice and inspects the output.
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -19,7 +19,7 @@ import { fuses, natives, product, targets } from './product.mjs'
 import { filesIn, stage } from './stage.mjs'
 
 /** @typedef {import('./stage.mjs').System} System */
-/** @typedef {{ findings: string[], facts: string[] }} Report findings are faults, facts are for people to read */
+/** @typedef {{ findings: string[], facts: string[] }} Report findings are errors; facts are informational */
 
 const electronVersion = lockedPackage('electron').version
 const systems = /** @type {System[]} */ (Object.keys(targets))
@@ -27,7 +27,7 @@ const systems = /** @type {System[]} */ (Object.keys(targets))
 /** @returns {Promise<Report>} */
 export async function checkPackages() {
   mkdirSync(cache, { recursive: true })
-  // Within the project: electron-builder packs folders of the project alone.
+  // electron-builder only packs folders inside the project.
   const folder = mkdtempSync(join(cache, 'dist-check-'))
   try {
     const reports = systems.map((system) => checkStaged(system, join(folder, system)))
@@ -59,7 +59,7 @@ function checkStaged(system, folder) {
 }
 
 /**
- * What electron-builder's own schema says of the configuration, signed and unsigned.
+ * Validates the configuration against electron-builder's schema, with and without notarization.
  * @param {string} folder
  */
 async function schemaFindings(folder) {
@@ -79,7 +79,7 @@ async function schemaFindings(folder) {
   return findings
 }
 
-/** Machine code has to be locked for every processor of every system: what is not is not in anybody's package. */
+/** Checks that every target's native binaries are present or in the lockfile. Otherwise they would not ship. */
 function lockFindings() {
   const prebuilt = systems.flatMap((system) => targets[system].prebuilt.map((file) => `better-sqlite3/prebuilds/${file}`))
   const missing = prebuilt.filter((path) => !existsSync(join(root, 'node_modules', path))).map((path) => `${path} is missing`)
@@ -108,13 +108,13 @@ async function checkPacked(folder) {
   const entry = (/** @type {string[]} */ ...one) => void entries.push(one)
   await pack('linux', { app, output: join(folder, 'second'), only: { x64: packages }, entry, electronDist })
   const findings = entries.flatMap(([name = '', text = '']) => entryFindings(name, text))
-  if (entries.length !== packages.length) findings.push('a package for Linux shows itself to no desktop')
+  if (entries.length !== packages.length) findings.push('a Linux package has no desktop entry')
   const archive = (/** @type {string} */ unpacked) => join(folder, unpacked, 'resources/app.asar')
   const first = archive('first/linux-unpacked')
   if (hash(first) !== hash(archive('second/linux-unpacked'))) findings.push('app.asar differs when it is packed again')
-  if (hash(first) !== hash(archive('first/linux-arm64-unpacked'))) findings.push('app.asar differs between processors')
+  if (hash(first) !== hash(archive('first/linux-arm64-unpacked'))) findings.push('app.asar differs between architectures')
   if (!/"integrity":\{"algorithm":"SHA256"/.test(getRawHeader(first).headerString))
-    findings.push('app.asar names no hashes of its files')
+    findings.push('app.asar has no integrity hashes')
   findings.push(...(await fuseFindings(join(first, '../..', product.executable))))
   return { findings, facts: [`app.asar: ${(statSync(first).size / 2 ** 20).toFixed(1)} MiB, sha256 ${hash(first)}`] }
 }
@@ -131,20 +131,20 @@ function checkHeadless(folder) {
 }
 
 /**
- * What may be said against the entry by which a Linux package shows itself to desktops.
+ * Validates a Linux `.desktop` entry.
  * @param {string} name of its file
  * @param {string} text
  */
 export function entryFindings(name, text) {
   const said = Object.fromEntries(text.split('\n').map((line) => line.split(/=(.*)/, 2)))
   return [
-    // What the windows say of themselves: see the staged manifest.
+    // Must match the window class, set by `desktopName` in the staged manifest.
     ...(name === `${product.id}.desktop` && said.StartupWMClass === product.id
       ? []
-      : [`${name} is not the entry of the app’s windows`]),
-    // Nothing between program and files: no switch that takes the sandbox away.
+      : [`${name} does not match the app’s window class`]),
+    // Allow no flags, since one could disable the sandbox.
     ...(/^\S+ %U$/.test(said.Exec) ? [] : [`${name} starts ${said.Exec}`]),
-    // For a type that no other program names VIVIM would become the usual one.
+    // Declaring a file type could make VIVIM its default handler.
     ...(said.MimeType === `x-scheme-handler/${product.scheme};` ? [] : [`${name} is for ${said.MimeType}`]),
   ]
 }
@@ -160,7 +160,7 @@ export async function fuseFindings(binary) {
     .flatMap(([name, index]) => {
       const key = /** @type {keyof typeof fuses} */ (name[0]?.toLowerCase() + name.slice(1))
       const found = Object.entries(wire).find(([place]) => place === String(index))?.[1]
-      // On the wire, a fuse is the letter 1 or 0.
+      // Each fuse is stored as ASCII 1 or 0.
       const right = found === (fuses[key] ? '1' : '0').charCodeAt(0)
       return key in fuses && right ? [] : [`the fuse ${name} is not ${fuses[key] ? 'on' : 'off'}`]
     })

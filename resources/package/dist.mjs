@@ -20,7 +20,7 @@ const dist = join(root, 'dist')
 export async function distCheck() {
   const { findings, facts } = await checkPackages()
   for (const line of [...facts, ...findings.map((text) => `✗ ${text}`)]) say(line)
-  say(findings.length ? 'Packages cannot be made like this.' : 'Packages can be made.')
+  say(findings.length ? 'Packaging checks failed.' : 'Packaging checks passed.')
   return findings.length ? 1 : 0
 }
 
@@ -36,8 +36,8 @@ export async function makePackages() {
   writeSbom(join(dist, 'vivim-desktop.cdx.json'), true)
   const output = join(dist, 'packages')
   const made = await pack(system, { app, output, updatesUrl: updates?.url, notarise }).catch((error) =>
-    // Its own messages stand above; a stack says nothing more to whoever packs.
-    fail(`The packages could not be made: ${error instanceof Error ? error.message : error}`),
+    // electron-builder has already printed the details, so omit the stack trace.
+    fail(`Packaging failed: ${error instanceof Error ? error.message : error}`),
   )
   const files = made.filter((path) => statSync(path).isFile()).sort()
   const sums = files.map((path) => `${createHash('sha256').update(readFileSync(path)).digest('hex')}  ${basename(path)}\n`)
@@ -57,14 +57,17 @@ function signRelease(system, key, folder, files) {
   const secret = process.env['VIVIM_UPDATES_SIGNING_KEY_FILE']
   const notes = process.env['VIVIM_UPDATES_NOTES_FILE']
   if (!secret)
-    return say('ATTENTION: there is no VIVIM_UPDATES_SIGNING_KEY_FILE, so installed apps are NOT TOLD of this release.')
+    return say('ATTENTION: there is no VIVIM_UPDATES_SIGNING_KEY_FILE, so installed apps will NOT BE NOTIFIED of this release.')
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   const text = notes ? readFileSync(notes, 'utf8') : ''
   const made = writeReleases({ folder, files, system, version, notes: text, secret: readFileSync(secret, 'utf8'), key })
-  say(`Signed ${made.map((path) => basename(path)).join(' and ')}; they go where the packages go.`)
+  say(`Signed ${made.map((path) => basename(path)).join(' and ')}. Publish them with the packages.`)
 }
 
-/** The package for machines without a screen. @returns {Promise<number>} the exit code */
+/**
+ * Builds the headless npm package.
+ * @returns {Promise<number>} the exit code
+ */
 export async function makeHeadless() {
   mkdirSync(dist, { recursive: true })
   writeSbom(join(dist, 'vivim.cdx.json'), false)
@@ -73,7 +76,7 @@ export async function makeHeadless() {
 }
 
 /**
- * What people who get these packages should know and whoever makes them should not overlook.
+ * Lists warnings about missing signing, notarization and update settings.
  * @param {keyof typeof targets} system
  * @param {boolean} updates
  * @param {boolean} notarise
@@ -97,7 +100,7 @@ function writeSbom(path, electron) {
 }
 
 /**
- * A package of another processor, which is not installed here, as the lockfile names it.
+ * Downloads another architecture's package and verifies it against the lockfile.
  * @param {string} name
  * @param {string} version
  * @param {string} integrity

@@ -1,25 +1,25 @@
 // @ts-check
-// How the desktop app is packed, as data for electron-builder. It packs the folder that stage.mjs laid out, as it is.
+// electron-builder configuration. Packs the folder prepared by stage.mjs unchanged.
 import { fuses, product } from './product.mjs'
 
 /**
- * Files that VIVIM imports: it offers to open them and never makes itself their usual program. For Windows installer.nsh
- * says it. Linux has no such offer: a desktop takes a program that names a type for its usual one where no other does, so
- * VIVIM names none there, and is found among all programs.
+ * "Open with" associations. VIVIM never becomes the default handler. installer.nsh registers them on Windows. Linux gets
+ * none, because its desktops make a type's only handler the default.
  */
 const exported = [
-  { ext: 'zip', name: 'Export of conversations', role: 'Viewer', rank: 'Alternate' },
-  { ext: 'json', name: 'Export of conversations', role: 'Viewer', rank: 'Alternate' },
-  { ext: 'jsonl', name: 'Log of conversations', role: 'Viewer', rank: 'Alternate' },
+  { ext: 'zip', name: 'Conversation export', role: 'Viewer', rank: 'Alternate' },
+  { ext: 'json', name: 'Conversation export', role: 'Viewer', rank: 'Alternate' },
+  { ext: 'jsonl', name: 'Conversation log', role: 'Viewer', rank: 'Alternate' },
 ]
-const summary = 'Your AI conversations: imported, kept, found and read on your own machine'
+const summary = 'Import, search and read your AI conversations on your own computer'
 
 /**
- * Signing follows the environment, as electron-builder documents it: CSC_LINK and CSC_KEY_PASSWORD (macOS; WIN_CSC_LINK
- * and WIN_CSC_KEY_PASSWORD on Windows), and APPLE_API_KEY, APPLE_API_KEY_ID, APPLE_API_ISSUER to notarise.
- * @param {{ app: string, output: string, electronVersion: string, updatesUrl?: string | undefined, notarise?: boolean, electronDist?: string | undefined }} options
- *   `app`: the staged folder. `updatesUrl`: only names where updates are in the file that the updater wants beside the
- *   app. `electronDist`: an unpacked Electron instead of the published one.
+ * Signing uses CSC_LINK and CSC_KEY_PASSWORD (WIN_CSC_LINK and WIN_CSC_KEY_PASSWORD on Windows). Notarization uses
+ * APPLE_API_KEY, APPLE_API_KEY_ID and APPLE_API_ISSUER.
+ * `app` is the staged folder. `updatesUrl` only goes into the updater's config file. `electronDist` is a local Electron to
+ * use instead of the published one.
+ * @param {{ app: string, output: string, electronVersion: string, updatesUrl?: string | undefined, notarise?: boolean,
+ * electronDist?: string | undefined }} options
  * @returns {import('electron-builder').Configuration}
  */
 export const configuration = ({ app, output, electronVersion, updatesUrl, notarise = false, electronDist }) => ({
@@ -31,14 +31,14 @@ export const configuration = ({ app, output, electronVersion, updatesUrl, notari
   directories: { app, output, buildResources: 'resources/package' },
   // biome-ignore lint/suspicious/noTemplateCurlyInString: electron-builder fills these in
   artifactName: '${productName}-${version}-${os}-${arch}.${ext}',
-  // Nothing is compiled and nothing is fetched: what runs is what the lockfile names.
+  // Ship the locked binaries without rebuilding or downloading.
   npmRebuild: false,
   nodeGypRebuild: false,
   removePackageScripts: false,
   files: ['**/*'],
   disableDefaultIgnoredFiles: true,
   asar: { smartUnpack: false },
-  // Systems load machine code from files only.
+  // Native modules cannot be loaded from inside an asar archive.
   asarUnpack: ['**/*.node'],
   electronFuses: { ...fuses },
   electronLanguages: ['ar', 'de', 'en', 'en-US', 'es', 'ja'],
@@ -47,7 +47,7 @@ export const configuration = ({ app, output, electronVersion, updatesUrl, notari
   linux: {
     target: ['AppImage', 'deb', 'rpm'].map((target) => ({ target, arch: ['x64', 'arm64'] })),
     executableName: product.executable,
-    // The entry has the name that the app's windows say they belong to.
+    // Names the desktop entry after the app's window class.
     syncDesktopName: true,
     icon: 'icons',
     category: 'Office',
@@ -64,7 +64,7 @@ export const configuration = ({ app, output, electronVersion, updatesUrl, notari
       },
     },
   },
-  // The usual one switches the sandbox off; this one does where the system gives an AppImage none.
+  // The default toolset always disables the sandbox. This one does so only if the system cannot provide it.
   toolsets: { appimage: '1.0.3' },
   appImage: { executableArgs: [] },
   deb: { packageCategory: 'utils', recommends: ['libsecret-1-0'] },
@@ -72,7 +72,7 @@ export const configuration = ({ app, output, electronVersion, updatesUrl, notari
   mac: {
     target: [
       { target: 'dmg', arch: 'universal' },
-      // What the updater installs from; people take the dmg.
+      // The updater uses the ZIP. Users download the DMG.
       { target: 'zip', arch: 'universal' },
     ],
     icon: 'icons/icon.icns',
@@ -84,18 +84,18 @@ export const configuration = ({ app, output, electronVersion, updatesUrl, notari
     entitlementsInherit: 'resources/package/entitlements.mac.plist',
     notarize: notarise,
     fileAssociations: exported,
-    // Safari unpacks exports: the dock takes folders as well, which have no ending to go by.
+    // Safari extracts downloads, so the Dock icon must also accept folders.
     extendInfo: {
       CFBundleDocumentTypes: [
         {
-          CFBundleTypeName: 'Export of conversations',
+          CFBundleTypeName: 'Conversation export',
           CFBundleTypeRole: 'Viewer',
           LSHandlerRank: 'Alternate',
           LSItemContentTypes: ['public.folder'],
         },
       ],
     },
-    // Machine code of both processors lies in both halves; each file is for one of them.
+    // Both halves of the universal app contain the same single-architecture native modules.
     x64ArchFiles: 'Contents/Resources/app.asar.unpacked/**',
   },
   win: {
@@ -105,7 +105,7 @@ export const configuration = ({ app, output, electronVersion, updatesUrl, notari
     ],
     icon: 'icons/icon.ico',
     executableName: product.name,
-    // An update signed by somebody else is refused, by the system's own check of the signature.
+    // Rejects updates signed by another publisher, using the Windows signature check.
     verifyUpdateCodeSignature: true,
   },
   nsis: {

@@ -1,6 +1,5 @@
 // @ts-check
-// The node without a screen as an npm package of its own, `vivim`: the built node and page, and as dependencies exactly
-// what the bundles leave outside.
+// Builds the headless `vivim` npm package from the node and renderer bundles. Its only dependencies are native modules.
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -10,12 +9,12 @@ import { lockedPackage } from './lock.mjs'
 import { natives } from './product.mjs'
 import { filesIn } from './stage.mjs'
 
-/** The node and the page; neither maps nor what only the desktop app starts. */
+/** Selects node and renderer output, without source maps or the desktop child process. */
 const part = (/** @type {string} */ path) =>
   /^(node|renderer)\//.test(path) && !/\.map$|(^|\/)\.[^/]*$/.test(path) && path !== 'node/child.js'
 
 /**
- * Lays the package out and packs it. Answers the archive's path, `vivim-<version>.tgz` beside the folder.
+ * Stages and packs the package. Returns the path of `vivim-<version>.tgz`, next to `folder`.
  * @param {string} folder emptied first
  */
 export function packHeadless(folder) {

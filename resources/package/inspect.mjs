@@ -1,5 +1,5 @@
 // @ts-check
-// What may be said against a staged app, before anybody packs it.
+// Validates a staged app before packaging.
 import { readFileSync, statSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { dirname, join, posix } from 'node:path'
@@ -7,7 +7,7 @@ import ts from 'typescript'
 import { root } from '../scripts/runtime.mjs'
 import { filesIn } from './stage.mjs'
 
-/** Programs, pages and pictures that are found by their path, so that no import leads to them. */
+/** Required files that are loaded by path, which the import check would miss. */
 const entries = [
   'main/main.js',
   'main/tray/on-outlined.png',
@@ -21,11 +21,11 @@ const entries = [
 const forbidden =
   /\.(map|ts|tsx|test\.\w+|pem|key|p12|pfx|env|log|sqlite|db)$|(^|\/)(\.|tests?\/|fixtures\/|src\/|deps\/|coverage\/)/i
 const mebibyte = 1 << 20
-/** The app without Electron, in bytes. Twice of today's: something big that came along by mistake is seen. */
+/** Size limit in bytes, excluding Electron. About twice the normal size, to catch accidental additions. */
 const budget = 32 * mebibyte
 
 /**
- * Findings, one line each; none where all is well.
+ * Returns one message per problem.
  * @param {string} folder staged by stage.mjs
  */
 export function inspectStaged(folder) {
@@ -46,14 +46,14 @@ export function inspectStaged(folder) {
 }
 
 /**
- * Everything that a file of the main process, the preload or the node imports has to be there. Pages are bundled whole.
+ * Checks that all main, preload and node imports are staged. The renderer is fully bundled.
  * @param {string} folder
  * @param {string} path
  * @param {readonly string[]} files
  */
 function inspectImports(folder, path, files) {
   if (path.startsWith('out/renderer/')) return []
-  // Reads tokens, not text: what looks like an import within a string is none.
+  // Tokenize, so that import-like text in strings is ignored.
   const { importedFiles } = ts.preProcessFile(readFileSync(join(folder, path), 'utf8'), true, true)
   const own = path.startsWith('out/node/') ? 'the node' : 'the app'
   return importedFiles.flatMap(({ fileName: wanted }) => {
@@ -73,7 +73,7 @@ function inspectImports(folder, path, files) {
 function inspectText(folder, path) {
   const text = readFileSync(join(folder, path), 'utf8')
   return [
-    ...(text.includes(root) ? [`${path} names a folder of the machine that built it`] : []),
+    ...(text.includes(root) ? [`${path} contains a path from the build machine`] : []),
     ...(/-----BEGIN [A-Z ]*PRIVATE KEY-----\s*[A-Za-z0-9+/]{40}/.test(text) ? [`${path} holds a private key`] : []),
   ]
 }

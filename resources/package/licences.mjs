@@ -1,17 +1,17 @@
 // @ts-check
-// The licences of what the product is bundled from, as most of them ask: each text once, with the packages under it.
+// Collects third-party licence notices, grouping packages that share a text.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from '../scripts/runtime.mjs'
 import { shipped } from './lock.mjs'
 
-/** One text for people; the same on every machine that has the same lockfile installed. */
+/** Returns the notices as one text. Deterministic for a given lockfile. */
 export function licenceTexts() {
   /** @type {Map<string, string[]>} */
   const byText = new Map()
-  // Machine code of other systems is not installed here; its licence is that of the package that loads it.
+  // Platform-specific packages may not be installed. They share the licence of the package that loads them.
   for (const { name, path, version, license } of shipped().filter(({ system }) => !system)) {
-    const text = licenceOf(path) ?? `${license} (the package brings no text)`
+    const text = licenceOf(path) ?? `${license} (the package includes no licence text)`
     byText.set(text, [...(byText.get(text) ?? []), `${name} ${version}`])
   }
   return [...byText]

@@ -1,5 +1,5 @@
 // @ts-check
-// What the lockfile says of the packages that end up with people.
+// Reads the shipped dependencies from the lockfile.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from '../scripts/runtime.mjs'
@@ -11,13 +11,13 @@ import { root } from '../scripts/runtime.mjs'
  * @property {string} version
  * @property {string} integrity
  * @property {string | undefined} license SPDX expression as the package gives it
- * @property {boolean} system whether it is for some systems only
+ * @property {boolean} system whether the package is platform-specific
  * @property {readonly string[]} dependencies paths of what it depends on
  */
 
 /**
  * @typedef {object} Entry
- * @property {string} [name] where it is another than the path says
+ * @property {string} [name] set if it differs from the path
  * @property {string} version
  * @property {string} integrity
  * @property {string} [license]
@@ -32,7 +32,7 @@ const lock = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'))
 const separator = 'node_modules/'
 
 /**
- * The one version of a package at the top of the tree.
+ * Returns a package's top-level lockfile entry.
  * @param {string} name
  */
 export function lockedPackage(name) {
@@ -41,11 +41,11 @@ export function lockedPackage(name) {
   return entry
 }
 
-/** Packages that run the product's own programs from the repository: no part of any package that people get. */
+/** Pinned Node runtimes, used only when running from the repository. */
 const notShipped = /^node_modules\/node-(bin-)?(linux|darwin|win)-/
 
 /**
- * Every package of `dependencies` and what those need, by its path in the lockfile, sorted: what is bundled or packed.
+ * Lists all transitive production dependencies, sorted by lockfile path.
  * @param {readonly string[]} [roots] names of direct dependencies; all of them where absent
  * @returns {Locked[]}
  */
@@ -77,7 +77,7 @@ export function shipped(roots = Object.keys(lock.packages['']?.dependencies ?? {
 }
 
 /**
- * Where a package at `from` finds `name`: beside it or above, as Node looks.
+ * Resolves `name` from the package at `from`, following Node's lookup order.
  * @param {string} from
  * @param {string} name
  */

@@ -1,6 +1,6 @@
 // @ts-check
-// Draws the app's icons from the page's picture, renderer/public/icon.svg: PNGs for Linux, one .ico for Windows, one
-// .icns for macOS. What it writes is committed; run it again when the picture changes. Usage: node make-icons.mjs
+// Generates the app icons (PNG, .ico, .icns) from renderer/public/icon.svg. The output is committed, so rerun this when the
+// SVG changes. Usage: node make-icons.mjs
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { launchChromium } from '../../tests/kit/chromium.ts'
@@ -12,7 +12,7 @@ const picture = readFileSync(join(root, 'renderer/public/icon.svg'), 'utf8')
 const browser = await launchChromium()
 const page = await browser.newPage()
 /**
- * The picture as a PNG with sides of `size` pixels. `margin` is a share of the side: macOS leaves room around icons.
+ * Renders a square PNG of `size` pixels. `margin` is a fraction of the size, for macOS icon padding.
  * @param {number} size
  * @param {number} [margin]
  */
@@ -46,7 +46,7 @@ function ico(pictures) {
   let offset = head.length
   for (const [index, { size, png }] of pictures.entries()) {
     const at = 6 + 16 * index
-    // One byte per side, in which 0 says 256.
+    // Width and height are one byte each, and 0 means 256.
     head.writeUInt8(size % 256, at)
     head.writeUInt8(size % 256, at + 1)
     head.writeUInt16LE(1, at + 4)

@@ -1,5 +1,5 @@
 // @ts-check
-// electron-builder, started on a staged app.
+// Runs electron-builder on a staged app.
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, join, relative } from 'node:path'
@@ -8,20 +8,21 @@ import { configuration } from './electron-builder.mjs'
 import { lockedPackage } from './lock.mjs'
 import { inspectPacked } from './packed.mjs'
 
-// CommonJS with getters, which an import by name does not find.
+// Named ESM imports cannot see this CommonJS module's getters.
 /** @type {typeof import('electron-builder')} */
 const { archFromString, build, Platform } = createRequire(import.meta.url)('electron-builder')
 
-/** What `process.platform` calls a system, in electron-builder's words. */
+/** Maps `process.platform` to electron-builder platforms. */
 const platforms = { linux: Platform.LINUX, darwin: Platform.MAC, win32: Platform.WINDOWS }
 
 /**
- * Packs what the configuration lists for a system. Answers the artefacts' paths. Fails, before any installer is made,
- * where a processor's archive is not what was staged.
+ * Builds a platform's packages and returns their paths. Fails before building installers if an asar archive differs from the
+ * staged files.
+ * `only` limits targets by architecture (`dir` is the unpacked app). `entry` receives each Linux desktop entry and skips
+ * building the package.
  * @param {import('./stage.mjs').System} system
- * @param {{ app: string, output: string, only?: Record<string, string[]>, entry?: (name: string, text: string) => void, electronDist?: string, updatesUrl?: string | undefined, notarise?: boolean }} options
- *   `only`: these targets of these processors alone; `dir` is the folder that installers are made of. `entry`: gets the
- *   entry by which each Linux package shows itself to desktops; the package is not made then.
+ * @param {{ app: string, output: string, only?: Record<string, string[]>, entry?: (name: string, text: string) => void,
+ * electronDist?: string, updatesUrl?: string | undefined, notarise?: boolean }} options
  */
 export async function pack(system, { app, output, only, entry, ...rest }) {
   const electronVersion = lockedPackage('electron').version
@@ -33,7 +34,7 @@ export async function pack(system, { app, output, only, entry, ...rest }) {
       : platforms[system].createTarget(),
     ...(entry && {
       async effectiveOptionComputed(computed) {
-        // For deb and rpm it is a file among those to pack, each as FROM=TO.
+        // For deb and rpm, the desktop entry is the last FROM=TO file mapping.
         const [from = '', to = ''] = Array.isArray(computed) ? computed[0].at(-1).split('=') : []
         entry(basename(to) || computed.desktopFileName, from ? readFileSync(from, 'utf8') : computed.desktop)
         return true
@@ -43,7 +44,7 @@ export async function pack(system, { app, output, only, entry, ...rest }) {
       ...configuration({ app: relative(root, app), output, electronVersion, ...rest }),
       afterPack({ packager, appOutDir }) {
         const findings = inspectPacked(join(packager.getResourcesDir(appOutDir), 'app.asar'), app)
-        if (findings.length > 0) throw new Error(`What was packed is not what was staged:\n${findings.join('\n')}`)
+        if (findings.length > 0) throw new Error(`The packed files differ from the staged files:\n${findings.join('\n')}`)
       },
     },
   })

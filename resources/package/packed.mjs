@@ -1,11 +1,11 @@
 // @ts-check
-// Whether an archive holds what was staged for it: packers have rules of their own for what they take.
+// Compares a packed archive with the staged files, because packagers apply their own filters.
 import { listPackage } from '@electron/asar'
 import { filesIn } from './stage.mjs'
 
 /**
- * Findings, one line each; none where all is well.
- * @param {string} archive the packed `app.asar`, with what lies outside it beside it
+ * Returns one message per problem.
+ * @param {string} archive path of `app.asar`, next to `app.asar.unpacked`
  * @param {string} folder staged by stage.mjs
  */
 export function inspectPacked(archive, folder) {
@@ -16,10 +16,10 @@ export function inspectPacked(archive, folder) {
   const outside = filesIn(`${archive}.unpacked`)
   return [
     ...staged.filter((path) => !packed.includes(path)).map((path) => `${path} was not packed`),
-    ...packed.filter((path) => !staged.includes(path) && !folders.has(path)).map((path) => `${path} was packed unasked`),
+    ...packed.filter((path) => !staged.includes(path) && !folders.has(path)).map((path) => `${path} was packed but not staged`),
     ...code
       .filter((path) => packed.includes(path) && !outside.includes(path))
-      .map((path) => `${path} is inside the archive, where no system loads it`),
+      .map((path) => `${path} is inside the archive, where it cannot be loaded`),
     ...outside.filter((path) => !code.includes(path)).map((path) => `${path} lies outside the archive`),
   ]
 }

@@ -1,24 +1,23 @@
 // @ts-check
-// What the desktop app is made of and for: the data that staging, packing and checking share.
+// Product metadata and targets shared by the packaging scripts.
 
-/** The app as its packages name it. The identity never changes: systems keep permissions and settings by it. */
+/** Never change the app's identity: operating systems key permissions and settings by it. */
 export const product = {
   name: 'VIVIM',
   id: 'app.vivim.node',
-  /** The program's file, apart from `vivim`, the command line of the headless package. */
+  /** Distinct from `vivim`, the headless CLI. */
   executable: 'vivim-desktop',
   scheme: 'vivim',
-  // Packages must name somebody; whoever publishes them puts their own here. `.invalid` leads nowhere by definition.
+  // Packages require these fields. Publishers override the `.invalid` placeholders.
   maintainer: process.env['VIVIM_MAINTAINER'] ?? 'VIVIM maintainers <maintainers@vivim.invalid>',
   homepage: process.env['VIVIM_HOMEPAGE'] ?? 'https://vivim.invalid',
 }
 
-/** Packages that the built bundles leave outside: they load machine code. Everything else is bundled. */
+/** Native modules, the only dependencies that are not bundled. */
 export const natives = ['better-sqlite3', '@napi-rs/keyring']
 
 /**
- * Systems that the app is packed for, each with its processors (all staged together: a universal app has both) and the
- * packages of machine code that they need of the lockfile.
+ * Architectures and native packages per platform. Architectures are staged together, because a universal app needs both.
  * @typedef {{ architectures: readonly string[], prebuilt: readonly string[], packages: readonly string[] }} Target
  * @type {Readonly<Record<'linux' | 'darwin' | 'win32', Target>>}
  */
@@ -41,20 +40,20 @@ export const targets = {
 }
 
 /**
- * Electron's fuses as the packed app has them; see SECURITY.md. The names are electron-builder's.
+ * Electron fuse settings, using electron-builder's names. See SECURITY.md.
  * @satisfies {import('electron-builder').Configuration['electronFuses']}
  */
 export const fuses = {
-  // The app's binary is no Node for whoever starts it, neither by ELECTRON_RUN_AS_NODE nor with a debugger.
+  // Prevent use of the binary as a Node runtime through ELECTRON_RUN_AS_NODE or a debugger.
   runAsNode: false,
   enableNodeOptionsEnvironmentVariable: false,
   enableNodeCliInspectArguments: false,
   enableCookieEncryption: true,
-  // Code comes from the archive alone, and only as it was packed.
+  // Load code only from the integrity-checked asar archive.
   enableEmbeddedAsarIntegrityValidation: true,
   onlyLoadAppFromAsar: true,
   loadBrowserProcessSpecificV8Snapshot: false,
   grantFileProtocolExtraPrivileges: false,
-  // Changing the binary breaks the signature that Apple Silicon asks for; this makes it a new one.
+  // Flipping fuses invalidates the signature that Apple Silicon requires, so re-sign.
   resetAdHocDarwinSignature: true,
 }

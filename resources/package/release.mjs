@@ -1,24 +1,24 @@
 // @ts-check
-// The files by which installed apps learn of a release, signed: main/updates/release.ts reads them.
+// Writes the signed release manifests that main/updates/release.ts reads.
 import { createHash, createPrivateKey, createPublicKey, sign } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { releaseName, signedPrefix } from '../../main/updates/release.ts'
 
-/** What the updater of each system takes of the packages made, and for which processor. */
+/** The package type that each platform's updater installs. */
 const taken = { linux: /\.AppImage$/, darwin: /\.zip$/, win32: /^(?!.*-portable-).*\.exe$/ }
 
 /**
- * Writes `<channel>-<system>.json` beside the packages: a stable release for both channels, a pre-release for beta alone.
- * Answers what was written.
- * @param {{ folder: string, files: readonly string[], system: keyof typeof taken, version: string, notes: string, secret: string, key: string }} options
- *   `secret`: an Ed25519 private key, PEM. `key`: the public key that the apps were packed with; the two have to fit.
+ * Writes `<channel>-<system>.json` files and returns their paths. Stable releases go to both channels, pre-releases only to
+ * beta. `secret` is a PEM Ed25519 private key and must match `key`, the public key built into the app.
+ * @param {{ folder: string, files: readonly string[], system: keyof typeof taken, version: string, notes: string, secret:
+ * string, key: string }} options
  */
 export function writeReleases({ folder, files, system, version, notes, secret, key }) {
   const privateKey = createPrivateKey(secret)
   const own = createPublicKey(privateKey).export({ format: 'jwk' }).x
   if (own !== Buffer.from(key, 'base64').toString('base64url'))
-    throw new Error('the signing key is not the one that the apps believe')
+    throw new Error('the signing key does not match the app’s public key')
   const described = files.filter((path) => taken[system].test(basename(path))).map(describe)
   if (described.length === 0) throw new Error(`no package for the updater of ${system} was made`)
   /** @type {import('../../node-core/contract/updates.ts').UpdateChannel[]} */

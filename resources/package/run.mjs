@@ -1,5 +1,5 @@
 // @ts-check
-// What `npm run dist`, `dist:npm` and `dist:check` start, on the pinned Node and with everything built.
+// Entry point for `npm run dist`, `dist:npm` and `dist:check`. Runs on the pinned Node after a build.
 import { fail } from '../scripts/runtime.mjs'
 import { distCheck, makeHeadless, makePackages } from './dist.mjs'
 

@@ -1,13 +1,13 @@
 // @ts-check
-// The bill of materials: everything of other people's that the product is bundled from or packed with, as CycloneDX.
+// Generates a CycloneDX software bill of materials for all shipped third-party code.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from '../scripts/runtime.mjs'
 import { lockedPackage, shipped } from './lock.mjs'
 
 /**
- * CycloneDX 1.6. The same bytes for the same lockfile: there is neither a time nor a random number in it.
- * @param {{ electron: boolean }} options whether Electron is part of it: of the desktop app it is
+ * Returns a reproducible CycloneDX 1.6 document, with no timestamp or serial number.
+ * @param {{ electron: boolean }} options set `electron` for the desktop app
  */
 export function billOfMaterials({ electron }) {
   const { name, version, description, license } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
@@ -16,7 +16,7 @@ export function billOfMaterials({ electron }) {
   const purls = new Map(packages.map((one) => [one.path, purl(one)]))
   const direct = packages.filter(({ path }) => path.lastIndexOf('node_modules/') === 0 && isDirect(path)).map(purl)
   const runtime = electron ? [electronComponent()] : []
-  // Two places of one version in the tree are one component.
+  // Deduplicate copies of the same package version.
   const components = new Map(packages.map((one) => [purl(one), component(one)]))
   const dependencies = new Map([[own, [...direct, ...runtime.map((one) => one.purl)]]])
   for (const { path, dependencies: needs } of packages) {
@@ -50,7 +50,7 @@ const component = (one) => ({
   'type': 'library',
   'name': one.name,
   'version': one.version,
-  // Machine code of one system is part of that system's packages alone.
+  // Platform-specific binaries ship only on their platform.
   'scope': one.system ? 'optional' : 'required',
   'hashes': [{ alg: 'SHA-512', content: Buffer.from(one.integrity.replace(/^sha512-/, ''), 'base64').toString('hex') }],
   ...licences(one.license),

@@ -1,6 +1,5 @@
 // @ts-check
-// Lays out exactly what the desktop app packs, in a folder of its own: the built bundles, the packages of machine code
-// that they leave outside, licences and a manifest. Packers get this folder and choose nothing themselves.
+// Stages the exact contents of the desktop app: bundles, native modules, licences and a manifest.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { root } from '../scripts/runtime.mjs'
@@ -10,16 +9,16 @@ import { natives, product, targets } from './product.mjs'
 
 /** @typedef {keyof typeof targets} System */
 
-/** What is packed of out/: bundles and the page, without maps and what the build notes for itself. */
+/** Selects files in out/, excluding source maps and build metadata. */
 const built = (/** @type {string} */ path) => !/\.map$|(^|\/)\.[^/]*$/.test(path)
 
 /**
- * Stages for one system and answers the files, relative to the folder, with slashes, sorted.
+ * Stages one platform and returns sorted, slash-separated relative paths. `updates` is the optional update URL and public
+ * key. `fetch` returns the folder of a locked package that is not installed, such as one for another architecture.
  * @param {System} system
  * @param {string} folder emptied first
- * @param {{ updates?: { url: string, key: string } | undefined, fetch: (name: string, version: string, integrity: string) => string }} options
- *   `updates`: where updates come from and the public key that signs them, absent where there are none.
- *   `fetch`: answers the folder of a package that is locked but not installed here, as those of other processors are.
+ * @param {{ updates?: { url: string, key: string } | undefined, fetch: (name: string, version: string, integrity: string) =>
+ * string }} options
  * @returns {string[]}
  */
 export function stage(system, folder, { updates, fetch }) {
@@ -46,7 +45,7 @@ export function stage(system, folder, { updates, fetch }) {
  */
 function appManifest(system, updates) {
   const { version, description, license } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
-  // Packers take dependencies alone: what is staged and not named here would be in nobody's package.
+  // electron-builder omits staged modules that are not listed as dependencies.
   const outside = [...natives, ...targets[system].packages]
   return {
     name: product.executable,
@@ -66,7 +65,7 @@ function appManifest(system, updates) {
 }
 
 /**
- * A native package's manifest with what loads it: what it would want for compiling is not there.
+ * Strips a native package's manifest to the fields needed at run time.
  * @param {string} path
  */
 function nativeManifest(path) {
@@ -75,8 +74,7 @@ function nativeManifest(path) {
 }
 
 /**
- * Whether a file of a native package is needed to run it on `system`: no sources to compile, no types, and no machine
- * code for other systems.
+ * Whether a native package's file is needed on `system`. Excludes sources, types and other platforms' binaries.
  * @param {string} name
  * @param {string} path
  * @param {System} system
@@ -88,7 +86,7 @@ function runs(name, path, system) {
 }
 
 /**
- * Every file below `folder`, relative to it, with slashes, in one order on every machine.
+ * Lists files recursively as sorted, slash-separated relative paths.
  * @param {string} folder
  * @returns {string[]}
  */

@@ -1,10 +1,10 @@
 // @ts-check
-// Where the packed app looks for updates, and whose signature it believes: fixed when it is packed.
+// The update URL and trusted public key, fixed at packaging time.
 import { createPublicKey } from 'node:crypto'
 
 /**
- * From `VIVIM_UPDATES_URL` (https) and `VIVIM_UPDATES_KEY` (an Ed25519 public key, 32 bytes as base64); undefined where
- * either is missing: such an app never looks for updates.
+ * Reads `VIVIM_UPDATES_URL` (https) and `VIVIM_UPDATES_KEY` (a 32-byte Ed25519 public key in base64). Returns undefined,
+ * which disables updates, if either is missing.
  * @param {NodeJS.ProcessEnv} environment
  * @returns {{ url: string, key: string } | undefined}
  */

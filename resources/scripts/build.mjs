@@ -29,7 +29,7 @@ export async function ensureBuilt({ force = false } = {}) {
   if (!force && builtFrom(out) === wanted) return
   say('Building …')
   const started = performance.now()
-  // Built beside and moved into place whole: a build that fails or runs twice at once leaves a working one.
+  // Build in a temporary folder and rename it, so that failed or concurrent builds cannot corrupt out/.
   const fresh = join(cache, `build-${process.pid}`)
   let built = false
   mkdirSync(cache, { recursive: true })
@@ -54,7 +54,7 @@ function replace(fresh) {
   try {
     renameSync(fresh, out)
   } catch (error) {
-    // Another build was first; any complete one of the same sources will do.
+    // A concurrent build finished first. Accept it if it used the same sources.
     if (builtFrom(out) !== builtFrom(fresh)) throw error
   }
   rmSync(old, { recursive: true, force: true })
@@ -74,7 +74,7 @@ function sourcesHash() {
 }
 
 /**
- * The file itself, or every file below the folder but tests, in one order on every machine.
+ * Lists non-test files at or under `path`, in a deterministic order.
  * @param {string} path relative to the root, with slashes
  * @returns {string[]}
  */

@@ -1,5 +1,5 @@
 // @ts-check
-// The page's service worker, built after the page: it holds the list of the page's files.
+// Builds the service worker. Runs after the renderer build, because it embeds the list of renderer files.
 import { createHash } from 'node:crypto'
 import { globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,7 +13,7 @@ import { build } from 'vite'
 export async function bundleWorker(root, folder) {
   const files = globSync('**/*', { cwd: folder })
     .map((path) => path.replaceAll('\\', '/'))
-    // Frames for somebody else's pages get their headers from the node alone.
+    // Do not cache artifact frames: they show untrusted content and need the node's response headers.
     .filter((path) => statSync(join(folder, path)).isFile() && !/\.map$|^artifact-|^service-worker\.js$/.test(path))
     .sort()
     .map((path) => ({ path: `/${path}`, digest: sha256(readFileSync(join(folder, path))) }))
@@ -30,7 +30,7 @@ export async function bundleWorker(root, folder) {
       outDir: folder,
       emptyOutDir: false,
       target: 'es2023',
-      // One file of one name: it is what browsers compare to see whether there is a new version.
+      // Emit one file with a fixed name, which browsers compare to detect updates.
       rolldownOptions: {
         input: { 'service-worker': join(root, 'renderer/worker/service-worker.ts') },
         output: { format: 'iife', entryFileNames: '[name].js' },

@@ -1,5 +1,5 @@
 // @ts-check
-// The build proper: Electron's main and preload and the page by electron-vite, the node without Electron by Vite.
+// Bundles main, preload and renderer with electron-vite, and the node with Vite.
 // Usage: node bundle.mjs OUT
 import { globSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
@@ -11,7 +11,7 @@ import { bundleWorker } from './bundle-worker.mjs'
 const root = resolve(import.meta.dirname, '../..')
 const out = resolve(process.argv[2] ?? join(root, 'out'))
 
-/** Programs of the node: what people and Electron start, and the threads that those start. */
+/** The node's entry points: executables and worker threads. */
 const programs = ['bin/*.ts', 'app/workers/{writer,importer,recogniser}.ts', '**/*-thread.ts'].map(
   (pattern) => `node-core/${pattern}`,
 )
@@ -25,7 +25,7 @@ await build({
   root,
   configFile: false,
   logLevel: 'warn',
-  // Native modules stay outside; everything else in one place starts faster than a thousand small files.
+  // Bundle everything except native modules, for faster startup.
   ssr: { noExternal: true, external: natives },
   build: {
     ssr: true,
@@ -34,7 +34,7 @@ await build({
     sourcemap: true,
     rolldownOptions: {
       input,
-      // All in one folder: the node finds its threads beside the file that starts them, whichever that is.
+      // Keep the output flat, because workers are resolved relative to the chunk that starts them.
       output: { format: 'es', entryFileNames: '[name].js', chunkFileNames: '[name]-[hash].js' },
     },
   },

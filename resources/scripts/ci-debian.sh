@@ -1,12 +1,12 @@
 #!/bin/sh
-# Installs from Debian or Ubuntu what the whole test suite needs of the system, beside Node and git:
-# libraries of the packaged Chromium, a screen and a browser with windows for the desktop app, a Secret Service for the
-# keychain tests, and networks and trusted certificates of their own for browsers. Run as root, or with sudo at hand.
+# Installs the Debian or Ubuntu packages that the full test suite needs, apart from Node and git:
+# Chromium's libraries, a virtual display and headed browser for desktop tests, a Secret Service for the
+# keychain tests, and network namespace and certificate tools for browser tests. Requires root or sudo.
 set -eu
 
 packages='ca-certificates libnss3 libnspr4 libexpat1 dbus gnome-keyring libsecret-1-0 libsecret-tools
   iproute2 libnss3-tools xvfb'
-# Ubuntu has Chromium as a snap alone, which sees other folders than the tests; its runners bring Google Chrome.
+# Ubuntu ships Chromium only as a snap, which cannot see the test folders. Its CI runners include Google Chrome.
 command -v google-chrome >/dev/null || ! grep -qx 'ID=debian' /etc/os-release || packages="$packages chromium"
 
 missing=''
@@ -14,7 +14,7 @@ for package in $packages; do
   dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing="$missing $package"
 done
 if [ -z "$missing" ]; then
-  echo 'Everything that the tests need of the system is installed.'
+  echo 'All system packages for the tests are installed.'
   exit 0
 fi
 

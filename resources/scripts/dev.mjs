@@ -1,5 +1,5 @@
 // @ts-check
-// `npm run dev`: the node from source, started again at every change, on a data folder of its own; the page live.
+// The UI dev server for `npm run dev`. Proxies API calls to the node, which runs from source with a separate data directory.
 import { join } from 'node:path'
 import { createServer } from 'vite'
 
@@ -10,11 +10,11 @@ const page = await createServer({
   plugins: [(await import('@vitejs/plugin-react')).default()],
   server: {
     port: 5173,
-    // The node answers only its own pages, and this one stands in for them.
+    // Rewrite the origin, because the node rejects cross-origin requests.
     proxy: {
       '/api': { target: `http://127.0.0.1:${port}`, changeOrigin: true, headers: { origin: `http://127.0.0.1:${port}` } },
     },
   },
 })
 await page.listen()
-console.error('The page, live: http://127.0.0.1:5173/ + the sign-in link’s part from # on.')
+console.error('UI dev server: http://127.0.0.1:5173/ (append the #fragment of the sign-in link).')

@@ -1,5 +1,5 @@
 // @ts-check
-// Electron's own binary: it does not come with its npm package and is fetched only where it can be of use.
+// Downloads Electron's binary on demand. Its npm package does not include it.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cache, pinnedEnvironment, pinnedNode, root, run, say } from './runtime.mjs'
@@ -7,7 +7,7 @@ import { cache, pinnedEnvironment, pinnedNode, root, run, say } from './runtime.
 const folder = join(root, 'node_modules/electron')
 const seconds = 90
 
-/** The binary's path where it is complete and of the installed version, else undefined. */
+/** Returns the binary's path if it is downloaded and matches the installed version. */
 export function electronBinary() {
   try {
     const { version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
@@ -15,12 +15,12 @@ export function electronBinary() {
     const path = join(folder, 'dist', readFileSync(join(folder, 'path.txt'), 'utf8').trim())
     return existsSync(path) ? path : undefined
   } catch {
-    // No package or no download: the same to the caller.
+    // The package or its binary is missing.
     return undefined
   }
 }
 
-/** Fetches the binary, at most once per version; answers its path, or undefined with one line that says so. */
+/** Tries the download once per version. Returns the path, or prints a message and returns undefined. */
 export async function fetchElectron() {
   const there = electronBinary()
   if (there) return there

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { basename, delimiter, join } from 'node:path'
 import { environmentWithoutPath, fail, outerPath, root, run, say } from './runtime.mjs'
 
-/** Makes sure that node_modules is what the lockfile says; quick when it is. */
+/** Installs dependencies unless node_modules already matches the lockfile. */
 export async function ensureInstalled() {
   const problem = difference()
   if (problem === undefined) return
@@ -17,9 +17,7 @@ export async function ensureInstalled() {
   say(`Installed in ${Math.round((performance.now() - started) / 1000)} s.`)
 }
 
-/**
- * `npm ci` empties node_modules first. Windows cannot delete the running Node when that is the packaged one.
- */
+/** Avoids `npm ci` on Windows, where emptying node_modules fails if the running Node is inside it. */
 function installCommand() {
   const inPlace = process.platform === 'win32' && existsSync(join(root, 'node_modules'))
   return inPlace ? ['install', '--no-save'] : ['ci']
@@ -55,18 +53,18 @@ function packagesOf(path) {
   try {
     return JSON.parse(readFileSync(path, 'utf8')).packages ?? {}
   } catch {
-    // A record that was cut off in the middle of an install says that nothing can be relied on.
+    // An interrupted install can truncate the file. Treat it as nothing installed.
     return {}
   }
 }
 
 /**
- * Runs the npm that started this script, on its own Node: the packaged one may be about to be replaced.
+ * Runs the invoking npm on its original Node, because the install may replace the pinned one.
  * @param {string[]} args
  */
 function npm(args) {
-  // NODE_ENV=production would leave the build's tools out.
-  // No package here needs a script of its own to install; one that has one would want a compiler.
+  // Include build tools even with NODE_ENV=production. Skip install scripts, which are unnecessary and would need a
+  // compiler.
   const all = [...args, '--include=dev', '--include=optional', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
   const env = { ...environmentWithoutPath(), PATH: outerPath().join(delimiter) }
   /** @type {import('node:child_process').StdioOptions} */

@@ -1,5 +1,5 @@
 // @ts-check
-// Where the pinned Node is, and how programs are started on it. No dependencies: this runs before they are installed.
+// Locates the pinned Node and runs programs on it. Must work before dependencies are installed.
 import { spawn, spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { constants } from 'node:os'
@@ -8,9 +8,9 @@ import { fileURLToPath } from 'node:url'
 
 /** The project's folder. */
 export const root = join(dirname(fileURLToPath(import.meta.url)), '../..')
-/** Where scripts keep what can be made again. */
+/** Cache directory for disposable script output. */
 export const cache = join(root, 'node_modules/.cache/vivim')
-/** Where the person was when they called npm: relative paths in their arguments start there. */
+/** The directory where npm was invoked, used to resolve relative arguments. */
 export const callerFolder = process.env['INIT_CWD'] ?? process.cwd()
 
 const packages = {
@@ -23,10 +23,7 @@ const packages = {
 
 /** @type {string | undefined} */
 let found
-/**
- * The Node that everything runs on: the pinned platform package, or this machine's own where that is new enough and
- * no package fits (another processor, another C library).
- */
+/** Returns the pinned Node's path. Falls back to the system Node (24 or newer) on unsupported architectures or C libraries. */
 export function pinnedNode() {
   if (found) return found
   const packaged = packages[/** @type {keyof typeof packages} */ (`${process.platform}-${process.arch}`)]
@@ -38,16 +35,16 @@ export function pinnedNode() {
 }
 
 /**
- * The environment for programs on the pinned Node: tools that are started by name find the project's first.
+ * Returns an environment with the pinned Node and project tools first on PATH.
  * @param {Record<string, string>} [more]
  */
 export function pinnedEnvironment(more) {
   const path = [dirname(pinnedNode()), join(root, 'node_modules/.bin'), ...outerPath()].join(delimiter)
-  // glibc keeps freed memory in an arena per thread: an import would hold a quarter more than it uses
+  // Limit glibc's per-thread arenas, which add about 25% to an import's memory use.
   return { MALLOC_ARENA_MAX: '2', ...environmentWithoutPath(), PATH: path, ...more }
 }
 
-/** The search path as it was before npm put the project's own programs in front. */
+/** PATH entries outside the project's node_modules. */
 export function outerPath() {
   const name = Object.keys(process.env).find((key) => key.toUpperCase() === 'PATH')
   return (name ? (process.env[name] ?? '') : '')
@@ -55,13 +52,13 @@ export function outerPath() {
     .filter((folder) => !folder.startsWith(join(root, 'node_modules')))
 }
 
-/** On Windows the variable may be called `Path`, and two spellings must not both be handed on. */
+/** Removes PATH case-insensitively. Windows may spell it `Path`, and a child must not receive both. */
 export function environmentWithoutPath() {
   return Object.fromEntries(Object.entries(process.env).filter(([key]) => key.toUpperCase() !== 'PATH'))
 }
 
 /**
- * Runs a program in the foreground, hands on signals, and answers its exit code (128 + n when a signal ended it).
+ * Runs a program in the foreground, forwarding signals. Returns its exit code (128 + n if killed by signal n).
  * @param {string} command
  * @param {readonly string[]} args
  * @param {import('node:child_process').SpawnOptions} [options]
@@ -72,7 +69,7 @@ export function run(command, args, options) {
     const child = spawn(command, args, { stdio: 'inherit', cwd: root, ...options })
     /** @param {NodeJS.Signals} signal */
     const forward = (signal) => {
-      // A terminal sends Ctrl-C to the whole group: the child has it already, and a second one would mean “at once”.
+      // A terminal sends Ctrl-C to the whole process group. A second SIGINT would force an immediate exit.
       if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal)
     }
     const signals = /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])
@@ -93,8 +90,7 @@ export function run(command, args, options) {
 }
 
 /**
- * npm hands a signal on to the shell that it started, and many shells end without handing it on to us: what is left of
- * them is that our parent has changed.
+ * Polls for the parent's exit. npm forwards signals to its shell, but many shells exit without passing them on.
  * @param {() => void} gone
  */
 function watchParent(gone) {
@@ -115,7 +111,7 @@ export function runNode(args, { more, ...options } = {}) {
 }
 
 /**
- * A line for the person. On stderr, so that what a command prints stays clean.
+ * Prints a status line to stderr, leaving stdout for command output.
  * @param {string} text
  */
 export function say(text) {

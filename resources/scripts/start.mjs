@@ -1,24 +1,24 @@
 // @ts-check
-// `npm start`: the desktop app where there is a screen and Electron, else the node without a screen.
+// `npm start`: launches the desktop app if a display and Electron are available, and otherwise the headless node.
 import { join } from 'node:path'
 import { fetchElectron } from './electron-binary.mjs'
 import { callerFolder, pinnedEnvironment, root, run, runNode, say } from './runtime.mjs'
 
 /**
- * @param {string[]} args the person's own: `--headless`, and what `vivim serve` takes
+ * @param {string[]} args `--headless` and any `vivim serve` options
  * @returns {Promise<number>} the exit code
  */
 export async function start(args) {
   const electron = args.includes('--headless') || !hasScreen() ? undefined : await fetchElectron()
   const rest = args.filter((arg) => arg !== '--headless')
   if (electron) {
-    // Set by editors that are themselves Electron apps; it would make this one start without windows.
+    // Electron-based editors set this variable, which would start the app as plain Node.
     const env = Object.fromEntries(Object.entries(pinnedEnvironment()).filter(([name]) => name !== 'ELECTRON_RUN_AS_NODE'))
     return run(electron, [root, ...rest], { cwd: callerFolder, env })
   }
-  // Where there is neither a keychain nor a terminal to ask in, the node makes itself a passphrase file and says so.
+  // Without a keychain or a terminal to prompt in, the node generates a passphrase file and prints a notice.
   const own = rest.some((arg) => arg.startsWith('--passphrase-file')) ? [] : ['--generate-passphrase']
-  say('Where it says “vivim …” below, that is “npm run -s vivim -- …” in this folder.')
+  say('To run the “vivim …” commands below, use “npm run -s vivim -- …” in this folder.')
   return runNode([join(root, 'out/node/vivim.js'), 'serve', '--open', ...own, ...rest], { cwd: callerFolder })
 }
 

@@ -1,15 +1,15 @@
 // @ts-check
-// Draws the tray's pictures from the product's sign, the stroke of renderer/public/icon.svg: one for each state, in white with
-// an outline for panels of any colour, and as a Mac's template. What it writes is committed. Usage: node make-pictures.mjs
+// Generates a tray icon per state from renderer/public/icon.svg: an outlined version for any panel colour and a macOS
+// template. The output is committed. Usage: node make-pictures.mjs
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { launchChromium } from '../../tests/kit/chromium.ts'
 
 const folder = import.meta.dirname
 const sign = /<path d="([^"]+)"/.exec(readFileSync(join(folder, '../../renderer/public/icon.svg'), 'utf8'))?.[1]
-if (!sign) throw new Error('The picture has no stroke.')
+if (!sign) throw new Error('icon.svg has no <path> element.')
 
-/** What stands at the lower right of the sign, in a square of 64; `hole` is cut out of the sign around it. */
+/** Status badges for the logo's lower right corner, on a 64×64 grid. */
 const marks = {
   on: '',
   syncing:

@@ -1,8 +1,8 @@
-/** What a report says of one thing: the place, the reason by code and in English. Pure. */
+/** Builds import report findings: a location, a reason code and an English message. */
 import type { ImportFinding, ImportReport } from '../../contract/api/imports.ts'
 import { type ImportFault, wordsOf } from '../../contract/import-reasons.ts'
 
-/** Characters of a place. */
+/** Maximum length of a location, in characters. */
 const PLACE = 300
 
 export const findingOf = ({ ref, reason }: ImportFault): ImportFinding => ({
@@ -12,7 +12,7 @@ export const findingOf = ({ ref, reason }: ImportFault): ImportFinding => ({
   ...(Object.keys(reason.params).length > 0 ? { params: { ...reason.params } } : {}),
 })
 
-/** A report as earlier versions kept it: warnings were whole sentences, and its state said whether it was read to its end. */
+/** A stored report. Older versions used string warnings and had no `complete` field. */
 export type KeptReport = Omit<ImportReport, 'warnings' | 'complete'> & {
   warnings: readonly (string | ImportFinding)[]
   complete?: boolean

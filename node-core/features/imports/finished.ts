@@ -1,4 +1,4 @@
-/** How a run ends: its report, and what of it fits into an event. Pure. */
+/** Builds an import's final report and trims it to fit in an event. */
 import type { ImportReport } from '../../contract/api/imports.ts'
 import { type ImportId, toBase32 } from '../../contract/ids.ts'
 import { importReason } from '../../contract/import-reasons.ts'
@@ -7,7 +7,7 @@ import { findingOf } from './findings.ts'
 import type { ImportRecord } from './records.ts'
 import type { RunReport } from './run.ts'
 
-/** Bytes of a report in an event: a chunk holds 256 KiB. */
+/** Maximum report size in an event, in bytes. A log chunk holds 256 KiB. */
 const EVENT_BYTES = 128 * 1024
 
 const nothing: RunReport = {
@@ -19,7 +19,10 @@ const nothing: RunReport = {
   bytes: 0,
 }
 
-/** A record with its end. `found` is null where the run did not reach its end: `stored` is what it had stored by then. */
+/**
+ * Adds the final state and report to a record. If the run stopped early, `found` is null and `stored` has the partial
+ * counts.
+ */
 export function ended(
   record: ImportRecord,
   end: {
@@ -57,7 +60,7 @@ export function ended(
   }
 }
 
-/** The report of a run that was stopped: what is in, and what was read for it. */
+/** Builds the partial report of a stopped run. */
 function storedBy(record: ImportRecord, { conversations, added, documents }: IntakeCounts): RunReport {
   return {
     ...nothing,
@@ -68,7 +71,7 @@ function storedBy(record: ImportRecord, { conversations, added, documents }: Int
   }
 }
 
-/** The report as the log keeps it: of very many unreadable entries the first ones, whose number stays true. */
+/** Truncates the list of unreadable entries until the report fits in an event. The total stays accurate. */
 export function reportForEvent(report: ImportReport): Record<string, unknown> {
   let { unreadable } = report.conversations
   for (;;) {

@@ -1,4 +1,4 @@
-/** A folder that comes in file by file: packed as one archive, which is then imported like any other. */
+/** Packs an uploaded folder into one archive for import. */
 import { importReason } from '../../contract/import-reasons.ts'
 import type { UploadedFile } from '../../contract/method.ts'
 import { Budget, defaultLimits, type SourceLimits } from './reading/limits.ts'
@@ -12,13 +12,13 @@ export interface FolderEntry {
   compress: boolean
   content: AsyncIterable<Uint8Array>
 }
-/** Makes a ZIP archive of entries as they come. */
+/** Streams entries into a ZIP archive. */
 export type Pack = (entries: AsyncIterable<FolderEntry>) => AsyncIterable<Uint8Array>
 
 /**
- * The files worth packing: what a folder of this machine would leave out is left out here. The first folder of a path
- * is the one that was chosen, whatever its name. Errors: `import-unsafe-name`, `import-bomb` for too many,
- * `import-empty`.
+ * Filters uploaded files by the same rules as a local folder. The first path segment is the selected folder and may be
+ * hidden.
+ * Errors: `import-unsafe-name`, `import-bomb` (too many files), `import-empty`.
  */
 export async function* folderEntries(
   folder: string,

@@ -1,4 +1,4 @@
-/** One function per method of `contract/api/imports.ts`. */
+/** Handlers for `contract/api/imports.ts`. */
 import { basename, isAbsolute } from 'node:path'
 import type { imports } from '../../contract/api/imports.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -18,11 +18,11 @@ export interface ImportHandlerDeps {
   keysOf: KeysOf
   accountOf(did: Did): ImportOwner
   clock: Clock
-  /** Makes one file of several. */
+  /** Packs uploaded files into one archive. */
   pack: Pack
 }
 
-/** Seconds after which a rate means something. */
+/** Minimum elapsed seconds for a meaningful rate estimate. */
 const SURE_AFTER = 0.3
 
 export function importHandlers({ jobs, reader, keysOf, accountOf, clock, pack }: ImportHandlerDeps): Handlers<typeof imports> {
@@ -30,7 +30,6 @@ export function importHandlers({ jobs, reader, keysOf, accountOf, clock, pack }:
     const { since, ...rest } = progress
     const seconds = (clock.monotonic() - since) / 1000
     const amount = progress.phase === 'importing' ? progress.messages : progress.bytes
-    // a rate over a moment is a guess
     const rate = seconds < SURE_AFTER ? 0 : amount / seconds
     const done = progress.totalBytes ? progress.bytes / progress.totalBytes : 0
     return {
@@ -51,7 +50,7 @@ export function importHandlers({ jobs, reader, keysOf, accountOf, clock, pack }:
     async 'imports.list'({ cursor, limit }, { account: did }) {
       const account = accountOf(did)
       const offset = cursor ? Number(Buffer.from(cursor, 'base64url').toString()) : 0
-      if (!Number.isSafeInteger(offset) || offset < 0) throw new VivimError('bad-request', 'cursor: not of this listing.')
+      if (!Number.isSafeInteger(offset) || offset < 0) throw new VivimError('bad-request', 'cursor: not valid for this list.')
       const rows = await listImports(reader, account.id, keysOf(account.id), limit + 1, offset)
       const now = await Promise.all(rows.slice(0, limit).map((row) => jobs.get(account, row.id)))
       return {
@@ -65,7 +64,7 @@ export function importHandlers({ jobs, reader, keysOf, accountOf, clock, pack }:
     },
     async 'imports.report'({ import: id }, { account }) {
       const { record } = await jobs.get(accountOf(account), fromBase32(id))
-      if (!record.report) throw new VivimError('not-found', 'The import has not ended yet.')
+      if (!record.report) throw new VivimError('not-found', 'The import has not finished yet.')
       return { ...record.report, state: record.state }
     },
     'imports.cancel': async ({ import: id }, { account }) => runView(await jobs.cancel(accountOf(account), fromBase32(id))),

@@ -1,4 +1,4 @@
-/** One import run from its turn to its end: what it brings, how it ended, and what is left of it where that could not be stored. */
+/** Runs one import job and persists its outcome. */
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Change } from '../../log/append.ts'
 import { ended, reportForEvent } from './finished.ts'
@@ -6,10 +6,10 @@ import { type ImportJobsDeps, type Job, reasonOf, saveJob, tell } from './job.ts
 import { type ImportOwner, type ImportRecord, putQuery } from './records.ts'
 import type { RunReport } from './run.ts'
 
-/** How a run left its turn: it is over; it is over and its row does not say so; or it gave way, and is to go on. */
+/** `over`: finished. `loose`: finished, but the outcome could not be saved. `gave-way`: preempted, to be resumed. */
 export type Left = 'over' | 'loose' | 'gave-way'
 
-/** `isClosing`: whether the node stops. */
+/** `isClosing` returns true during shutdown. */
 export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
   const { keysOf, write, append, clock, onError } = parts
 
@@ -42,7 +42,7 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
       await settle(job)
     } catch (fault) {
       onError?.(fault, 'ending an import')
-      // its row says that it is under way: it goes on when it is asked to, or at the next start
+      // The row still shows the job as running, so it resumes on request or at the next startup.
       if (!(await isTakenBack(job)))
         job.record = ended(under, {
           ...end,
@@ -87,7 +87,7 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
     return job.running.done
   }
 
-  /** Stores how a run ended. What failed is undone first: nothing of it stays shown. */
+  /** Persists the outcome. A failed import is undone first, which hides its content. */
   async function settle(job: Job): Promise<void> {
     const { account } = job
     const { id, state, staged, report } = job.record
@@ -96,17 +96,17 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
     if (state !== 'interrupted' && report)
       changes.push({ type: 'imports.completed', parts: [{ import: id, report: reportForEvent(report) }] })
     if (changes.length > 0) await append(account.id, changes)
-    // what can be resumed keeps its file
+    // A resumable import keeps its staged file.
     const over = state === 'done' || state === 'failed'
     if (over) job.record = { ...job.record, staged: '' }
     await saveJob(parts, job)
-    // one that stays is removed at the next start: no row names it
+    // If removal fails, the next startup deletes the unreferenced file.
     if (over && staged) await parts.staged.remove(account, staged).catch((fault) => onError?.(fault, 'removing a staged file'))
   }
 
-  /** A run that had failed, and was cut off once it was taken back: what it brought again would never be shown. */
+  /** Marks a job as failed if the node stopped after undoing it. Resuming would only import hidden content. */
   async function settleFailed(account: ImportOwner, record: ImportRecord): Promise<void> {
-    const error = reasonOf(new VivimError('unavailable', 'It failed, and the node stopped meanwhile. Import it again.'))
+    const error = reasonOf(new VivimError('unavailable', 'The import failed and the node stopped during cleanup. Import the file again.'))
     const end = { state: 'failed', finished: clock.now(), seconds: 0, found: null, stored: null, error } as const
     await write([putQuery(account.id, keysOf(account.id), { ...ended(record, end), staged: '' })])
     if (record.staged) await parts.staged.remove(account, record.staged)

@@ -1,4 +1,4 @@
-/** One import run while it lives, and what runs need of the node. */
+/** In-memory state and dependencies of import jobs. */
 import { isVivimError, toProblem } from '../../contract/errors.ts'
 import type { Change } from '../../log/append.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
@@ -9,7 +9,7 @@ import { findingOf } from './findings.ts'
 import { type ImportOwner, type ImportRecord, putQuery } from './records.ts'
 import type { RunProgress, RunReport } from './run.ts'
 
-/** A run in a thread of its own. */
+/** An import running in a worker thread. */
 export interface RunningImport {
   readonly done: Promise<RunReport>
   cancel(): void
@@ -17,7 +17,7 @@ export interface RunningImport {
 export interface StartImport {
   account: ImportOwner
   import: Uint8Array
-  /** `within`: a folder that the paths start from, and that nothing may lead out of. */
+  /** `within` is a base folder that the paths must not escape. */
   input: { paths: string[]; within?: string } | { staged: string; name: string }
   onFormat(format: string): void
   onProgress(progress: RunProgress): void
@@ -39,13 +39,13 @@ export interface ImportJobsDeps {
   staged: Staged
   clock: Clock
   random: RandomBytes
-  /** What an import has stored so far. */
+  /** Counts the items that an import has stored so far. */
   counts(account: number, importId: Uint8Array): Promise<IntakeCounts>
-  /** Whether the log takes an import back, so that nothing of it is shown. */
+  /** Whether the import was undone, which hides its content. */
   takenBack(account: number, importId: Uint8Array): Promise<boolean>
-  /** After a run: tidying in the background. */
+  /** Called after a job ends, to schedule maintenance. */
   onEnd(account: number): void
-  /** Told of failures that are none of the export's. */
+  /** Reports errors not caused by the export. */
   onError?(error: unknown, what: string): void
 }
 
@@ -54,19 +54,19 @@ export interface LiveProgress extends Omit<RunProgress, 'phase' | 'totalBytes'> 
   totalBytes: number | null
   since: number
 }
-/** A run that waits or is under way. */
+/** A queued or running import. */
 export interface Job {
   account: ImportOwner
   record: ImportRecord
   progress: LiveProgress
   running: RunningImport | undefined
   cancelled: boolean
-  /** Stopped so that a person's own import goes first. */
+  /** Set when a manual import preempts this job. */
   givesWay: boolean
   listeners: Set<() => void>
 }
 
-/** A failure as a report says it. */
+/** Converts an error to its report form. */
 export function reasonOf(failure: unknown): NonNullable<ImportRecord['error']> {
   const { code, title, detail } = toProblem(failure)
   const fault = isVivimError(failure) ? failure.fault : undefined
@@ -76,7 +76,7 @@ export function reasonOf(failure: unknown): NonNullable<ImportRecord['error']> {
 export const saveJob = ({ write, keysOf }: Pick<ImportJobsDeps, 'write' | 'keysOf'>, { account, record }: Job): Promise<void> =>
   write([putQuery(account.id, keysOf(account.id), record)])
 
-/** Tells who watches the run that something changed. */
+/** Notifies the job's listeners. */
 export const tell = (job: Job): void => {
   for (const listener of [...job.listeners]) listener()
 }

@@ -1,8 +1,7 @@
 /**
- * Import runs, one after the other: receiving, running, cancelling, going on after a break, undoing.
- *
- * Invariants: a run's row says at all times how far it is; a run that a kill cut off goes on at the next start; what
- * failed has left nothing that is shown; a run whose end could not be stored is interrupted, and can go on.
+ * The serial import queue, with upload, cancel, resume and undo.
+ * Invariants: a job's row tracks its current phase. A job stopped by a crash resumes at startup. A failed job leaves no
+ * visible content. A job whose outcome could not be saved counts as interrupted and can resume.
  */
 import { VivimError } from '../../contract/errors.ts'
 import { ended } from './finished.ts'
@@ -11,27 +10,27 @@ import { createJobRun } from './job-run.ts'
 import { findImport, type ImportOwner, type ImportRecord, importsIn, putQuery } from './records.ts'
 
 export interface ImportJobs {
-  /** Takes a file; resolves when it is staged and queued. */
+  /** Receives an upload. Resolves once it is staged and queued. */
   receive(account: ImportOwner, name: string, bytes: AsyncIterable<Uint8Array>): Promise<ImportRecord>
-  /** Queues files and folders of this machine. */
+  /** Queues local files and folders. */
   openPaths(
     account: ImportOwner,
     name: string,
     paths: string[],
-    /** Files of a watched folder: it gives way to what a person starts. */
+    /** Set for auto-imports, which manual imports preempt. */
     watched?: { within: string; watched: true },
   ): Promise<ImportRecord>
   cancel(account: ImportOwner, id: Uint8Array): Promise<ImportRecord>
   resume(account: ImportOwner, id: Uint8Array): Promise<ImportRecord>
   undo(account: ImportOwner, id: Uint8Array): Promise<ImportRecord>
-  /** The record and, while it lives, its progress. Error: `not-found`. */
+  /** Returns the record, plus progress if the job is active. Error: `not-found`. */
   get(account: ImportOwner, id: Uint8Array): Promise<{ record: ImportRecord; progress: LiveProgress | null }>
-  /** Resolves at the next change of a live run; at once where it is not alive. */
+  /** Resolves at the job's next change, or immediately with false if it is not active. */
   changed(id: Uint8Array, signal: AbortSignal): Promise<boolean>
   counts(account: ImportOwner): { running: number; waiting: number }
-  /** Goes on with what a break cut off. */
+  /** Resumes interrupted imports. */
   goOn(account: ImportOwner): Promise<void>
-  /** Interrupts what runs; it goes on at the next start. */
+  /** Interrupts the running import, which resumes at the next startup. */
   close(): Promise<void>
 }
 
@@ -41,7 +40,7 @@ const hex = (id: Uint8Array): string => Buffer.from(id).toString('hex')
 export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
   const { reader, keysOf, write, append, clock, random } = parts
   const live = new Map<string, Job>()
-  /** Runs whose end could not be stored, as they stand: their rows say that they are under way. */
+  /** Jobs whose outcome could not be saved. Their rows still show them as running. */
   const loose = new Map<string, { account: number; record: ImportRecord }>()
   const queue: Job[] = []
   let current: Job | undefined
@@ -99,19 +98,19 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     job.givesWay = true
     job.running?.cancel()
   }
-  /** Puts a run back that gave way: it goes on behind the others, and doubles nothing. */
+  /** Requeues a preempted job last. Running it again creates no duplicates. */
   async function putBack(job: Job): Promise<void> {
     job.givesWay = false
     job.running = undefined
     job.record = { ...job.record, state: 'waiting' }
     job.progress = { ...job.progress, phase: 'waiting' }
-    // a row that says otherwise makes it go on all the same
+    // Safe to ignore: a stale row also causes the job to resume.
     await save(job).catch(() => {})
     queue.push(job)
     tell(job)
   }
 
-  /** A run that is over: whoever waits for it learns that. */
+  /** Removes a job from the active set and notifies its listeners. */
   function release(job: Job): void {
     live.delete(hex(job.record.id))
     tell(job)
@@ -119,7 +118,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
 
   async function work(): Promise<void> {
     for (let job = queue.shift(); job; job = queue.shift()) {
-      // what waits when the node stops goes on at its next start
+      // Jobs still queued at shutdown resume at the next startup.
       if (closing) release(job)
       else {
         current = job
@@ -240,7 +239,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     },
     async goOn(account) {
       for (const record of await importsIn(reader, account.id, keysOf(account.id), [...alive, 'interrupted'])) {
-        // an upload that was cut off has nothing to go on with; its sender knows
+        // An interrupted upload cannot resume, and the client has already seen it fail.
         if (record.state === 'receiving') continue
         if (await isTakenBack({ account, record })) await settleFailed(account, record)
         else await enqueue(begin(account, record))

@@ -1,4 +1,4 @@
-/** Import runs as they rest: one row each, what a person could recognise sealed. */
+/** Stores import records, one row each. Identifying details are encrypted. */
 import { type ImportFinding, type ImportReport, importStates } from '../../contract/api/imports.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
@@ -6,7 +6,7 @@ import type { Query, Reader } from '../../ports/storage.ts'
 import { type KeptReport, presentReport } from './findings.ts'
 
 export type ImportState = (typeof importStates)[number]
-/** A run as its owner keeps it. */
+/** A decrypted import record. */
 export interface ImportRecord {
   id: Uint8Array
   state: ImportState
@@ -18,9 +18,9 @@ export interface ImportRecord {
   staged: string
   name: string
   paths: string[]
-  /** A folder that the paths start from. */
+  /** Base folder of `paths`. */
   within?: string
-  /** Begun by the node itself, from a watched folder. */
+  /** Set for auto-imports from a watched folder. */
   watched?: true
   format: string | null
   report: ImportReport | null
@@ -73,7 +73,7 @@ export function putQuery(account: number, keys: AccountKeys, record: ImportRecor
 }
 
 function open(account: number, keys: AccountKeys, row: Row): ImportRecord {
-  // our own JSON, authenticated
+  // Authenticated data that this node wrote, so it needs no validation.
   const inside: Pick<ImportRecord, 'name' | 'paths' | 'within' | 'watched' | 'format' | 'error'> & {
     id: string
     report: KeptReport | null

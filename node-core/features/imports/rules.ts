@@ -1,4 +1,4 @@
-/** What is true of every conversation, whichever format it came from. Pure. */
+/** Format-independent conversation statistics. */
 import type { Conversation, Message } from '../../contract/content.ts'
 import { activeLeaf, byIdOf, pathTo } from '../../contract/tree.ts'
 
@@ -11,15 +11,15 @@ export interface ConversationCounts {
   hidden: number
   /** Parts of a type that the importer does not know. */
   unknownTypes: number
-  /** References to files: those whose bytes the export held, and those it did not hold. */
+  /** Attachment references, by whether the export included the file. */
   attachments: { stored: number; missing: number }
 }
 
-/** The messages that the provider shows, from the root to the end. */
+/** The messages on the active branch, from root to leaf. */
 export const activePath = ({ messages, current }: Conversation): Message[] =>
   pathTo(byIdOf(messages), activeLeaf(messages, current))
 
-/** What the import report adds up. */
+/** Counts a conversation's contents for the import report. */
 export function countConversation(conversation: Conversation): ConversationCounts {
   const counts: ConversationCounts = {
     messages: conversation.messages.length,

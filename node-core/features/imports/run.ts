@@ -1,4 +1,4 @@
-/** One run of the importer, from files to the store. Knows formats and counts; the store is behind {@link Intake}. */
+/** Runs an import: detects the format, validates the files and passes conversations to {@link Intake}. */
 import type { ImportFinding, ImportReport } from '../../contract/api/imports.ts'
 import type { Conversation } from '../../contract/content.ts'
 import { isVivimError } from '../../contract/errors.ts'
@@ -11,7 +11,6 @@ import { detectFormat } from './formats/index.ts'
 import { checkWhole } from './reading/check.ts'
 import { countConversation } from './rules.ts'
 
-/** Told as the run goes on. */
 export interface RunProgress {
   phase: 'checking' | 'importing'
   bytes: number
@@ -19,13 +18,13 @@ export interface RunProgress {
   conversations: number
   messages: number
 }
-/** What a run found, without the fields that its owner knows. */
+/** The report fields that the run produces. The job adds the rest. */
 export type RunReport = Pick<ImportReport, 'conversations' | 'messages' | 'attachments' | 'documents' | 'warnings' | 'bytes'>
 
 export interface RunDeps {
   source: ExportSource
   intake: Intake
-  /** Stores an attachment's bytes; answers the blob's id. */
+  /** Stores an attachment and returns its blob id. */
   store(bytes: AsyncIterable<Uint8Array>): Promise<string>
   clock: Clock
   onFormat(format: string): void
@@ -34,10 +33,10 @@ export interface RunDeps {
 
 const UNREADABLE_SHOWN = 1000
 const WARNINGS = 100
-/** Milliseconds between two words of progress. */
+/** Minimum milliseconds between progress updates. */
 const PROGRESS_EVERY = 100
 
-/** Checks, reads and stores an export. Errors: the reading's; nothing is stored where the check fails. */
+/** Validates, parses and stores an export. Propagates read errors. Stores nothing if validation fails. */
 export async function runImport(
   { source, intake, store, clock, onFormat, onProgress }: RunDeps,
   signal: AbortSignal,
@@ -87,7 +86,7 @@ export async function runImport(
     }
     await intake.flush()
   } catch (error) {
-    // what is on its way arrives before anyone is told that the run has ended
+    // Wait for in-flight writes before reporting that the run ended.
     await intake.abandon()
     throw error
   }
@@ -102,7 +101,7 @@ export async function runImport(
   }
 }
 
-/** What is wrong with a conversation that cannot be kept; the others go on. Any other failure is the import's. */
+/** Returns the reason if only this conversation was rejected. Rethrows other errors, which fail the import. */
 async function refusal(adding: Promise<void>): Promise<ImportReason | undefined> {
   try {
     await adding
@@ -113,7 +112,7 @@ async function refusal(adding: Promise<void>): Promise<ImportReason | undefined>
   }
 }
 
-/** Projects, memories and the like are kept as conversations that are none. */
+/** Projects, memories and other documents are stored as conversations with `extra.kind`. */
 export const isDocument = (conversation: Conversation): boolean => typeof conversation.extra?.kind === 'string'
 
 const emptyTally = () => ({
@@ -134,7 +133,7 @@ function count(tally: ReturnType<typeof emptyTally>, conversation: Conversation)
   tally.attachments.missing += counted.attachments.missing
 }
 
-/** The same source, telling how many bytes are read. */
+/** Wraps a source to report the bytes read. */
 function metered(source: ExportSource, onBytes: (more: number) => void): ExportSource {
   return {
     name: source.name,

@@ -1,4 +1,4 @@
-/** Files that wait to be imported: what they take, and which of them nobody waits for any more. */
+/** Disk usage and cleanup of staged uploads. */
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { KeysOf } from '../../ports/sealer.ts'
@@ -6,7 +6,7 @@ import type { Reader } from '../../ports/storage.ts'
 import { importsIn } from './records.ts'
 import { sweep } from './staging.ts'
 
-/** Removes what no import of these accounts can go on with. */
+/** Deletes staged files that no resumable import of these accounts references. */
 export async function sweepStaged(
   reader: Reader,
   directory: string,
@@ -27,7 +27,7 @@ export async function sweepStaged(
   await sweep(directory, staged)
 }
 
-/** Bytes of an account's on disk. */
+/** Total size of an account's staged files, in bytes. */
 export async function stagedBytes(reader: Reader, directory: string, account: number): Promise<number> {
   const rows = await reader.all<{ staged: string }>("SELECT staged FROM import WHERE account = ? AND staged <> ''", [account])
   const sizes = await Promise.all(

@@ -1,15 +1,15 @@
-/** Uploaded files and unpacked inner archives while an import needs them: sealed, in a folder of the node's own. */
+/** Encrypted temporary storage for uploads and extracted nested archives. */
 import { mkdir, open, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Spool } from './reading/spool.ts'
 
-/** Sealed files by random name. */
+/** Stores encrypted files under random names. */
 export interface Staging {
-  /** Writes a stream durably; answers the name and the bytes. */
+  /** Writes a stream durably and returns its name and size. */
   put(bytes: AsyncIterable<Uint8Array>, onBytes?: (total: number) => void): Promise<{ name: string; size: number }>
   open(name: string): Promise<StagedAccess>
   remove(name: string): Promise<void>
-  /** For inner archives; they go when they are closed. */
+  /** Holds nested archives, which are deleted on close. */
   readonly spool: Spool
 }
 export interface StagedAccess {
@@ -18,7 +18,7 @@ export interface StagedAccess {
   close(): Promise<void>
 }
 
-/** How bytes are sealed and read: the frames of `crypto/frames.ts` with an account's key. */
+/** Encrypts and decrypts with the account's key, using `crypto/frames.ts`. */
 export interface StagingSeal {
   seal(name: string, bytes: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>
   open(name: string, path: string): Promise<StagedAccess>
@@ -92,13 +92,13 @@ export function createStaging(directory: string, sealing: StagingSeal, newName: 
   }
 }
 
-/** Removes staged files that no import knows: what a kill left behind. */
+/** Deletes unreferenced staged files left by a crash. */
 export async function sweep(directory: string, known: ReadonlySet<string>): Promise<void> {
   const names = await readdir(directory).catch(() => [])
   for (const name of names) if (!known.has(name)) await rm(join(directory, name), { force: true })
 }
 
-/** One piece at a time from a writer to a reader. */
+/** A single-slot queue between a writer and a reader. */
 function createQueue() {
   let piece: Uint8Array | undefined
   let ended = false

@@ -1,4 +1,4 @@
-/** Imports as this node sees them. What they brought is in the log; this is how far each has come. */
+/** Node-local import progress. The imported content is in the event log. */
 export const importsMigration = `
 -- Invariant: one that is neither done, failed nor cancelled when the node starts was interrupted, and goes on.
 CREATE TABLE import (

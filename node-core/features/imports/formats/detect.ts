@@ -1,7 +1,7 @@
-/** What the formats' detection shares: names and the first bytes of files, each file's read once. */
+/** Path helpers and cached file prefixes for format detection. */
 import type { ExportFile, ExportSource } from './format.ts'
 
-/** How much of a file is read to tell its format. */
+/** Bytes read from a file to detect its format. */
 const headBytes = 64 * 1024
 
 /** The last part of a file's path. */
@@ -9,12 +9,12 @@ export const baseName = (path: string): string => path.slice(path.lastIndexOf('/
 /** The path up to and including the last slash, or the empty string. */
 export const dirName = (path: string): string => path.slice(0, path.lastIndexOf('/') + 1)
 
-/** The heads read last: every format looks at the same few files, but an export may hold thousands. */
+/** Bounded cache: every format samples the same few files, but an export may hold thousands. */
 const heads = new Map<ExportFile, Promise<string>>()
 const keptHeads = 32
 const decoder = new TextDecoder()
 
-/** The first 64 KiB of a file as text; those of the files looked at last are kept. Or `bytes` of it, read anew. */
+/** Returns the start of a file as text. Only reads of the default 64 KiB are cached. */
 export function headText(file: ExportFile, bytes = headBytes): Promise<string> {
   if (bytes !== headBytes) return readHead(file, bytes)
   let head = heads.get(file)
@@ -31,7 +31,7 @@ export function headText(file: ExportFile, bytes = headBytes): Promise<string> {
 
 const readHead = async (file: ExportFile, bytes: number) => decoder.decode(await file.head(bytes))
 
-/** The files that may hold JSON: by their name, or the one file that was given, whatever its name. */
+/** Returns the `.json` files, or the source's only file regardless of its name. */
 export const jsonFiles = (source: ExportSource): readonly ExportFile[] =>
   source.files.length === 1 ? source.files : source.files.filter(({ path }) => /\.json$/i.test(path))
 

@@ -1,4 +1,4 @@
-/** Reading formats that keep conversations in many JSON files: a damaged file costs its own conversation, no other. */
+/** Helpers for formats with many JSON files. A damaged file affects only its own conversations. */
 
 import type { Json } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
@@ -7,7 +7,7 @@ import { jsonElements, notJson } from '../reading/json.ts'
 import { lines } from '../reading/lines.ts'
 import type { ExportFile, Found } from './format.ts'
 
-/** One JSON value of a file: the whole of it, or one element where the file is an array. */
+/** A file's top-level JSON value, or one element of its top-level array. */
 export interface Document {
   file: ExportFile
   index: number
@@ -16,8 +16,8 @@ export interface Document {
 export type Unreadable = Extract<Found, { type: 'unreadable' }>
 
 /**
- * Each file's JSON values in order. What cannot be parsed comes as `unreadable`; damage of the only file there is
- * fails with `import-damaged`.
+ * Yields each file's JSON values in order, and `unreadable` for parse failures. Throws `import-damaged` if the source's only
+ * file is damaged.
  */
 export async function* documents(
   files: readonly ExportFile[],
@@ -37,10 +37,10 @@ export async function* documents(
   }
 }
 
-/** `text`, where the line could be read but not parsed: the line as it stands. */
+/** `text` is the raw line if it could be decoded but not parsed. */
 export type JsonLine = { number: number; value: Json } | { number: number; error: ImportReason; text?: string }
 
-/** The JSON values of a file's lines; blank lines are left out, `number` counts them. */
+/** Parses JSON Lines. Blank lines are skipped but count towards `number`. */
 export async function* jsonLines(file: ExportFile, signal: AbortSignal): AsyncIterable<JsonLine> {
   for await (const line of lines(file, { signal })) yield 'error' in line ? line : parsedLine(line.number, line.text)
 }
@@ -54,7 +54,10 @@ function parsedLine(number: number, text: string): JsonLine {
   }
 }
 
-/** What is said of a file that breaks off; rethrows any other error, and damage of a file that is `alone`. */
+/**
+ * Converts a damaged-file error to an `unreadable` entry. Rethrows other errors, or any error if this is the only file
+ * (`alone`).
+ */
 export function damaged(alone: boolean, error: unknown): Unreadable {
   if (alone || !isVivimError(error, 'import-damaged', 'import-too-large', 'import-empty') || !error.fault) throw error
   return { type: 'unreadable', ...error.fault }

@@ -1,4 +1,4 @@
-/** Attachments by address: bytes that stand inside the JSON as base64, files of the export, or mere references. */
+/** Builds attachments from inline base64, files in the export, or external references. */
 import { hash } from 'node:crypto'
 import type { Attachment } from '../../../contract/content.ts'
 import { memoryFile } from '../reading/export-file.ts'
@@ -6,7 +6,7 @@ import { baseName } from './detect.ts'
 import type { ExportFile, ExportSource, FormatContext } from './format.ts'
 import { kindOf, mimeOf } from './mime.ts'
 
-/** What is known of a file beside its address. */
+/** Optional file metadata. */
 export interface FileFacts {
   name?: string | undefined
   mime?: string | undefined
@@ -15,7 +15,7 @@ export interface FileFacts {
   text?: string | undefined
 }
 
-/** Files of an export by their own names; of several with one name, the first. */
+/** Export files by base name. The first duplicate wins. */
 export type FilesByName = ReadonlyMap<string, ExportFile>
 
 export function filesByName(source: ExportSource): FilesByName {
@@ -27,7 +27,7 @@ export function filesByName(source: ExportSource): FilesByName {
   return found
 }
 
-/** An attachment that stands at `pointer`; its bytes are stored when `file` holds them. */
+/** Builds an attachment for `pointer` and stores the content of `file`, if given. */
 export async function attachment(
   pointer: string,
   facts: FileFacts,
@@ -49,14 +49,14 @@ export async function embedded(base64: string, facts: FileFacts, context: Format
   const mime = facts.mime ?? 'application/octet-stream'
   const name = facts.name || `${kindOf(mime)}.${mime.slice(mime.indexOf('/') + 1).replace(/[+;].*$/, '')}`
   const bytes = Buffer.from(base64, 'base64')
-  // the pointer must tell apart what a conversation holds, and say nothing of the place: bytes that move stay the same
+  // A content hash makes the pointer unique and independent of the attachment's position.
   const pointer = `data:${mime};sha256=${hash('sha256', bytes, 'hex')}`
   return await attachment(pointer, { ...facts, name, mime }, memoryFile(name, bytes), context)
 }
 
 const dataUrl = /^data:([\w.+-]+\/[\w.+-]+)?(;[\w=.-]+)*,/
 
-/** An attachment by its URL: a data URL's bytes are stored, any other is looked for among `files` by its name. */
+/** Builds an attachment from a URL. Data URLs are decoded; other URLs are looked up in `files` by name. */
 export async function attachmentAt(
   url: string,
   facts: FileFacts,

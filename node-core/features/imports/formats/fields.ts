@@ -1,23 +1,20 @@
-/**
- * Reading single fields of a provider's JSON: each function answers the value when it has the expected type and
- * undefined otherwise, so that one odd field never costs a conversation.
- */
+/** Lenient JSON accessors. They return undefined on a type mismatch, so one malformed field never fails a conversation. */
 import type { Json, JsonObject } from '../../../contract/content.ts'
 
-/** JSON that is still being put together. */
+/** A mutable JSON object. */
 export type Fields = Record<string, Json>
 
 type Maybe = Json | undefined
 
 export const str = (value: Maybe): string | undefined => (typeof value === 'string' ? value : undefined)
-/** A string that holds something. */
+/** A non-empty string. */
 export const text = (value: Maybe): string | undefined => (typeof value === 'string' && value !== '' ? value : undefined)
 export const num = (value: Maybe): number | undefined => (typeof value === 'number' && Number.isFinite(value) ? value : undefined)
 export const bool = (value: Maybe): boolean | undefined => (typeof value === 'boolean' ? value : undefined)
 export const obj = (value: Maybe): JsonObject | undefined =>
   typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as JsonObject) : undefined
 export const arr = (value: Maybe): readonly Json[] | undefined => (Array.isArray(value) ? (value as readonly Json[]) : undefined)
-/** The objects of an array; anything else in it, or no array at all, is left out. */
+/** Returns an array's object elements, or an empty array for any other value. */
 export const objects = (value: Maybe): JsonObject[] => {
   const found: JsonObject[] = []
   for (const element of arr(value) ?? []) {
@@ -26,11 +23,11 @@ export const objects = (value: Maybe): JsonObject[] => {
   }
   return found
 }
-/** An id: a string, or a number as providers with counters write it. */
+/** Normalizes a string or numeric id to a string. */
 export const ident = (value: Maybe): string | undefined =>
   typeof value === 'number' && Number.isFinite(value) ? String(value) : text(value)
 
-/** The entry of a table under a word from outside; none for words such as `constructor`, which every object has. */
+/** Looks up an untrusted key, ignoring inherited properties such as `constructor`. */
 export const lookUp = <T>(table: Readonly<Record<string, T>>, word: string | undefined): T | undefined =>
   word !== undefined && Object.hasOwn(table, word) ? table[word] : undefined
 
@@ -39,8 +36,8 @@ const numeric = /^-?\d+(\.\d+)?$/
 const zoned = /(?:Z|[+-]\d{2}:?\d{2})$/i
 
 /**
- * Milliseconds since 1970, from seconds, milliseconds or microseconds (told apart by size), the same as strings,
- * or ISO 8601 (a time without a zone is UTC, so that the machine's own zone never changes what is stored).
+ * Parses a timestamp to Unix milliseconds. Accepts ISO 8601 and seconds, milliseconds or microseconds (inferred from
+ * magnitude) as numbers or strings. Defaults to UTC so that the local time zone never affects stored data.
  */
 export function time(value: Maybe): number | undefined {
   if (typeof value === 'number') return fromNumber(value)
@@ -58,10 +55,7 @@ function fromNumber(value: number): number | undefined {
   return Math.abs(ms) <= latest ? ms : undefined
 }
 
-/**
- * What {@link time} leaves out of a value: microseconds beyond (or, where it was rounded up, before) the millisecond.
- * Undefined where that is nothing.
- */
+/** Returns the microseconds that {@link time} drops (negative if it rounded up), or undefined if there are none. */
 export function micros(value: Maybe): number | undefined {
   if (value === undefined || value === null) return undefined
   const ms = time(value)
@@ -75,7 +69,7 @@ export function micros(value: Maybe): number | undefined {
   return beyond === 0 ? undefined : Math.round(beyond * 1000) / 1000
 }
 
-/** True for what says nothing: null, an empty string, array or object. */
+/** True for null and for an empty string, array or object. */
 export function isBlank(value: Json): boolean {
   if (value === null || value === '') return true
   if (typeof value !== 'object') return false
@@ -84,13 +78,10 @@ export function isBlank(value: Json): boolean {
   return true
 }
 
-/**
- * Adds to `into` the fields of `source` that nothing else holds: those not in `known`, and not blank.
- * Answers `into`.
- */
+/** Copies the non-blank fields of `source` that are not in `known` to `into`, and returns `into`. */
 export function keepRest(into: Fields, source: JsonObject, known: ReadonlySet<string>): Fields {
   for (const key in source) {
-    // No provider has a field of this name, and setting it would not make one.
+    // No provider uses `__proto__`, and assigning it would change the prototype.
     if (known.has(key) || key === '__proto__') continue
     const value = source[key]
     if (value !== undefined && !isBlank(value)) into[key] = value
@@ -98,7 +89,7 @@ export function keepRest(into: Fields, source: JsonObject, known: ReadonlySet<st
   return into
 }
 
-/** {@link keepRest} into a new object, or undefined where nothing is left. */
+/** Like {@link keepRest}, but returns a new object, or undefined if it would be empty. */
 export function rest(source: JsonObject, known: ReadonlySet<string>): JsonObject | undefined {
   return some(keepRest({}, source, known))
 }
@@ -109,7 +100,7 @@ export function some(fields: Fields): JsonObject | undefined {
   return undefined
 }
 
-/** `conversations.json #17 “Title”`, for a person; `index` counts from 0. */
+/** Formats a location such as `conversations.json #17 “Title”`. `index` is zero-based. */
 export function refOf(path: string, index: number, title?: string): string {
   if (!title) return `${path} #${index + 1}`
   const short = title.length > 80 ? `${title.slice(0, 79)}…` : title

@@ -1,6 +1,6 @@
 /**
- * The one small interface of an import format. To add a format: write a file beside this one that exports a
- * `Format`, and add it to the list in `index.ts`. A format sees files, never paths, stores or networks.
+ * The import format interface. To add a format, export a `Format` from a new subfolder and list it in `index.ts`. Formats
+ * have no direct access to the file system, database or network.
  */
 
 import type { Conversation, Source } from '../../../contract/content.ts'
@@ -11,9 +11,9 @@ import type { KeptThread } from '../../../ports/intake.ts'
 export interface ExportFile {
   /** Slash-separated, relative to the export's root; nested archives are joined with `!/` (`inner.zip!/conversations.json`). */
   readonly path: string
-  /** Bytes when unpacked. */
+  /** Uncompressed size in bytes. */
   readonly size: number
-  /** The bytes from the start; each call reads anew. Fails with `import-damaged` where the file breaks off. */
+  /** Opens a new stream from the start. Throws `import-damaged` if the file is truncated. */
   stream(signal?: AbortSignal): AsyncIterable<Uint8Array>
   /** The first `n` bytes, for detection. */
   head(n: number): Promise<Uint8Array>
@@ -21,59 +21,50 @@ export interface ExportFile {
   bytes(limit: number, signal?: AbortSignal): Promise<Uint8Array>
 }
 
-/** All files of what was given, with every unsafe name already refused. */
+/** All files of an export. Their names have been validated. */
 export interface ExportSource {
   readonly files: readonly ExportFile[]
-  /** What the person calls it: the file's or folder's own name. */
+  /** Display name of the selected file or folder. */
   readonly name: string
 }
 
-/** What a format yields, one at a time, in the export's order. */
+/** An item yielded by a format, in export order. */
 export type Found =
-  /** `ref` names the place for a person: `conversations.json #17 “Title”`; `repaired` says what was put right in it. */
+  /** `ref` is a readable location such as `conversations.json #17 “Title”`. `repaired` lists any repairs. */
   | { type: 'conversation'; ref: string; conversation: Conversation; repaired?: readonly ImportReason[] }
-  /** One entry that cannot be read; the others go on. */
+  /** An unreadable entry. The import continues. */
   | { type: 'unreadable'; ref: string; reason: ImportReason }
-  /** What a person had said of a conversation that came before it (or, in notes on their own, of none): from an export of ours. */
+  /** Annotations from a VIVIM export, for a previously yielded conversation or as standalone notes. */
   | { type: 'personal'; ref: string; personal: Personal }
 
-/** A person's edits, tags and notes, as an export of ours carries them. */
+/** The user's edits, tags and notes in a VIVIM export. */
 export interface Personal {
-  /** Absent: notes that stand on their own. */
+  /** Absent for standalone notes. */
   conversation?: { source: Source; key: string }
   edits?: { title?: string; archived?: boolean; starred?: boolean }
-  /** `message`: the provider's id of the message; absent, the conversation. `unit`: index inside the message. */
+  /** `message` is the provider's message id, absent for conversation tags. `unit` is an index within the message. */
   tags: { message?: string; unit?: number; tag: string }[]
-  /**
-   * `id`: the note's own 26 characters: what is here already is not doubled. `created`, `updated`: milliseconds since
-   * 1970, when the person wrote it.
-   */
+  /** `id` is the 26-character note id, used for deduplication. `created` and `updated` are Unix milliseconds. */
   notes: { id: string; message?: string; unit?: number; text: string; created?: number; updated?: number }[]
 }
 
 export interface FormatContext {
   signal: AbortSignal
-  /**
-   * Stores the bytes of an attachment and answers its blob id. `file` is one of the source's own files.
-   * Formats call it for each reference that they can resolve, and leave `Attachment.blob` absent otherwise.
-   */
+  /** Stores an attachment and returns its blob id. Formats leave `Attachment.blob` unset for references they cannot resolve. */
   attach(file: ExportFile): Promise<string>
   /**
-   * The stored threads of this source that were put together by us and hold one of these messages: for formats whose
-   * provider keeps no conversations, so that an export that begins or ends elsewhere joins them. Absent: there are none.
+   * Finds this source's stored inferred threads that contain any of these messages. Lets formats without conversation ids
+   * merge overlapping exports. If absent, assume there are none.
    */
   holding?(messages: readonly string[]): Promise<readonly KeptThread[]>
 }
 
 export interface Format {
   readonly source: Source
-  /** The name in reports: the source's, or finer (`gemini-html`). */
+  /** Name shown in reports. May be more specific than `source`. */
   readonly name: string
-  /**
-   * How sure it is that the source is of this format: 0 no, 1 certain. May read heads of files, nothing more.
-   * The surest wins; a tie is settled by the list's order.
-   */
+  /** Returns a confidence from 0 to 1, reading only the start of files. The highest wins, and list order breaks ties. */
   detect(source: ExportSource): Promise<number>
-  /** Reads everything, streaming: never holds more than one conversation and small side files. */
+  /** Streams the export, holding at most one conversation and small sidecar files in memory. */
   read(source: ExportSource, context: FormatContext): AsyncIterable<Found>
 }

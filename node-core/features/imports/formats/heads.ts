@@ -1,11 +1,11 @@
-/** Telling formats apart by the first bytes of files: the keys that a JSON text has, not its file's name. */
+/** Detects formats from the JSON keys at the start of files. */
 import { baseName, headText } from './detect.ts'
 import type { ExportFile, ExportSource } from './format.ts'
 
-/** The file's name without folders and ending. */
+/** The base name without its extension. */
 export const fileStem = (path: string): string => baseName(path).replace(/\.[^.]*$/, '')
 
-/** The files that may hold conversations: those with one of `endings`, or the only file there is, whatever its name. */
+/** Returns files with one of the extensions, or the source's only file regardless of its name. */
 export function candidates(source: ExportSource, ...endings: string[]): ExportFile[] {
   if (source.files.length === 1) return [...source.files]
   return source.files.filter(
@@ -16,7 +16,7 @@ export function candidates(source: ExportSource, ...endings: string[]): ExportFi
   )
 }
 
-/** True where the head of one of some 24 files, spread evenly, passes `test`. */
+/** Tests the start of about 24 evenly spaced files. True if any passes. */
 export async function anyHead(files: readonly ExportFile[], test: (head: string) => boolean): Promise<boolean> {
   const step = Math.max(1, Math.floor(files.length / 24))
   for (let at = 0; at < files.length; at += step) {
@@ -27,9 +27,8 @@ export async function anyHead(files: readonly ExportFile[], test: (head: string)
 }
 
 /**
- * The paths of the keys in a JSON text that may be cut anywhere, each with its first scalar value as written (at
- * most 80 characters, empty for objects and arrays): `[{"chat": {"id": 1}}]` gives `[].chat` and `[].chat.id`.
- * Strings are skipped as a whole, so that text which looks like JSON says nothing.
+ * Maps the key paths in possibly truncated JSON to their first scalar value (up to 80 characters, empty for containers).
+ * `[{"chat": {"id": 1}}]` gives `[].chat` and `[].chat.id`. JSON inside strings is ignored.
  */
 export function shapeOf(text: string): ReadonlyMap<string, string> {
   const shape = new Map<string, string>()
@@ -69,7 +68,7 @@ export function shapeOf(text: string): ReadonlyMap<string, string> {
   return shape
 }
 
-/** The shapes of the lines of a JSONL text that may be cut anywhere; at most `limit` of them. */
+/** Applies {@link shapeOf} to the first `limit` lines of possibly truncated JSONL. */
 export const lineShapes = (text: string, limit = 40): ReadonlyMap<string, string>[] =>
   text
     .split('\n', limit)

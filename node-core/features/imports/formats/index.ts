@@ -1,7 +1,4 @@
-/**
- * The import formats, and which of them a source is. To add one: write a file beside this one that exports a
- * `Format`, and add it to the list.
- */
+/** The format registry. To add a format, export a `Format` from a new subfolder and list it here. */
 import { importReason } from '../../../contract/import-reasons.ts'
 import { refuse } from '../reading/refuse.ts'
 import { chatgpt } from './chatgpt/chatgpt.ts'
@@ -20,7 +17,7 @@ import { lmstudio } from './lmstudio/lmstudio.ts'
 import { openwebui } from './openwebui/openwebui.ts'
 import { vivim } from './vivim/vivim.ts'
 
-/** In the order that settles ties of {@link detectFormat}. */
+/** Earlier entries win ties in {@link detectFormat}. */
 export const formats: readonly Format[] = [
   vivim,
   chatgpt,
@@ -38,7 +35,7 @@ export const formats: readonly Format[] = [
   jan,
 ]
 
-/** The format of a source; fails with `import-unknown-format`, or `import-empty` where there is nothing at all. */
+/** Detects a source's format. Errors: `import-unknown-format`, `import-empty`. */
 export async function detectFormat(source: ExportSource): Promise<Format> {
   if (source.files.length === 0) throw refuse('import-empty', source.name, importReason('no-files'))
   let surest: Format | undefined

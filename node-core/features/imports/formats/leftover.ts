@@ -1,43 +1,42 @@
 /**
- * The net under every format's message: what a provider wrote as text and nothing of the message holds is kept as
- * `extra.raw`, by the path at which it stood. Formats differ from year to year; nothing of them may fall away.
+ * Preserves values that a parser did not map in `extra.raw`, keyed by their original path. This prevents data loss when
+ * providers change their formats.
  */
 import type { Json, JsonObject, Message } from '../../../contract/content.ts'
 import { type Fields, time } from './fields.ts'
 import { parsedJson } from './put.ts'
 
-/** Words that parts are told apart by: their meaning is the part itself. */
+/** Discriminator fields, already implied by the part type. */
 const tags = new Set(['type', 'content_type', 'role', 'stepIdentifier'])
-/** Fields whose text formats join with their neighbours' or take apart. */
+/** Fields whose text parsers may join or split. */
 const joined = new Set(['text', 'content', 'summary', 'value'])
 const address = new Set(['url', 'image_url', 'filepath'])
-/** Fields that hold a file's bytes, which are stored apart. */
+/** Fields with file content, which is stored as a blob. */
 const bytes = new Set(['data', 'base64', 'result'])
 const looksBase64 = /^[A-Za-z0-9+/_\s-]{8,}=*$/
-/** What flags say nearly always; the other value is a fact. */
+/** Default flag values, which need not be preserved. */
 const usual: ReadonlyMap<string, boolean> = new Map([
   ['finished', true],
   ['done', true],
   ['isDone', true],
   ['end_turn', true],
 ])
-/** Flags that parts and messages have fields for, or that say what the role says. */
+/** Flags already represented by a part, a message field or the role. */
 const flags = new Set(
   'is_error isError success is_visually_hidden_from_conversation isCreatedByUser shouldIncludeInContext defaultShouldIncludeInContext'.split(
     ' ',
   ),
 )
 
-/** As {@link keepLeftovers}, of a message that was one object. */
+/** {@link keepLeftovers} for a single source object. */
 export function keepLeftover(message: Message, raw: JsonObject, known: ReadonlySet<string>): void {
   keepLeftovers(message, [['', raw]], known)
 }
 
 /**
- * Puts into `message.extra.raw` the strings, numbers and flags of `raws` that appear nowhere in the message, as objects of
- * the fields left over, by the path of the object they stood in (`content.0.image`; the message itself is ''); each of
- * `raws` has a path of its own in front. `known` are the fields of the outermost objects that the format answers for.
- * Linear in the size of both.
+ * Copies scalars in `raws` that appear nowhere in the message to `message.extra.raw`, in linear time. They are grouped by
+ * their containing object's path (such as `content.0.image`, or '' for the root), prefixed with the path given in `raws`.
+ * `known` lists top-level fields that the parser handles.
  */
 export function keepLeftovers(
   message: Message,
@@ -54,10 +53,10 @@ export function keepLeftovers(
   for (const part of message.parts)
     if (part.type === 'attachment') for (const piece of part.pointer.split(/[/#]+/)) held.add(piece)
   const stored = message.parts.some((part) => part.type === 'attachment' && part.blob !== undefined)
-  // Most messages hold each string as it is: their texts are copied and cut only where one is looked for inside.
+  // Built lazily, because most values match exactly and need no substring search.
   let made: Texts | undefined
   const texts = (): Texts => (made ??= textsOf(message.parts))
-  // Looking inside texts is bounded; what is not looked for is kept.
+  // Limits substring searches. Past the limit, values are preserved unchecked.
   let looks = 256
   const isHeld = (key: string, value: string): boolean => {
     if (value.trim() === '' || held.has(value)) return true
@@ -74,7 +73,7 @@ export function keepLeftovers(
     )
   }
 
-  // A map: paths are words from outside, and an object has fields of its own by some of them.
+  // Use a Map because untrusted paths could collide with `Object.prototype` keys.
   const left = new Map<string, Fields>()
   const keep = (path: string, field: string, value: Json) => {
     const kept = left.get(path) ?? {}
@@ -110,12 +109,12 @@ export function keepLeftovers(
   if (left.size > 0) message.extra = { ...message.extra, raw: Object.fromEntries(left) }
 }
 
-/** A message's texts, to look for others inside. */
+/** A message's text, prepared for substring search. */
 interface Texts {
   whole: string
-  /** The lines of those that formats put together from several. */
+  /** Lines of tool results and reasoning, which parsers join from several values. */
   lines: ReadonlySet<string>
-  /** All without white space. */
+  /** The full text without whitespace. */
   compact(): string
 }
 
@@ -131,7 +130,7 @@ function textsOf(parts: Message['parts']): Texts {
   return { whole: texts.join('\0'), lines, compact: () => (squeezed ??= texts.join('').replace(/\s+/g, '')) }
 }
 
-/** The strings and numbers in a value, and its flags with their names. */
+/** Collects all nested strings and numbers, and booleans as `name=value`. */
 function contentsOf(value: readonly unknown[]): { strings: Set<string>; flags: Set<string> } {
   const strings = new Set<string>()
   const named = new Set<string>()

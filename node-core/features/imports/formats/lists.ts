@@ -1,18 +1,18 @@
-/** Finding the files of an export that hold lists of conversations, by what their elements are seen to have. */
+/** Finds conversation list files by the keys of their elements. */
 import { baseName, headText, jsonFiles } from './detect.ts'
 import type { ExportFile, ExportSource } from './format.ts'
 import { shapeOf } from './heads.ts'
 
-/** How many files of a source are looked into, the likeliest first. */
+/** Maximum number of files sampled. */
 const looks = 24
 
-/** The JSON files most likely to hold conversations: those named so first, then the largest. */
+/** Ranks JSON files: names containing "conversation" or "chat" first, then by size. */
 function likelyFiles(source: ExportSource): ExportFile[] {
   const weight = ({ path, size }: ExportFile) => (/conversation|chat/i.test(baseName(path)) ? 2 ** 60 : 0) + size
   return [...jsonFiles(source)].sort((a, b) => weight(b) - weight(a)).slice(0, looks)
 }
 
-/** Tells whether the elements of a list have a key, as far as the file's beginning shows. */
+/** Tests whether list elements at the start of the file have a key. */
 export type ElementKeys = (key: string) => boolean
 
 async function elementKeys(file: ExportFile): Promise<ElementKeys> {
@@ -26,10 +26,7 @@ export async function someFile(source: ExportSource, test: (has: ElementKeys) =>
   return false
 }
 
-/**
- * The files called as the provider calls them; where none is, the JSON files whose elements pass `test`. In the
- * source's order.
- */
+/** Returns files matching `named` or, failing that, JSON files whose elements pass `test`. Keeps source order. */
 export async function filesOf(source: ExportSource, named: RegExp, test: (has: ElementKeys) => boolean): Promise<ExportFile[]> {
   const byName = source.files.filter(({ path }) => named.test(baseName(path)))
   if (byName.length > 0) return byName

@@ -1,4 +1,4 @@
-/** Media types of files whose provider does not say: by the name, else by the first bytes. */
+/** Infers media types from file extensions and magic bytes. */
 import type { Attachment } from '../../../contract/content.ts'
 import { lookUp } from './fields.ts'
 
@@ -50,16 +50,13 @@ const byExtension: Readonly<Record<string, string>> = {
   sh: 'text/x-shellscript',
 }
 
-/** The media type that a file's name tells, or undefined. */
+/** Infers the media type from the extension. */
 export function mimeOfName(name: string): string | undefined {
   const dot = name.lastIndexOf('.')
   return dot < 0 ? undefined : lookUp(byExtension, name.slice(dot + 1).toLowerCase())
 }
 
-/**
- * A media type from what a provider wrote (`application/pdf`, but also `pdf` or `.pdf`), else from the name,
- * else {@link unknownMime}.
- */
+/** Normalizes a declared type (`application/pdf`, `pdf` or `.pdf`). Falls back to the extension, then {@link unknownMime}. */
 export function mimeOf(written: string | undefined, name: string): string {
   if (written?.includes('/')) return written
   return (written && lookUp(byExtension, written.replace(/^\./, '').toLowerCase())) || mimeOfName(name) || unknownMime
@@ -71,7 +68,7 @@ export function kindOf(mime: string): Attachment['kind'] {
   return family === 'image' || family === 'audio' || family === 'video' ? family : 'file'
 }
 
-/** The media type that the first bytes tell (16 are enough), or undefined. */
+/** Infers the media type from the first 16 bytes. */
 export function sniffMime(head: Uint8Array): string | undefined {
   const ascii = (from: number, to: number) => String.fromCharCode(...head.subarray(from, to))
   if (head[0] === 0x89 && ascii(1, 4) === 'PNG') return 'image/png'

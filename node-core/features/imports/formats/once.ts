@@ -1,10 +1,7 @@
-/**
- * One export can hold a conversation twice (overlapping shards or parts). What was yielded before is yielded again
- * only when it is newer, so that reports count each conversation once.
- */
+/** Deduplicates conversations in overlapping shards, so that reports do not count identical copies twice. */
 import type { Conversation } from '../../../contract/content.ts'
 
-/** Answers whether a conversation is new among those that the function was asked about before. */
+/** Returns a predicate that accepts a conversation if its key is new or it is newer than the previous copy. */
 export function firstOfItsKey(): (conversation: Conversation) => boolean {
   const seen = new Map<string, number>()
   return ({ key, updated = 0, asOf = 0 }) => {

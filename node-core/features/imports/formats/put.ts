@@ -1,13 +1,13 @@
-/** Small steps that several formats share when they put messages together. */
+/** Shared helpers for building messages. */
 import type { Conversation, Json, JsonObject, Message, Part, Role } from '../../../contract/content.ts'
 import { type Fields, micros, str } from './fields.ts'
 
-/** Sets a field that may be absent: an undefined value leaves it so. */
+/** Sets an optional field unless the value is undefined. */
 export function put<T, K extends keyof T>(target: T, key: K, value: T[K] | undefined): void {
   if (value !== undefined) target[key] = value
 }
 
-/** Keeps in `extra.micros`, by field, what the providers' times say beyond the millisecond. */
+/** Preserves sub-millisecond timestamp precision in `extra.micros`, by field. */
 export function putMicros(target: { extra?: JsonObject }, times: Readonly<Record<string, Json | undefined>>): void {
   let beyond: Fields | undefined
   for (const name in times) {
@@ -33,17 +33,17 @@ const roleNames: ReadonlyMap<string, Role> = new Map([
   ['function', 'tool'],
 ])
 
-/** The role that a provider's word stands for, in any case; undefined for words that no provider is known to use. */
+/** Maps a provider's role name to a role, ignoring case. Returns undefined for unknown names. */
 export const roleOf = (value: Json | undefined): Role | undefined => roleNames.get(str(value)?.toLowerCase() ?? '')
 
-/** A message without content yet; systems and tools are folded. */
+/** Creates a message without parts. System and tool messages start collapsed. */
 export function emptyMessage(id: string, parent: string | null, role: Role): Message {
   const message: Message = { id, parent, role, parts: [] }
   if (role === 'system' || role === 'tool') message.folded = true
   return message
 }
 
-/** Messages that have no parents of their own hang one under the other. */
+/** Makes each message a child of the previous one. */
 export function chain(messages: readonly Message[]): void {
   for (const [index, message] of messages.entries()) message.parent = messages[index - 1]?.id ?? null
 }
@@ -58,14 +58,14 @@ export function uniqueIds(): (id: string) => string {
   }
 }
 
-/** The project of a session that ran in the folder `cwd`: its path, called by its last part. */
+/** Derives a project from a working directory: the path is its id and the last segment its name. */
 export function projectAt(cwd: Json | undefined): Conversation['project'] | undefined {
   const path = str(cwd)
   if (!path) return undefined
   return { id: path, name: path.replace(/[\\/]+$/, '').replace(/^.*[\\/]/, '') || path }
 }
 
-/** JSON that stands as text inside JSON, as models write the arguments of tools; text that is no JSON stays text. */
+/** Parses a JSON-encoded object or array, such as tool arguments. Other values pass through. */
 export function parsedJson(value: Json | undefined): Json {
   if (typeof value !== 'string') return value ?? null
   const start = value.trimStart()[0]
@@ -84,7 +84,7 @@ const thoughts = [
   { open: ':::thinking\n', close: '\n:::' },
 ] as const
 
-/** The parts of an answer in which the model's reasoning stands in front, between marks, as local models write it. */
+/** Splits a leading reasoning block, such as a local model's `<think>`, from the response text. */
 export function answerParts(text: string): Part[] {
   const start = text.length - text.trimStart().length
   const mark = thoughts.find(({ open }) => text.startsWith(open, start))

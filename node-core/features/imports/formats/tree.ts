@@ -1,4 +1,4 @@
-/** Puts a provider's nodes together into the messages of one conversation, repairing what can be repaired. */
+/** Builds an ordered message tree from a provider's nodes and repairs broken links. */
 
 import type { Message } from '../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
@@ -6,9 +6,9 @@ import { type ImportReason, importReason } from '../../../contract/import-reason
 export interface TreeNode {
   /** The provider's id of the node; unique among the nodes. */
   id: string
-  /** As the provider wrote it; null or the id of a node that is not there makes a root. */
+  /** The provider's parent id. A null or unknown id makes the node a root. */
   parent: string | null
-  /** Null where the provider keeps a node without a message (roots); its children move up. */
+  /** Null for placeholder nodes, whose children attach to the nearest ancestor message. */
   message: Message | null
   /** The order of the children, where the provider gives one. */
   children?: readonly string[]
@@ -17,11 +17,10 @@ export interface TreeNode {
 export type Tree = { messages: Message[]; current: string | undefined } | { reason: ImportReason }
 
 /**
- * The messages with their `parent` set to the nearest message above them, parents before children: in the nodes'
- * own order where that has them so, else depth first by `children`.
- * A parent that is not there makes the node a root (nothing is lost); a node without a parent that another lists
- * among its children belongs under that one. A cycle cannot be shown in any order and is answered as `reason`.
- * `current` is the node at which the provider shows the conversation; it moves up to the nearest message.
+ * Orders messages parents first and sets each `parent` to the nearest ancestor message. Keeps the input order if it is
+ * valid, and otherwise goes depth first by `children`.
+ * A node with an unknown parent becomes a root. A parentless node listed in another's `children` is attached there. A cycle
+ * returns a `reason`. `current`, the provider's active node, resolves to the nearest message at or above it.
  */
 export function orderTree(nodes: readonly TreeNode[], current?: string): Tree {
   const byId = new Map<string, TreeNode>()
@@ -63,17 +62,17 @@ export function orderTree(nodes: readonly TreeNode[], current?: string): Tree {
   return { messages, current: current === undefined ? undefined : (anchor.get(current) ?? undefined) }
 }
 
-/** Ids that providers write where there is no parent. */
+/** Placeholder ids that mean "no parent". */
 const meansNone = /^$|^0{8}-0{4}-[04]0{3}-[08]0{3}-0{12}$|^(?:client-created-)?root/
 const repairs = new WeakMap<readonly Message[], string[]>()
 
-/** What {@link orderTree} had to repair in the messages of a conversation, for the report: nothing, mostly. */
+/** Returns any repairs that {@link orderTree} made, for the import report. */
 export function repaired({ messages }: { messages: readonly Message[] }): { repaired?: readonly ImportReason[] } {
   const orphans = repairs.get(messages)
   return orphans ? { repaired: orphans.map((id) => importReason('orphan', { message: id.slice(0, 80) })) } : {}
 }
 
-/** True where `node` is `candidate` or stands somewhere below it. */
+/** True if `candidate` is `node` or one of its ancestors. */
 function isAbove(candidate: TreeNode, node: TreeNode, byId: ReadonlyMap<string, TreeNode>): boolean {
   let at: TreeNode | undefined = node
   for (let steps = 0; at !== undefined && steps <= byId.size; steps++) {

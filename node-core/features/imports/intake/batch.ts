@@ -1,4 +1,4 @@
-/** Conversations that are stored together: how many go into one event, and what it says. */
+/** Groups imported conversations into batches and converts them to log events. */
 import type { Conversation } from '../../../contract/content.ts'
 import type { Change } from '../../../log/append.ts'
 import type { PreparedDocuments } from '../../../ports/documents.ts'
@@ -6,12 +6,12 @@ import type { Prepared, PreparedImport } from '../../library/index.ts'
 import type { DocumentBatches } from '../../search/index.ts'
 import type { EncodedChange } from '../../writer.ts'
 
-/** A batch is closed when it reaches one of these: others who write wait for its transaction some 40 ms. */
+/** Batch limits, sized so that a transaction blocks other writers for about 40 ms. */
 export const BATCH = { conversations: 80, parts: 300, bytes: 1024 * 1024, vouched: 2000 } as const
 
 export interface Batch {
   conversations: Conversation[]
-  /** Indexes the words of `ready`. */
+  /** Builds the search index data for `ready`. */
   documents: DocumentBatches
   ready: Prepared[]
   parts: number
@@ -27,14 +27,14 @@ export const newBatch = (documents: DocumentBatches): Batch => ({
   vouched: [],
 })
 
-/** One conversation, compared and ready to be sent. */
+/** A conversation diffed against the stored version, ready to write. */
 export interface Compared {
   conversation: Conversation
   news: Prepared | undefined
   vouched: [digest: Uint8Array, part: number][]
 }
 
-/** Puts a compared conversation into a batch; from here on its parts have their numbers in the event. */
+/** Adds a conversation to the batch and offsets its part indexes to their positions in the event. */
 export function put(into: Batch, { conversation, news, vouched }: Compared): void {
   into.vouched.push(...vouched)
   if (!news) return
@@ -46,7 +46,7 @@ export function put(into: Batch, { conversation, news, vouched }: Compared): voi
   into.bytes += bytesOf(news)
 }
 
-/** What a batch says to the log. */
+/** Converts a batch to log changes. */
 export function changesOf(
   importId: Uint8Array,
   full: Batch,
@@ -61,7 +61,7 @@ export function changesOf(
   return changes
 }
 
-/** That what is stored already is in this export too. */
+/** Builds events recording that this export also contains parts that are already stored. */
 export function vouchesOf(importId: Uint8Array, { vouched }: Batch): Change[] {
   const changes: Change[] = []
   for (let at = 0; at < vouched.length; at += BATCH.vouched) {

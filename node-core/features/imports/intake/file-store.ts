@@ -13,14 +13,14 @@ export interface FileStoreDeps {
   signal: AbortSignal
 }
 export interface FileStore {
-  /** Stores bytes; answers the blob's id. Errors: `quota-exceeded` (nothing of it is kept), those of {@link Blobs.put}. */
+  /** Stores a blob and returns its id. Errors: `quota-exceeded` (nothing is stored), and those of {@link Blobs.put}. */
   store(bytes: AsyncIterable<Uint8Array>): Promise<BlobId>
-  /** Says how many bytes the account's files take now: for the end of the import. */
+  /** Updates the account's storage usage. Call when the import ends. */
   settle(): Promise<void>
 }
 
 export function fileStore({ account, blobs, reader, write, signal }: FileStoreDeps): FileStore {
-  /** Bytes that this import has added to the files. */
+  /** Blob bytes added by this import. */
   let added = 0
   const room = async (): Promise<{ quota: number; used: number }> => {
     const row = await reader.get<{ quota: number; used: number }>(selectUsed, [account.id])
@@ -31,7 +31,7 @@ export function fileStore({ account, blobs, reader, write, signal }: FileStoreDe
       const { quota } = await room()
       const put = await blobs.put(account.did, quota === 0 ? bytes : upTo(quota, bytes), signal)
       added += put.added
-      // what was there already takes no room: it is known only now
+      // Check after writing: only then is it known whether the blob was a duplicate, which uses no quota.
       if (quota !== 0 && put.added > 0 && (await room()).used > quota) {
         added -= put.added
         await blobs.delete(account.did, put.id)
@@ -47,7 +47,7 @@ export function fileStore({ account, blobs, reader, write, signal }: FileStoreDe
   }
 }
 
-/** A file that is larger than all that may be kept is not written to its end. */
+/** Aborts the stream as soon as it exceeds the whole quota. */
 async function* upTo(most: number, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let size = 0
   for await (const piece of bytes) {

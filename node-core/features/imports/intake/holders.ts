@@ -1,4 +1,4 @@
-/** Finding the stored threads that hold a message, for formats that put threads together themselves. */
+/** Finds stored threads by message id, for formats that infer threads. */
 import { type Source, sources } from '../../../contract/content.ts'
 import type { Intake, KeptThread } from '../../../ports/intake.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
@@ -15,8 +15,8 @@ interface HolderDeps {
 const selectInferred = `SELECT ${rowColumns} FROM conversation WHERE account = ? AND source = ? AND state = ? AND inferred = 1`
 
 /**
- * Which threads there are is read at the first question, once: what the same import stores meanwhile holds no message
- * that it would ask about again. Only ids of messages are kept, 8 bytes' worth each.
+ * Builds the index once, on first use, with an 8-byte key per message. It needs no updates, because an import never looks up
+ * messages that it stored itself.
  */
 export function holders(parts: HolderDeps): Intake['holding'] {
   const indexes = new Map<Source, Promise<ReadonlyMap<string, number[]>>>()
@@ -34,7 +34,7 @@ export function holders(parts: HolderDeps): Intake['holding'] {
   }
 }
 
-/** Local numbers of the threads that hold a message, by its key. */
+/** Maps message keys to the row ids of the threads containing them. */
 async function indexOf({ account, reader, keys }: HolderDeps, source: Source): Promise<ReadonlyMap<string, number[]>> {
   const index = new Map<string, number[]>()
   const rows = await reader.all<StoredRow>(selectInferred, [account.id, sources.indexOf(source), states.shown])
@@ -59,7 +59,7 @@ async function keptThread({ account, reader, keys }: HolderDeps, local: number):
   return { key: state.key, messages: messagesOf(state, names) }
 }
 
-/** `names`: the messages' own ids by their keys. */
+/** `names` maps message keys to provider ids. */
 const messagesOf = ({ entries }: ConversationState, names: ReadonlyMap<string, string>): KeptThread['messages'] =>
   entries.flatMap(({ id, parent, time }) => {
     const name = names.get(id)

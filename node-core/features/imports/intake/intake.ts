@@ -1,7 +1,4 @@
-/**
- * The library's side of an import, in the importer's thread: conversations are compared, encoded and indexed here, and
- * handed to the writer in batches that it only has to seal and insert.
- */
+/** Diffs, encodes and indexes conversations in the importer thread, so that the writer only encrypts and inserts batches. */
 import type { Conversation } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
@@ -26,14 +23,14 @@ export interface IntakeDeps {
   keys: AccountKeys
   searchSealer: Sealer
   random: RandomBytes
-  /** Keeps what is too large for a chunk. */
+  /** Stores data too large for a log chunk as a blob. */
   spill(bytes: Uint8Array): Promise<string>
 }
 
-/** Batches on their way to the writer at once. */
+/** Maximum number of batches in flight to the writer. */
 const IN_FLIGHT = 2
 const RESERVE = 512
-/** How often a conversation that changes under the importer's hands is compared anew. */
+/** Maximum attempts when a conversation is modified concurrently. */
 const TRIES = 20
 
 export function createIntake(parts: IntakeDeps): Intake {
@@ -42,7 +39,7 @@ export function createIntake(parts: IntakeDeps): Intake {
   let batch = newBatch(index)
   let reserved = { next: 0, end: 0 }
   const onWay = new Set<Promise<void>>()
-  /** Ids that are in the batch or on their way: the store does not know them yet. */
+  /** Keys of conversations that are batched or in flight but not yet stored. */
   const pending = new Set<string>()
   let failed: { error: unknown } | undefined
 
@@ -73,7 +70,7 @@ export function createIntake(parts: IntakeDeps): Intake {
       await writer.append(account.id, changesOf(parts.import, full, documents))
     } catch (error) {
       if (!isVivimError(error, 'conflict')) throw error
-      // something else changed one of them meanwhile: each is compared again with what is stored now
+      // A conversation changed concurrently. Diff and write each one again.
       if (full.vouched.length > 0) await writer.append(account.id, vouchesOf(parts.import, full))
       for (const conversation of full.conversations) await sendAlone(conversation)
     }
@@ -114,7 +111,7 @@ export function createIntake(parts: IntakeDeps): Intake {
   return {
     async add(conversation) {
       if (failed) throw failed.error
-      // the same conversation twice in one export: the second is compared with the first
+      // Flush first, so that a duplicate within the export is diffed against its first copy.
       if (pending.has(keyOf(conversation))) await settle()
       const compared = await compare(conversation)
       const { news } = compared
@@ -138,7 +135,7 @@ export function createIntake(parts: IntakeDeps): Intake {
   }
 }
 
-/** Again while something else is quicker. */
+/** Retries `work` on `conflict`. */
 async function retried<T>(work: () => Promise<T>): Promise<T> {
   for (let tries = 1; ; tries++) {
     try {

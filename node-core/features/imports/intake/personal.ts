@@ -1,4 +1,4 @@
-/** Saying again what a person had said, out of an export of ours: only where nothing was said here, so that an old export takes nothing back. */
+/** Restores edits, tags and notes from a VIVIM export. Existing values win, so an old export cannot revert changes. */
 import type { EventTarget } from '../../../contract/events.ts'
 import { type Did, fromBase32 } from '../../../contract/ids.ts'
 import type { Change } from '../../../log/append.ts'
@@ -25,7 +25,7 @@ export interface PersonalDeps {
   keys: AccountKeys
 }
 
-/** The events for one record; none where everything is here already. */
+/** Returns events for the record's annotations that are not yet stored. */
 export async function personalChanges(parts: PersonalDeps, record: PersonalRecord): Promise<Change[]> {
   const { account } = parts
   const id = record.conversation && conversationIdFor(account.did, record.conversation.source, record.conversation.key)
@@ -58,7 +58,7 @@ async function tags({ account, reader, keys, id, whole }: Of, record: PersonalRe
   const changes: Change[] = []
   for (const one of record.tags) {
     const target = targetOf(whole, one)
-    // on or off: what the person decided here stands
+    // Respect the existing tag state, including a removal.
     const known = await reader.get(
       'SELECT 1 FROM tagging t JOIN conversation c ON c.account = t.account AND c.id = t.conversation WHERE t.account = ? AND c.name = ? AND t.name = ?',
       [account.id, nameOf(keys, id), taggingName(keys, target, one.tag)],
@@ -76,13 +76,13 @@ async function notes(
   const changes: Change[] = []
   for (const one of record.notes) {
     const note = fromBase32(one.id)
-    // a deleted one keeps its row: it stays deleted
+    // Deleted notes keep their rows, so they are not restored.
     if (await reader.get('SELECT 1 FROM note WHERE account = ? AND name = ?', [account.id, noteName(keys, note)])) continue
     const target = whole ? targetOf(whole, one) : null
     const written = { ...momentOf('created', one.created), ...momentOf('updated', one.updated) }
     const { edits } = one
     const base = edits && editBase(note, edits.original)
-    // another device may take in the same export: both say the same
+    // Deterministic, so that two devices importing the same export produce identical updates.
     const updates = base ? [base, ...rewrite(base, one.text, firstClient(one.id, one.text))] : firstWords(one.id, one.text)
     changes.push({
       type: 'library.note-written',
@@ -92,7 +92,7 @@ async function notes(
   return changes
 }
 
-/** A moment out of a file: nothing where it is none. */
+/** Returns the timestamp field, or an empty object if the value is invalid. */
 const momentOf = (name: 'created' | 'updated', moment: number | undefined) =>
   moment !== undefined && Number.isSafeInteger(moment) && moment >= 0 ? { [name]: moment } : {}
 

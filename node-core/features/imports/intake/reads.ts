@@ -1,4 +1,4 @@
-/** What the store holds already of a conversation that is imported, and what an import has stored so far. */
+/** Queries for existing conversations and import counts. */
 import { VivimError } from '../../../contract/errors.ts'
 import type { IntakeCounts } from '../../../ports/intake.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
@@ -6,7 +6,7 @@ import type { Reader } from '../../../ports/storage.ts'
 import type { Existing } from '../../library/index.ts'
 import { findRow, loadStamps, loadState, shownContributions, states } from '../../library/index.ts'
 
-/** A conversation by its stored name, its tree read only where it is asked for; undefined where there is none. */
+/** Finds a conversation by its hashed id. Its message tree is loaded on demand. */
 export async function findExisting(
   reader: Reader,
   account: number,
@@ -25,7 +25,7 @@ export async function findExisting(
     deleted: row.state === states.deleted,
     async load() {
       const state = await loadState(reader, account, keys, row)
-      // the row was read before: it may be gone by now, and what is prepared from it is refused
+      // The conversation may have been deleted since its row was read.
       if (!state) throw new VivimError('conflict')
       return { state, stamps: await loadStamps(reader, account, row.id) }
     },
@@ -33,13 +33,13 @@ export async function findExisting(
   }
 }
 
-/** Whether the log takes an import back: nothing of it is shown. */
+/** Whether the import was undone, which hides its content. */
 export async function isTakenBack(reader: Reader, account: number, importId: Uint8Array): Promise<boolean> {
   const row = await reader.get('SELECT 1 FROM undone_import WHERE account = ? AND import = ?', [account, importId])
   return row !== undefined
 }
 
-/** What an import has stored so far, by the store's own count. */
+/** Counts the items that an import has stored so far. */
 export async function countItems(reader: Reader, account: number, importId: Uint8Array): Promise<IntakeCounts> {
   const rows = await reader.all<{ document: number; outcome: number; count: number; added: number }>(
     `SELECT c.document, i.outcome, count(*) AS count, sum(i.added) AS added FROM import_item i JOIN conversation c ON c.account = i.account AND c.id = i.conversation

@@ -1,22 +1,21 @@
-/** Bytes that can be read at any position: a local file, a range of another, an unpacked archive, memory. */
+/** Random access to a file, a byte range, an extracted archive or a buffer. */
 
 import { VivimError } from '../../../contract/errors.ts'
 import { importReason } from '../../../contract/import-reasons.ts'
 import { refuse } from './refuse.ts'
 
 export interface RandomAccess {
-  /** Bytes in all. */
+  /** Total size in bytes. */
   readonly size: number
-  /** The `length` bytes from `position`; fewer only where the end is nearer. The bytes belong to the caller. */
+  /** Reads `length` bytes at `position`, or fewer at the end. The caller owns the result. */
   read(position: number, length: number): Promise<Uint8Array>
-  /** Frees what stands behind it; a second call does nothing. */
+  /** Releases the underlying resource. Idempotent. */
   close(): Promise<void>
 }
 
-/** What one read asks for: large enough that the calls cost little, small enough that a few of them are no burden. */
+/** Read size, balancing call overhead against memory use. */
 const pieceBytes = 256 * 1024
 
-/** Bytes that are in memory already. */
 export const memoryAccess = (bytes: Uint8Array): RandomAccess => ({
   size: bytes.length,
   read: async (position, length) => bytes.subarray(position, position + length),
@@ -30,15 +29,12 @@ export const sliceAccess = (access: RandomAccess, start: number, size: number): 
   close: async () => {},
 })
 
-/** Throws `cancelled` once `signal` has been raised. */
+/** Throws `cancelled` if `signal` is aborted. */
 export function throwIfCancelled(signal?: AbortSignal): void {
   if (signal?.aborted) throw new VivimError('cancelled', undefined, { cause: signal.reason })
 }
 
-/**
- * The bytes of `access` from `start` to `end` in pieces; the next piece is read while the caller works on the last.
- * Fails with `import-damaged`, naming `path`, where there are fewer bytes than `end` promises.
- */
+/** Streams a byte range, reading one chunk ahead. Throws `import-damaged` for `path` if the data ends before `end`. */
 export async function* pieces(
   access: RandomAccess,
   path: string,
@@ -50,7 +46,7 @@ export async function* pieces(
   const read = (position: number): Promise<Uint8Array> | undefined => {
     if (position >= end) return undefined
     const piece = access.read(position, Math.min(pieceBytes, end - position))
-    piece.catch(() => {}) // a caller that stops early never awaits it; one that goes on still sees the failure
+    piece.catch(() => {}) // Avoids an unhandled rejection if the caller stops early.
     return piece
   }
   let position = start

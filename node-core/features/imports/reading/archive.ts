@@ -1,4 +1,4 @@
-/** An archive with the archives inside it opened. */
+/** Opens an archive and its nested archives. */
 import { importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
@@ -8,18 +8,18 @@ import { refuse } from './refuse.ts'
 import type { Spool } from './spool.ts'
 import { looksZipped, openZip } from './zip.ts'
 
-/** What opening a source shares among all its archives and folders. */
+/** State shared by all archives and folders of a source. */
 export interface Opening {
   readonly budget: Budget
   readonly spool: Spool
-  /** What is to be closed with the source. */
+  /** Registers a resource to close with the source. */
   readonly close: (access: RandomAccess) => void
   readonly signal?: AbortSignal
 }
 
 /**
- * The files of the archive and of the parts inside it, whose names follow the part's own after `!/`. A part that is
- * stored as it is gets read where it stands, any other is unpacked to the spool. Fails as {@link openZip} does.
+ * Lists an archive's files, with nested export parts as `part.zip!/name`. Uncompressed parts are read in place; others are
+ * extracted to the spool. Throws the same errors as {@link openZip}.
  */
 export async function openArchive(access: RandomAccess, name: string, opening: Opening, level = 0): Promise<ExportFile[]> {
   const entries = await openZip(access, name, opening.budget)
@@ -39,7 +39,7 @@ export async function openArchive(access: RandomAccess, name: string, opening: O
   return files
 }
 
-/** The same files under names that begin with `prefix`. */
+/** Prepends `prefix` to each file's path. */
 export const prefixed = (prefix: string, files: readonly ExportFile[]): ExportFile[] =>
   files.map((file) => ({ ...file, path: prefix + file.path }))
 

@@ -1,4 +1,4 @@
-/** The pass over everything that comes before anything is stored: what is broken is found while nothing is half done. */
+/** Validates a whole export before anything is stored, so that damage cannot cause a partial import. */
 import { type ImportFault, importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile, ExportSource } from '../formats/format.ts'
 import { csvRows } from './csv.ts'
@@ -10,16 +10,16 @@ import { isAttachment } from './names.ts'
 import { refuse } from './refuse.ts'
 import { utf8Check } from './utf8.ts'
 
-/** Small enough to be parsed at once, which a document of a single word or number needs. */
+/** Files up to this size are parsed directly, because the scanner rejects top-level scalars. */
 const smallDocument = 4096
-/** How much of an HTML file's end is looked at. */
+/** Bytes searched for the closing tag at the end of an HTML file. */
 const tailBytes = 4096
 
 /**
- * Reads every file to its end: archives are inflated and their checksums compared, JSON must be whole, text must be
- * text; attachments may hold anything. Elements of JSON are not judged here; one that is broken inside is reported when it is read, and stops nothing.
- * `onProgress` gets the bytes done and the bytes in all, after every piece of some hundred KiB.
- * Answers the unpacked bytes, and what a person should know of text that is not UTF-8 throughout. Fails with `import-damaged`, `import-empty`, `import-bomb`, each naming the place, or `cancelled`.
+ * Reads every file, verifying checksums, JSON structure and text encoding. Attachments may hold anything. Invalid JSON
+ * elements are reported later and do not stop the import. Calls `onProgress` with byte counts after each chunk.
+ * Returns the uncompressed size and warnings about invalid UTF-8.
+ * Errors: `import-damaged`, `import-empty`, `import-bomb` (each with a location), `cancelled`.
  */
 export async function checkWhole(
   source: ExportSource,
@@ -69,7 +69,7 @@ async function beginsLikeJson(file: ExportFile): Promise<boolean> {
   return /^\ufeff?\s*[[{]/.test(Buffer.from(await file.head(64)).toString())
 }
 
-/** Several documents one after the other pass: some programs write lines of JSON under this ending. */
+/** Accepts concatenated documents, because some programs write JSON Lines to `.json` files. */
 async function checkJson(file: ExportFile, signal?: AbortSignal): Promise<void> {
   if (file.size <= smallDocument && jsonOf(await file.bytes(smallDocument, signal)) !== undefined) {
     for await (const _piece of file.stream(signal));
@@ -91,7 +91,7 @@ async function checkBytes(file: ExportFile, ending: string, alone: boolean, sign
     if (alone && ending.startsWith('htm'))
       tail = (tail + Buffer.from(piece.subarray(-tailBytes)).toString('latin1')).slice(-tailBytes)
   }
-  // An archive's checksum says that a page in it is whole; of one that stands alone only its end can.
+  // A standalone page has no archive checksum, so detect truncation by its closing tag.
   if (alone && ending.startsWith('htm') && file.size > tailBytes && !/<\/html\s*>/i.test(tail)) {
     throw refuse('import-damaged', file.path, importReason('breaks-off', { byte: file.size }))
   }

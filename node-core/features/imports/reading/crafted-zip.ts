@@ -1,4 +1,4 @@
-/** For tests: ZIP archives written byte by byte, so that every field can lie. */
+/** Test helper: builds ZIP archives with arbitrary, possibly invalid, header fields. */
 import { crc32, deflateRawSync } from 'node:zlib'
 
 export interface CraftedEntry {
@@ -6,7 +6,7 @@ export interface CraftedEntry {
   data?: Uint8Array | string
   /** Compress by deflate. */
   deflate?: boolean
-  /** Method that the headers name, whatever the bytes are. */
+  /** Declared compression method, regardless of the actual one. */
   method?: number
   flags?: number
   /** Unix mode. */
@@ -17,11 +17,11 @@ export interface CraftedEntry {
   packed?: number
   /** Offset of the entry's header that the directory declares. */
   header?: number
-  /** Extra bytes of the local header, which the directory does not show. */
+  /** Extra field written only to the local header. */
   localExtra?: Buffer
 }
 
-/** The archive; `entries` changes the count that its end declares. */
+/** Builds the archive. `entries` overrides the declared entry count. */
 export function craftZip(list: readonly CraftedEntry[], options: { entries?: number; comment?: string } = {}): Buffer {
   const locals: Buffer[] = []
   const directory: Buffer[] = []

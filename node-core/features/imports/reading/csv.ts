@@ -1,4 +1,4 @@
-/** The rows of a CSV file of any size (RFC 4180: quoted fields may hold commas, line ends and doubled quotes). */
+/** Streaming CSV parser (RFC 4180). Quoted fields may contain commas, newlines and doubled quotes. */
 import { importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import { throwIfCancelled } from './access.ts'
@@ -7,13 +7,13 @@ import { refuseBinary } from './lines.ts'
 import { refuse } from './refuse.ts'
 import { onlyUtf8 } from './utf8.ts'
 
-/** What ends a stretch of plain characters. */
+/** Characters that end a run of unquoted text. */
 const plainEnd = /[,"\r\n]/g
 
 /**
- * Yields every row that is not blank, the header too. A byte order mark is dropped; a quote inside a field that did not begin with one is a character like others.
- * Fails with `import-damaged` where the file ends inside quotes or is not UTF-8, `import-too-large` for a row above `limit`
- * characters ({@link elementLimit}), `import-empty` for no bytes, `cancelled`.
+ * Yields non-blank rows, including the header. Strips a byte order mark. Quotes inside unquoted fields are literal.
+ * Errors: `import-damaged` (unterminated quote, invalid UTF-8), `import-too-large` (row over `limit` characters, default
+ * {@link elementLimit}), `import-empty`, `cancelled`.
  */
 export async function* csvRows(
   file: ExportFile,
@@ -43,11 +43,11 @@ class Rows {
   #size = 0
   #number = 1
   #quoted = false
-  /** The last character was a quote inside a quoted field: its end, or the first of two. */
+  /** The previous character was a quote that either closes the field or starts an escaped quote. */
   #pendingQuote = false
-  /** The last character was a carriage return that ended a row: a newline after it ends nothing more. */
+  /** The previous row ended with CR, so a following LF is skipped. */
   #pendingReturn = false
-  /** The field began with a quote, so that it is not blank even when it holds nothing. */
+  /** A quoted field does not count as blank, even if empty. */
   #wasQuoted = false
 
   constructor(path: string, limit: number) {
@@ -127,7 +127,7 @@ class Rows {
     this.#row.push(this.#field.join(''))
     this.#field = []
     this.#wasQuoted = false
-    this.#grow(1) // so that a row of nothing but commas is bounded too
+    this.#grow(1) // Count separators, so that a row of only commas is also bounded.
   }
 
   #endRow(): string[] | undefined {

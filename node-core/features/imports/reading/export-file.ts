@@ -1,14 +1,14 @@
-/** Makes an {@link ExportFile} of anything that can be streamed. */
+/** Builds an {@link ExportFile} from a stream factory. */
 import { importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
 import { memoryAccess, pieces } from './access.ts'
 import { refuse } from './refuse.ts'
 
-/** Starts a new stream of all the bytes. A caller that wants no more than the `first` ones says so, to save reading ahead. */
+/** Opens a new stream. `first` limits read-ahead if the caller needs only that many bytes. */
 export type Open = (signal?: AbortSignal, first?: number) => AsyncIterable<Uint8Array>
 
-/** `open` fails with `import-damaged` where the bytes break off before `size`. */
+/** `open` must throw `import-damaged` if the data ends before `size`. */
 export function exportFile(path: string, size: number, open: Open): ExportFile {
   return {
     path,
@@ -22,7 +22,7 @@ export function exportFile(path: string, size: number, open: Open): ExportFile {
   }
 }
 
-/** A file whose bytes stand as they are in `access`. */
+/** An uncompressed file backed by `access`. */
 export const plainFile = (path: string, access: RandomAccess): ExportFile =>
   exportFile(path, access.size, (signal, first) => pieces(access, path, 0, Math.min(access.size, first ?? access.size), signal))
 
@@ -30,7 +30,7 @@ export const plainFile = (path: string, access: RandomAccess): ExportFile =>
 export const memoryFile = (path: string, content: Uint8Array | string): ExportFile =>
   plainFile(path, memoryAccess(typeof content === 'string' ? Buffer.from(content) : content))
 
-/** The first `n` bytes of a stream; `early` leaves it there, otherwise it runs to its end and its checks. */
+/** Collects the first `n` bytes. Unless `early` is set, drains the stream so that its integrity checks run. */
 async function gather(stream: AsyncIterable<Uint8Array>, n: number, early: boolean): Promise<Uint8Array> {
   const bytes = new Uint8Array(n)
   let length = 0

@@ -1,23 +1,20 @@
-/**
- * One stretch of bytes of a stream, gathered over the borders of its chunks; up to a limit, above which the bytes are
- * only counted. A stretch inside one chunk is handed out without a copy.
- */
+/** Buffers a byte span across stream chunks. Past the limit, bytes are only counted. A span within one chunk is not copied. */
 export class Gathering {
   /** True between `begin` and `end` or `drop`. */
   open = false
   readonly #limit: number
   #chunk: Buffer = Buffer.alloc(0)
-  /** Where the stretch begins, or goes on, in the current chunk. */
+  /** Start of the span's bytes in the current chunk. */
   #from = 0
   #held: Buffer = Buffer.alloc(0)
-  /** Bytes of the stretch in earlier chunks. */
+  /** Span bytes in earlier chunks. */
   #before = 0
 
   constructor(limit: number) {
     this.#limit = limit
   }
 
-  /** The next chunk of the stream. */
+  /** Advances to the next chunk. */
   enter(chunk: Buffer): void {
     this.#chunk = chunk
     this.#from = 0
@@ -29,12 +26,12 @@ export class Gathering {
     this.#before = 0
   }
 
-  /** Bytes of the stretch up to `index` of the current chunk. */
+  /** Span length up to `index` in the current chunk. */
   sizeAt(index: number): number {
     return this.#before + index - this.#from
   }
 
-  /** Ends before `index`; the bytes are valid until the next chunk. Undefined where they were more than the limit. */
+  /** Ends the span before `index`. Returns its bytes, valid until the next chunk, or undefined if over the limit. */
   end(index: number): Uint8Array | undefined {
     const size = this.sizeAt(index)
     if (this.#before > 0) this.#keep(index)
@@ -44,15 +41,15 @@ export class Gathering {
     return bytes
   }
 
-  /** Forgets the stretch. */
+  /** Discards the span. */
   drop(): void {
     this.open = false
     this.#before = 0
-    // A rare giant must not keep its memory for the rest of the stream.
+    // Release the buffer after an unusually large span.
     if (this.#held.length > 8 * 1024 * 1024) this.#held = Buffer.alloc(0)
   }
 
-  /** The current chunk is at its end: keeps what belongs to an open stretch. */
+  /** Copies an open span's bytes at the end of the current chunk. */
   leave(): void {
     if (this.open) this.#keep(this.#chunk.length)
   }

@@ -1,4 +1,4 @@
-/** Inline Markdown around text that comes in pieces: marks open with the first character inside and close before trailing space. */
+/** Builds inline Markdown incrementally. Marks open at the first character and close before trailing whitespace. */
 
 export interface Mark {
   readonly tag: string
@@ -6,13 +6,13 @@ export interface Mark {
   readonly close: string
 }
 
-/** Marks that can be open at once; deeper ones are ignored, which keeps hostile nesting cheap. */
+/** Maximum open marks. Deeper ones are ignored to bound the cost of malicious nesting. */
 const deepest = 16
 const white = /\s/
 
 export class MarkedText {
   #pieces: string[] = []
-  /** White space after the last piece, not yet known to stand inside a block. */
+  /** Pending whitespace, written only if more text follows in the block. */
   #space = ''
   #wanted: Mark[] = []
   #opened: Mark[] = []
@@ -29,7 +29,7 @@ export class MarkedText {
     if (from >= 0) this.#close(from)
   }
 
-  /** Text as HTML has it: runs of spaces are one; line breaks stay, for Markdown reads them as spaces or as meant. */
+  /** Appends HTML text, collapsing spaces. Newlines are left for Markdown to interpret. */
   text(raw: string): void {
     if (!white.test(raw)) {
       if (raw !== '') this.exact(raw)
@@ -47,7 +47,7 @@ export class MarkedText {
     this.#space = text.slice(text.trimEnd().length)
   }
 
-  /** Text that stands as it is. */
+  /** Appends text verbatim. */
   exact(text: string): void {
     if (this.#pieces.length > 0) this.#pieces.push(this.#space)
     this.#space = ''
@@ -63,7 +63,7 @@ export class MarkedText {
     if (this.#pieces.length > 0) this.#space += '\n'
   }
 
-  /** All of it, every mark closed; marks that are still wanted open again with the next text. */
+  /** Returns and clears the text, closing all marks. Active marks reopen with the next text. */
   take(): string {
     this.#close(0)
     const text = this.#pieces.join('')

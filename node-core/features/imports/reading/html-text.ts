@@ -1,6 +1,6 @@
 /**
- * A provider's HTML as Markdown: paragraphs, headings, lists, quotes, code, tables, links and emphasis. Scripts,
- * styles and every address that is not http, https or mailto fall away. In time linear in the HTML, whatever it holds.
+ * Converts HTML to Markdown in linear time: paragraphs, headings, lists, quotes, code, tables, links and emphasis. Drops
+ * scripts, styles and URLs other than http, https and mailto.
  */
 
 import type { TokenizerCallbacks } from 'htmlparser2'
@@ -17,7 +17,7 @@ export function htmlToText(html: string): string {
   return page.finish()
 }
 
-/** Elements whose content is not text for people. */
+/** Elements whose content is discarded. */
 const dropped = new Set([
   'script',
   'style',
@@ -55,7 +55,7 @@ const paragraphs = new Set([
   'html',
 ])
 const emphasis: Record<string, string> = { b: '**', strong: '**', i: '*', em: '*', del: '~~', s: '~~', strike: '~~' }
-/** Tags that are the same mark, so that `<b><strong>` is bold once. */
+/** Unifies equivalent tags, so that `<b><strong>` is bolded once. */
 const markTag = (tag: string): string => emphasis[tag] ?? tag
 
 class Page implements TokenizerCallbacks {
@@ -66,10 +66,10 @@ class Page implements TokenizerCallbacks {
   #attributes = new Map<string, string>()
   #name = ''
   #value = ''
-  /** The element whose content is dropped, and how many of it are open. */
+  /** The element being discarded and its nesting depth. */
   #drop = ''
   #dropDepth = 0
-  /** Text of the open `pre` or inline `code`, taken as it is. */
+  /** Verbatim text of the open `pre` or `code` element. */
   #code: { tag: 'pre' | 'code'; language: string; pieces: string[] } | undefined
   #heading = 0
   #table: { rows: string[][]; depth: number; cell: boolean } | undefined
@@ -133,7 +133,7 @@ class Page implements TokenizerCallbacks {
   }
   ontextentity(point: number, end: number): void {
     const char = String.fromCodePoint(point)
-    // Text that would read as a tag once it is Markdown.
+    // Escape text that Markdown would parse as a tag.
     const tagLike = char === '<' && !this.#code && /[a-z/!?&]/i.test(this.#html[end] ?? '')
     this.#write(tagLike ? '\\<' : char)
   }
@@ -225,7 +225,7 @@ class Page implements TokenizerCallbacks {
     }
   }
 
-  /** Cells hold one line; blocks in them are no more than space, and tables in tables are their text. */
+  /** Cells are single-line, so nested blocks and tables are flattened to text. */
   #inTable(tag: string): void {
     const table = this.#table
     if (!table) return
@@ -284,7 +284,7 @@ const longestRun = (text: string): number => {
   return longest
 }
 
-/** The address where it is one that a reader may follow, in a form that cannot end its place in Markdown. */
+/** Returns the URL escaped for a Markdown link, or undefined if its scheme is not allowed. */
 function safeAddress(address: string | undefined): string | undefined {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: browsers ignore them inside a scheme, so they go first
   const plain = (address ?? '').replace(/[\u0000-\u001f\u007f]/g, '').trim()

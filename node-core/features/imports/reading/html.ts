@@ -1,4 +1,4 @@
-/** HTML as a provider writes it: cells of a page of any size, and the text of a piece. */
+/** Streams matching elements from an HTML page of any size. */
 
 import type { TokenizerCallbacks } from 'htmlparser2'
 import { Tokenizer } from 'htmlparser2'
@@ -13,14 +13,13 @@ import { onlyUtf8 } from './utf8.ts'
 
 export { htmlToText } from './html-text.ts'
 
-/** Characters of a single tag; only an attack or a data URL has more. */
+/** Maximum tag length in characters. Only malicious input or a data URL exceeds it. */
 const tagLimit = 4 * 1024 * 1024
 
 /**
- * Yields the raw HTML inside each outermost element that has the class `className`, in the page's order. In time
- * linear in the page, whatever it holds.
- * Fails with `import-damaged` where the page breaks off inside such an element or is not text in UTF-8, `import-too-large` for
- * an element above `limit` characters ({@link elementLimit}), `import-empty`, `cancelled`.
+ * Yields the inner HTML of each outermost element with `className`, in document order and linear time.
+ * Errors: `import-damaged` (truncated element, invalid UTF-8), `import-too-large` (element over `limit` characters, default
+ * {@link elementLimit}), `import-empty`, `cancelled`.
  */
 export async function* htmlCells(
   file: ExportFile,
@@ -45,21 +44,21 @@ export async function* htmlCells(
   cells.finish()
 }
 
-/** Follows the tokens; positions are characters from the page's start. */
+/** Collects cells from tokenizer events. Positions are character offsets in the page. */
 class Cells implements TokenizerCallbacks {
   readonly #path: string
   readonly #className: string
   readonly #limit: number
-  /** What is not consumed of earlier chunks (a tag that goes on), and the current chunk. */
+  /** Unconsumed input (an incomplete tag) plus the current chunk. */
   #text = ''
   #base = 0
-  /** Everything before is consumed. */
+  /** Offset of the first unconsumed character. */
   #mark = 0
   #tag = ''
   #attribute = ''
   #value = ''
   #matches = false
-  /** The open cell's tag, how many of that tag are open in it, where its content goes on, and what it has so far. */
+  /** The open cell's tag, nesting depth, next content offset and buffered content. */
   #cellTag = ''
   #depth = 0
   #from = 0
@@ -117,7 +116,7 @@ class Cells implements TokenizerCallbacks {
     }
   }
   onselfclosingtag(end: number): void {
-    // In HTML the slash means nothing: `<div/>` is open, and `<br/>` has no end to wait for.
+    // HTML ignores the slash: `<div/>` stays open, and `<br/>` needs no end tag.
     this.onopentagend(end)
   }
   onclosetag(start: number, end: number): void {

@@ -1,6 +1,6 @@
 /**
- * Finds the elements of a JSON document in its bytes, as they stream by, in memory bounded by one element's limit.
- * It walks the few outer levels itself and leaves everything below to {@link JsonSkim}.
+ * Splits a JSON byte stream into elements, with memory bounded by the element limit. Parses the outer levels and skips
+ * nested values with {@link JsonSkim}.
  */
 
 import type { VivimError } from '../../../contract/errors.ts'
@@ -10,20 +10,20 @@ import { JsonSkim } from './json-skim.ts'
 import { type Place, refuse } from './refuse.ts'
 
 export interface ScanOptions {
-  /** Keys that lead from the outermost object to the list; without them `conversations` or `chats`, or the object itself. */
+  /** Key path to the array. Defaults to `conversations` or `chats`, or else the root value. */
   at?: readonly string[]
-  /** Bytes of the largest element that is handed out. */
+  /** Maximum element size in bytes. */
   limit: number
-  /** Levels of nesting of the deepest element that is handed out. */
+  /** Maximum element nesting depth. */
   levels: number
   /** Whether a file may hold one document after another. */
   many?: boolean
 }
 
-/** An element's bytes, valid until the next one is asked for, with their place in the file, or why it cannot be handed out. */
+/** An element's bytes and file offset, or an error. The bytes are valid until the next element is requested. */
 export type Scanned = { index: number; bytes: Uint8Array; start: number } | { index: number; error: ImportReason }
 
-/** Where the walk stands. */
+/** Parser states. */
 const state = { start: 0, key: 1, colon: 2, value: 3, next: 4, item: 5, end: 6 } as const
 type State = (typeof state)[keyof typeof state]
 
@@ -40,7 +40,7 @@ const isBracket = (byte: number): boolean =>
   byte === openBracket || byte === openBrace || byte === closeBracket || byte === closeBrace
 const isSpace = (byte: number): boolean => byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09
 
-/** What is said of damage with nothing but its byte. */
+/** Error reasons whose only parameter is a byte offset. */
 type Damage = 'brackets' | 'breaks-off' | 'breaks-off-in-text' | 'after-end' | 'name-missing' | 'value-missing' | 'no-list'
 
 export class JsonScanner {
@@ -52,10 +52,10 @@ export class JsonScanner {
   #state: State = state.start
   /** Bytes before the current chunk. */
   #base = 0
-  /** Objects on the way to the list that are open. */
+  /** Number of open objects on the path to the array. */
   #open = 0
   #index = 0
-  /** Whether the value that follows the last key is on the way to the list. */
+  /** Whether the last key is on the path to the array. */
   #onPath = false
   /** Whether a list was found, so that the outermost object is not an element itself. */
   #listed = false
@@ -69,7 +69,7 @@ export class JsonScanner {
     this.#element = new Gathering(options.limit)
   }
 
-  /** Takes the next bytes and yields the elements that end in them. Fails with `import-damaged` where brackets do not match. */
+  /** Yields the elements that end in this chunk. Throws `import-damaged` on mismatched brackets. */
   *push(chunk: Buffer): Generator<Scanned, void, undefined> {
     this.#element.enter(chunk)
     this.#key.enter(chunk)
@@ -94,7 +94,7 @@ export class JsonScanner {
     this.#base += chunk.length
   }
 
-  /** Says that the bytes are at their end. Fails with `import-damaged` where the document is not. */
+  /** Ends the input. Throws `import-damaged` if the document is incomplete. */
   finish(): void {
     if (this.#base === 0) throw refuse('import-empty', this.#path, importReason('empty'))
     if (this.#state === state.end) return
@@ -104,7 +104,7 @@ export class JsonScanner {
     throw refuse('import-damaged', this.#path, importReason('blank'))
   }
 
-  /** One byte on the outer levels; begins a skim where a key or a bracketed value starts. */
+  /** Handles one byte at the outer levels, delegating keys and nested values to the skimmer. */
   #step(byte: number, index: number): Scanned | undefined {
     switch (this.#state) {
       case state.end:
@@ -140,7 +140,7 @@ export class JsonScanner {
     if (offset < 3 && byte === byteOrderMark[offset]) return
     const { at } = this.#options
     if (byte === openBracket) {
-      // A document that is a list has nothing under a key; it is only run over.
+      // A top-level array cannot match a key path, so skip it.
       if (at?.length) this.#skim.begin()
       else this.#enterList()
     } else if (byte === openBrace) {
@@ -153,7 +153,7 @@ export class JsonScanner {
     }
   }
 
-  /** The first byte of what stands after a key of an open object. */
+  /** Handles the first byte of a property value. */
   #value(byte: number, index: number): undefined {
     const { at } = this.#options
     const reached = !at?.length || this.#open === at.length
@@ -171,7 +171,7 @@ export class JsonScanner {
     }
   }
 
-  /** One byte between the elements of the list, or of one that is neither text, object nor list. */
+  /** Handles a byte between array elements or inside a number or literal. */
   #item(byte: number, index: number): Scanned | undefined {
     if (byte === closeBrace) throw this.#damaged(index, 'brackets')
     if (byte === closeBracket) {
@@ -187,7 +187,7 @@ export class JsonScanner {
     return undefined
   }
 
-  /** What a skim has ended: a key, a value under a key, or a piece of an element, which lasts until the next comma or bracket. */
+  /** Handles the end of a skimmed key or value. An array element continues until the next comma or closing bracket. */
   #skimmed(index: number): Scanned | undefined {
     this.#deepest = Math.max(this.#deepest, this.#skim.deepest)
     if (this.#state === state.key) {
@@ -201,7 +201,7 @@ export class JsonScanner {
     return undefined
   }
 
-  /** The end of an open object; the outermost is itself the one element where it held no list. */
+  /** Closes an object. A root object without a matching array is emitted as the only element. */
   #close(index: number): Scanned | undefined {
     this.#open--
     this.#state = this.#open > 0 ? state.next : state.end
@@ -219,7 +219,7 @@ export class JsonScanner {
     this.#state = state.item
   }
 
-  /** Hands out the element that ends before `index`, where one is open. */
+  /** Returns the open element, if any, ending before `index`. */
   #emit(index: number): Scanned | undefined {
     if (!this.#element.open) return undefined
     const { limit, levels } = this.#options

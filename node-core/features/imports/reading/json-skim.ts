@@ -1,7 +1,6 @@
 /**
- * Runs over one JSON value without understanding it: finds where it ends by strings, escapes and brackets alone.
- * What stands between is not judged here, the native parser does that; but brackets must match, for where they do
- * not, no later byte can be told to belong to one value rather than another.
+ * Finds the end of a JSON value by tracking only strings, escapes and brackets. `JSON.parse` validates the rest. Brackets
+ * must match, or later value boundaries would be ambiguous.
  */
 const quote = 0x22
 const backslash = 0x5c
@@ -10,7 +9,7 @@ const closeBracket = 0x5d
 const openBrace = 0x7b
 const closeBrace = 0x7d
 
-/** Bytes that mean something outside a string. */
+/** Lookup table of quotes and brackets. */
 const marks = new Uint8Array(256)
 for (const byte of [quote, openBracket, closeBracket, openBrace, closeBrace]) marks[byte] = 1
 
@@ -37,8 +36,8 @@ export class JsonSkim {
   }
 
   /**
-   * Goes on from `start`; answers the index after the value's last byte, the chunk's length where the value goes on in
-   * the next chunk (then `busy` stays true), or `-1 - index` of a bracket that closes another kind than was opened.
+   * Scans from `start`. Returns the index after the value, the chunk length if the value continues (`busy` stays true), or
+   * `-1 - index` for a mismatched bracket.
    */
   run(chunk: Uint8Array, start: number): number {
     const end = chunk.length
@@ -76,7 +75,7 @@ export class JsonSkim {
         if (depth < stack.length) stack[depth] = byte
         if (depth > this.deepest) this.deepest = depth
       } else {
-        // `[` and `]`, `{` and `}` are two apart.
+        // A closing bracket's ASCII code is the opening bracket's plus 2.
         if (depth < stack.length && stack[depth] !== byte - 2) return -1 - index
         depth--
         if (depth === 0) return this.#leave(index + 1)

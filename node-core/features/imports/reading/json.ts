@@ -14,21 +14,19 @@ export type JsonElement = { index: number; value: Json } | { index: number; erro
 
 export interface JsonOptions {
   /**
-   * Keys from the outermost object to the list, e.g. `['data', 'chats']`; an object found there is one element, and a
-   * file without it has none. Absent: the outermost list; or the list under `conversations` or `chats` of the
-   * outermost object; or that object as the one element.
+   * Key path to the array, such as `['data', 'chats']`. An object there is one element; a missing path yields nothing.
+   * Defaults to the root array, the root's `conversations` or `chats` array, or the root object itself.
    */
   at?: readonly string[]
-  /** Bytes of one element; {@link elementLimit}. */
+  /** Maximum element size in bytes. Defaults to {@link elementLimit}. */
   limit?: number
   signal?: AbortSignal
 }
 
 /**
- * Yields what the list holds, in its order. An element that is too large, too deep, not valid or not UTF-8 inside is one with
- * `error`, what is wrong with it; the others go on.
- * Fails with `import-damaged` (file and byte named) where the document breaks off, its brackets do not match or it is
- * no JSON at all, `import-empty` for no bytes, `cancelled`.
+ * Yields array elements in order. An element that is too large, too deep, or invalid JSON or UTF-8 yields `error`, and
+ * reading continues.
+ * Errors: `import-damaged` with file and offset (truncated, mismatched brackets, not JSON), `import-empty`, `cancelled`.
  */
 export async function* jsonElements(file: ExportFile, options: JsonOptions = {}): AsyncGenerator<JsonElement, void, undefined> {
   const { at, limit = elementLimit, signal } = options
@@ -40,7 +38,7 @@ export async function* jsonElements(file: ExportFile, options: JsonOptions = {})
   scanner.finish()
 }
 
-/** One document from memory, for small side files: undefined where it is not valid JSON in UTF-8. */
+/** Parses a small in-memory document. Returns undefined for invalid JSON or UTF-8. */
 export function jsonOf(bytes: Uint8Array): Json | undefined {
   if (firstNotUtf8(bytes) !== undefined) return undefined
   try {
@@ -64,7 +62,7 @@ function parse(found: Scanned): JsonElement {
   }
 }
 
-/** Says where the parser stopped; its own words quote the content, which has no place in a report. */
+/** Reports only the error position, because the parser's message quotes private content. */
 export function notJson(error: unknown): ImportReason {
   const position = error instanceof Error ? /position (\d+)/.exec(error.message)?.[1] : undefined
   return position ? importReason('not-json-at', { character: Number(position) }) : importReason('not-json')

@@ -1,22 +1,22 @@
-/** What reading an export may take. */
+/** Resource limits for reading exports. */
 import { importReason } from '../../../contract/import-reasons.ts'
 import { refuse } from './refuse.ts'
 
-/** Bytes of the largest element or line that is read, unless the caller says otherwise. */
+/** Default maximum size of an element or line, in bytes. */
 export const elementLimit = 64 * 1024 * 1024
-/** Levels of nesting that are read: more than the longest tree of replies, less than exhausts the stack of one who walks it. */
+/** Maximum nesting depth: enough for the longest reply tree, but low enough to avoid a stack overflow. */
 export const levelLimit = 10_000
 
-/** What the archives and folders of one source may hold together. */
+/** Combined limits for all archives and folders of a source. */
 export interface SourceLimits {
-  /** Files and folders. */
+  /** Maximum number of files and folders. */
   entries: number
-  /** Bytes when unpacked. */
+  /** Maximum uncompressed bytes. */
   unpacked: number
-  /** How many times larger than packed one entry may be, once it is above `ratioFloor` bytes. */
+  /** Maximum compression ratio for entries larger than `ratioFloor` bytes. */
   ratio: number
   ratioFloor: number
-  /** Archives inside archives, below the outermost; folders inside folders are bounded at 64. */
+  /** Maximum nested archive levels below the outermost. Folder depth is limited to 64. */
   depth: number
 }
 
@@ -38,7 +38,7 @@ export class Budget {
     this.limits = limits
   }
 
-  /** Takes one entry of `bytes` unpacked in the archive or folder `name`; fails with `import-bomb`. */
+  /** Counts an entry of `bytes` uncompressed bytes in container `name`. Throws `import-bomb` over a limit. */
   take(name: string, bytes: number): void {
     this.#entries++
     this.#unpacked += bytes

@@ -15,10 +15,9 @@ const newline = 0x0a
 const carriageReturn = 0x0d
 
 /**
- * Yields every line that is not blank, without its end (LF or CRLF; the last may have none). A line of more than
- * `limit` bytes ({@link elementLimit}), or one that is not UTF-8, is one with `error`; the others go on. Where the file
- * breaks off inside a character, the last line ends in U+FFFD.
- * Fails with `import-empty` for no bytes, `import-damaged` for a file that is not text, `cancelled`.
+ * Yields non-blank lines without LF or CRLF. A line over `limit` bytes (default {@link elementLimit}) or with invalid UTF-8
+ * yields `error`, and reading continues. A truncated final character becomes U+FFFD.
+ * Errors: `import-empty`, `import-damaged` (not text), `cancelled`.
  */
 export async function* lines(
   file: ExportFile,
@@ -53,7 +52,7 @@ export async function* lines(
   if (last) yield last
 }
 
-/** `base`: the place in the file of the chunk that the line ends in, before `end`. */
+/** `base` is the current chunk's file offset, and `end` is the line's exclusive end within that chunk. */
 function lineOf(line: Gathering, base: number, end: number, number: number, limit: number, last = false): Line | undefined {
   const size = line.sizeAt(end)
   const bytes = line.end(end)
@@ -64,7 +63,7 @@ function lineOf(line: Gathering, base: number, end: number, number: number, limi
   return text.trim() === '' ? undefined : { number, text }
 }
 
-/** Fails with `import-damaged` where the first bytes cannot begin a text in UTF-8. */
+/** Throws `import-damaged` if the file starts like UTF-16 or binary data. */
 export function refuseBinary(path: string, first: Uint8Array): void {
   const utf16 = (first[0] === 0xff && first[1] === 0xfe) || (first[0] === 0xfe && first[1] === 0xff)
   if (utf16) throw refuse('import-damaged', path, importReason('utf16'))

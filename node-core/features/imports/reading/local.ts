@@ -1,4 +1,4 @@
-/** Files and folders of the machine's own disk. */
+/** Reads local files and folders. */
 
 import { constants } from 'node:fs'
 import { lstat, open, readdir, realpath, stat } from 'node:fs/promises'
@@ -13,15 +13,15 @@ import type { Budget } from './limits.ts'
 import { isDotted, isLitter, safeName } from './names.ts'
 import { refuse, shown } from './refuse.ts'
 
-/** Folders inside folders. */
+/** Maximum folder depth. */
 const folderDepth = 64
 /**
- * Opens a regular file. A link that the person names is followed; `follow: false` refuses one.
- * Fails with `not-found`, `bad-request` (no regular file, may not be read).
+ * Opens a regular file, following symlinks unless `follow` is false.
+ * Errors: `not-found`, `bad-request` (unreadable or not a regular file).
  */
 export async function fileAccess(path: string, options: { follow?: boolean } = {}): Promise<RandomAccess> {
   const name = shown(basename(path))
-  // A pipe must not hold the opening up; neither flag exists on Windows.
+  // O_NONBLOCK stops a FIFO from blocking `open`. Windows has neither optional flag.
   const flags = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0) | (options.follow === false ? (constants.O_NOFOLLOW ?? 0) : 0)
   const handle = await open(path, flags).catch((cause: unknown) => {
     throw refused(name, cause)
@@ -36,7 +36,7 @@ export async function fileAccess(path: string, options: { follow?: boolean } = {
     size: facts.size,
     read: async (position, length) => {
       const wanted = Math.max(0, Math.min(length, facts.size - position))
-      // Large pieces get memory of their own, which is freed as soon as they are.
+      // Large reads bypass the buffer pool so that they can be freed independently.
       const bytes = wanted < 4096 ? Buffer.allocUnsafe(wanted) : Buffer.allocUnsafeSlow(wanted)
       let done = 0
       while (done < wanted) {
@@ -54,7 +54,7 @@ export async function fileAccess(path: string, options: { follow?: boolean } = {
   }
 }
 
-/** A file of a folder: its path from the folder, with slashes, and on the disk. */
+/** A local file whose slash-separated path is relative to its folder. */
 export interface FolderFile {
   readonly file: ExportFile
   /** Opens it for reading at any position. */
@@ -62,10 +62,9 @@ export interface FolderFile {
 }
 
 /**
- * The regular files under a folder, in the order of their names. Links are not followed; names that begin with a dot
- * are left out, except `.claude` and `.codex` and what is in them. Each file is opened only while it is read, and
- * refused with `import-unsafe-name` if by then its path leads outside the folder.
- * Fails with `not-found`, `bad-request`, `import-bomb` (too many, too large, too deep).
+ * Lists regular files recursively, sorted by name. Skips symlinks and dotfiles, except `.claude`, `.codex` and their
+ * contents. Files are opened on read, which throws `import-unsafe-name` if the path now escapes the folder.
+ * Errors: `not-found`, `bad-request`, `import-bomb` (count, size or depth).
  */
 export async function folderFiles(path: string, budget: Budget): Promise<FolderFile[]> {
   const name = basename(path)
@@ -98,9 +97,9 @@ export async function folderFiles(path: string, budget: Budget): Promise<FolderF
 }
 
 /**
- * The named files of a folder, in the order of their names; those that are gone are left out. Paths go from the folder on,
- * with slashes. No link is followed, not even in between. Fails with `not-found`, `bad-request`, `import-unsafe-name`,
- * `import-bomb`.
+ * Resolves slash-separated relative paths, sorted by name, skipping missing files. Rejects symlinked files and paths that
+ * escape the folder.
+ * Errors: `not-found`, `bad-request`, `import-unsafe-name`, `import-bomb`.
  */
 export async function filesWithin(path: string, names: readonly string[], budget: Budget): Promise<FolderFile[]> {
   const name = basename(path)
@@ -121,8 +120,8 @@ export async function filesWithin(path: string, names: readonly string[], budget
 }
 
 /**
- * Where a folder of a folder is, by its path from there, which ends with a slash; no link is followed. Fails with `not-found`,
- * `bad-request`, `import-unsafe-name`.
+ * Resolves the relative subfolder path `own`, which ends with a slash. Rejects symlinks.
+ * Errors: `not-found`, `bad-request`, `import-unsafe-name`.
  */
 export async function folderWithin(path: string, own: string): Promise<string> {
   const root = await realpath(path).catch((cause: unknown) => {
@@ -147,7 +146,7 @@ function folderFile(root: string, full: string, path: string, size: number): Fol
     }
     return await fileAccess(real, { follow: false })
   }
-  // A file that grows meanwhile is read as long as it was when it was listed.
+  // Read only the listed size, even if the file has grown since.
   const stream = async function* (signal?: AbortSignal, first = size): AsyncGenerator<Uint8Array, void, undefined> {
     const opened = await access()
     try {
@@ -159,7 +158,7 @@ function folderFile(root: string, full: string, path: string, size: number): Fol
   return { file: exportFile(path, size, stream), access }
 }
 
-/** What the operating system's refusal means for the person. */
+/** Converts a file system error to a user-facing error. */
 function refused(name: string, cause: unknown): VivimError {
   const code = cause instanceof Error && 'code' in cause ? cause.code : undefined
   if (code === 'ENOENT' || code === 'ENOTDIR') return new VivimError('not-found', `“${shown(name)}”.`, { cause })

@@ -1,24 +1,24 @@
-/** Blocks of Markdown, one below the other, inside lists and quotes. */
+/** Joins Markdown blocks, with nested lists and quotes. */
 
 interface Container {
   readonly tag: 'ul' | 'ol' | 'blockquote'
   /** Number of the next item. */
   next: number
-  /** The marker of the item that begins, until its first block has taken it. */
+  /** The pending list marker, consumed by the item's first block. */
   marker: string
-  /** Width of the current item's marker: what its further lines are indented by. */
+  /** Marker width, used to indent continuation lines. */
   width: number
   /** Whether it has an item already. */
   began: boolean
 }
 
-/** Containers that can be open at once; deeper ones are ignored, for every line carries a prefix of all. */
+/** Maximum nesting. Deeper containers are ignored, because each adds a prefix to every line. */
 const deepest = 12
 
 export class MarkdownBlocks {
   #blocks: string[] = []
   #containers: Container[] = []
-  /** The outermost list that the last block stood in. */
+  /** The outermost list containing the previous block. */
   #lastList: Container | undefined
 
   open(tag: Container['tag'], start: number): void {
@@ -53,7 +53,7 @@ export class MarkdownBlocks {
         rest += '> '
         continue
       }
-      // Right below another item no blank line is needed, unless a number that is not 1 would read as that item's text.
+      // Items need no blank line between them, except that Markdown reads a new list not starting at 1 as continuation text.
       begins ||= container.marker !== '' && (container.tag === 'ul' || container.began || container.marker === '1. ')
       container.began ||= container.marker !== ''
       first += container.marker || ' '.repeat(container.width)

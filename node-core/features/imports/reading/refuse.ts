@@ -1,14 +1,14 @@
-/** Errors about a file of an export: in words, and by code with its place for whoever says it in another language. */
+/** Builds import errors with an English message, plus a reason code and location for translation. */
 import { type ErrorCode, VivimError } from '../../../contract/errors.ts'
 import { type ImportReason, wordsOf } from '../../../contract/import-reasons.ts'
 
-/** A name as it can be shown: on one line, and not longer than a person reads. */
+/** Prepares a name for display by replacing control characters and truncating it. */
 export const shown = (name: string): string => {
   const plain = name.replace(/\p{Cc}/gu, '\ufffd')
   return plain.length > 200 ? `${plain.slice(0, 200)}…` : plain
 }
 
-/** A file, one in an archive or folder, or an entry of a file, counted from 1. */
+/** An error location: a file, a file in a container, or a one-based entry in a file. */
 export type Place = string | { archive: string; name: string } | { path: string; entry: number }
 
 export function refuse(code: ErrorCode, place: Place, reason: ImportReason, cause?: unknown): VivimError {

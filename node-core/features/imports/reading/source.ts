@@ -1,4 +1,4 @@
-/** What a person gives to import, opened as the files of one export. */
+/** Opens the selected files and folders as one export. */
 
 import { basename } from 'node:path'
 import { importReason } from '../../../contract/import-reasons.ts'
@@ -16,19 +16,18 @@ import { refuse } from './refuse.ts'
 import type { Spool } from './spool.ts'
 import { looksZipped } from './zip.ts'
 
-/** `name` is what the person calls the file. */
+/** `name` is the file's display name. */
 export type Input =
   | { kind: 'file'; name: string; access: RandomAccess }
   | { kind: 'folder'; path: string }
-  /** Some files of a folder, by their paths in it; a single one may be an archive, or a folder if it ends with a slash. */
+  /** Paths relative to `folder`. A single path may be an archive or, with a trailing slash, a subfolder. */
   | { kind: 'files'; folder: string; paths: readonly string[] }
 
 /**
- * Opens everything and lists it; nothing of the content is read but heads. A ZIP is known by its first bytes, whatever
- * its name. One archive's files stand at the root; several inputs, and archives in a folder, give their own name as
- * the first part of the path (`export.zip!/conversations.json`).
- * Takes over every `access` among the inputs, and closes them with the source or when it fails: `import-empty`, and
- * what {@link openArchive} and {@link folderFiles} fail with, `cancelled`.
+ * Opens and lists the inputs, reading only headers. ZIPs are detected by magic bytes. A single archive's files are at the
+ * root; otherwise paths start with the container name (`export.zip!/conversations.json`).
+ * Takes ownership of each `access` and closes it on disposal or failure.
+ * Errors: `import-empty`, `cancelled`, and those of {@link openArchive} and {@link folderFiles}.
  */
 export async function openSource(
   inputs: readonly Input[],
@@ -107,7 +106,7 @@ async function openFolder(path: string, opening: Opening): Promise<ExportFile[]>
   const parts = partNames(listed.map(({ file }) => file.path))
   const files: ExportFile[] = []
   for (const { file, access } of listed) {
-    // At the folder's root stand archives as they were downloaded, but also what ChatGPT calls `file-…`: attachments.
+    // Top-level ZIPs are downloaded export parts, except ChatGPT's `file-…` attachments.
     const part = parts.has(file.path) || /^(?!file[-_])[^/]*\.zip$/i.test(file.path)
     if (part && looksZipped(await file.head(4))) {
       const archive = await access()
@@ -127,7 +126,7 @@ const nameOf = (inputs: readonly Input[]): string => {
 const nameOfOne = (input: Input): string =>
   input.kind === 'file' ? input.name : basename(input.kind === 'folder' ? input.path : input.folder)
 
-/** `name`, or `name (2)` and so on where an earlier input has it. */
+/** Makes `name` unique by appending ` (2)`, ` (3)` and so on. */
 function unused(names: Set<string>, name: string): string {
   let free = name
   for (let count = 2; names.has(free); count++) free = `${name} (${count})`
@@ -135,7 +134,7 @@ function unused(names: Set<string>, name: string): string {
   return free
 }
 
-/** A file inside an archive could carry a name that another gets by the joining with `!/`. */
+/** Rejects duplicate paths. An entry name containing `!/` could collide with a nested archive's file. */
 function refuseTwins(files: readonly ExportFile[]): void {
   const seen = new Set<string>()
   for (const { path } of files) {
@@ -144,7 +143,7 @@ function refuseTwins(files: readonly ExportFile[]): void {
   }
 }
 
-/** Archives that people have and that are not read. */
+/** Identifies common unsupported archive formats. */
 function otherArchive(head: Uint8Array): string | undefined {
   const starts = (...bytes: number[]): boolean => bytes.every((byte, index) => head[index] === byte)
   if (starts(0x1f, 0x8b)) return 'gzip'

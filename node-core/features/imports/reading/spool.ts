@@ -1,7 +1,4 @@
-/**
- * Where an archive that stands compressed inside another is unpacked to, so that it can be read at any position.
- * The caller supplies it: what it writes to a disk is sealed.
- */
+/** Temporary storage that gives random access to a compressed nested archive. Implementations must encrypt data on disk. */
 import { importReason } from '../../../contract/import-reasons.ts'
 import type { RandomAccess } from './access.ts'
 import { memoryAccess } from './access.ts'
@@ -13,13 +10,13 @@ export interface Spool {
 
 export interface SpoolFile {
   write(bytes: Uint8Array): Promise<void>
-  /** Ends writing; closing the answer removes what was written. */
+  /** Finishes writing. Closing the returned handle deletes the data. */
   finish(): Promise<RandomAccess>
-  /** Removes what was written, instead of `finish`. */
+  /** Deletes the data. Call instead of `finish`. */
   discard(): Promise<void>
 }
 
-/** Keeps what it is given in memory, `limit` bytes in one file; above that it fails with `import-too-large`. */
+/** An in-memory spool. Throws `import-too-large` if a file exceeds `limit` bytes. */
 export const memorySpool = (limit: number): Spool => ({
   create: async () => {
     let parts: Uint8Array[] = []

@@ -1,4 +1,4 @@
-/** Where bytes stop being UTF-8. */
+/** UTF-8 validation that reports the offset of the first invalid byte. */
 
 import { isUtf8 } from 'node:buffer'
 import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
@@ -6,9 +6,9 @@ import { refuse } from './refuse.ts'
 
 export interface Utf8Check {
   push(piece: Uint8Array): void
-  /** So far: the place of the first byte that is wrong, whatever follows. */
+  /** Offset of the first invalid byte so far, ignoring an incomplete trailing character. */
   found(): number | undefined
-  /** After the last piece: the place of the first byte that is wrong, counted from 0; undefined where none is. */
+  /** Offset of the first invalid byte, if any. Call after the last chunk. */
   wrong(): number | undefined
 }
 
@@ -30,23 +30,23 @@ export function utf8Check(): Utf8Check {
   }
 }
 
-/** The place of the first byte that is wrong; undefined where all is UTF-8. */
+/** Returns the offset of the first invalid byte, if any. */
 export function firstNotUtf8(bytes: Uint8Array): number | undefined {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   return isUtf8(buffer) ? undefined : firstWrong(buffer)
 }
 
-/** True where bytes are UTF-8 but for a last character that is cut off. */
+/** True if the only error is a truncated final character. */
 export function breaksOffInside(bytes: Uint8Array): boolean {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   const whole = wholeUntil(buffer, buffer.length)
   return whole < buffer.length && isUtf8(buffer.subarray(0, whole))
 }
 
-/** What a report says of a piece of a file that begins at `start`, counted in bytes from 0. */
+/** Builds the reason for an invalid byte at offset `wrong` in a span that begins at file offset `start`. */
 export const notUtf8 = (start: number, wrong: number): ImportReason => importReason('not-utf8', { byte: start + wrong })
 
-/** The bytes of a stream as they come; fails with `import-damaged`, naming file and byte, where they are not UTF-8. */
+/** Passes a stream through. Throws `import-damaged`, with file and offset, on invalid UTF-8. */
 export async function* onlyUtf8(path: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
   const check = utf8Check()
   const refuseAt = (wrong: number | undefined): void => {
@@ -60,7 +60,7 @@ export async function* onlyUtf8(path: string, bytes: AsyncIterable<Uint8Array>):
   refuseAt(check.wrong())
 }
 
-/** The length without a character that `length` cuts off. */
+/** Rounds `length` down to a character boundary. */
 function wholeUntil(bytes: Buffer, length: number): number {
   for (let back = 1; back <= Math.min(3, length); back++) {
     const byte = bytes[length - back] ?? 0
@@ -71,7 +71,7 @@ function wholeUntil(bytes: Buffer, length: number): number {
   return length
 }
 
-/** The place of the first wrong byte in bytes that are wrong somewhere. */
+/** Finds the first invalid byte by binary search. The input must be invalid. */
 function firstWrong(bytes: Buffer): number {
   let right = 0
   let wrong = bytes.length

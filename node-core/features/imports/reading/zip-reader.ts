@@ -1,4 +1,4 @@
-/** Lets the ZIP library read from a {@link RandomAccess}, a window at a time: it asks for a few dozen bytes per entry. */
+/** Adapts {@link RandomAccess} for yauzl. Buffered, because yauzl reads only a few dozen bytes per entry. */
 import yauzl from 'yauzl'
 import type { RandomAccess } from './access.ts'
 
@@ -15,7 +15,7 @@ export class ArchiveReader extends yauzl.RandomAccessReader {
     this.#access = access
   }
 
-  /** The library takes the count of bytes as the callback's second argument, which its published types leave out. */
+  /** yauzl expects the byte count as the second callback argument, although its types omit it. */
   override read(
     buffer: Buffer,
     offset: number,
@@ -34,7 +34,7 @@ export class ArchiveReader extends yauzl.RandomAccessReader {
     callback(null)
   }
 
-  /** Whether another entry of the directory stands at `position`. */
+  /** Whether a central directory entry starts at `position`. */
   async continues(position: number): Promise<boolean> {
     const bytes = await this.#fill(position, 4)
     return bytes.length === 4 && bytes.readUInt32LE() === entrySignature

@@ -1,4 +1,4 @@
-/** The bytes of one entry of an archive, unpacked as they are read and checked against what its directory says. */
+/** Streams a ZIP entry and verifies its size and checksum against the central directory. */
 
 import { Readable } from 'node:stream'
 import { constants, crc32, createInflateRaw, inflateRawSync } from 'node:zlib'
@@ -8,15 +8,15 @@ import type { RandomAccess } from './access.ts'
 import { pieces, throwIfCancelled } from './access.ts'
 import { refuse } from './refuse.ts'
 
-/** An entry's place in its archive. */
+/** An entry's location and sizes. */
 export interface Packed {
   /** The archive's and the entry's name, for errors. */
   readonly archive: string
   readonly name: string
-  /** Bytes from the archive's start to the entry's own header. */
+  /** Offset of the local header. */
   readonly header: number
   readonly nameLength: number
-  /** Where the next entry's header or the directory begins: the data must end before. */
+  /** Offset of the next header or the central directory. The data must not cross it. */
   bound: number
   readonly packed: number
   readonly unpacked: number
@@ -26,12 +26,12 @@ export interface Packed {
 
 const localSignature = 0x04034b50
 const outputBytes = 256 * 1024
-/** Entries up to this many bytes are unpacked at once: a stream costs more than they do. */
+/** Entries up to this size are inflated synchronously to avoid stream overhead. */
 const smallBytes = 64 * 1024
 
 /**
- * Streams the entry; `first` says that no more than so many bytes are wanted. Memory is bounded whatever the bytes
- * hold: what unpacks to more than the entry declares stops there with `import-bomb`.
+ * Streams an entry in bounded memory. `first` is the number of bytes needed. Throws `import-bomb` if the output exceeds the
+ * declared size.
  */
 export async function* unpack(
   access: RandomAccess,
@@ -41,13 +41,13 @@ export async function* unpack(
 ): AsyncGenerator<Uint8Array, void, undefined> {
   throwIfCancelled(signal)
   const partial = first < entry.unpacked
-  // What is small is read together with its header; the slack is for what only that header says.
+  // Read a small entry together with its header, allowing 64 bytes for the local extra field.
   const small = !partial && Math.max(entry.unpacked, entry.packed) <= smallBytes
   const ahead = small
     ? await access.read(entry.header, Math.min(30 + entry.nameLength + 64 + entry.packed, entry.bound - entry.header))
     : undefined
   const start = await dataStart(access, entry, ahead)
-  // A deflated byte stands for at most a thousand or so, and seldom for less than one.
+  // Deflate rarely enlarges data, so `first` compressed bytes plus a margin are enough.
   const end = start + (partial ? Math.min(entry.packed, first + 64 * 1024) : entry.packed)
   const near = ahead?.subarray(start - entry.header, end - entry.header)
   const packed = near && near.length === entry.packed ? one(near) : pieces(access, entry.name, start, end, signal)
@@ -71,7 +71,7 @@ export async function* unpack(
   if (crc !== entry.crc) throw refuse('import-damaged', entry, importReason('checksum'))
 }
 
-/** Where the entry's data begins; fails with `import-damaged` where that is no entry, or one that runs into the next. */
+/** Returns the data offset. Throws `import-damaged` if the header is missing or the data overlaps the next entry. */
 export async function dataStart(access: RandomAccess, entry: Packed, ahead?: Uint8Array): Promise<number> {
   const header = ahead ?? (await access.read(entry.header, 30))
   const bytes = Buffer.from(header.buffer, header.byteOffset, header.byteLength)
@@ -96,7 +96,7 @@ async function* inflate(
     for await (const piece of packed) yield inflateSmall(piece, entry)
     return
   }
-  // Of a part the end is missing, which is no error then.
+  // A partial read is expected to end mid-stream.
   const finishFlush = partial ? constants.Z_SYNC_FLUSH : constants.Z_FINISH
   const inflater = createInflateRaw({ chunkSize: Math.min(outputBytes, Math.max(1024, first)), finishFlush })
   const source = Readable.from(packed, { objectMode: false, highWaterMark: outputBytes })

@@ -1,4 +1,4 @@
-/** The files of a ZIP archive, with everything refused that an honest exporter does not write. */
+/** Lists ZIP archives, rejecting unsafe or malformed entries. */
 
 import type { Entry, ZipFile } from 'yauzl'
 import yauzl from 'yauzl'
@@ -17,24 +17,23 @@ import { dataStart, unpack } from './zip-unpack.ts'
 
 /** A file of an archive, which may also be readable at any position. */
 export interface ArchiveFile extends ExportFile {
-  /** The bytes where they stand in the archive, when they are not compressed. */
+  /** Random access to an uncompressed entry. Undefined for a compressed one. */
   inPlace(): Promise<RandomAccess | undefined>
 }
 
 const stored = 0
 const deflate = 8
 
-/** Whether bytes begin like a ZIP archive, be it an empty one. */
+/** Whether the bytes start with a ZIP signature, including that of an empty archive. */
 export const looksZipped = (head: Uint8Array): boolean =>
   head[0] === 0x50 && head[1] === 0x4b && ((head[2] === 3 && head[3] === 4) || (head[2] === 5 && head[3] === 6))
 
 /**
- * Lists the archive `name`; the files stay readable as long as `access` is open. Nothing is unpacked yet, and nothing
- * is returned unless every entry is acceptable:
- * `import-unsafe-name` (upwards, absolute, drive letter, backslash, NUL, links and devices, two of one name),
- * `import-encrypted`, `import-bomb` (count, size, ratio), `import-damaged` (cut off, overlapping, inconsistent),
- * `import-unknown-format` (a compression that is not read). Streams fail with `import-bomb` above the size that the
- * entry declares, `import-damaged` below it or where the checksum differs.
+ * Lists an archive without extracting it. Files are readable while `access` is open. Any bad entry rejects the archive:
+ * `import-unsafe-name` (traversal, absolute path, drive letter, backslash, NUL, symlink, device, duplicate),
+ * `import-encrypted`, `import-bomb` (count, size, ratio), `import-damaged` (truncated, overlapping, inconsistent),
+ * `import-unknown-format` (unsupported compression).
+ * Streams throw `import-bomb` above the declared size, and `import-damaged` below it or on a checksum mismatch.
  */
 export async function openZip(access: RandomAccess, name: string, budget = new Budget(defaultLimits)): Promise<ArchiveFile[]> {
   const entries = await list(access, name, budget)
@@ -79,7 +78,7 @@ async function list(access: RandomAccess, name: string, budget: Budget): Promise
   }
 }
 
-/** Where the reader stands in the archive; the published types know this field by another type. */
+/** The reader's current offset. yauzl's types declare this field incorrectly. */
 const position = (zip: ZipFile): number => Number(zip.readEntryCursor)
 
 /** Checks one entry of the directory; undefined for the root itself. */
@@ -105,7 +104,7 @@ function accept(archive: string, entry: Entry, budget: Budget): Packed | undefin
   return name === '' ? undefined : { ...place, packed, unpacked, deflated: method === deflate, crc: entry.crc32 }
 }
 
-/** The name by the archive's own word; where it gives none for the encoding, as UTF-8 if it is that. */
+/** Decodes the name as UTF-8 if valid, and otherwise with the declared encoding. */
 function nameOf(entry: Entry): string {
   const raw = entry.fileNameRaw
   const utf8 = entry.generalPurposeBitFlag | 0x800
@@ -115,7 +114,7 @@ function nameOf(entry: Entry): string {
     : decoded
 }
 
-/** Entries that share bytes multiply what an archive unpacks to. */
+/** Rejects overlapping entries, a ZIP bomb technique. */
 function refuseOverlap(archive: string, entries: readonly Packed[], directory: number): void {
   const sorted = entries.toSorted((a, b) => a.header - b.header)
   for (const [index, entry] of sorted.entries()) {

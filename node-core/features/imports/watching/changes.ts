@@ -1,16 +1,16 @@
-/** The operating system's word that something in a folder has changed. A hint: what it misses, the next look finds. */
+/** File system change notifications. These are only hints: the next scan finds anything they miss. */
 import { type FSWatcher, watch } from 'node:fs'
 import { basename } from 'node:path'
 
 export interface Changes {
-  /** Which folders to listen at, the most important first. Answers whether all of them are covered. */
+  /** Sets the folders to watch, in priority order. Returns whether all are watched. */
   cover(folders: readonly string[]): boolean
   close(): void
 }
-/** Calls `onChange` when something happened in the folders that are covered; `whole`: the system listens to folders in folders. */
+/** Creates a watcher that calls `onChange` when a covered folder changes. */
 export type ListenTo = (onChange: () => void) => Changes
 
-/** Folders that are listened at one by one, where the system does not do it for a whole tree. */
+/** Maximum individual watchers on platforms without recursive watching (`whole` is false). */
 const MOST = 200
 
 export const listenTo =
@@ -29,7 +29,7 @@ export const listenTo =
           if (watchers.has(folder)) continue
           try {
             const watcher = watch(folder, { persistent: false, recursive: whole }, (event, name) => {
-              // the folder itself may be gone, and its watcher hears nothing of one that is made in its place
+              // The folder may have been deleted, and this watcher would miss changes in a recreated one.
               if (event === 'rename' && name === basename(folder)) drop(folder)
               onChange()
             })
@@ -39,7 +39,7 @@ export const listenTo =
             })
             watchers.set(folder, watcher)
           } catch {
-            // none left, or the folder is gone: it is looked at from time to time instead
+            // Out of watchers, or the folder is missing. Fall back to polling.
           }
         }
         return watchers.size === (whole ? Math.min(1, folders.length) : folders.length)

@@ -1,4 +1,4 @@
-/** One function per method of `contract/api/watching.ts`. */
+/** Handlers for `contract/api/watching.ts`. */
 import { realpath } from 'node:fs/promises'
 import { dirname, isAbsolute, resolve, sep } from 'node:path'
 import type { watching as methods } from '../../../contract/api/watching.ts'
@@ -20,11 +20,11 @@ export interface WatchingHandlerDeps {
 
 export function watchingHandlers(parts: WatchingHandlerDeps): Handlers<typeof methods> {
   const { watching, reader, accountOf, dataDirectory, places } = parts
-  /** Whoever is signed in to one account does not read the machine of a node that holds others' as well. */
+  /** On a multi-account node, only local callers may access the host's folders. */
   async function only(caller: string, account: Did): Promise<void> {
     if (caller === 'local') return
     if (await reader.get('SELECT id FROM account WHERE did <> ?', [account]))
-      throw new VivimError('forbidden', 'The node holds other accounts too; its owner chooses the folders.')
+      throw new VivimError('forbidden', 'Only the node’s owner can manage watched folders on a node with multiple accounts.')
   }
   return {
     async 'watching.list'(_, { caller, account }) {
@@ -49,12 +49,12 @@ export function watchingHandlers(parts: WatchingHandlerDeps): Handlers<typeof me
   }
 }
 
-/** A whole disk is no folder of exports, and the node's own data is no export. Error: `bad-request`. */
+/** Rejects file system roots and folders that overlap the data directory. Error: `bad-request`. */
 async function refuseFolder(path: string, dataDirectory: string): Promise<void> {
   if (!isAbsolute(path)) throw new VivimError('bad-request', 'path: must be absolute.')
   const real = async (one: string): Promise<string> => await realpath(one).catch(() => resolve(one))
   const [folder, data] = await Promise.all([real(path), real(dataDirectory)])
-  if (dirname(folder) === folder) throw new VivimError('bad-request', 'path: a whole disk is not watched.')
+  if (dirname(folder) === folder) throw new VivimError('bad-request', 'path: cannot watch an entire disk.')
   if (`${folder}${sep}`.startsWith(`${data}${sep}`) || `${data}${sep}`.startsWith(`${folder}${sep}`))
-    throw new VivimError('bad-request', 'path: the node’s own data is in there.')
+    throw new VivimError('bad-request', 'path: must not overlap the node’s data directory.')
 }

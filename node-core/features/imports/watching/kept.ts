@@ -1,6 +1,6 @@
 /**
- * Watched folders as they rest, on this node alone: paths are this machine's, so they stand in tables and not in the
- * account's log, which goes to every device. Paths are sealed; of a file there are only keyed hashes.
+ * Stores watched folders in local tables, not the replicated log, because paths are machine-specific. Paths are encrypted,
+ * and files are identified by keyed hashes.
  */
 import { z } from 'zod'
 import type { ErrorCode } from '../../../contract/errors.ts'
@@ -9,7 +9,7 @@ import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
 import type { FolderKind } from './rules.ts'
 
-/** `name`, `file`, `state`: keyed hashes of the folder's path, of a file's path in it, and of what the disk said of it. */
+/** `name`, `file` and `state` are keyed hashes of the folder path, the relative file path and the file's metadata. */
 export const watchingMigration = `
 CREATE TABLE watched_folder (
   account INTEGER NOT NULL,
@@ -41,7 +41,7 @@ export interface KeptFolder {
   /** Milliseconds since 1970. */
   readonly added: number
 }
-/** By the hash of its path, in hexadecimal. */
+/** Processed files by hex-encoded path hash. */
 export type KeptFiles = Map<string, { state: string; outcome: Outcome; fault?: Fault }>
 export interface Fault {
   path: string
@@ -62,10 +62,10 @@ const faultPlace = (account: number, folder: Uint8Array, file: Uint8Array): stri
 const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value))
 const parse = (bytes: Uint8Array): unknown => JSON.parse(Buffer.from(bytes).toString())
 
-/** The hash under which a file is known, in hexadecimal. */
+/** Returns the hex-encoded keyed hash of a file's path. */
 export const fileName = ({ keys }: Owner, folder: string, path: string): string =>
   hex(keys.keyed('watched-file', `${folder}\0${path}`))
-/** The hash of what the disk says of it. */
+/** Returns the hex-encoded keyed hash of a file's metadata. */
 export const fileState = ({ keys }: Owner, name: string, state: string): string =>
   hex(keys.keyed('watched-state', `${name}/${state}`))
 
@@ -89,7 +89,7 @@ export function putFolder(owner: Owner, { path, kind, added }: KeptFolder): Quer
   }
 }
 
-/** Forgets a folder and its files. */
+/** Deletes the rows of a folder and its files. */
 export const dropFolder = (owner: Owner, path: string): Query[] => {
   const parameters = [owner.id, nameOf(owner, path)]
   return [
@@ -98,7 +98,7 @@ export const dropFolder = (owner: Owner, path: string): Query[] => {
   ]
 }
 
-/** Every file of a folder that was dealt with. */
+/** Loads a folder's processed files. */
 export async function readFiles(reader: Reader, owner: Owner, folder: string): Promise<KeptFiles> {
   const files: KeptFiles = new Map()
   const name = nameOf(owner, folder)
@@ -115,7 +115,7 @@ export async function readFiles(reader: Reader, owner: Owner, folder: string): P
   return files
 }
 
-/** `file` and `state` as {@link fileName} and {@link fileState} made them. */
+/** `file` and `state` come from {@link fileName} and {@link fileState}. */
 export function putFile(
   owner: Owner,
   folder: string,

@@ -1,4 +1,4 @@
-/** What is in a watched folder: names and what the disk says of them; no file is opened. */
+/** Scans a watched folder for names and metadata without opening files. */
 import type { Dirent } from 'node:fs'
 import { lstat, readdir, realpath, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -6,28 +6,28 @@ import { VivimError } from '../../../contract/errors.ts'
 import { type FolderKind, isCandidate, type SeenFile } from './rules.ts'
 import { seeUnpacked } from './unpacked.ts'
 
-/** Entries of a folder that are looked at, and folders inside folders. */
+/** Maximum entry count and folder depth. */
 const MOST = 200_000
 const DEPTH = 16
-/** Files that the disk is asked about at once. */
+/** Number of concurrent `lstat` calls. */
 const AT_ONCE = 32
 
 export interface Look {
   readonly files: readonly SeenFile[]
-  /** The folders in it, itself first, then those in which something was written last; each an absolute path. */
+  /** Absolute folder paths: the root, then subfolders by most recent change. */
   readonly folders: readonly string[]
 }
 
 /**
- * Every candidate in a folder, sorted by path, and behind them, among downloads, what may be an unpacked export. Links are
- * not followed, names that begin with a dot are left out; what vanishes meanwhile is left out. Errors: `not-found`,
- * `bad-request` (no folder, may not be read, too much in it), `cancelled`.
+ * Lists candidate files by path, then any extracted exports in a downloads folder. Skips symlinks, dotfiles and files
+ * deleted during the scan.
+ * Errors: `not-found`, `bad-request` (not a folder, unreadable, too many entries), `cancelled`.
  */
 export async function lookInto(path: string, kind: FolderKind, signal?: AbortSignal): Promise<Look> {
   const root = await realpath(path).catch((cause: unknown) => {
-    throw new VivimError('not-found', 'The folder is not there.', { cause })
+    throw new VivimError('not-found', 'The folder does not exist.', { cause })
   })
-  if (!(await stat(root)).isDirectory()) throw new VivimError('bad-request', 'It is no folder.')
+  if (!(await stat(root)).isDirectory()) throw new VivimError('bad-request', 'The path is not a folder.')
   const found: string[] = []
   const inDownloads: string[] = []
   const written = new Map<string, number>()

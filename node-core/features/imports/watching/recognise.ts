@@ -1,4 +1,4 @@
-/** What a file of a watched folder is, by its beginning. */
+/** Detects the format of a file in a watched folder. */
 import { VivimError } from '../../../contract/errors.ts'
 import { dirName, headText } from '../formats/detect.ts'
 import { lineShapes } from '../formats/heads.ts'
@@ -9,14 +9,14 @@ import type { Spool } from '../reading/spool.ts'
 import { isLooseAgent } from './rules.ts'
 import type { Recognised } from './take.ts'
 
-/** An archive with more in it is none that a watched folder imports. */
+/** Stricter archive limits for auto-import. */
 const limits = { ...defaultLimits, entries: 100_000, depth: 1 }
-/** Nothing is unpacked only to see what it is. */
+/** Detection never extracts nested archives. */
 const none: Spool = {
   create: () => Promise.reject(new VivimError('import-unknown-format')),
 }
 
-/** Null where it is nothing known, cannot be read, or is gone. `path`: from the folder on. */
+/** Returns null if the file is unrecognized, unreadable or missing. `path` is relative to `folder`. */
 export async function recogniseFile(folder: string, path: string): Promise<Recognised> {
   try {
     await using source = await openSource([{ kind: 'files', folder, paths: [path] }], none, limits)

@@ -1,4 +1,4 @@
-/** Folders of this machine that could be watched, and what is in them. */
+/** Suggests local folders to watch. */
 import type { FolderSuggestion } from '../../../contract/api/watching.ts'
 import { lookInto } from './look.ts'
 
@@ -8,7 +8,7 @@ export interface Places {
   readonly downloads: string
 }
 
-/** Those that are there, sessions first. Names and sizes are looked at, no file is opened. */
+/** Returns the folders that exist, session folders first. Reads only names and sizes. */
 export async function suggestFolders(places: Places, watched: ReadonlySet<string>): Promise<FolderSuggestion[]> {
   const all = [
     { path: places.claudeCode, kind: 'sessions', program: 'claude-code' },
@@ -19,7 +19,7 @@ export async function suggestFolders(places: Places, watched: ReadonlySet<string
   for (const one of all) {
     const look = await lookInto(one.path, one.kind).catch(() => undefined)
     if (!look) continue
-    // of downloads only those to come are imported
+    // Only future downloads are imported, so existing ones are not counted.
     const files = one.kind === 'sessions' ? look.files.filter(({ path }) => isSession(path)) : []
     const bytes = one.kind === 'sessions' ? look.files.reduce((sum, { size }) => sum + size, 0) : 0
     found.push({ ...one, files: files.length, bytes, watched: watched.has(one.path) })

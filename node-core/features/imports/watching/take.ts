@@ -1,4 +1,4 @@
-/** One import from a watched folder: which files, whether they are what they seem, and what became of it. */
+/** Selects and imports the next batch from a watched folder, and records the outcome. */
 import { basename } from 'node:path'
 import type { ErrorCode } from '../../../contract/errors.ts'
 import type { ImportJobs } from '../jobs.ts'
@@ -6,32 +6,32 @@ import type { ImportOwner, ImportRecord } from '../records.ts'
 import { endOf, isLooseAgent, isToolResult, wholeSessions } from './rules.ts'
 import type { WaitingFile, WatchedFolder } from './watched-folder.ts'
 
-/** What a file is: the name of its format, and the session that a subagent's file belongs to; null where it is nothing known. */
+/** A file's format and, for a subagent file, its session. Null if unrecognized. */
 export type Recognised = { format: string; session?: string | undefined } | null
-/** Looks at the beginnings of files of a folder, none of which is opened further. */
+/** Detects formats by reading only the start of each file. */
 export type Recognise = (folder: string, paths: readonly string[]) => Promise<Recognised[]>
 
-/** Disk that must stay free beyond what is imported: a person's own doings go before what comes by itself. */
+/** Bytes of disk space that auto-import leaves free for the user. */
 const FREE = 1024 ** 3
-/** Downloads hold other programs' sessions only by chance, and folders of sessions no exports. */
+/** Formats imported only from session folders. All others are imported only from export folders. */
 const sessions: ReadonlySet<string> = new Set(['claude-code', 'codex'])
 
 export interface TakeDeps {
   jobs: Pick<ImportJobs, 'openPaths' | 'changed' | 'get'>
   recognise: Recognise
-  /** Bytes that may still be written to the node's disk. */
+  /** Free disk space in bytes. */
   free(): Promise<number>
 }
 export interface Taken {
-  /** The import that was made. */
+  /** The id of the import, if one ran. */
   imported?: Uint8Array
-  /** How long to leave the folder alone. */
+  /** Delay before the next import from this folder. */
   rest: 'none' | 'short' | 'long'
-  /** Sessions of the next import at most. */
+  /** Maximum sessions in the next import. */
   limit: number
 }
 
-/** Imports what waits in a folder, `limit` sessions at most, or one download. Resolves at the import's end. */
+/** Imports up to `limit` pending sessions, or one download. Resolves when the import ends. */
 export async function importNext(
   folder: WatchedFolder,
   account: ImportOwner,
@@ -71,7 +71,7 @@ async function over(jobs: TakeDeps['jobs'], account: ImportOwner, id: Uint8Array
   return (await jobs.get(account, id)).record
 }
 
-/** Remembers how it went. */
+/** Records the outcome and chooses the next delay and batch size. */
 async function settle(
   folder: WatchedFolder,
   files: readonly WaitingFile[],
@@ -89,12 +89,12 @@ async function settle(
   folder.trouble(null)
   if (end === 'failed') await folder.remember(files, 'failed', code)
   else await folder.remember(files, 'taken')
-  // a session that goes on would be an import every few seconds
+  // Throttle, or an active session would trigger an import every few seconds.
   const quiet = folder.kind === 'sessions' && folder.waiting().ready.length === 0
   return { rest: quiet ? 'short' : 'none', limit: limit * 2 }
 }
 
-/** Those of the files that are what the folder is watched for; the others are left alone until they change. */
+/** Returns the files whose format matches the folder kind. Others are skipped until they change. */
 async function sift(
   folder: WatchedFolder,
   ready: readonly WaitingFile[],
@@ -103,9 +103,9 @@ async function sift(
   sessionOf: Map<string, string>,
 ): Promise<WaitingFile[]> {
   const files = new Set(all)
-  // a tool's result is whatever the tool said: it goes with its session
+  // Tool results have no detectable format, so accept them if their session exists.
   const stray = ready.filter(({ path }) => isToolResult(path) && !files.has(path.replace(/\/tool-results\/[^/]+$/, '.jsonl')))
-  // what was imported before is what it was
+  // Previously imported files skip detection.
   const strange = ready.filter(({ path, again }) => !again && !isToolResult(path))
   const answers =
     strange.length === 0
@@ -124,7 +124,7 @@ async function sift(
   return ready.filter((file) => !none.has(file))
 }
 
-/** Learns which sessions the subagents' files belong to that stand beside those of `known`. */
+/** Resolves the sessions of subagent files in the same folders as `known`. */
 async function assign(
   folder: WatchedFolder,
   known: readonly WaitingFile[],

@@ -1,25 +1,25 @@
-/** Exports among downloads that were unpacked as they came, which Safari does by itself: a folder each, seen as one thing. */
+/** Treats an extracted export folder as a single download. Safari extracts archives automatically. */
 import { lstat, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isUnpacked, type SeenFile } from './rules.ts'
 
-/** Files and folders in one, and folders inside folders. */
+/** Maximum entry count and folder depth. */
 const MOST = 200_000
 const DEPTH = 16
 
-/** The folder `name` in `root`, where it may be an export; undefined for every other, and for one that holds too much. */
+/** Returns combined metadata for the folder, or undefined if it is not an export or has too many entries. */
 export async function seeUnpacked(root: string, name: string): Promise<SeenFile | undefined> {
   const names = await readdir(join(root, name)).catch(() => [])
   if (!isUnpacked(name, names)) return undefined
   let entries = 0
   let size = 0
   let written = 0n
-  /** An unpacked file has the time that the archive says: when it came, only the change of its entry tells. */
+  /** Latest ctime. Extracted files keep the archive's mtime, so only ctime shows when they arrived. */
   let came = 0
 
   async function walk(folder: string, depth: number): Promise<void> {
     for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
-      // What systems and programs leave there changes whenever somebody looks.
+      // Skip dotfiles, which can change whenever the folder is browsed.
       if (entry.name.startsWith('.') || ++entries > MOST) continue
       const path = join(folder, entry.name)
       if (entry.isDirectory() && depth < DEPTH) await walk(path, depth + 1)

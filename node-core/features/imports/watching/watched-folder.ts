@@ -1,6 +1,6 @@
 /**
- * One watched folder: looks when the system says that something changed and from time to time, and says which files wait
- * to be imported. What it has dealt with it remembers by size, time and file number, over restarts too.
+ * Scans one folder, periodically and on change notifications, for files to import. Processed files are tracked across
+ * restarts by size, modification time and inode.
  */
 import { type ErrorCode, isVivimError } from '../../../contract/errors.ts'
 import type { Clock } from '../../../ports/clock.ts'
@@ -28,24 +28,24 @@ export interface WatchedFolderDeps {
   clock: Clock
   after(milliseconds: number, run: () => void): () => void
   listen: ListenTo
-  /** There are files to import. */
+  /** Called when files are ready to import. */
   onReady(): void
   onError(error: unknown, what: string): void
 }
-/** A file that waits, with the hashes under which it is remembered. */
+/** A pending file with its path hash (`file`) and metadata hash (`known`). */
 export interface WaitingFile extends SeenFile {
   readonly file: string
   readonly known: string
-  /** Whether an earlier state of it was imported. */
+  /** Whether an earlier version was imported. */
   readonly again: boolean
 }
 
-/** Between two looks, where the system tells of changes in all of the folder, and where it does not. */
+/** Polling intervals in milliseconds, with and without complete change notifications. */
 const SELDOM = 600_000
 const OFTEN = 60_000
-/** After a change, before the look: changes come in swarms. */
+/** Debounce delay between a change and a scan, in milliseconds. */
 const QUIET = 2000
-/** How much longer than a look takes there is none: an active folder costs a twentieth of the time at most. */
+/** Minimum pause as a multiple of scan duration. Limits scanning to 5% of the time. */
 const PAUSE = 20
 const ROWS = 200
 
@@ -54,7 +54,7 @@ export type WatchedFolder = ReturnType<typeof watchedFolder>
 export function watchedFolder(parts: WatchedFolderDeps) {
   const { owner, folder, reader, clock, after } = parts
   const stopping = new AbortController()
-  /** Each file as it was seen last, and since when it looks so. */
+  /** Each file's latest state and when it was first observed. */
   const seen = new Map<string, { file: string; state: string; known: string; since: number }>()
   let kept: KeptFiles | undefined
   let files: readonly SeenFile[] = []
@@ -62,7 +62,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
   let unsettled = 0
   let trouble: { code: ErrorCode; at: number } | null = null
   let looking: Promise<void> | undefined
-  /** A look was due while one was under way. */
+  /** Set if a scan became due during another scan. */
   let missed = false
   let timer: { at: number; cancel(): void } | undefined
   let notBefore = 0
@@ -71,7 +71,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
 
   const changes: Changes = parts.listen(() => plan(QUIET))
 
-  /** Looks in so many milliseconds, or when it was to be anyway, if that is sooner. */
+  /** Schedules a scan unless an earlier one is pending. */
   function plan(milliseconds: number): void {
     if (stopping.signal.aborted) return
     const now = clock.monotonic()
@@ -80,7 +80,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
     timer?.cancel()
     const cancel = after(at - now, () => {
       timer = undefined
-      // What changed during a look may lie behind it: another one follows.
+      // The running scan may miss this change, so scan again afterwards.
       if (looking) missed = true
       else
         looking = look().finally(() => {
@@ -105,12 +105,12 @@ export function watchedFolder(parts: WatchedFolderDeps) {
       if (unsettled > 0) next = SETTLE
     } catch (error) {
       if (stopping.signal.aborted) return
-      // a folder that vanished may come back: what was dealt with is still known then
+      // Keep the list of processed files in case the folder reappears.
       changes.cover([])
       ready = []
       unsettled = 0
       say(isVivimError(error) ? error.code : 'internal')
-      if (!isVivimError(error)) parts.onError(error, 'looking into a watched folder')
+      if (!isVivimError(error)) parts.onError(error, 'scanning a watched folder')
     }
     looked = true
     const took = clock.monotonic() - from
@@ -119,14 +119,14 @@ export function watchedFolder(parts: WatchedFolderDeps) {
     if (ready.length > 0) parts.onReady()
   }
 
-  /** Which of the files wait, and which of these nobody writes any more. */
+  /** Finds changed files that are no longer being written. */
   async function sort(): Promise<void> {
     const now = clock.monotonic()
     const present = new Set<string>()
     const waiting: WaitingFile[] = []
     unsettled = 0
     for (const [n, one] of files.entries()) {
-      // ten thousand hashes are a while: others get their turn
+      // Yield to the event loop while hashing large folders.
       if (n % 500 === 499) await new Promise<void>((resolve) => setImmediate(resolve))
       let before = seen.get(one.path)
       if (before?.state !== one.state) {
@@ -156,7 +156,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
         kept?.set(file, { state: known, outcome, ...(fault && { fault }) })
         return putFile(owner, folder.path, { file, state: known, outcome, fault })
       })
-      // one that is watched no longer is forgotten with its files
+      // Do not recreate rows for a folder that is no longer watched.
       if (!forgotten) await parts.write(rows)
     }
     const done = new Set(some.map(({ path }) => path))
@@ -167,12 +167,12 @@ export function watchedFolder(parts: WatchedFolderDeps) {
     ...folder,
     owner,
     begin: (): void => plan(0),
-    /** Looks soon: there may be something new. */
+    /** Schedules a scan. */
     lookSoon: (milliseconds = QUIET): void => plan(milliseconds),
-    /** The files that wait, and every path of the folder. */
+    /** Returns the files ready to import and all candidate paths. */
     waiting: () => ({ ready, all: files.map(({ path }) => path) }),
     remember,
-    /** Leaves files alone that were there before the folder was watched. */
+    /** Marks files that predate the watch as skipped. */
     async pass(given: readonly SeenFile[]): Promise<void> {
       kept ??= new Map()
       const some = given.map((one) => {
@@ -181,7 +181,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
       })
       await remember(some, 'passed')
     },
-    /** Notes why nothing can be imported for now; null: it can. */
+    /** Records the error that blocks imports. Null clears it. */
     trouble(code: ErrorCode | null): void {
       if (code === null) trouble = null
       else say(code)
@@ -195,14 +195,14 @@ export function watchedFolder(parts: WatchedFolderDeps) {
         folder.kind === 'sessions'
           ? files.filter(({ path }) => !isToolResult(path) && !path.includes('/subagents/')).length
           : [...(kept?.values() ?? [])].filter(({ outcome }) => outcome === 'taken').length,
-      // what failed and is gone says nothing any more
+      // Omit failures of files that have since changed or been deleted.
       failed: files.flatMap(({ path }) => {
         const one = seen.get(path)
         const row = one && kept?.get(one.file)
         return row?.fault && row.state === one?.known ? [row.fault] : []
       }),
     }),
-    /** `forget`: nothing of it is kept from now on. */
+    /** Stops watching. `forget` also prevents further database writes. */
     async close(forget = false): Promise<void> {
       forgotten = forget
       stopping.abort()

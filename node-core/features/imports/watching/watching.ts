@@ -1,6 +1,6 @@
 /**
- * The watched folders of all accounts. One import from them at a time, and none while there is another; a person's own
- * goes first. What is imported so is an import like any other, and marked as from a watched folder.
+ * Schedules auto-imports from all accounts' watched folders. They run one at a time, only when no other import is active,
+ * and yield to manual imports. Each is a normal import marked `watched`.
  */
 import { type ErrorCode, isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ImportId } from '../../../contract/ids.ts'
@@ -20,10 +20,10 @@ export interface WatchingDeps extends TakeDeps {
   reader: Reader
   keysOf: KeysOf
   write(queries: readonly Query[]): Promise<void>
-  /** Whether an import is under way or waits, of any account. */
+  /** Whether any account has a running or queued import. */
   importing(): boolean
   clock: Clock
-  /** While there is to be no upkeep, nothing is imported by itself. */
+  /** Auto-import pauses while the background-work policy disallows maintenance. */
   pace: Pick<Pace, 'allows' | 'when'>
   after(milliseconds: number, run: () => void): () => void
   listen: ListenTo
@@ -38,18 +38,18 @@ export interface Standing extends KeptFolder {
   failed: { path: string; code: ErrorCode }[]
 }
 export interface Watching {
-  /** Takes up the folders of an account. */
+  /** Loads an account's watched folders. */
   start(account: ImportOwner): Promise<void>
-  /** Begins to look; before that, folders can be changed. */
+  /** Starts scanning. Folders can be added and removed before this. */
   begin(): void
   /** Errors: `not-found`, `bad-request` (no folder), `already-there`. */
   add(account: ImportOwner, folder: Omit<KeptFolder, 'added'>, given: boolean): Promise<Standing>
   /** Error: `not-found`. */
   remove(account: ImportOwner, path: string): Promise<void>
   list(account: ImportOwner): Standing[]
-  /** Looks no more and begins no import. */
+  /** Stops scheduling imports. */
   stop(): void
-  /** Resolves when nothing is under way any more; an import that is must have been stopped. */
+  /** Stops scans and waits for pending work. Stop any running import first. */
   close(): Promise<void>
 }
 
@@ -57,18 +57,18 @@ interface Watched {
   account: ImportOwner
   folder: WatchedFolder
   last: Standing['last']
-  /** Sessions of one import at most: fewer after one that failed. */
+  /** Maximum sessions per import. Reduced after a failure. */
   limit: number
-  /** No import from it before; and before `again` none that only brings what was added to sessions that are here. */
+  /** Earliest time for any import (`notBefore`), and for one that only updates known sessions (`again`). */
   notBefore: number
   again: number
 }
 
 const SHOWN = 20
-/** While another import runs, and after a failure that is none of the files'. */
+/** Retry delays in milliseconds: while another import runs, and after a failure unrelated to the files. */
 const BEHIND = 2000
 const AGAIN = 600_000
-/** Between two imports from a folder whose sessions go on: each is an entry in the list of imports. */
+/** Minimum milliseconds between imports of active sessions, because each adds a history entry. */
 const REST = 60_000
 
 export function createWatching(parts: WatchingDeps): Watching {
@@ -96,7 +96,7 @@ export function createWatching(parts: WatchingDeps): Watching {
     return watched
   }
 
-  /** Sees what can be imported, in so many milliseconds or sooner. */
+  /** Schedules a check for pending files unless an earlier one is due. */
   function turnIn(milliseconds: number): void {
     if (stopping.signal.aborted) return
     const at = clock.monotonic() + milliseconds
@@ -113,7 +113,7 @@ export function createWatching(parts: WatchingDeps): Watching {
     wake = { at, cancel }
   }
 
-  /** Goes on when the machine may work again. */
+  /** Resumes once background work is allowed again. */
   function rest(): void {
     if (resting) return
     resting = true
@@ -180,8 +180,8 @@ export function createWatching(parts: WatchingDeps): Watching {
       for (const { folder } of all.values()) folder.begin()
     },
     async add(account, { path, kind }, given) {
-      if (all.has(keyOf(account, path))) throw new VivimError('already-there', 'The folder is watched already.')
-      // fails where it cannot be read, before anything is kept
+      if (all.has(keyOf(account, path))) throw new VivimError('already-there', 'The folder is already being watched.')
+      // Scan first, so that an unreadable folder is never saved.
       const { files } = await lookInto(path, kind)
       const kept = { path, kind, added: clock.now() }
       await write([putFolder(ownerOf(account), kept)])

@@ -1,7 +1,7 @@
 /**
- * Finds the bytes of ChatGPT's attachments among an export's files. A pointer names a file id; the file itself is
- * called `file-id-name`, `file_id.dat`, `file-id-<uuid>.webp` in a folder, or, since 2026-07, something opaque that
- * `conversation_asset_file_names.json` or `library_files.json` ties to the id.
+ * Resolves ChatGPT attachment pointers to files in the export. A pointer holds a file id. The file is named `file-id-name`,
+ * `file_id.dat` or `file-id-<uuid>.webp`. Since 2026-07 the name may be opaque, and `conversation_asset_file_names.json` or
+ * `library_files.json` maps it to the id.
  */
 import type { Attachment, Json } from '../../../../contract/content.ts'
 import { jsonElements } from '../../reading/json.ts'
@@ -15,7 +15,7 @@ const startsWithId = /^(?:lib)?file[-_][A-Za-z0-9]+/
 const tableLimit = 64 * 1024 * 1024
 
 export interface Assets {
-  /** Fills in `blob`, and size and media type where they were not known. Leaves the reference alone otherwise. */
+  /** Sets `blob` and any missing size or media type. Does nothing if the export lacks the file. */
   resolve(attachment: Attachment): Promise<void>
 }
 
@@ -66,7 +66,7 @@ export async function assetsOf(source: ExportSource, context: FormatContext): Pr
   }
 }
 
-/** A table from file names to what people called them; either side may be, or hold, the id. */
+/** Reads the map of file names to display names. Either side may contain the file id. */
 async function readNames(file: ExportFile, signal: AbortSignal, byId: Map<string, ExportFile>, byName: Map<string, ExportFile>) {
   for await (const element of jsonElements(file, { signal })) {
     if ('error' in element) continue
@@ -74,7 +74,7 @@ async function readNames(file: ExportFile, signal: AbortSignal, byId: Map<string
   }
 }
 
-/** A list of records, each of which names a file's ids and, somewhere, the file. */
+/** Reads library records. Each holds a file's ids and, in some field, its name. */
 async function readLibrary(
   file: ExportFile,
   signal: AbortSignal,
@@ -91,7 +91,7 @@ async function readLibrary(
   }
 }
 
-/** All ids among `words` mean the file that one of them names. */
+/** Maps every file id in `words` to the file that any of the words identifies. */
 function tie(words: readonly string[], byId: Map<string, ExportFile>, byName: Map<string, ExportFile>) {
   const ids = words.flatMap((word) => startsWithId.exec(baseName(word))?.[0] ?? [])
   let file: ExportFile | undefined

@@ -1,6 +1,6 @@
 /**
- * ChatGPT's export: `conversations.json` or its shards, bare, in a folder or a ZIP, or in the ZIPs inside the
- * privacy portal's archive; beside them assets, group chats and documents.
+ * Imports ChatGPT exports: `conversations.json` or its shards, plus assets, group chats and documents. Accepts a bare file,
+ * a folder, a ZIP, or the privacy portal's nested ZIPs.
  */
 import type { Conversation, Json } from '../../../../contract/content.ts'
 import { jsonElements } from '../../reading/json.ts'

@@ -1,9 +1,9 @@
-/** ChatGPT's content types as parts. What a part does not hold goes into `extra.content` as it came. */
+/** Converts ChatGPT content to message parts. Unmapped fields are preserved in `extra.content`. */
 import type { Json, JsonObject, Part } from '../../../../contract/content.ts'
 import { arr, type Fields, isBlank, keepRest, lookUp, obj, objects, rest, some, str, text } from '../fields.ts'
 import { partTypes, pointerPart, textParts } from './parts.ts'
 
-/** What a content needs to know of its message. */
+/** The message fields needed to interpret its content. */
 interface Around {
   name: string | undefined
   recipient: string
@@ -12,7 +12,7 @@ interface Around {
 
 type Reader = (content: JsonObject, around: Around, left: Fields) => Part[]
 interface ContentType {
-  /** The fields that the parts hold. */
+  /** Fields that `read` maps to parts. */
   known: ReadonlySet<string>
   read: Reader
 }
@@ -62,7 +62,7 @@ const contentTypes: Readonly<Record<string, ContentType>> = {
     { type: 'tool-result', ...optional('name', name), text: str(content['output_str']) ?? '' },
   ]),
   user_editable_context: type('user_profile user_instructions', (content, _, left) => {
-    // Two texts that look alike: which is which is written down.
+    // Both fields become text parts, so record which is which.
     left['content_type'] = 'user_editable_context'
     left['order'] = ['user_profile', 'user_instructions'].filter((field) => text(content[field]))
     return [content['user_profile'], content['user_instructions']].flatMap(textParts)
@@ -79,13 +79,13 @@ const contentTypes: Readonly<Record<string, ContentType>> = {
   }),
 }
 
-/** The parts of a message's content; a type that is not known is kept as it came. */
+/** Converts message content to parts. An unknown content type is preserved unchanged. */
 export function readContent(kind: string, content: JsonObject, around: Around, extra: Fields): Part[] {
   const known = lookUp(contentTypes, kind)
   if (known === undefined) return [{ type: 'unknown', kind: kind || 'content', raw: content }]
   const left: Fields = {}
   const parts = known.read(content, around, left)
-  // A list that is something else is none that a reader above can go through.
+  // The readers skip a list field that is not an array, so preserve it here.
   for (const field of ['parts', 'thoughts']) {
     const odd = content[field]
     if (known.known.has(field) && odd !== undefined && !isBlank(odd) && !arr(odd))
@@ -98,7 +98,7 @@ export function readContent(kind: string, content: JsonObject, around: Around, e
   return parts
 }
 
-/** Text and objects in the order in which they are shown. A text to a tool is a call of it. */
+/** Converts mixed text and objects in display order. Text addressed to a tool becomes a tool call. */
 function mixedParts(written: readonly Json[], { recipient, metadata }: Around, left: Fields): Part[] {
   const parts: Part[] = []
   const leftovers: Fields = {}
@@ -140,7 +140,7 @@ function readThoughts(thoughts: readonly JsonObject[], left: Fields): Part[] {
     const pieces = (arr(thought['chunks']) ?? []).filter((piece) => typeof piece === 'string')
     const body = text(thought['content']) ?? pieces.join('')
     const more = rest(thought, new Set(['summary', 'content', 'chunks', thought['finished'] === true ? 'finished' : '']))
-    // Chunks are the content in pieces; only where they are not is there something to keep.
+    // Chunks usually duplicate the content. Keep them only if they differ.
     const differs = pieces.length > 0 && pieces.join('') !== body
     if (more || differs) chunks.push({ index, ...more, ...(differs ? { chunks: thought['chunks'] ?? null } : {}) })
     return { type: 'reasoning', text: body, ...optional('summary', text(thought['summary'])) }
@@ -149,7 +149,7 @@ function readThoughts(thoughts: readonly JsonObject[], left: Fields): Part[] {
   return parts
 }
 
-/** A document that the model wrote in its canvas, from the call that made it. */
+/** Extracts a canvas document from the tool call that created it. */
 function canvas(recipient: string, body: string, metadata: JsonObject): Part | undefined {
   if (recipient !== 'canmore.create_textdoc') return undefined
   let input: JsonObject | undefined

@@ -27,7 +27,7 @@ const conversationFields = new Set([
   'is_archived',
   'is_starred',
 ])
-/** Reads an entry of `conversations.json`; `reason` says why one cannot be read. */
+/** Parses an entry of `conversations.json`, or returns the `reason` it is unreadable. */
 export function readConversation(value: Json): Unsettled | { reason: ImportReason } {
   const entry = obj(value)
   if (!entry) return { reason: importReason('no-object') }
@@ -62,7 +62,7 @@ export function readConversation(value: Json): Unsettled | { reason: ImportReaso
   return { conversation, pending }
 }
 
-/** Fills in what an entry says of the conversation as a whole. */
+/** Copies conversation-level metadata from the entry. */
 export function describe(conversation: Conversation, entry: JsonObject, model: string | undefined) {
   const title = text(entry['title'])
   const created = time(entry['create_time'])

@@ -8,10 +8,7 @@ import { orderTree, type TreeNode } from '../tree.ts'
 import { describe, readConversation, type Unsettled } from './conversation.ts'
 import { readMessage } from './message.ts'
 
-/**
- * An entry of `group_chats.json`: a tree like any other, or a plain list of messages. Answers undefined for an
- * entry that holds nothing at all.
- */
+/** Parses a group chat, stored as a tree or a flat message list. Returns undefined for an empty entry. */
 export function readGroupChat(value: Json): Unsettled | { reason: ImportReason } | undefined {
   const entry = obj(value)
   if (!entry) return { reason: importReason('no-object') }
@@ -39,7 +36,7 @@ export function readGroupChat(value: Json): Unsettled | { reason: ImportReason }
   return { conversation, pending }
 }
 
-/** Brings a group chat's plain message into the shape of a tree's. */
+/** Converts a flat group chat message to the shape used in message trees. */
 function plainMessage(raw: JsonObject): JsonObject {
   const { sender, role, text: body, parent: _, ...others } = raw
   const own = obj(raw['author'])
@@ -47,7 +44,7 @@ function plainMessage(raw: JsonObject): JsonObject {
     role: str(role) ?? (str(sender) === 'assistant' ? 'assistant' : 'user'),
     name: str(sender) ?? null,
   }
-  // what the author does not say stays beside
+  // Preserve values that `author` and `content` do not capture.
   const beside = {
     ...(sender !== undefined && (own || typeof sender !== 'string') ? { sender } : {}),
     ...(role !== undefined && (own ? role !== own['role'] : typeof role !== 'string') ? { role } : {}),

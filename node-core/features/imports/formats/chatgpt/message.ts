@@ -1,4 +1,4 @@
-/** One message of ChatGPT's, from its node. */
+/** Parses a ChatGPT message from its tree node. */
 import type { Attachment, Json, JsonObject, Message, Part, Role } from '../../../../contract/content.ts'
 import { bool, type Fields, isBlank, keepRest, lookUp, num, obj, rest, some, text, time } from '../fields.ts'
 import { keepLeftover } from '../leftover.ts'
@@ -36,7 +36,7 @@ const roleNames: Readonly<Record<string, Role>> = {
   tool: 'tool',
 }
 const answeredFor = new Set(['id', 'status', 'weight', 'recipient', 'channel', 'create_time', 'update_time'])
-/** What a reader folds although it is neither a system's nor a tool's. */
+/** Content types that the UI collapses regardless of role. */
 const foldedContent = new Set([
   'thoughts',
   'reasoning_recap',
@@ -45,10 +45,7 @@ const foldedContent = new Set([
   'app_pairing_content',
 ])
 
-/**
- * Reads the message `raw` of a node; `id` is the node's. Its attachments are also added to `pending`, to be looked
- * up among the export's files. The parent is left to the tree.
- */
+/** Parses the message of node `id` and adds its attachments to `pending` for later lookup. `orderTree` sets the parent. */
 export function readMessage(
   id: string,
   raw: JsonObject,
@@ -79,7 +76,7 @@ export function readMessage(
   const model = text(metadata['model_slug']) ?? (role === 'assistant' ? defaultModel : undefined)
   put(message, 'model', model)
   if (bool(metadata['is_visually_hidden_from_conversation'])) message.hidden = true
-  // A tool's own pictures are what the person asked for and are shown; its other output is traffic.
+  // Tool output is collapsed unless it has attachments, such as generated images.
   const traffic = role === 'tool' && attachments.length === 0
   if (role === 'system' || traffic || recipient !== 'all' || foldedContent.has(kind)) message.folded = true
 
@@ -108,7 +105,7 @@ export function readMessage(
 const unknownContent = (value: Json | undefined): Part[] =>
   value === undefined || isBlank(value) ? [] : [{ type: 'unknown', kind: 'content', raw: value }]
 
-/** Keeps what the message does not show; usual values (finished, weight 1, to all, the final channel) are left out. */
+/** Preserves unmapped fields, omitting defaults (finished, weight 1, recipient `all`, channel `final`). */
 function keepMessageRest(extra: Fields, raw: JsonObject, metadata: JsonObject, cited: boolean) {
   const status = text(raw['status'])
   const weight = num(raw['weight'])
@@ -123,7 +120,7 @@ function keepMessageRest(extra: Fields, raw: JsonObject, metadata: JsonObject, c
   const kept: Fields = {}
   keepRest(kept, metadata, metadataFields)
   if (!cited) {
-    // Citations belong to a text; without one they stay where they were.
+    // With no text part to attach them to, citations stay in the metadata.
     for (const field of ['citations', 'content_references']) {
       const value = metadata[field]
       if (value !== undefined && !isBlank(value)) kept[field] = value

@@ -1,11 +1,11 @@
-/** The objects among ChatGPT's content parts, and the files that its messages name. */
+/** Parses ChatGPT's non-text content parts and attachment records. */
 import type { Attachment, Json, JsonObject, Part } from '../../../../contract/content.ts'
 import { arr, type Fields, num, obj, objects, rest, some, text } from '../fields.ts'
 import { kindOf, mimeOf, unknownMime } from '../mime.ts'
 import { idOfPointer } from './assets.ts'
 
 const pointerFields = new Set(['content_type', 'asset_pointer', 'size_bytes', 'width', 'height'])
-/** Kinds of objects with what their parts hold of them. */
+/** The reader and mapped fields for each part type. */
 export const partTypes: Readonly<Record<string, { known: ReadonlySet<string>; read: (part: JsonObject) => Part[] }>> = {
   image_asset_pointer: {
     known: pointerFields,
@@ -19,7 +19,7 @@ export const partTypes: Readonly<Record<string, { known: ReadonlySet<string>; re
     known: pointerFields,
     read: (part) => [pointerPart(part, 'asset_pointer', 'video') ?? unknownPart(part)],
   },
-  // What was said is what a reader reads and finds, so it is text and not a note on the recording.
+  // Transcripts become text parts so that they are displayed and searchable.
   audio_transcription: { known: new Set(['content_type', 'text']), read: (part) => textParts(part['text']) },
   real_time_user_audio_video_asset_pointer: {
     known: new Set(['content_type', 'audio_asset_pointer', 'video_container_asset_pointer', 'frames_asset_pointers']),
@@ -37,7 +37,7 @@ export const partTypes: Readonly<Record<string, { known: ReadonlySet<string>; re
 
 const unknownPart = (raw: JsonObject): Part => ({ type: 'unknown', kind: text(raw['content_type']) ?? 'part', raw })
 
-/** A picture, recording or film that `field` of an object points to; undefined where it points to nothing. */
+/** Builds a media attachment from the pointer in `field`, if there is one. */
 export function pointerPart(part: JsonObject, field: string, kind: Attachment['kind']): Attachment | undefined {
   const pointer = text(part[field])
   if (pointer === undefined) return undefined
@@ -65,8 +65,8 @@ export const attachmentRecords = (value: Json | undefined): JsonObject[] => (val
 const recordFields = new Set(['id', 'name', 'size', 'mime_type', 'mimeType', 'width', 'height'])
 
 /**
- * Names the pictures among `parts` after the message's attachment records, appends a part for each record that no
- * part shows, and answers all attachments of the message.
+ * Merges attachment records into matching parts and appends a part for each unmatched record. Returns all of the message's
+ * attachments.
  */
 export function joinAttachments(parts: Part[], records: readonly JsonObject[], extra: Fields): Attachment[] {
   const shown = parts.filter((part) => part.type === 'attachment')
@@ -95,7 +95,7 @@ export function joinAttachments(parts: Part[], records: readonly JsonObject[], e
   return shown
 }
 
-/** A text part, or none for no text. */
+/** Returns one text part, or none if the text is empty. */
 export const textParts = (value: Json | undefined): Part[] => {
   const body = text(value)
   return body === undefined ? [] : [{ type: 'text', text: body }]

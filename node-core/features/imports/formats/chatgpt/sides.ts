@@ -1,4 +1,4 @@
-/** The small files beside ChatGPT's conversations: ratings, shared links, and the documents of its canvas. */
+/** Reads ChatGPT's sidecar files: ratings, shared links and canvas documents. */
 import type { Conversation, Json } from '../../../../contract/content.ts'
 import { jsonElements } from '../../reading/json.ts'
 import { baseName } from '../detect.ts'
@@ -6,10 +6,10 @@ import { ident, keepRest, obj, text, time } from '../fields.ts'
 import type { ExportSource } from '../format.ts'
 import { put } from '../put.ts'
 
-/** Records of a side file are kept only up to this many bytes; a larger one is no list of ratings or links. */
+/** Maximum sidecar size in bytes. Larger files are skipped as implausible. */
 const sideLimit = 32 * 1024 * 1024
 
-/** The records of the side file `name`, by the conversation that they speak of. Those that name none are left out. */
+/** Groups a sidecar file's records by conversation id, skipping records without one. */
 export async function sideRecords(source: ExportSource, name: string, signal: AbortSignal): Promise<Map<string, Json[]>> {
   const found = new Map<string, Json[]>()
   for (const file of source.files) {
@@ -39,7 +39,7 @@ const documentFields = new Set([
   'updated_at',
 ])
 
-/** A document of the canvas as a conversation of one message; the report counts it apart (`extra.kind`). */
+/** Converts a canvas document to a one-message conversation. `extra.kind` makes the report count it as a document. */
 export function readDocument(value: Json, fileName: string, index: number): Conversation {
   const record = obj(value) ?? {}
   const id =

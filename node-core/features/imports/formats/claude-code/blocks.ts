@@ -4,13 +4,13 @@ import { attachment, embedded } from '../embedded.ts'
 import { arr, obj, rest, str, text } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 
-/** A message's content: blocks, or text alone; undefined where there is neither. */
+/** Normalizes string or array content to blocks. Returns undefined for other values. */
 export function blocksOf(content: Json | undefined): readonly Json[] | undefined {
   if (typeof content === 'string') return content === '' ? [] : [{ type: 'text', text: content }]
   return arr(content)
 }
 
-/** Adds one block's part to `parts`; answers what the part does not hold. */
+/** Appends the block's part to `parts` and returns its unmapped fields. */
 export async function readBlock(block: Json, parts: Part[], context: FormatContext): Promise<JsonObject | undefined> {
   const raw = typeof block === 'string' ? { type: 'text', text: block } : obj(block)
   const kind = text(raw?.['type']) ?? typeof block
@@ -24,7 +24,7 @@ export async function readBlock(block: Json, parts: Part[], context: FormatConte
     const said = str(raw['text']) ?? ''
     if (said || citations?.length) parts.push({ type: 'text', text: said, ...(citations?.length ? { citations } : {}) })
   } else if (kind === 'thinking') {
-    // Later versions keep only the signature of what was thought.
+    // Newer versions store only the signature of a thinking block.
     if (text(raw['thinking'])) parts.push({ type: 'reasoning', text: str(raw['thinking']) ?? '' })
   } else if (kind === 'image' || kind === 'document') {
     const source = obj(raw['source']) ?? {}
@@ -56,8 +56,8 @@ const fields: ReadonlyMap<string, ReadonlySet<string>> = new Map([
 ])
 
 /**
- * A tool's answer: its text as one part, and pictures in it as attachments after that. `line` is the rest of what the
- * file says of it (moment, id, the tool's own result), kept as the part's `raw`.
+ * Converts a tool result to one result part followed by its attachments. `line` holds the remaining fields (timestamp, id,
+ * `toolUseResult`), which are preserved in `raw`.
  */
 export async function readResult(block: JsonObject, line: JsonObject, context: FormatContext): Promise<Part[]> {
   const inside: Part[] = []
@@ -83,7 +83,7 @@ export async function readResult(block: JsonObject, line: JsonObject, context: F
 const repeats = (result: Json, written: string): boolean =>
   typeof result === 'string' && (result === written || result === `Error: ${written}`)
 
-/** A picture's bytes stand in the tool's own result once more. */
+/** Removes the duplicate image data from `toolUseResult`. */
 function withoutBytes(result: Json): Json {
   const file = obj(obj(result)?.['file'])
   if (typeof file?.['base64'] !== 'string') return result

@@ -1,7 +1,7 @@
 /**
- * Claude Code: a JSONL file per session, as one file, a project's folder, `~/.claude/projects`, or a ZIP of these.
- * What subagents did stands in `<session>/subagents/agent-*.jsonl` (before: `agent-*.jsonl` beside the session, before
- * that inline) and becomes part of the session that started them.
+ * Imports Claude Code sessions (one JSONL file each) from a file, a project folder, `~/.claude/projects` or a ZIP. Subagent
+ * transcripts are merged into their parent session. They are in `<session>/subagents/agent-*.jsonl`; older versions put them
+ * next to the session file or inline.
  */
 import { jsonOf } from '../../reading/json.ts'
 import { baseName, dirName, headText } from '../detect.ts'
@@ -12,7 +12,7 @@ import { anyHead, candidates, fileStem, lineShapes } from '../heads.ts'
 import { type ClaudeCodeSession, claudeCodeSession } from './session.ts'
 
 const besides = /^(?:queue-operation|ai-title|custom-title|agent-name|last-prompt|permission-mode|mode)$/
-/** A line's `uuid` may stand behind a message longer than what is looked at; its `parentUuid` stands in front. */
+/** Also checks `parentUuid`, which comes first, because a long message can push `uuid` past the sampled bytes. */
 const isSession = (head: string) =>
   lineShapes(head).some((shape) => {
     const type = shape.get('type') ?? ''
@@ -38,22 +38,22 @@ export const claudeCode: Format = {
       agents.delete(path)
       yield* readSession(file, beside, files, context)
     }
-    // Subagents whose session is not in the export are conversations of their own.
+    // A subagent whose parent session is missing becomes a separate conversation.
     for (const file of [...agents.values()].flat())
       yield* readSession(file, { agents: [], outputs: [], summaries }, files, context)
   },
 }
 
-/** What belongs to a session and stands in other files. */
+/** Session data stored in other files. */
 interface Beside {
   agents: readonly ExportFile[]
-  /** Long results of tools, each named by its call. */
+  /** Large tool results, named by call id. */
   outputs: readonly ExportFile[]
   summaries: ReadonlyMap<string, string>
 }
 
 const isAgent = (file: ExportFile) => /^agent-[^/]*\.jsonl$/i.test(baseName(file.path))
-/** A session's path without its ending: the folder that holds what belongs to it. */
+/** The session path without its extension, which is the folder of its related files. */
 const sessionPath = (file: ExportFile) => dirName(file.path) + fileStem(file.path)
 
 async function agentsBySession(files: readonly ExportFile[]): Promise<Map<string, ExportFile[]>> {
@@ -78,7 +78,7 @@ function outputsBySession(source: ExportSource): Map<string, ExportFile[]> {
   return found
 }
 
-/** Summaries stand at the beginning of files, often of other sessions': by the id of the message that each ends at. */
+/** Indexes summaries by leaf message id. A summary is at the start of a file, often that of another session. */
 async function summariesOf(files: readonly ExportFile[]): Promise<Map<string, string>> {
   const summaries = new Map<string, string>()
   for (const file of files) {
@@ -111,7 +111,7 @@ async function* readSession(
   yield { type: 'conversation', ref: conversation.title ? `${file.path} “${conversation.title}”` : file.path, conversation }
 }
 
-/** Answers what is wrong with the file, where it cannot be read to its end: nothing of a session is kept by halves. */
+/** Adds a file's lines to the session. Returns an `unreadable` entry on failure, so the caller can skip the whole session. */
 async function readLines(
   session: ClaudeCodeSession,
   file: ExportFile,
@@ -122,7 +122,7 @@ async function readLines(
   try {
     for await (const line of jsonLines(file, context.signal)) {
       if ('value' in line) await session.add(line.number, line.value, agent)
-      // The last line of a session that was killed breaks off; its text is kept with the conversation.
+      // A killed session ends in a truncated line. Preserve its text.
       else if (line.text !== undefined) session.keep({ file: baseName(file.path), line: line.number, text: line.text })
       else return { type: 'unreadable', ref: `${file.path} line ${line.number}`, reason: line.error }
     }

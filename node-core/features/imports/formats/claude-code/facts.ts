@@ -1,8 +1,8 @@
-/** What Claude Code's lines say beside messages: the session's requestContext, and its titles. */
+/** Collects the metadata and titles of a Claude Code session. */
 import type { Json, JsonObject } from '../../../../contract/content.ts'
 import { type Fields, keepRest, str, text } from '../fields.ts'
 
-/** What hardly ever changes within a session: kept once, and again at the message from which on it is another. */
+/** Fields that rarely change. Stored once per session, and again on any message that changes them. */
 const requestContext = ['sessionId', 'cwd', 'version', 'gitBranch', 'userType', 'entrypoint', 'slug'] as const
 
 const lineFields = new Set<string>([
@@ -20,9 +20,9 @@ const lineFields = new Set<string>([
 ])
 
 export interface Facts {
-  /** The requestContext at the session's beginning. */
+  /** The initial value of each session-level field. */
   readonly first: Readonly<Fields>
-  /** What a line says that nothing else holds. */
+  /** Returns the line's unmapped fields and any changed session-level fields. */
   of(line: JsonObject): Fields
 }
 
@@ -45,7 +45,7 @@ export function sessionFacts(): Facts {
   }
 }
 
-/** By precedence. */
+/** Ordered by precedence. */
 const titleFields: ReadonlyMap<string, string> = new Map([
   ['custom-title', 'customTitle'],
   ['ai-title', 'aiTitle'],
@@ -53,11 +53,11 @@ const titleFields: ReadonlyMap<string, string> = new Map([
 ])
 
 export interface Titles {
-  /** True where the line was a title. */
+  /** Records the line and returns true if it is a title or summary. */
   add(line: JsonObject): boolean
-  /** The title by precedence; a summary counts where it ends at a message of this session (`isOwn`), or is the only one. */
+  /** Picks the title by precedence. A summary qualifies if its leaf is in this session (`isOwn`) or it is the only one. */
   best(isOwn: (leaf: string) => boolean, summaries: ReadonlyMap<string, string>, ids: Iterable<string>): string | undefined
-  /** Everything that was said, for keeping. */
+  /** All title and summary lines, unchanged. */
   readonly all: Json[]
 }
 

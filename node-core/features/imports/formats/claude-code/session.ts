@@ -1,6 +1,6 @@
 /**
- * Puts a Claude Code session together. One answer of the API spans several lines, told by `message.id`: they become
- * one message. A tool's result comes in the person's role: it becomes part of the message that called the tool.
+ * Builds a conversation from Claude Code lines. Lines sharing a `message.id` become one message. Tool results arrive with
+ * the user role and are moved into the message that made the call.
  */
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { baseName } from '../detect.ts'
@@ -14,37 +14,37 @@ import { sessionFacts, sessionTitles } from './facts.ts'
 import { type Strand, sessionStrands } from './strands.ts'
 
 export interface ClaudeCodeSession {
-  /** One line of the session's file, or of the file of its subagent `agent`. */
+  /** Adds a line from the session file or from the file of subagent `agent`. */
   add(number: number, value: Json, agent?: string): Promise<void>
-  /** Something that is no line: kept with the conversation as it is. */
+  /** Preserves unparseable input with the conversation. */
   keep(raw: Json): void
-  /** A file that holds the long result of the call with this id. */
+  /** Attaches the file holding the large result of tool call `call`. */
   output(call: string, file: ExportFile): Promise<void>
-  /** `summaries` by the id of the message that they end at. Undefined where no message was added. */
+  /** Returns the conversation, or undefined if it has no messages. `summaries` is keyed by leaf message id. */
   finish(summaries: ReadonlyMap<string, string>): Conversation | undefined
 }
 
 export function claudeCodeSession(context: FormatContext, stem: string): ClaudeCodeSession {
   const strands = sessionStrands()
   const { byLine } = strands
-  /** What a line said, to tell a line that is written twice from another with the same id. */
+  /** Content by line id, to distinguish duplicate lines from id collisions. */
   const said = new Map<string, Json>()
   const calls = new Map<string, Message>()
   const facts = sessionFacts()
   const titles = sessionTitles()
   const kept: Json[] = []
   const progress = new Map<string, number>()
-  /** What each message's lines said, by their numbers. */
+  /** Each message's raw content, labelled by line number. */
   const raws = new Map<Message, [path: string, raw: JsonObject][]>()
   const notes = new Map<Message, Json[]>()
   let sessionId: string | undefined
   let began: number | undefined
   let ended: number | undefined
-  /** The newest time of any line, and how many lines have none: sessions are only ever added to. */
+  /** The latest timestamp and the number of undated lines. Both only grow, because sessions are append-only. */
   let newest = 0
   let undated = 0
 
-  /** Lines that are no message stay with the message before them. */
+  /** Attaches a non-message line to the preceding message. */
   const note = (raw: Json, message: Message | undefined): void => {
     if (!message) return void kept.push(raw)
     const list = notes.get(message)
@@ -62,7 +62,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
     const left = await addBlocks(message, raw)
     const uuid = text(line['uuid'])
     if (open && uuid) note({ uuid, ...(line['timestamp'] === undefined ? {} : { timestamp: line['timestamp'] }) }, message)
-    // `usage` stands in each line of one answer: the last one is the whole.
+    // Every line of a response has `usage`. The last value is the total.
     extend(message, { ...facts.of(line), ...left, ...(id === undefined || id === message.id ? {} : { messageId: id }) })
     return message
   }
@@ -145,7 +145,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
       if (!isMessage) {
         const above = byLine.get(text(line['parentUuid']) ?? '') ?? strand.last
         if (uuid && above) byLine.set(uuid, above)
-        // What a running tool showed meanwhile: its result, and the subagents' own lines, say it in full. Only counted.
+        // Progress lines duplicate tool results and subagent transcripts, so they are only counted.
         if (type !== 'progress') note(line, strand.last)
         else {
           const kind = str(obj(line['data'])?.['type']) ?? 'progress'
@@ -187,7 +187,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
       put(conversation, 'title', title)
       put(conversation, 'created', began)
       put(conversation, 'updated', ended)
-      // A new title has no time: of two copies of a session the one with more lines is the later.
+      // Title changes have no timestamp, so the copy with more lines counts as newer.
       if (newest > 0) conversation.asOf = newest + undated
       put(conversation, 'current', current)
       const model = messages.findLast((message) => message.model !== undefined && message.author === undefined)?.model

@@ -1,36 +1,33 @@
-/**
- * Where the messages of a Claude Code session stand: the main talk, and the talk of each subagent, which hangs under
- * the call that started it and is folded.
- */
+/** Builds a Claude Code session's message tree. Each subagent thread is collapsed under the call that started it. */
 import type { JsonObject, Message, Role } from '../../../../contract/content.ts'
 import { text, time } from '../fields.ts'
 import { emptyMessage, put, uniqueIds } from '../put.ts'
 import { orderTree } from '../tree.ts'
 
-/** The main talk, or that of one subagent. */
+/** The main thread or a subagent's thread. */
 export interface Strand {
   readonly agent: string | undefined
-  /** The message begun last. */
+  /** The most recently started message. */
   last: Message | undefined
-  /** By the API's id of the answer. */
+  /** Assistant messages by API response id. */
   readonly answers: Map<string, Message>
 }
 
 export interface Strands {
-  /** The main talk has no `agent`. */
+  /** Returns the thread of `agent`, or the main thread for undefined. */
   of(agent: string | undefined): Strand
-  /** The message that a line became (part of), by the line's id. */
+  /** Maps a line id to the message containing that line. */
   readonly byLine: Map<string, Message>
-  /** The calls that started subagents: by the subagent, and by what it was told. */
+  /** Messages that started subagents, by agent id (`starts`) and by prompt (`prompts`). */
   readonly starts: Map<string, Message>
   readonly prompts: Map<string, Message>
-  /** A new message for `line`, the file's line `number`, under the message that the line answers. */
+  /** Creates a message for `line` under its parent. `number` is the line number. */
   begin(number: number, line: JsonObject, role: Role, strand: Strand): Message
-  /** All messages, parents first, and the end of the main talk. */
+  /** Returns all messages, parents first, and the main thread's last message id. */
   settle(): { messages: Message[]; current: string | undefined }
 }
 
-/** The first message of a subagent, whose place is known when everything is read. */
+/** A subagent's first message. Its parent is resolved after all lines are read. */
 interface Beginning {
   message: Message
   agent: string
@@ -39,7 +36,7 @@ interface Beginning {
 
 export function sessionStrands(): Strands {
   const messages: Message[] = []
-  /** Those of them that are no subagent's. */
+  /** Main-thread messages. */
   const talk: Message[] = []
   const unique = uniqueIds()
   const byLine = new Map<string, Message>()
@@ -56,7 +53,7 @@ export function sessionStrands(): Strands {
   }
   const main = of(undefined)
 
-  /** Under the call that started it: told by its id, else by its task, else by the moment. */
+  /** Finds the message that started a subagent: by agent id, then prompt, then timestamp. */
   const placeOf = ({ message, agent, before }: Beginning): Message | undefined => {
     const prompt = message.parts.find((part) => part.type === 'text')
     const told = starts.get(agent) ?? (prompt?.type === 'text' ? prompts.get(prompt.text) : undefined)
@@ -80,7 +77,7 @@ export function sessionStrands(): Strands {
       const written = text(line['parentUuid']) ?? text(line['logicalParentUuid'])
       const known = written === undefined ? undefined : byLine.get(written)
       linked ||= known !== undefined && strand === main
-      // A parent that is not in the file (its line was lost, or stayed in another session) leaves the order to go by.
+      // Fall back to file order if the parent line is lost or in another session.
       const parent = known ?? (written === undefined ? undefined : strand.last)
       const message = emptyMessage(unique(text(line['uuid']) ?? `line-${number}`), parent?.id ?? null, role)
       put(message, 'time', time(line['timestamp']))
@@ -98,10 +95,10 @@ export function sessionStrands(): Strands {
     },
 
     settle() {
-      // The oldest files, and some tools' copies, link nothing: there the order is the conversation.
+      // The oldest files and some third-party copies have no parent links, so use file order.
       if (!linked) for (const [index, message] of talk.entries()) message.parent = talk[index - 1]?.id ?? null
       if (main.last) for (const beginning of beginnings) beginning.message.parent = placeOf(beginning)?.id ?? null
-      // A subagent's file alone is a talk of its own.
+      // A subagent file imported alone is a normal conversation, so expand its messages.
       else for (const message of messages) if (message.role === 'user' || message.role === 'assistant') delete message.folded
 
       const current = main.last?.id ?? messages.at(-1)?.id

@@ -6,13 +6,13 @@ import { put } from '../put.ts'
 
 export interface Blocks {
   parts: Part[]
-  /** How many blocks there were, with or without a part. */
+  /** Number of blocks, including those that produced no part. */
   count: number
-  /** What the parts do not hold, by the block's index. */
+  /** Unmapped fields by block index. */
   rest: JsonObject | undefined
 }
 
-/** The fields that a block's parts hold. */
+/** Mapped fields for each block type. */
 const known: Readonly<Record<string, ReadonlySet<string>>> = {
   text: new Set(['type', 'text', 'citations']),
   thinking: new Set(['type', 'thinking', 'summaries']),
@@ -20,15 +20,15 @@ const known: Readonly<Record<string, ReadonlySet<string>>> = {
   tool_use: new Set(['type', 'id', 'name', 'input']),
   tool_result: new Set(['type', 'tool_use_id', 'name', 'content', 'is_error']),
   voice_note: new Set(['type', 'transcript', 'text']),
-  // A counter for the model; no one reads it, nothing of it is lost.
+  // An internal counter. Produces no part; its fields are preserved in `extra`.
   token_budget: new Set(),
   image: new Set(['type', 'file_name', 'file_uuid', 'media_type', 'source']),
   document: new Set(['type', 'file_name', 'file_uuid', 'media_type', 'source']),
 }
 
 /**
- * Reads a message's blocks. Their timestamps are kept only where they differ from the message's time (`at`).
- * `artifacts` goes from message to message of one conversation.
+ * Parses a message's blocks, keeping only timestamps that differ from the message time `at`. `artifacts` is shared across
+ * the conversation.
  */
 export function readBlocks(blocks: readonly Json[], at: number | undefined, artifacts: ArtifactTexts): Blocks {
   const parts: Part[] = []
@@ -56,10 +56,10 @@ export function readBlocks(blocks: readonly Json[], at: number | undefined, arti
   return { parts, count: blocks.length, rest: some(left) }
 }
 
-/** The blocks; or, where there are none, the flat text, which is otherwise only a poorer copy of them. */
+/** Appends the blocks' parts. The flat text is a lossy copy, used only as a fallback. */
 export function addBlocks(message: Message, blocks: Blocks, flat: string | undefined, extra: Fields) {
   message.parts.push(...blocks.parts)
-  // Blocks without any text say nothing that the flat text repeats, unless that is only the notice of a device.
+  // Use the flat text if no block has text, unless it is only the "not supported on your device" notice.
   const silent = !blocks.parts.some((part) => part.type === 'text')
   if (silent && flat && (blocks.count === 0 || !isNotice(flat))) message.parts.push({ type: 'text', text: flat })
   if (blocks.rest) extra['blocks'] = blocks.rest
@@ -138,13 +138,13 @@ function readPicture(kind: 'image' | 'document', block: JsonObject): Part {
 }
 
 /**
- * What each artifact of a conversation says so far. A later call may only replace a passage; its part then holds
- * the whole text that results, or just the new passage where the old one is not to be found.
+ * Tracks each artifact's current text. A call that replaces a passage yields the full updated text, or only the new passage
+ * if the old one is not found.
  */
 export class ArtifactTexts {
   #texts = new Map<string, { text: string; kind: string; title: string | undefined; language: string | undefined }>()
 
-  /** The part for one call of the `artifacts` tool; `raw` is the call as it came. */
+  /** Converts an `artifacts` tool call to a part, preserving the input in `raw`. */
   read(input: JsonObject): Part {
     const id = text(input['id']) ?? 'artifact'
     const before = this.#texts.get(id)

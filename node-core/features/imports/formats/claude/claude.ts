@@ -1,6 +1,6 @@
 /**
- * Claude's account export: conversations, projects, memories and design chats, in one ZIP, in several that a
- * manifest ties together (a folder of them), or as a bare file.
+ * Imports Claude exports: conversations, projects, memories and design chats. Accepts a ZIP, a folder of ZIPs with a
+ * manifest, or a bare file.
  */
 import { jsonElements } from '../../reading/json.ts'
 import { baseName } from '../detect.ts'
@@ -18,7 +18,7 @@ const isChat = (has: ElementKeys) =>
   (has('uuid') && (has('chat_messages') || (has('messages') && has('name')))) || (has('chat_messages') && has('name'))
 const isDocument = (has: ElementKeys) => has('conversations_memory') || (has('uuid') && has('prompt_template'))
 
-/** What a file of the export holds, by its place. */
+/** Maps path patterns to file kinds. */
 const places: readonly (readonly [RegExp, 'project' | 'memories' | 'design'])[] = [
   [/(?:^|\/)projects\.json$|(?:^|\/)projects\/[^/]+\.json$/i, 'project'],
   [/(?:^|\/)memories\.json$|(?:^|\/)memories\/[^/]+\.json$/i, 'memories'],
@@ -84,7 +84,7 @@ async function* readBeside(
   }
 }
 
-/** Names of projects by their ids: conversations name only the id. */
+/** Maps project ids to names, because conversations carry only the id. */
 async function projectNames(source: ExportSource, signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
   const names = new Map<string, string>()
   for (const file of source.files) {

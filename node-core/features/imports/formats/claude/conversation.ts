@@ -38,7 +38,7 @@ const messageFields = new Set([
 
 const answeredFor = new Set(['uuid', 'text', 'sender', 'role', 'created_at', 'updated_at', 'parent_message_uuid'])
 
-/** Reads an entry of `conversations.json`; `projects` are names by id. */
+/** Parses an entry of `conversations.json`. `projects` maps ids to names. */
 export function readConversation(value: Json, projects: ReadonlyMap<string, string>): Conversation | { reason: ImportReason } {
   const entry = obj(value)
   if (!entry) return { reason: importReason('no-object') }
@@ -62,7 +62,6 @@ export function readConversation(value: Json, projects: ReadonlyMap<string, stri
   return conversation
 }
 
-/** The project that a conversation says it belongs to. */
 export function projectOf(entry: JsonObject, projects: ReadonlyMap<string, string>): Conversation['project'] {
   const project = obj(entry['project'])
   const id = text(entry['project_uuid']) ?? text(project?.['uuid'])
@@ -77,8 +76,7 @@ function nodesOf(list: readonly JsonObject[]): TreeNode[] {
   let previous: string | null = null
   return list.map((raw, index) => {
     const id = unique(text(raw['uuid']) ?? `message-${index + 1}`)
-    // Older exports know no parents: their messages follow one another. The parent of a first message is a fixed
-    // id that no message has, and so makes it a root.
+    // Older exports have no parent links, so use list order. In newer ones, a root's parent is a placeholder id.
     const parent = 'parent_message_uuid' in raw ? (text(raw['parent_message_uuid']) ?? null) : previous
     previous = id
     return { id, parent, message: readMessage(id, raw, artifacts) }

@@ -1,4 +1,4 @@
-/** Claude's design chats: conversations of another shape, in camel case. */
+/** Parses Claude design chats, which use a different, camelCase schema. */
 
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
@@ -25,7 +25,7 @@ const designMessageFields = new Set(['uuid', 'id', 'role', 'content', 'created_a
 const answeredFor = new Set(['uuid', 'id', 'role', 'created_at', 'createdAt'])
 const designContentFields = new Set(['content', 'contentBlocks', 'attachments', 'timestamp', 'role', 'id'])
 
-/** Reads a file of `design_chats/`; its messages follow one another. */
+/** Parses a file in `design_chats/`. Its messages have no branches. */
 export function readDesignChat(value: Json): Conversation | { reason: ImportReason } {
   const entry = obj(value)
   const key = entry && ident(entry['uuid'])
@@ -67,7 +67,7 @@ const designAttachment = ({ name, content, ...others }: JsonObject): JsonObject 
   ...others,
 })
 
-/** A design chat's block in the shape of a conversation's. */
+/** Converts a design chat block to a regular content block. */
 function plainBlock(value: Json): Json {
   const block = obj(value)
   if (!block) return value

@@ -1,6 +1,6 @@
 /**
- * What Claude keeps beside conversations: projects (instructions and documents) and memories. Each becomes a
- * conversation of system messages, one per text, with `extra.kind`, which the report counts apart.
+ * Parses Claude projects and memories. Each becomes a conversation with one system message per text. `extra.kind` makes the
+ * report count it as a document.
  */
 
 import type { Conversation, Json, Message } from '../../../../contract/content.ts'
@@ -58,7 +58,7 @@ export function readProject(value: Json): Conversation | { reason: ImportReason 
 
 const memoryFields = new Set(['account_uuid', 'conversations_memory', 'project_memories', 'memory_files'])
 
-/** A record of `memories.json`: what was remembered over all conversations, and project by project. */
+/** Parses a `memories.json` record, with its global and per-project memories. */
 export function readMemories(value: Json): Conversation | { reason: ImportReason } {
   const entry = obj(value)
   if (!entry) return { reason: importReason('no-object') }

@@ -1,4 +1,4 @@
-/** Files that Claude's messages name; the export never holds their bytes. */
+/** Parses file references in Claude messages. The export never includes the files. */
 import type { JsonObject, Part } from '../../../../contract/content.ts'
 import { type Fields, ident, num, obj, rest, text } from '../fields.ts'
 import { kindOf, mimeOf } from '../mime.ts'
@@ -6,7 +6,7 @@ import { put } from '../put.ts'
 
 const attachmentFields = new Set(['id', 'file_name', 'file_size', 'file_type', 'extracted_content'])
 
-/** A file whose text was taken out of it. What is left of the record goes to `extra`. */
+/** Parses an attachment with extracted text. Unmapped fields go to `extra`. */
 export function readAttachment(raw: JsonObject, extra: Fields): Part {
   const pointer = ident(raw['id']) ?? text(raw['file_name']) ?? 'attachment'
   const name = text(raw['file_name']) ?? pointer
@@ -20,7 +20,7 @@ export function readAttachment(raw: JsonObject, extra: Fields): Part {
 
 const fileFields = new Set(['file_name', 'file_uuid', 'uuid', 'file_kind', 'size_bytes'])
 
-/** A file or picture that is only named. What is left of the record goes to `extra`. */
+/** Parses a file reference without content. Unmapped fields go to `extra`. */
 export function readFile(raw: JsonObject, extra: Fields): Part {
   const pointer = text(raw['file_uuid']) ?? text(raw['uuid']) ?? text(raw['file_name']) ?? 'file'
   const name = text(raw['file_name']) ?? pointer

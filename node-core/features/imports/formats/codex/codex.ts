@@ -1,6 +1,6 @@
 /**
- * Codex CLI: a session per file, in three shapes. Now: JSONL of `{timestamp, type, payload}`. Before: JSONL of bare
- * items under a first line `{id, timestamp, instructions}`. First: one JSON object `{session, items}`.
+ * Imports Codex CLI sessions, one per file. The layouts, newest first: JSONL of `{timestamp, type, payload}`; JSONL of bare
+ * items after an `{id, timestamp, instructions}` header; one `{session, items}` object.
  */
 
 import type { Json, JsonObject } from '../../../../contract/content.ts'
@@ -68,9 +68,9 @@ async function* readFile(
   } else {
     for await (const line of jsonLines(file, context.signal)) {
       if ('value' in line) await session.add(line.number, line.value)
-      // The last line of a session that was killed breaks off; its text is kept with the conversation.
+      // A killed session ends in a truncated line. Preserve its text.
       else if (line.text !== undefined) session.keep({ line: line.number, text: line.text })
-      // nothing of a session is kept by halves
+      // Skip the whole session to avoid a partial import.
       else return yield { type: 'unreadable', ref: `${file.path} line ${line.number}`, reason: line.error }
     }
   }
@@ -84,7 +84,7 @@ async function addObject(session: ReturnType<typeof codexSession>, value: JsonOb
   for (const [index, item] of (arr(value['items']) ?? []).entries()) await session.add(index + 1, item)
 }
 
-/** `session_index.jsonl` beside the sessions: `{id, thread_name}`, the later lines outrank the earlier. */
+/** Reads titles from `session_index.jsonl`. Later lines override earlier ones. */
 async function threadNames(source: ExportSource, { signal }: FormatContext): Promise<ReadonlyMap<string, string>> {
   const names = new Map<string, string>()
   for (const file of source.files) {

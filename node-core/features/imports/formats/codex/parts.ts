@@ -7,7 +7,7 @@ import { parsedJson } from '../put.ts'
 
 const noFiles = new Map<string, never>()
 
-/** Adds the parts of `item` to `parts`; an unknown item is added as it came. */
+/** Appends the item's parts. An unknown item is preserved unchanged. */
 export async function codexParts(item: JsonObject, parts: Part[], context: FormatContext): Promise<void> {
   const kind = str(item['type']) ?? 'message'
   if (kind === 'message') return await contentParts(item['content'], parts, context)
@@ -30,7 +30,7 @@ export async function codexParts(item: JsonObject, parts: Part[], context: Forma
   } else parts.push({ type: 'unknown', kind, raw: item })
 }
 
-/** What Codex itself writes in the person's name: the surroundings and the repository's instructions. */
+/** Detects user messages injected by Codex, such as environment context and repository instructions. */
 export function isPreamble(parts: readonly Part[]): boolean {
   return (
     parts.length > 0 &&
@@ -71,7 +71,7 @@ function reasoning(item: JsonObject, parts: Part[]): void {
   if (thought || summary) parts.push({ type: 'reasoning', text: thought || summary, ...(thought && summary ? { summary } : {}) })
 }
 
-/** A string, JSON as a string with `{output, metadata}`, an object with `content`, or a list of contents. */
+/** Parses tool output: a string, JSON-encoded `{output, metadata}`, an object with `content`, or a content list. */
 async function outputParts(
   output: Json | undefined,
   named: { id?: string },

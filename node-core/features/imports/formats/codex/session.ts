@@ -1,7 +1,6 @@
 /**
- * Puts a Codex session's items together. Reasoning, calls and their results are items of their own; they become parts
- * of the assistant's message that they belong to: the open one, or the one that follows them.
- * Messages have no ids: their line numbers are, which hold because a session's file only grows.
+ * Builds a conversation from Codex items. Reasoning, tool calls and results are merged into the current or next assistant
+ * message. Line numbers serve as message ids, which is stable because session files are append-only.
  */
 import type { Conversation, Json, JsonObject, Message, Role } from '../../../../contract/content.ts'
 import { obj, rest, some, str, text, time } from '../fields.ts'
@@ -11,17 +10,17 @@ import { chain, emptyMessage, projectAt, put, roleOf } from '../put.ts'
 import { codexParts, isPreamble } from './parts.ts'
 
 export interface CodexSession {
-  /** One line of the file, in its order. */
+  /** Adds a line. Call in file order. */
   add(number: number, value: Json): Promise<void>
-  /** Something that is no item: kept with the conversation as it is. */
+  /** Preserves unparseable input with the conversation. */
   keep(raw: Json): void
-  /** Undefined where the file held no session at all. */
+  /** Returns undefined if the file contained no session. */
   finish(titles: ReadonlyMap<string, string>): Conversation | undefined
 }
 
 export function codexSession(context: FormatContext, stem: string): CodexSession {
   const messages: Message[] = []
-  /** Events repeat what items say: those that do are dropped at the end. */
+  /** Events that may duplicate an item's text. `finish` drops the duplicates. */
   const echoes: { echo: string; raw: Json; under: Message | undefined }[] = []
   const said = new Set<string>()
   const kept: Json[] = []
@@ -60,7 +59,7 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
   const addMessage = async (number: number, item: JsonObject, at: number | undefined): Promise<void> => {
     const role = roleOf(item['role']) ?? 'assistant'
     const open = messages.at(-1)
-    // An assistant's message that so far only thought and called is the beginning of this one.
+    // Continue the previous assistant message if it has only reasoning and tool calls.
     const joins = role === 'assistant' && open?.role === 'assistant' && !open.parts.some((part) => part.type === 'text')
     const message = joins && open ? open : begin(number, role, at)
     const from = message.parts.length

@@ -1,7 +1,6 @@
 /**
- * Microsoft Copilot's CSV: `Conversation,Time,Author,Message`, newest first, without ids and zones. A conversation is
- * known by its name alone; a message's id is made of its content, so that a later, longer export, or one whose oldest
- * rows are gone, gives the same ids.
+ * Imports Microsoft Copilot's CSV (`Conversation,Time,Author,Message`, newest first, no ids or time zones). Conversations
+ * are keyed by title. Message ids are content hashes, so they stay stable when a later export adds or drops rows.
  */
 
 import { createHash } from 'node:crypto'
@@ -16,7 +15,7 @@ import { chain, emptyMessage, put, roleOf, uniqueIds } from '../put.ts'
 
 type Field = 'title' | 'time' | 'author' | 'text'
 type Columns = Record<Field, number> & {
-  /** Columns that are none of these, with their names. */
+  /** Unrecognized columns. */
   others: readonly (readonly [index: number, name: string])[]
 }
 interface Row {
@@ -37,7 +36,7 @@ const columnNames: ReadonlyMap<string, Field> = new Map([
   ['messagecontent', 'text'],
 ])
 
-/** Where the header says that the fields stand; undefined for a CSV of another kind. */
+/** Maps fields to column indexes. Returns undefined if the header is not Copilot's. */
 function columnsOf(header: readonly string[]): Columns | undefined {
   const found: Partial<Record<Field, number>> = {}
   const others: [number, string][] = []
@@ -77,12 +76,12 @@ export const copilot: Format = {
 
 interface Survey {
   columns: Columns
-  /** Rows of each conversation. */
+  /** Row count by conversation title. */
   rows: Map<string, number>
   newestFirst: boolean
 }
 
-/** The first pass: what the file holds, so that the second can let go of each conversation at its last row. */
+/** First pass: counts rows so that the second pass can release each conversation at its last row. */
 async function survey(file: ExportFile, signal: AbortSignal): Promise<Survey | undefined> {
   let columns: Columns | undefined
   let first: number | undefined
@@ -133,7 +132,7 @@ async function* readFile(file: ExportFile, source: ExportSource, signal: AbortSi
   }
 }
 
-/** What stands in other columns, and behind the last that has a name. */
+/** Collects values from unrecognized and unnamed columns. */
 function othersIn(row: readonly string[], { others, ...fields }: Columns): Record<string, string> {
   const found: Record<string, string> = {}
   for (const [index, name] of others) if (row[index] && name !== '__proto__') found[name] = row[index]
@@ -162,7 +161,7 @@ function conversationOf(title: string, rows: readonly Row[]): Conversation {
   return conversation
 }
 
-/** Without a zone it is UTC; one of the two layouts writes `M/D/YYYY H:MM:SS +HH:MM`. */
+/** Parses ISO 8601 or `M/D/YYYY H:MM:SS +HH:MM`. Defaults to UTC. */
 function timeOf(written: string): number | undefined {
   const iso = time(written)
   if (iso !== undefined || !/^\d{1,2}\/\d{1,2}\/\d{4}/.test(written)) return iso

@@ -1,6 +1,6 @@
 /**
- * DeepSeek: the account's export (a tree like ChatGPT's, with fragments for contents) and what its web page gets
- * from the API (a list of messages with counters for ids).
+ * Imports DeepSeek account exports (a tree of messages made of fragments) and web API responses (a message list with numeric
+ * ids).
  */
 
 import type { Conversation, Json, JsonObject, Message, Part } from '../../../../contract/content.ts'
@@ -38,7 +38,7 @@ export const deepseek: Format = {
   },
 }
 
-/** The conversation inside an answer of the API, with the messages beside its session; anything else as it is. */
+/** Unwraps an API response into a session with its messages. Other objects pass through. */
 function unwrap(value: Json): JsonObject | undefined {
   const outer = obj(value)
   const answer = obj(obj(outer?.['data'])?.['biz_data']) ?? outer

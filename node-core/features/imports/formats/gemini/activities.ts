@@ -1,4 +1,4 @@
-/** The records of Gemini's activity log that are turns of a talk, from JSON or HTML, in the file's order. */
+/** Reads conversation turns from Gemini's JSON or HTML activity log, in file order. */
 
 import { hash } from 'node:crypto'
 import type { JsonObject } from '../../../../contract/content.ts'
@@ -11,25 +11,25 @@ import { readCell } from './cells.ts'
 import { readTitle } from './titles.ts'
 
 export interface Activity {
-  /** The second and a hash of the question: what a record is called in every export. */
+  /** The timestamp in seconds plus a hash of the prompt. Stable across exports. */
   id: string
-  /** Milliseconds since 1970; absent where the time cannot be read. */
+  /** Unix milliseconds, or undefined if unparseable. */
   time: number | undefined
   prompt: string
   /** HTML, in the order shown. */
   answers: string[]
-  /** Names of files of the question's and of the answer's, beside the log. */
+  /** Names of prompt attachments and response images in the log's folder. */
   attached: string[]
   pictures: string[]
-  /** Pages that the answer names. */
+  /** Web pages cited by the response. */
   sources: JsonObject[]
   extra: JsonObject | undefined
 }
 
-/** True where text names the product: the one word that no language translates. */
+/** Matches the product name, which is the same in every locale. */
 export const isGemini = (words: string): boolean => /gemini|\bbard\b/i.test(words)
 
-/** An entry of the log that cannot be read: its number, from 0, and why. */
+/** An unreadable log entry with its zero-based index. */
 export interface Unread {
   index: number
   error: ImportReason
@@ -92,7 +92,7 @@ function ofRecord(record: JsonObject): Activity | undefined {
   for (const line of objects(record['subtitles'])) {
     const url = text(line['url'])
     if (url && /^https?:/i.test(url)) sources.push(line)
-    // The names of attached files stand here once more.
+    // Skip subtitles that only repeat an attachment's name.
     else if (!(url && attached.includes(url)) || rest(line, subtitleFields)) others.push(line)
   }
   if (others.length > 0) extra['subtitles'] = others
@@ -118,7 +118,7 @@ function ofCell(html: string): Activity | undefined {
   return finish(cell.time, prompt, answers, { attached: cell.attached, pictures: cell.pictures, sources: [], extra: some(extra) })
 }
 
-/** What hardly ever differs, and is kept where it does: the product's name and the verb before the question. */
+/** Preserves the product name and title verb if they differ from the defaults. */
 function saidBeside(header: string | undefined, title: string, prompt: string): Fields {
   const extra: Fields = {}
   const named = header?.trim()

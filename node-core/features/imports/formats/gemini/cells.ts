@@ -3,26 +3,26 @@ import { Parser } from 'htmlparser2'
 import { baseName } from '../detect.ts'
 import { parseActivityTime } from './times.ts'
 
-/** What a cell shows: the title, perhaps lines on attached files, the time and the answer, between line breaks. */
+/** A log entry. Line breaks separate its title, optional attachment list, timestamp and response. */
 export interface Cell {
   /** The text of the header: the product's name. */
   header: string
   /** The title's lines, as text. */
   title: string
-  /** Milliseconds since 1970; absent where the time cannot be read. */
+  /** Unix milliseconds, or undefined if unparseable. */
   time: number | undefined
-  /** The name of the time's zone where it is not known; the time is then read as UTC. */
+  /** An unrecognized time zone name. If set, the time was parsed as UTC. */
   zone: string | undefined
-  /** HTML, with ends of elements around it; empty where there is none. */
+  /** Response HTML, possibly with stray closing tags. Empty if there is no response. */
   answer: string
-  /** Names of files beside the log, that the question links to or the answer shows. */
+  /** Names of prompt attachments and response images in the log's folder. */
   attached: string[]
   pictures: string[]
 }
 
 const lineBreak = /<br\s*\/?>/gi
 
-/** Reads the inside of an `outer-cell` element; undefined where it has no content. In time linear in it. */
+/** Parses the content of an `outer-cell` element in linear time. Returns undefined if it has none. */
 export function readCell(html: string): Cell | undefined {
   const [header = '', body] = contentCells(html)
   if (body === undefined) return undefined
@@ -36,14 +36,14 @@ export function readCell(html: string): Cell | undefined {
     if (when !== undefined) break
     lines.push(line)
   }
-  // Without a time there is no telling where the question ends.
+  // Only the timestamp separates the prompt from the response.
   const answer = when === undefined ? '' : body.slice(from)
   if (when === undefined) lines.push(body.slice(from))
 
   const scanned = lines.map(scan)
   const firstFile = scanned.findIndex(({ links }) => links.length > 0)
   const title = (firstFile < 0 ? scanned : scanned.slice(0, Math.max(1, firstFile))).map(({ text }) => text)
-  // “Attached 1 file.” stands alone above the list of files.
+  // Drop the “Attached 1 file.” line above the file list.
   const note = title.at(-1) ?? ''
   if (firstFile > 0 && title.length > 1 && /\d/.test(note) && note.length < 60) title.pop()
   const shown = scan(answer)
@@ -58,10 +58,7 @@ export function readCell(html: string): Cell | undefined {
   }
 }
 
-/**
- * The parts of a cell around its `content-cell` elements: what stands before the first, then what each begins.
- * By searching, not by one expression: a hostile file must not make it slow.
- */
+/** Splits a cell at its `content-cell` elements. Uses `indexOf` to avoid regex backtracking on malicious input. */
 function contentCells(cell: string): string[] {
   const parts: string[] = []
   let from = 0
@@ -78,7 +75,7 @@ function contentCells(cell: string): string[] {
   return parts
 }
 
-/** The text of a piece of HTML, and the files beside the log that it links to or shows. */
+/** Extracts text, local links and local images from an HTML fragment. */
 function scan(html: string): { text: string; links: string[]; pictures: string[] } {
   if (!html.includes('<') && !html.includes('&')) return { text: html, links: [], pictures: [] }
   const pieces: string[] = []

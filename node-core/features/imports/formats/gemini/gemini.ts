@@ -1,7 +1,6 @@
 /**
- * Gemini from Google Takeout: the activity log of “Gemini Apps” (older: Bard), as JSON or HTML, in the person's
- * language. It has no conversations, only single questions with their answers, newest first; threads are put
- * together by us (see `gemini-threads.ts`) and say so.
+ * Imports the localized “Gemini Apps” (formerly Bard) activity log from Google Takeout, as JSON or HTML. The log lists
+ * individual turns, newest first. `threads.ts` groups them into conversations, which are marked `inferred`.
  */
 import type { Attachment, Conversation, JsonObject, Message } from '../../../../contract/content.ts'
 import { htmlToText } from '../../reading/html.ts'
@@ -26,9 +25,8 @@ export const gemini: Format = {
   },
 
   /**
-   * Reads every file twice: first to see which records belong together (some 100 bytes are kept of each), then to
-   * yield each thread as soon as all of it was read. The files are newest first, so that few are open at a time;
-   * any other order costs memory and nothing else.
+   * The first pass groups records into threads (about 100 bytes of memory per record). The second yields each thread once
+   * complete. Sorted input keeps few threads open; unsorted input only uses more memory.
    */
   async *read(source, context) {
     const files: ExportFile[] = []
@@ -73,11 +71,11 @@ export const gemini: Format = {
 
 const refOf = (file: ExportFile, { title }: Conversation) => `${file.path}${title ? ` “${title}”` : ''}`
 
-/** The files that may be the log: named or placed so, or the only one. */
+/** Returns candidate log files, most likely first. */
 function ofInterest(source: ExportSource): readonly ExportFile[] {
   const logs = source.files.filter(({ path }) => /\.(?:json|html?)$/i.test(path))
   if (source.files.length === 1) return source.files
-  // Names and folders are in the person's language; only the product's name is the same in all.
+  // Paths are localized, except for the product name.
   const weight = ({ path }: ExportFile) => (/gemini|bard/i.test(path) ? 2 : /activ|activit|actividad|aktivit/i.test(path) ? 1 : 0)
   return logs.sort((a, b) => weight(b) - weight(a))
 }
@@ -93,7 +91,7 @@ async function holdsActivities(file: ExportFile): Promise<boolean> {
   return head.includes('outer-cell') && head.includes('content-cell') && isGemini(head)
 }
 
-/** Files that stand beside the log, by folder and name. */
+/** Returns a lookup for files in the same folder as a log. */
 function besideOf(source: ExportSource): (log: ExportFile, name: string) => ExportFile | undefined {
   const byPath = new Map(source.files.map((file) => [file.path, file]))
   return (log, name) => byPath.get(dirName(log.path) + name)

@@ -1,20 +1,20 @@
 /**
- * Joining threads to those that are stored. A log that begins or ends elsewhere than an earlier export infers other
- * threads from the same turns; a turn is itself in all of them. So a turn that is stored stays in its thread, and a
- * new one goes to the thread of the turn before it (or, at the beginning, of the next one that is stored). Pure.
+ * Merges inferred threads with stored ones, because exports covering different periods group the same turns differently. A
+ * stored turn stays in its thread. A new turn joins the previous turn's thread or, if it comes first, that of the next
+ * stored turn.
  */
 import type { Conversation } from '../../../../contract/content.ts'
 import type { KeptMessage, KeptThread } from '../../../../ports/intake.ts'
 import { put } from '../put.ts'
 import type { Activity } from './activities.ts'
 
-/** The messages that a turn may have, in their order. */
+/** The ids of a turn's prompt and response. */
 export const messageIds = ({ id }: Pick<Activity, 'id'>): { question: string; answer: string } => ({
   question: `${id}-q`,
   answer: `${id}-a`,
 })
 
-/** Turns of one thread; `kept` where it is stored. */
+/** A thread's turns. `kept` is the matching stored thread, if any. */
 export interface Joined<T> {
   members: T[]
   kept?: KeptThread
@@ -46,9 +46,9 @@ export function joinThreads<T extends { activity: Pick<Activity, 'id'> }>(
 }
 
 /**
- * Fits a conversation of these turns into the stored thread: under its key, behind the message that comes before.
- * What only the beginning of a thread says (its title) and only its end (the last change) is left out where the stored
- * thread has that; where turns come in between or before, the thread is told anew as of its end.
+ * Adapts a conversation to a stored thread by taking its key and linking to the preceding message. Omits the title and times
+ * if the stored thread's start or end determines them. If earlier turns are inserted, sets `asOf` to the stored thread's
+ * end.
  */
 export function fitInto(conversation: Conversation, { key, messages }: KeptThread): void {
   conversation.key = key
@@ -68,7 +68,7 @@ export function fitInto(conversation: Conversation, { key, messages }: KeptThrea
   put(conversation, 'asOf', end)
 }
 
-/** The last of those before a moment: a question and its answer have the same time. */
+/** Finds the last message before `moment`. A prompt and its response share a timestamp, so the child wins ties. */
 function lastBefore(messages: readonly KeptMessage[], moment: number): KeptMessage | undefined {
   const before = messages.filter(({ time }) => (time ?? 0) < moment)
   const latest = Math.max(...before.map(({ time }) => time ?? 0))

@@ -1,8 +1,7 @@
 /**
- * Threads for a log that has none. A question that comes less than half an hour after the one before it belongs to
- * the same thread. Both the thread's key and its messages' ids come from records alone (the second and a hash of
- * the question), so that a later export, which only adds newer records, lengthens a thread and changes no id; one that
- * begins later is joined to what is stored (`gemini-joins.ts`).
+ * Groups log records into threads, splitting at gaps over 30 minutes. Thread keys and message ids derive only from
+ * timestamps and prompt hashes, so a later export extends threads without changing ids. `joins.ts` handles exports that
+ * start later.
  */
 import type { Activity } from './activities.ts'
 
@@ -10,11 +9,11 @@ import type { Activity } from './activities.ts'
 export const threadGap = 30 * 60 * 1000
 
 export interface Threads {
-  /** The thread of the record that was added at `place` (from 0); undefined for one that is there twice. */
+  /** Returns the thread of the record at zero-based index `place`, or undefined for a duplicate. */
   threadOf(place: number): number | undefined
   /** How many records a thread has. */
   sizeOf(thread: number): number
-  /** Where a record stands in the order of time. */
+  /** Returns the record's chronological position. */
   rankOf(place: number): number
 }
 
@@ -35,7 +34,7 @@ export function planThreads(): ThreadPlan {
   return {
     nextFile: () => void starts.push(times.length),
     add({ id, time }) {
-      // A record without a readable time stays beside its neighbour in the file.
+      // An undated record inherits the previous record's time.
       const neighbour = times.length > (starts.at(-1) ?? 0) ? times.at(-1) : undefined
       if (taken.has(id)) double.add(times.length)
       taken.add(id)
@@ -65,7 +64,7 @@ export function planThreads(): ThreadPlan {
   }
 }
 
-/** Places, oldest first. Equal times keep their file's order, which is newest first unless its times rise. */
+/** Sorts record indexes oldest first. Ties use file order, assumed newest first unless the file's times ascend. */
 function inOrderOfTime(times: readonly number[], starts: readonly number[]): number[] {
   const tie = new Int32Array(times.length)
   for (const [index, start] of starts.entries()) {

@@ -1,9 +1,9 @@
 /**
- * Times as Google writes them for people, in the order and with the month names of their language:
+ * Parses Google's localized timestamps:
  * `Jan 15, 2024, 12:33:45 PM UTC`, `15.01.2024, 12:33:45 MEZ`, `2024/01/15 12:33:45 JST`, `2024年1月15日 下午1:02:03 CST`.
  */
 
-/** The beginnings of month names, January to December, in languages that do not use numbers. */
+/** Localized month name prefixes, January to December. */
 const monthNames: readonly (readonly string[])[] = [
   ['jan', 'ene', 'gen', 'sty', 'янв', 'січ', 'oca', 'led', 'tammi', 'ian', 'يناير', 'ינו', 'जन', 'ม.ค'],
   ['feb', 'fev', 'fév', 'lut', 'фев', 'лют', 'şub', 'úno', 'helmi', 'فبراير', 'פבר', 'फ़र', 'ก.พ'],
@@ -19,7 +19,7 @@ const monthNames: readonly (readonly string[])[] = [
   ['dec', 'dic', 'dez', 'déc', 'gru', 'дек', 'гру', 'ara', 'pro', 'joulu', 'ديسمبر', 'דצמ', 'दिस', 'ธ.ค'],
 ]
 
-/** Minutes east of Greenwich of the zones' short names that Google writes. Ambiguous ones (IST, CST) are left out. */
+/** UTC offsets in minutes by zone abbreviation. Ambiguous ones (IST, CST) are omitted. */
 const zones: Readonly<Record<string, number>> = {
   UTC: 0,
   GMT: 0,
@@ -63,15 +63,15 @@ const zones: Readonly<Record<string, number>> = {
   ART: -180,
 }
 
-// Some languages write times with points; four digits after them make it a date.
+// Some locales write times with dots. The lookahead excludes dates with a four-digit year.
 const clock = /(\d{1,2}):(\d{2}):(\d{2})|(\d{1,2})\.(\d{2})\.(\d{2})(?!\d)/
 const afternoon = /\bp\.?\s?m\b|오후|下午|午後|م(?:$|\s)|μ\.?μ/iu
 const morning = /\ba\.?\s?m\b|오전|上午|午前|ص(?:$|\s)|π\.?μ/iu
 const offset = /(?:GMT|UTC)\s*([+\-−])(\d{1,2})(?::?(\d{2}))?/i
 
 /**
- * Milliseconds since 1970 of a line that is a time and nothing else, or undefined. A zone that is not known is read
- * as UTC, which keeps order and distance, and is answered as `zone`.
+ * Parses a line containing only a timestamp to Unix milliseconds. An unknown zone is returned as `zone` and treated as UTC,
+ * which preserves order and intervals.
  */
 export function parseActivityTime(line: string): { time: number; zone?: string } | undefined {
   const plain = toDigits(line.normalize('NFKC').trim())
@@ -116,7 +116,7 @@ function parseDate(text: string): { year: number; month: number; day: number } |
     return month === undefined ? undefined : valid(year, month, first)
   }
   if (yearAt === 0) return valid(year, first, second)
-  // With numbers alone the day comes first, as everywhere but in American English, which writes the month's name.
+  // Numeric dates are day-first, because the US locale spells out the month.
   return second > 12 ? valid(year, first, second) : valid(year, second, first)
 }
 
@@ -125,7 +125,7 @@ const valid = (year: number, month: number, day: number) =>
 
 function monthOf(text: string): number | undefined {
   for (const word of text.toLowerCase().match(/[\p{L}\p{M}.]+/gu) ?? []) {
-    // The longest name that fits: `mar` is also how the Finnish November begins.
+    // Prefer the longest prefix: `mar` also starts the Finnish word for November.
     let best = 0
     let month: number | undefined
     for (const [index, names] of monthNames.entries()) {

@@ -1,13 +1,12 @@
 /**
- * What a title of Gemini's activity log says: a verb in the person's language and, for a turn, the question.
- * Not all languages can be known, so an unknown verb is left in front of its question; it is a turn if it has an
- * answer.
+ * Parses Gemini activity titles: a localized verb followed by the prompt. An unknown verb stays in the prompt, and the
+ * record counts as a turn only if it has a response.
  */
 
-/** English verbs of turns, now and under earlier names: the question follows after a space. */
+/** Current and former English verbs, followed by a space and the prompt. */
 const turnVerbs = ['Prompted', 'Branched', 'Answered', 'Asked', 'Submitted query', 'Said']
 
-/** What other languages put before a colon and the question. */
+/** Non-English prefixes, followed by a colon and the prompt. */
 const turnNouns = [
   // German, French, Spanish, Italian, Portuguese, Dutch
   'Eingegebener Prompt',
@@ -107,7 +106,7 @@ const turnNouns = [
   '已傳送提示',
 ]
 
-/** What is no turn: a rating, a draft chosen, an opening of the app, a picture or canvas made. */
+/** Verbs for other activity, such as feedback, draft selection, app use and image creation. */
 const otherVerbs = [
   'Gave feedback',
   'Selected draft',
@@ -157,21 +156,18 @@ const otherVerbs = [
 ]
 
 const escaped = (verb: string) => verb.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')
-// The longest first, so that no verb hides another that begins with it.
+// Longest first, so that a prefix cannot shadow a longer verb.
 const oneOf = (verbs: readonly string[]) =>
   [...verbs]
     .sort((a, b) => b.length - a.length)
     .map(escaped)
     .join('|')
 const spaced = new RegExp(`^\\s*(?:${oneOf(turnVerbs)})(?:\\s*[:：]\\s*|\\s+|$)`, 'u')
-// Some of these are also how a question may begin, so the colon is needed.
+// Require the colon, because a prompt may start with one of these words.
 const coloned = new RegExp(`^\\s*(?:${oneOf(turnNouns)})\\s*[:：]\\s*`, 'u')
 const other = new RegExp(`^\\s*(?:${oneOf(otherVerbs)})(?:\\s|[:：]|$)`, 'u')
 
-/**
- * The question that a record's title holds, or undefined for a record that is no turn.
- * `answered`: whether the record has an answer, which makes a turn of one whose verb is not known.
- */
+/** Extracts the prompt, or returns undefined if the record is not a turn. With an unknown verb, `answered` decides. */
 export function readTitle(title: string, answered: boolean): string | undefined {
   for (const pattern of [spaced, coloned]) {
     const match = pattern.exec(title)

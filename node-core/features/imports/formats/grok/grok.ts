@@ -75,7 +75,7 @@ async function readConversation(
     linked ||= message.parent !== null
     messages.push(message)
   }
-  // Older exports have no parents at all: there the order is the conversation.
+  // Older exports have no parent links, so use list order.
   if (!linked) chain(messages)
   const tree = orderTree(
     messages.map((message) => ({ id: message.id, parent: message.parent, message })),
@@ -96,7 +96,7 @@ async function readConversation(
   return conversation
 }
 
-/** What a person keeps beside conversations, each as a document: workspaces with their instructions, tasks, posts. */
+/** Yields workspaces, tasks and media posts as documents. */
 async function* documents(file: ExportFile, { signal }: FormatContext): AsyncIterable<Found> {
   for (const [list, kind] of [
     ['projects', 'project'],

@@ -23,7 +23,7 @@ const responseFields = new Set([
 
 const answeredFor = new Set(['_id', 'conversation_id', 'sender', 'create_time', 'parent_response_id'])
 
-/** `unique` keeps ids apart within the conversation; a response without an id is named by its place. */
+/** Parses a response. `unique` deduplicates ids, and `index` is the fallback id. */
 export async function readResponse(
   entry: JsonObject,
   unique: (id: string) => string,
@@ -33,7 +33,7 @@ export async function readResponse(
 ): Promise<Message> {
   const raw = obj(entry['response']) ?? entry
   const id = unique(objectId(raw['_id']) ?? `response-${index}`)
-  // Senders are seen as human, assistant, ASSISTANT and names of models.
+  // Known senders are `human`, `assistant`, `ASSISTANT` and model names.
   const message = emptyMessage(id, objectId(raw['parent_response_id']) ?? null, roleOf(raw['sender']) ?? 'assistant')
   put(message, 'time', bsonTime(raw['create_time']))
   put(message, 'model', text(raw['model']))
@@ -82,7 +82,7 @@ async function readFile(
   message.parts.push(await attachment(id, facts, assets.get(id), context))
 }
 
-/** `{$oid: "…"}` as databases write it, or the id itself. */
+/** Reads a MongoDB `{$oid: "…"}` or a plain id. */
 const objectId = (value: Json | undefined): string | undefined => ident(value) ?? ident(obj(value)?.['$oid'])
 
 /** `{$date: {$numberLong: "<ms>"}}`, `{$date: "<ISO>"}`, or a plain time; milliseconds. */

@@ -1,4 +1,4 @@
-/** Jan: a folder per thread, with `thread.json` and `messages.jsonl`; one of the two files alone is taken as well. */
+/** Imports Jan threads: one folder each, with `thread.json` and `messages.jsonl`. Either file alone also works. */
 
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/import-reasons.ts'
@@ -71,7 +71,7 @@ async function* readThread(
         if (value === undefined) {
           const reason = 'error' in line ? line.error : importReason('no-object')
           yield { type: 'unreadable', ref: `${thread.messages.path} line ${line.number}`, reason }
-          // a line that breaks off, or is no message, costs itself; one that cannot be read at all, the thread
+          // Skip only the line if it is truncated or not a message. Skip the thread if a line cannot be decoded.
           if ('error' in line && line.text === undefined) return
           continue
         }
@@ -165,7 +165,7 @@ async function readPart(part: Json, message: Message, files: FilesByName, contex
   } else message.parts.push({ type: 'unknown', kind, raw: part })
 }
 
-/** A call that Jan keeps with its answer: `{tool: {id, function: {name, arguments}}, response: {content, error}, state}`. */
+/** Parses a tool call and its result: `{tool: {id, function: {name, arguments}}, response: {content, error}, state}`. */
 function readCall(call: JsonObject, message: Message): void {
   const tool = obj(call['tool'])
   const name = text(obj(tool?.['function'])?.['name'])

@@ -49,7 +49,7 @@ async function* readChat(file: ExportFile, source: ExportSource, context: Format
   let linked = false
   for await (const element of jsonElements(file, { signal: context.signal })) {
     const raw = 'value' in element ? obj(element.value) : undefined
-    // Other JSON files of an archive are not ours to report.
+    // Silently ignore unrelated JSON files in the archive.
     if (!raw || text(raw['chatId']) === undefined) {
       if (messages.length === 0 && !named.test(baseName(file.path)) && source.files.length > 1) return
       yield {
@@ -57,7 +57,7 @@ async function* readChat(file: ExportFile, source: ExportSource, context: Format
         ref: `${file.path} #${element.index + 1}`,
         reason: 'error' in element ? element.error : importReason('no-chat-message'),
       }
-      // nothing of a chat is kept by halves
+      // Skip the whole chat to avoid a partial import.
       if ('error' in element) return
       continue
     }
@@ -73,7 +73,7 @@ async function* readChat(file: ExportFile, source: ExportSource, context: Format
 const parentOf = (raw: JsonObject): string | null => ident(raw['parentId']) ?? null
 
 function chatOf(key: string, messages: Message[], linked: boolean): Conversation | { reason: ImportReason } {
-  // Sorting is stable: messages of one millisecond stay in the file's order.
+  // The sort is stable, so equal timestamps keep file order.
   const byTime = [...messages].sort((a, b) => (a.time ?? 0) - (b.time ?? 0))
   if (!linked) chain(byTime)
   const tree = orderTree(byTime.map((message) => ({ id: message.id, parent: message.parent, message })))

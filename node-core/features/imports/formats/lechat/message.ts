@@ -23,7 +23,7 @@ const messageFields = new Set([
 
 const answeredFor = new Set(['id', 'chatId', 'role', 'createdAt', 'updatedAt', 'parentId'])
 
-/** `files` are those of the chat, by name. */
+/** `files` holds the chat's attachments by name. */
 export async function readMessage(
   raw: JsonObject,
   id: string,
@@ -65,7 +65,7 @@ function readChunk(chunk: Json, message: Message): void {
   const last = message.parts.at(-1)
   if (kind === 'text') {
     const written = str(raw['text']) ?? ''
-    // References cut a text into chunks; the text itself is one.
+    // Rejoin text that references split into chunks.
     if (last?.type === 'text') last.text += written
     else if (written) message.parts.push({ type: 'text', text: written })
   } else if (kind === 'reference' && last?.type === 'text')

@@ -44,7 +44,7 @@ export const librechat: Format = {
         ? flatten(nested.map((entry) => obj(entry) ?? {}))
         : arr(raw?.['messages']) && objects(raw?.['messages'])
       if (!raw || !flat) {
-        // Other JSON files of an archive are not ours to report.
+        // Silently ignore unrelated JSON files in the archive.
         if (raw?.['conversationId'] !== undefined || source.files.length === 1)
           yield { type: 'unreadable', ref, reason: importReason('no-messages', { field: 'messages' }) }
         continue
@@ -58,7 +58,7 @@ export const librechat: Format = {
 
 interface Entry {
   raw: JsonObject
-  /** The message that holds it among its children. */
+  /** The parent message. */
   above?: JsonObject
 }
 
@@ -74,7 +74,7 @@ function flatten(roots: readonly JsonObject[]): JsonObject[] {
   return flat
 }
 
-/** The provider's mark for a root. */
+/** The placeholder parent id of root messages. */
 const none = '00000000-0000-0000-0000-000000000000'
 const parentOf = (raw: JsonObject): string | null => {
   const parent = ident(raw['parentMessageId'])

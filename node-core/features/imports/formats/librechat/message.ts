@@ -76,7 +76,7 @@ async function readPart(part: Json, message: Message, files: FilesByName, contex
 }
 
 function readCall(call: JsonObject, message: Message): void {
-  // A call of the provider's own functions is named inside `function`, one of an interpreter by its type.
+  // Function calls have their name in `function`. Interpreter calls are named by type.
   const inner = obj(call['function'])
   const name = text(call['name']) ?? text(inner?.['name']) ?? text(call['type']) ?? 'tool'
   const id = ident(call['id'])

@@ -1,7 +1,6 @@
 /**
- * LM Studio: one `*.conversation.json` per chat. A message has versions, of which one is selected: every version is
- * kept, as siblings under the selected version before it. Versions carry no ids; their places are their ids, which
- * hold as the chat grows, because versions and messages are only ever added at the end.
+ * Imports LM Studio chats, one `*.conversation.json` each. A message's versions become siblings under the previous message's
+ * selected version. Positions serve as ids, which is stable because messages and versions are append-only.
  */
 
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
@@ -60,7 +59,7 @@ const chatFields = new Set([
 
 async function readChat(raw: JsonObject, file: ExportFile, files: FilesByName, context: FormatContext): Promise<Conversation> {
   const created = time(raw['createdAt'])
-  // The app names files by the moment of creation; a copy of a chat has its own name but may repeat `createdAt`.
+  // Prefer the timestamp in the file name: a duplicated chat gets a new name but may keep `createdAt`.
   const stem = fileStem(file.path).replace(/\.conversation$/i, '')
   const key = /^\d{10,}$/.test(stem) ? stem : created !== undefined ? String(created) : stem
   const conversation: Conversation = { source: 'lmstudio', key, messages: [] }

@@ -5,7 +5,7 @@ import { arr, ident, num, obj, objects, rest, str, text } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { answerParts, parsedJson } from '../put.ts'
 
-/** Adds the parts of `raw` to `message`, and what they do not hold to its `extra`; answers the model that wrote it. */
+/** Appends the parts of `raw` to `message`, puts unmapped fields in `extra`, and returns the model name. */
 export async function versionParts(
   raw: JsonObject,
   message: Message,

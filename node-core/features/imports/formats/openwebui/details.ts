@@ -7,16 +7,16 @@ import { answerParts, parsedJson } from '../put.ts'
 
 const opening = '<details type="'
 const close = '</details>'
-/** Attributes hold whole results of tools, with every `<` and `>` escaped. */
+/** Attributes can hold entire tool results, with `<` and `>` escaped. */
 const tags = /<details type="(reasoning|tool_calls|code_interpreter)"([^<>]*)>/y
 
-/** The parts of an answer, in their order. Text that holds no such block comes back whole. Linear in the text. */
+/** Splits a response into parts at its `<details>` blocks, in linear time. */
 export function detailParts(content: string): Part[] {
   const parts: Part[] = []
   let from = 0
   let end = 0
   for (let at = content.indexOf(opening); at >= 0; at = content.indexOf(opening, Math.max(at + 1, from))) {
-    // A block begins a line; anywhere else it is what somebody wrote about HTML.
+    // A block must start a line. Elsewhere the tag is ordinary message text.
     if (at > 0 && content[at - 1] !== '\n') continue
     tags.lastIndex = at
     const tag = tags.exec(content)
@@ -88,7 +88,7 @@ function others(attributes: ReadonlyMap<string, string>): JsonObject | undefined
   return Object.keys(left).length > 0 ? left : undefined
 }
 
-/** Arguments and results are JSON in which the model's own JSON stands as a string. */
+/** Arguments and results are double-encoded JSON. */
 function parsedTwice(value: string | undefined) {
   if (value === undefined) return ''
   if (!value.startsWith('"')) return parsedJson(value)

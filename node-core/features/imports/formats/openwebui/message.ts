@@ -26,7 +26,7 @@ const messageFields = new Set([
 const answeredFor = new Set(['id', 'parentId', 'childrenIds', 'role', 'timestamp'])
 
 export async function readMessage(raw: JsonObject, id: string, files: FilesByName, context: FormatContext): Promise<Message> {
-  // A missing role is told by the fields that only answers have.
+  // Infer a missing role from assistant-only fields.
   const role = roleOf(raw['role']) ?? (raw['model'] !== undefined || raw['done'] !== undefined ? 'assistant' : 'user')
   const message = emptyMessage(id, null, role)
   put(message, 'time', time(raw['timestamp']))
@@ -50,12 +50,12 @@ export async function readMessage(raw: JsonObject, id: string, files: FilesByNam
     if (more) left.push(more)
   }
   const extra = rest(raw, messageFields)
-  // An unfinished answer says so; all others are done.
+  // Store `done` only when it is false.
   const unfinished = raw['done'] === false ? { done: false } : {}
   const whole: Fields = { ...extra, ...unfinished, ...(left.length > 0 ? { files: left } : {}) }
   if (text(raw['role'])?.toLowerCase() === 'developer') whole['role'] = 'developer'
   if (Object.keys(whole).length > 0) message.extra = whole
-  // Text beside `output` repeats it, but for what its own parts say otherwise.
+  // `content` normally duplicates `output`. Preserve only text that differs.
   const repeated =
     typeof content === 'string'
       ? output.length > 0

@@ -95,7 +95,7 @@ async function readChat(
   const folderName = text(obj(raw['folder'])?.['name'])
   if (folder) conversation.project = folderName ? { id: folder, name: folderName } : { id: folder }
   const meta = obj(raw['meta'])
-  // The record's title is the one that is shown; an older one may stand inside.
+  // The outer title is the displayed one. `chat.title` may be stale.
   const inner = text(chat['title'])
   const leftMeta = meta && rest(meta, new Set(['tags']))
   const extra = {
@@ -116,7 +116,7 @@ function tagsOf(raw: JsonObject, chat: JsonObject): string[] {
 
 interface Nodes {
   nodes: TreeNode[]
-  /** Whether any node says which one it follows. */
+  /** Whether any node has parent or child links. */
   linked: boolean
 }
 
@@ -133,7 +133,7 @@ async function nodesOf(chat: JsonObject, files: FilesByName, context: FormatCont
     const children = (arr(raw['childrenIds']) ?? []).map((child) => ident(child)).filter((child) => child !== undefined)
     linked ||= parent !== null || children.length > 0
     const own = unique(id)
-    // A node that an interrupted write left empty only joins its neighbours.
+    // An interrupted write can leave an empty node. Keep only its links.
     const message = raw['role'] === undefined && raw['content'] === undefined ? null : await readMessage(raw, own, files, context)
     nodes.push({ id: own, parent: parent === own ? null : parent, message, children })
   }

@@ -1,6 +1,6 @@
 /**
- * This product's own export (`contract/export.ts`): conversations keep the source and key that they had, files are
- * attached again, and what the person had said of a conversation comes right behind it.
+ * Imports VIVIM exports (`contract/export.ts`). Conversations keep their source, key and attachments. Each is followed by
+ * its edits, tags and notes.
  */
 
 import type { Conversation, Json } from '../../../../contract/content.ts'
@@ -22,7 +22,7 @@ import { baseName, dirName, headText } from '../detect.ts'
 import { refOf } from '../fields.ts'
 import type { ExportFile, ExportSource, Format, FormatContext, Found } from '../format.ts'
 
-/** A conversation's JSON is read whole; so large are none that an importer has taken. */
+/** Size limit for a JSON file, which is read into memory. Exceeds any importable conversation. */
 const largest = 256 * 1024 * 1024
 const marked = /^\s*\{\s*"format"\s*:\s*"vivim-export"/
 
@@ -46,7 +46,7 @@ async function manifestsIn(source: ExportSource): Promise<ExportFile[]> {
   return found
 }
 
-/** Errors: `import-damaged`, `import-unknown-format` for one of a later version. */
+/** Errors: `import-damaged`, `import-unknown-format` (newer export version). */
 async function readManifest(file: ExportFile): Promise<ExportManifest> {
   const parsed = exportManifest.safeParse(parse(await file.bytes(largest)).value)
   if (!parsed.success) throw refuse('import-damaged', file.path, importReason('no-manifest'))
@@ -55,7 +55,7 @@ async function readManifest(file: ExportFile): Promise<ExportManifest> {
   return parsed.data
 }
 
-/** Reads the export whose files stand under `root`. */
+/** Reads the export under `root`. */
 async function* readExport(
   root: string,
   manifest: ExportManifest,
@@ -90,7 +90,7 @@ async function* readExport(
     yield { type: 'conversation', ref: refOf(file.path, index, conversation.title), conversation }
     if (own) yield await readPersonal(own, context)
   }
-  // notes on their own, and what belongs to conversations that were taken out of the archive
+  // Standalone notes, and annotations whose conversation was removed from the archive.
   for (const file of personal.values()) yield await readPersonal(file, context)
 }
 
@@ -100,7 +100,7 @@ async function readPersonal(file: ExportFile, context: FormatContext): Promise<F
   return { type: 'personal', ref: file.path, personal: read.value }
 }
 
-/** Attaches a blob once, however many refer to it; undefined where the export does not hold it. */
+/** Stores each blob once and returns its id, or undefined if the export lacks it. */
 type Attacher = (blob: string) => Promise<string | undefined>
 
 function attacher(blobs: ReadonlyMap<string, ExportFile>, context: FormatContext): Attacher {
@@ -144,7 +144,7 @@ async function readJson<T>(
   return { reason: importReason('not-of-export', { place: place.slice(0, 100) }) }
 }
 
-/** One file that cannot be read costs no other. */
+/** Returns a `reason` for an unreadable file, so that the import can continue. */
 async function parseWhole(file: ExportFile, { signal }: FormatContext): Promise<ReturnType<typeof parse>> {
   try {
     return parse(await file.bytes(largest, signal))
