@@ -64,7 +64,7 @@ describe('import jobs', () => {
       return []
     }
   }
-  /** Holds runs back until they are let go. */
+  /** Blocks runs until released. */
   function gates() {
     const waiting: (() => void)[] = []
     const arrived: (() => void)[] = []
@@ -156,7 +156,7 @@ describe('import jobs', () => {
               bytes: (limit: number) => file.bytes(limit),
               async *stream() {
                 yield* file.stream()
-                // whole while it is checked, and broken when it is read
+                // Intact during validation, but corrupt during the import.
                 if (reads++ > 0) throw new VivimError('import-damaged', 'It breaks off.')
               },
             },
@@ -167,7 +167,7 @@ describe('import jobs', () => {
     const { id } = await jobs.openPaths(store.account, 'broken', ['/broken'])
     expect(await over(id)).toMatchObject({ state: 'failed', error: { code: 'import-damaged' } })
     expect(await titles(store)).toEqual([])
-    // and a sound one brings it
+    // An intact export then imports successfully.
     const again = await jobs.receive(store.account, 'sound', stream(exportOf('A')))
     await over(again.id)
     expect(await titles(store)).toEqual(['A'])
@@ -179,7 +179,7 @@ describe('import jobs', () => {
     const first = await jobs.receive(store.account, 'a', stream(exportOf('A')))
     const second = await jobs.receive(store.account, 'b', stream(exportOf('B')))
     await begun()
-    // the second waits behind the first, but its end does not
+    // The second job is queued, but can end before the first.
     expect(await jobs.cancel(store.account, second.id)).toMatchObject({ state: 'cancelled' })
     const cancelling = jobs.cancel(store.account, first.id)
     open()
@@ -273,7 +273,7 @@ describe('import jobs', () => {
     await over(first.id)
     expect(errors).toHaveLength(2)
     full = false
-    // the row says that it is under way: a start goes on with it
+    // The row still shows the job as running, so startup resumes it.
     const again = make()
     await again.jobs.goOn(store.account)
     expect((await again.over(first.id)).state).toBe('done')

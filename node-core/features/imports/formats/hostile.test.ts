@@ -1,4 +1,4 @@
-/** Whatever stands where a field is expected: no format fails for it, and what it yields can be kept. */
+/** Every format tolerates arbitrary field values and yields storable output. */
 import { encode } from '@ipld/dag-cbor'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -13,7 +13,7 @@ import { gemini } from './gemini/gemini.ts'
 
 type Value = null | boolean | number | string | Value[] | { [key: string]: Value }
 
-/** Every place inside a value, as a way to put something else there. */
+/** Returns a setter for every nested value. */
 function* places(value: Value): Generator<(other: Value) => void> {
   if (value === null || typeof value !== 'object') return
   const holder = value as { [key: string]: Value }
@@ -34,7 +34,7 @@ function expectKeepable(conversation: Conversation) {
     seen.add(message.id)
   }
   if (conversation.current !== undefined) expect(seen.has(conversation.current)).toBe(true)
-  // The log's encoding takes neither undefined nor anything else that is no JSON.
+  // The log encoding accepts only JSON values.
   expect(encode(conversation).length).toBeGreaterThan(0)
 }
 

@@ -1,4 +1,4 @@
-/** Whatever an export's JSON holds in place of what it should: nothing fails, and what is read is well-formed. */
+/** Randomly mutated exports parse without throwing and yield well-formed conversations. */
 import { encode } from '@ipld/dag-cbor'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -32,7 +32,7 @@ const odd = fc.oneof(
   fc.jsonValue({ maxDepth: 3 }).map((value): Json => JSON.parse(JSON.stringify(value))),
 )
 
-/** Replaces, doubles or removes values, about one of `every`; the outermost one stays what it is. */
+/** Replaces, duplicates or removes about one in `every` nested values. */
 function disturbed(value: Json, every: number, pick: () => number, other: () => Json, outermost = true): Json {
   if (!outermost && pick() % every === 0) return other()
   if (Array.isArray(value)) {

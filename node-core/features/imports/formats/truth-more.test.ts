@@ -25,7 +25,7 @@ const cases: [string, Format][] = [
   ['lmstudio', lmstudio],
   ['jan', jan],
 ]
-/** What is the same in every export of one conversation, as far as both go. */
+/** The fields that stay stable across exports of a conversation. */
 const told = ({ id, role, time, parts }: { id: string; role: string; time?: number; parts: unknown }) => ({
   id,
   role,
@@ -41,7 +41,7 @@ describe.each(cases)('%s', (name, format) => {
       const later = new Map((await readCounted(name, format, { seed, revise: true })).map((each) => [each.key, each]))
       for (const conversation of earlier) {
         const same = later.get(conversation.key)
-        // From its first renamed conversation on, the generator's later export may tell another history.
+        // The generator's later export may diverge from its first renamed conversation onwards.
         if (!same || same.created !== conversation.created) continue
         const count = conversation.messages.length
         expect(same.messages.slice(0, count).map(told)).toEqual(conversation.messages.map(told))
@@ -72,7 +72,7 @@ async function readCounted(name: string, format: Format, options: { seed: number
   for (const conversation of read.conversations) {
     expect(new Set(conversation.messages.map(({ id }) => id)).size).toBe(conversation.messages.length)
     expect(conversation.created).toBeGreaterThan(1.6e12)
-    // LM Studio writes no time of the last change
+    // LM Studio records no modification time.
     if (format !== lmstudio) expect(conversation.updated).toBeGreaterThanOrEqual(conversation.created ?? 0)
   }
   return read.conversations

@@ -1,4 +1,4 @@
-/** What is read of whole exports equals what their generator says is in them. */
+/** Parsed exports match the generator's expected contents. */
 import { describe, expect, it } from 'vitest'
 import { countAll, makeExport, readAll } from '../../../../tests/kit/exports.ts'
 import { chatgpt } from './chatgpt/chatgpt.ts'

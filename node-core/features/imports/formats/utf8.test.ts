@@ -1,4 +1,4 @@
-/** One byte that is not UTF-8, in every format: what holds it is reported with the place and not kept; all else is. */
+/** In every format, an entry with invalid UTF-8 is skipped and reported with its location. */
 import { describe, expect, it } from 'vitest'
 import { makeExport, readAll } from '../../../../tests/kit/exports.ts'
 import { type ExportFormat, exportFormats } from '../../../../tests/kit/written-exports.ts'
@@ -7,13 +7,13 @@ import { memoryFile } from '../reading/export-file.ts'
 import type { ExportFile } from './format.ts'
 import { detectFormat } from './index.ts'
 
-/** Formats whose file is one stream of rows or cells: the error is the import's. */
+/** Formats with one stream of rows or cells, where the whole import fails. */
 const streams: ReadonlySet<ExportFormat> = new Set(['copilot', 'gemini-html'])
 
 const wordsOf = ({ messages }: Conversation): string[] =>
   messages.flatMap(({ parts }) => parts.flatMap((part) => (part.type === 'text' ? (part.text.match(/[a-z]{7,}/g) ?? []) : [])))
 
-/** The file with one letter in the middle of `word`, where that stands first, made a byte of another encoding. */
+/** Corrupts one byte in the first occurrence of `word`. */
 async function broken(file: ExportFile, word: string): Promise<{ file: ExportFile; at: number } | undefined> {
   const bytes = Buffer.from(await file.bytes(2 ** 30))
   const at = bytes.indexOf(word)
@@ -59,7 +59,7 @@ describe.each(Object.keys(exportFormats) as ExportFormat[])('%s', (name) => {
     const said = read.unreadable.filter(({ reason }) => reason.includes(`not valid UTF-8, at byte ${place}`))
     expect(said).toHaveLength(1)
     expect(read.unreadable).toHaveLength(before.unreadable.length + 1)
-    // Gemini's log has turns and no conversations: it is the turn that is left out
+    // Gemini's log lists turns, so only the affected turn is skipped.
     const expected = name === 'gemini' ? before.conversations.length : before.conversations.length - 1
     expect(read.conversations).toHaveLength(expected)
     if (name !== 'gemini') expect(read.conversations).toEqual(before.conversations.filter((one) => one !== victim))

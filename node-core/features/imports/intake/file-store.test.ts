@@ -23,12 +23,12 @@ describe('an import’s files', () => {
     const first = await run.store(stream(600))
     await expect(run.store(stream(300, 200))).rejects.toMatchObject({ code: 'quota-exceeded' })
     expect(await store.blobs.used(store.account.did)).toBe(600)
-    // what is there takes no more room
+    // A duplicate blob uses no quota.
     expect(await run.store(stream(600))).toBe(first)
     await run.store(stream(100, 100))
     await run.settle()
     expect(await counted()).toBe(800)
-    // the next import goes on from there
+    // The next import starts from the updated usage.
     await expect(files().store(stream(150, 150))).rejects.toMatchObject({ code: 'quota-exceeded' })
     await expect(store.call('notes.create', { text: 'long '.repeat(100) })).rejects.toMatchObject({ code: 'quota-exceeded' })
   })

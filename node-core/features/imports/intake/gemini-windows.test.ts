@@ -1,4 +1,4 @@
-/** Gemini's log has no threads: exports that begin or end elsewhere still give each turn once, in one thread. */
+/** Overlapping Gemini exports store each turn once, in one thread. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { sourceOf } from '../../../../tests/kit/exports.ts'
@@ -28,7 +28,7 @@ const asHtml = (minutes: readonly number[]): ExportSource => {
   return sourceOf({ 'Takeout/My Activity/Gemini Apps/MyActivity.html': `<html><body>${cells.join('')}</body></html>` })
 }
 
-/** Each thread that is shown: its title, times in minutes, and its texts from the first to the last. */
+/** Each visible thread's title, times in minutes and message texts. */
 async function threadsIn(store: TestStore) {
   const { items } = await store.call('conversations.list', { limit: 100 })
   const threads = []
@@ -38,7 +38,7 @@ async function threadsIn(store: TestStore) {
     const byParent = new Map(messages.map((message) => [message.parent, message]))
     expect(byParent.size).toBe(messages.length) // a chain
     const texts: string[] = []
-    // what it followed may have been undone
+    // The parent's import may have been undone.
     const ids = new Set(messages.map(({ id }) => id))
     const root = messages.find(({ parent }) => parent === null || !ids.has(parent))
     for (let at = root; at; at = byParent.get(at.id)) texts.push(at.parts.map((part) => ('text' in part ? part.text : '')).join())

@@ -1,4 +1,4 @@
-/** Single cases of taking in: doubles, races, and what is too large or too deep. */
+/** Intake edge cases: duplicates, races, and size and depth limits. */
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { sourceOf } from '../../../../tests/kit/exports.ts'
@@ -72,7 +72,7 @@ describe('taking in', () => {
     const at = (second: number, text: string) =>
       conversation('a', [message('1', text)], { updated: 1700000000000 + second * 1000 })
     const [first, changed, back] = [at(1, 'A'), at(2, 'B'), at(3, 'A')]
-    // first, back, changed is the order in which nothing says that the latest held the text (PROTOCOL.md, Merging)
+    // In the order first, back, changed, no event records that the latest export had this text.
     for (const order of [
       [first, changed, back],
       [changed, first, back],
@@ -85,7 +85,7 @@ describe('taking in', () => {
       expect(await textsOf(store, 'a')).toEqual(['A'])
       await sound(store)
     }
-    // and where the provider says no time, the last import stands
+    // Without provider timestamps, the last import wins.
     const store = await testStore()
     for (const text of ['A', 'B', 'A']) await store.import([at(0, text)])
     expect(await textsOf(store, 'a')).toEqual(['A'])
@@ -104,7 +104,7 @@ describe('taking in', () => {
       writer: {
         reserve: parts.writer.reserve,
         async append(account, changes) {
-          // between comparing and storing, twice: a person's edit
+          // Inject a user edit between the diff and the write, twice.
           if (appends++ < 2) await store.call('conversations.edit', { conversation: id, title: `Edit ${appends}` })
           return append(account, changes)
         },

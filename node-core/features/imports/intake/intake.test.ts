@@ -55,7 +55,7 @@ describe.each(formats)('%s', (name) => {
     expect(first.attachments).toEqual(inside ? { stored: truth.images, missing: 0 } : { stored: 0, missing: truth.images })
     expect(first.documents).toBe(read.documents.length)
     expect(first.warnings).toEqual([])
-    // what is stored is what was read
+    // The stored data matches the parsed data.
     for (const conversation of [...read.conversations, ...read.documents]) {
       const shown = await store.library.tree(await store.library.find(store.account, store.idOf(conversation)))
       const messages = await store.library.messages(shown, shown.entries)
@@ -73,7 +73,7 @@ describe.each(formats)('%s', (name) => {
     const later = await makeExport(name, { seed, conversations: 8, revise: true })
     const earlier = new Map(read.conversations.map((one) => [one.key, one]))
     const expected = { imported: 0, updated: 0, unchanged: 0 }
-    // renamed in a format that says no time: nothing tells which of two exports is the later one
+    // Without a rename timestamp, the two exports cannot be ordered.
     let undecided = 0
     for (const one of (await readAll(format, later.source)).conversations) {
       const before = earlier.get(one.key)
@@ -93,7 +93,7 @@ describe.each(formats)('%s', (name) => {
       shown: dump.shown.map((one) => ({ ...one, detail: { ...one.detail, imports: [] } })),
     })
     if (undecided === 0) expect(brought(await dumpShown(store))).toEqual(brought(shown))
-    // and what is said again is not said a third time
+    // Another import adds no duplicates.
     const said = await kept(store)
     await store.run(source)
     expect(await kept(store)).toEqual(said)

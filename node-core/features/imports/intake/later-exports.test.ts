@@ -1,4 +1,4 @@
-/** Two exports of one history, of every format: whatever the order in which they come, nothing goes back. */
+/** In every format, an older export never reverts a newer one, regardless of import order. */
 import { describe, expect, it } from 'vitest'
 import { makeExport } from '../../../../tests/kit/exports.ts'
 import { dumpShown } from '../../../../tests/kit/library-dump.ts'
@@ -6,10 +6,10 @@ import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
 import { type ExportFormat, exportFormats } from '../../../../tests/kit/written-exports.ts'
 
 const formats = Object.keys(exportFormats) as ExportFormat[]
-/** LM Studio writes nothing that tells when a chat was renamed: what is imported last stands. */
+/** LM Studio does not timestamp renames, so the last import wins. */
 const undecided: ReadonlySet<ExportFormat> = new Set(['lmstudio'])
 
-/** What is shown of each conversation, by its id; who brought it is another matter. */
+/** Visible content by conversation id, ignoring which import added it. */
 async function shownIn(store: TestStore, name: ExportFormat): Promise<Map<string, unknown>> {
   const { shown } = await dumpShown(store)
   return new Map(

@@ -119,7 +119,7 @@ describe('htmlToText', () => {
   })
 
   it('does work in proportion to hostile HTML', () => {
-    // Output stays in proportion even where every line could carry the whole nesting before it.
+    // Output stays proportional to input despite deeply nested line prefixes.
     const nested = '<blockquote><ul><li>a'.repeat(20_000)
     expect(htmlToText(nested).length).toBeLessThan(nested.length * 4)
     expect(htmlToText(`${'<b>'.repeat(50_000)}x${'</i>'.repeat(50_000)}`)).toBe('**x**')

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { utf8Check } from './utf8.ts'
 
-/** The check's answer on bytes that come in pieces cut at `cuts`. */
+/** Validates the bytes in chunks split at `cuts`. */
 function checked(bytes: Uint8Array, cuts: readonly number[] = []): number | undefined {
   const check = utf8Check()
   const places = [0, ...cuts.map((cut) => cut % (bytes.length + 1)).sort((a, b) => a - b), bytes.length]

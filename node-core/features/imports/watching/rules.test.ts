@@ -64,7 +64,7 @@ describe('what a watched folder takes', () => {
     expect(isSettled(file, SETTLE, 1_001_000)).toBe(true)
     // written long ago
     expect(isSettled(file, 0, 1_060_000)).toBe(true)
-    // of a clock that goes wrong the time says nothing
+    // A timestamp from a skewed clock is ignored.
     expect(isSettled(file, 0, 900_000)).toBe(false)
     expect(isSettled({ ...file, size: 0 }, 10 * SETTLE, 2_000_000)).toBe(false)
   })

@@ -33,7 +33,7 @@ it('looks again soon where something changed during a look', async () => {
   const due = () => timers.shift()?.run()
   folder.begin()
   due()
-  // The look is under way: the change's own turn comes before its end.
+  // The change's timer fires while a scan is still running.
   change()
   due()
   expect(timers).toEqual([])

@@ -143,7 +143,7 @@ describe('watched folders', () => {
     await idle()
     expect(await titles()).toEqual(['Quinces'])
     expect(await imports()).toMatchObject([{ name: 'what.json', watched: true }])
-    // the browser's own last step
+    // The browser finishes the download.
     renameSync(join(downloads, 'conversations.json.part'), join(downloads, 'conversations.json'))
     await idle()
     expect(await titles()).toEqual(['Half', 'Quinces'])
@@ -156,7 +156,7 @@ describe('watched folders', () => {
       const file = join(downloads, path)
       mkdirSync(dirname(file), { recursive: true })
       writeFileSync(file, text)
-      // what is unpacked has the time that it was packed with
+      // Extracted files keep their archived modification time.
       utimesSync(file, 1, 1)
     }
     put('before/conversations.json', chatgpt('Before'))
@@ -176,7 +176,7 @@ describe('watched folders', () => {
     await idle()
     expect(await titles()).toEqual(['Medlars', 'Quinces', 'Sloes'])
     expect(await imports()).toMatchObject([{ name: '0f3c-chatgpt', watched: true, state: 'done', format: 'chatgpt' }])
-    // somebody looks into it
+    // Simulate browsing the folder.
     writeFileSync(join(downloads, '0f3c-chatgpt/.DS_Store'), 'x')
     await idle()
     expect(await imports()).toHaveLength(1)
