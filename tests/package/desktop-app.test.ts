@@ -48,7 +48,9 @@ describe('the staged app', () => {
     expect(put('out/main/main.js.map', '{}')).toEqual(['out/main/main.js.map must not be packed'])
     expect(put('.env', '')).toEqual(['.env must not be packed'])
     expect(put('out/main/secrets.env', '')).toEqual(['out/main/secrets.env must not be packed'])
-    expect(put('out/main/where.js', `'${join(import.meta.dirname, '../..')}'`).join()).toContain('names a folder of the machine')
+    expect(put('out/main/where.js', `'${join(import.meta.dirname, '../..')}'`).join()).toContain(
+      'contains a path from the build machine',
+    )
     expect(put('big.txt', 'x'.repeat(33 << 20)).join()).toContain('more than 32')
   })
 

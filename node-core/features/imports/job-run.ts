@@ -106,7 +106,9 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
 
   /** Marks a job as failed if the node stopped after undoing it. Resuming would only import hidden content. */
   async function settleFailed(account: ImportOwner, record: ImportRecord): Promise<void> {
-    const error = reasonOf(new VivimError('unavailable', 'The import failed and the node stopped during cleanup. Import the file again.'))
+    const error = reasonOf(
+      new VivimError('unavailable', 'The import failed and the node stopped during cleanup. Import the file again.'),
+    )
     const end = { state: 'failed', finished: clock.now(), seconds: 0, found: null, stored: null, error } as const
     await write([putQuery(account.id, keysOf(account.id), { ...ended(record, end), staged: '' })])
     if (record.staged) await parts.staged.remove(account, record.staged)

@@ -1,4 +1,3 @@
-
 /** Decodes UTF-8, stripping a byte order mark and replacing invalid sequences with U+FFFD. */
 export function decode(bytes: Uint8Array): string {
   const marked = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf
