@@ -1,4 +1,4 @@
-/** Bytes as text in base64url without padding, as the contract has them. */
+/** Encodes bytes as unpadded base64url, the API's format. */
 
 export function toBase64url(bytes: Uint8Array): string {
   let binary = ''

@@ -1,4 +1,4 @@
-/** The node's interface as the page uses it: every address, input and answer comes from the contract. */
+/** The node API client. Routes, inputs and outputs come from the contract. */
 import { z } from 'zod'
 import { catalogue, type ErrorCode, VivimError } from '../node-core/contract/errors.ts'
 import type { Method, Output } from '../node-core/contract/method.ts'
@@ -6,26 +6,29 @@ import { readEvents, toRequest } from '../node-core/contract/request.ts'
 
 export type Fetch = typeof fetch
 
-/** Where the access token comes from. In the desktop window there is none: the app adds the session outside the page. */
+/** Supplies the access token. There is none on desktop, where the main process authenticates requests. */
 export interface Access {
   token(): string | undefined
-  /** Gets a new token after one was refused; false where the session has ended. */
+  /** Renews a rejected token. Returns false if the session has ended. */
   renew(signal?: AbortSignal): Promise<boolean>
 }
 
-/** Calls `method`; throws `VivimError`, with the code `unavailable` where the node does not answer. */
+/** Calls `method`. Throws `VivimError`, with `unavailable` if the node is unreachable. */
 export type Call = <M extends Method>(method: M, input: z.input<M['input']>, signal?: AbortSignal) => Promise<Output<M>>
 
 export interface Upload {
   readonly signal: AbortSignal
-  /** Called as bytes leave the page; `at` is the event's time in milliseconds, by a clock of the page's. */
+  /** Progress callback. `at` is the event timestamp in milliseconds. */
   readonly onSent: (bytes: number, at: number) => void
 }
 
-/** What the page asks of its node. Everything throws `VivimError`; an aborted request throws the signal's reason. */
+/** All methods throw `VivimError`, or the signal's reason when aborted. */
 export interface Client {
   readonly call: Call
-  /** The events of one connection, parsed; ends when the node ends it, throws what the node says of a failure, `unavailable` when it breaks. */
+  /**
+   * Yields parsed events until the node closes the stream. Throws the node's error, or `unavailable` if the connection
+   * drops.
+   */
   listen<M extends Method>(
     method: M,
     input: z.input<M['input']>,
@@ -38,7 +41,7 @@ export interface Client {
   upload<M extends Method>(method: M, input: z.input<M['input']>, body: Blob | FormData, upload: Upload): Promise<Output<M>>
 }
 
-/** A client that renews the session once when its token is refused, as it is every few minutes. */
+/** Creates a client that renews the session and retries once on 401. Tokens expire every few minutes. */
 export function createClient(fetch: Fetch, access: Access, newRequest: () => XMLHttpRequest): Client {
   const renewing = async <T>(attempt: () => Promise<T>, signal?: AbortSignal): Promise<T> => {
     try {
@@ -71,7 +74,7 @@ export function createClient(fetch: Fetch, access: Access, newRequest: () => XML
   }
 }
 
-/** One request of a JSON method, one parsed answer. */
+/** Sends one JSON request and parses the response. */
 export async function ask<M extends Method>(
   fetch: Fetch,
   method: M,
@@ -95,7 +98,7 @@ async function send(
   const headers = new Headers({ accept })
   if (request.body !== undefined) headers.set('content-type', 'application/json')
   if (token !== undefined) headers.set('authorization', `Bearer ${token}`)
-  // Nothing of a conversation may stay in the browser's own cache.
+  // Keep conversations out of the HTTP cache.
   const init: RequestInit = { method: request.verb, headers, cache: 'no-store', credentials: 'omit', redirect: 'error' }
   if (request.body !== undefined) init.body = request.body
   if (signal) init.signal = signal
@@ -107,7 +110,7 @@ async function send(
   return response
 }
 
-/** `fetch` cannot say how much of a body has left, which a person who waits for a gigabyte wants to know. */
+/** Uses XMLHttpRequest because `fetch` does not report upload progress. */
 function put<M extends Method>(
   request: XMLHttpRequest,
   method: M,
@@ -126,7 +129,7 @@ function put<M extends Method>(
     if (signal.aborted) return reject(signal.reason)
     request.open(verb, target)
     request.responseType = 'json'
-    // A form's own type says where its parts end, which only the browser knows.
+    // For forms, the browser sets the content type and multipart boundary.
     if (body instanceof Blob) request.setRequestHeader('content-type', 'application/octet-stream')
     if (token !== undefined) request.setRequestHeader('authorization', `Bearer ${token}`)
     request.upload.onprogress = (event) => onSent(event.loaded, event.timeStamp)

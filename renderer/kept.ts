@@ -1,11 +1,11 @@
-/** One thing that this browser keeps between visits: in IndexedDB, the one place that takes a key without showing it. */
+/** One value persisted between visits. Uses IndexedDB, the only storage that accepts non-extractable keys. */
 export interface Kept<T> {
   load(): Promise<T | undefined>
   save(kept: T): Promise<void>
   clear(): Promise<void>
 }
 
-/** Keeps it in memory, for as long as the page is open. */
+/** An in-memory implementation. */
 export function keptInMemory<T>(): Kept<T> {
   let kept: T | undefined
   return {
@@ -19,7 +19,7 @@ export function keptInMemory<T>(): Kept<T> {
   }
 }
 
-/** Keeps it in the database of that name, which holds nothing else, in its store of the other. */
+/** Stores the value in object store `stored` of a dedicated database. */
 export function keptInBrowser<T>(factory: IDBFactory, database: string, stored: string): Kept<T> {
   const open = async (): Promise<IDBDatabase> => {
     const request = factory.open(database, 1)

@@ -1,4 +1,4 @@
-/** The page's entry: takes the sign-in secret out of the address before anything else, then shows the app. */
+/** Entry point. Removes the sign-in secret from the URL first, then renders the app. */
 import type { ComponentProps } from 'react'
 import { createRoot } from 'react-dom/client'
 import { z } from 'zod'
@@ -24,7 +24,7 @@ z.config({ jitless: true })
 
 const entry = takeSecret(location, history)
 const [loaded] = performance.getEntriesByType('navigation')
-// An address that is opened anew begins at its own place, also where that is the same entry of the history.
+// A fresh navigation resets saved positions, even for the same history entry.
 if (loaded instanceof PerformanceNavigationTiming && loaded.type === 'navigate') forgetEntry(entryKey())
 const send: Fetch = (input, init) => fetch(input, init)
 const newRequest = () => new XMLHttpRequest()
@@ -38,7 +38,7 @@ async function start(): Promise<void> {
   const container = document.getElementById('root')
   if (!container) throw new Error('The page has no place for the app.')
   const keeper = await keepPreferences(host.preferences)
-  // Before anything is drawn, so that no other look flashes up.
+  // Apply before the first render to avoid flashing the wrong theme.
   applyPreferences(keeper.current, document.documentElement)
   const root = createRoot(container)
   const show = (reach: Pick<ComponentProps<typeof App>, 'session' | 'client' | 'offline'>) =>
@@ -88,13 +88,13 @@ async function start(): Promise<void> {
     const { standing } = session
     if (standing.state === 'signed-in') {
       void offline.open(session.device).then(async () => (await offline.layer())?.retry())
-      // It is here by a link, and what it held before is missed no more.
+      // Signed in by link without a device key, so stop reporting the cache as evicted.
       if (keeper.current.held) void device.load().then((kept) => kept ?? keeper.change({ held: false }))
     }
-    // Another reason may pass, as when the node is not the one of before: what is held stays.
+    // Keep the cache if the sign-out reason may be temporary, such as a different node responding.
     if (standing.state !== 'signed-out') return
     if (standing.why !== 'left' && standing.why !== 'revoked' && standing.why !== 'forgotten') return
-    // At once, so that a page that is loaded anew does not take it for the browser's doing.
+    // Reset first, so a reload does not mistake the removal for eviction.
     keeper.change({ held: false })
     void offline.remove(standing.why !== 'left')
   })

@@ -1,6 +1,6 @@
 /**
- * One piece of work for all who ask while it is under way. Who stops waiting takes it from nobody else; where nobody waits any
- * more it is aborted, and who comes then begins it anew.
+ * Shares one in-flight call among concurrent callers. The call is aborted only when every caller has aborted; the next
+ * caller starts a new one.
  */
 export function together<T>(work: (signal: AbortSignal) => Promise<T>): (signal?: AbortSignal) => Promise<T> {
   let current: { readonly result: Promise<T>; readonly alone: AbortController; waiting: number } | undefined

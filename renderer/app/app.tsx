@@ -25,11 +25,11 @@ import { useLate } from './use-late.ts'
 
 const Pair = lazy(() => import('../screens/pair/pair.tsx'))
 
-/** The whole page. In the desktop window there is no session to ask for: the app adds it to every request. */
+/** The root component. The desktop window has no `session`: the main process authenticates its requests. */
 export function App(props: {
   session: Session | undefined
   client: Client
-  /** Undefined in the desktop window, whose node is beside it. */
+  /** Undefined on desktop, where the node is local. */
   offline: Held | undefined
   host: Host
   keeper: PreferenceKeeper
@@ -71,13 +71,13 @@ export function App(props: {
   )
 }
 
-/** The screen that fits how the session stands. */
+/** Picks the screen for the session state. */
 function Gate({ session, client }: { session: Session; client: Client }) {
   const standing = useSyncExternalStore(session.subscribe, () => session.standing)
   const again = () => void session.start()
   const { state } = useOfflineStanding()
   const late = useLate(standing.state === 'starting')
-  // After the screens have gone: they keep where they were left.
+  // Clear in an effect, because screens save their position when they unmount.
   const left = standing.state === 'signed-out'
   const drafts = useDrafts()
   useEffect(() => {
@@ -85,7 +85,7 @@ function Gate({ session, client }: { session: Session; client: Client }) {
     forgetNumbers()
     drafts.forget()
   }, [left, drafts])
-  // What is held can be read before the node has answered, and where it never does.
+  // Show the offline cache while the node is slow or unreachable.
   if (state === 'on' && (standing.state === 'offline' || late)) return <SignedIn client={client} />
   switch (standing.state) {
     case 'starting':
@@ -97,7 +97,7 @@ function Gate({ session, client }: { session: Session; client: Client }) {
     case 'pairing':
       return (
         <Suspense fallback={<Starting />}>
-          {/* Begins anew with every link. */}
+          {/* The key resets the screen for each new link. */}
           <Pair key={standing.secret} session={session} secret={standing.secret} />
         </Suspense>
       )

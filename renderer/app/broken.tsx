@@ -10,7 +10,7 @@ import css from './broken.module.css'
 import { takeKeys } from './held-keys.ts'
 import { useText } from './language.tsx'
 
-/** A screen, or in its place a calm word that it failed: the places beside it stay, and lead on. */
+/** Error boundary for one screen. Navigation stays usable. */
 export function ScreenBoundary({ children }: { children: ReactNode }) {
   const [path] = useLocation()
   const search = useSearch()
@@ -21,7 +21,7 @@ export function ScreenBoundary({ children }: { children: ReactNode }) {
   )
 }
 
-/** The whole app, or in its place the same word. */
+/** Error boundary for the whole app. */
 export const AppBoundary = ({ children }: { children: ReactNode }) => (
   <Boundary
     fallback={
@@ -53,14 +53,14 @@ function Broken() {
         <Button kind="primary" onClick={() => location.reload()}>
           {text('app.broken.reload')}
         </Button>
-        {/* From the first entry of the history “back” would leave the page. */}
+        {/* Going back from the first history entry would leave the app. */}
         <Button onClick={() => (history.length > 1 ? history.back() : go('/'))}>{text('app.broken.back')}</Button>
       </div>
     </>
   )
 }
 
-/** The palette is in nobody's way: what it would have found, the search screen finds. */
+/** Falls back to the search screen when the palette fails. */
 export function BrokenPalette({ close }: { close: () => void }) {
   const text = useText()
   const toast = useToast()

@@ -1,6 +1,6 @@
 import { createContext, useContext } from 'react'
 
-/** So many bytes that nobody can guess. */
+/** Returns cryptographically secure random bytes. */
 export type Random = (length: number) => Uint8Array
 
 const Context = createContext<Random | undefined>(undefined)

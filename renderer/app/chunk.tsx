@@ -1,11 +1,8 @@
 import { type ComponentType, createElement, type ReactNode, useEffect, useState } from 'react'
 
 /**
- * A part of the page whose code is loaded apart; its `meanwhile` is shown until that is here. What cannot be loaded is thrown
- * where the part stands.
- *
- * Not by React's `lazy`: what React itself has to wait for, be it for a moment, it holds back for some 300 ms, so that places
- * that load do not flicker.
+ * A code-split component that shows `meanwhile` while loading and throws load errors during render.
+ * Avoids React's `lazy`, because Suspense delays even a fast load by about 300 ms to prevent flicker.
  */
 export function chunk<Props extends object>(
   load: () => Promise<{ default: ComponentType<Props> }>,
@@ -16,12 +13,12 @@ export function chunk<Props extends object>(
     loaded = module.default
     return module
   }
-  // biome-ignore lint/correctness/noComponentHookFactories: called once for each part, in its module, as `lazy` is
+  // biome-ignore lint/correctness/noComponentHookFactories: called once at module level, like `lazy`
   function Part(props: Props & { meanwhile?: ReactNode }) {
     const [Here, setHere] = useState(() => loaded)
     const [failed, setFailed] = useState<{ error: unknown }>()
     useEffect(() => {
-      // Not `loaded`: it may have come since this was drawn without it, and nothing else would draw it again.
+      // Check state, not `loaded`: the module may have arrived since this render, and nothing else would re-render.
       if (Here) return
       let gone = false
       begin().then(

@@ -7,7 +7,7 @@ export const ClientProvider = ({ client, children }: { client: Client; children:
   <Context value={client}>{children}</Context>
 )
 
-/** The node's interface. */
+/** The node API client. */
 export function useClient(): Client {
   const client = useContext(Context)
   if (!client) throw new Error('There is no client above this component.')

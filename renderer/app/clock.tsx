@@ -1,6 +1,6 @@
 import { createContext, useContext, useEffect, useState } from 'react'
 
-/** Milliseconds since 1970, now. */
+/** Returns the current Unix time in milliseconds. */
 export type Now = () => number
 
 const Context = createContext<Now | undefined>(undefined)
@@ -12,7 +12,7 @@ export function useClock(): Now {
   return now
 }
 
-/** The present time, for what is shown by it: “3 minutes ago”. `every`: how often it moves on, in milliseconds. */
+/** The current time, refreshed each `every` ms, for labels such as “3 minutes ago”. */
 export function useNow(every: number): number {
   const now = useClock()
   const [at, setAt] = useState(now)

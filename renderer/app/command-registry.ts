@@ -1,4 +1,4 @@
-/** What can be done on the page now, whoever asks for it: the palette, or a menu of the app around the page. */
+/** Tracks the commands currently available to the palette and the desktop menus. */
 import { createContext, useContext, useEffect, useRef } from 'react'
 import type { PageCommandId, SectionCommandId } from '../../node-core/contract/commands.ts'
 
@@ -6,11 +6,11 @@ export type CommandId = PageCommandId | SectionCommandId
 export type Acts = Partial<Readonly<Record<CommandId, () => void>>>
 
 export interface CommandRegistry {
-  /** Those that can be done now. */
+  /** Commands that currently have a handler. */
   readonly enabled: readonly CommandId[]
-  /** Puts in what a part of the page does, until it is taken out again; what was put in last is done. */
+  /** Registers handlers and returns a function that removes them. The latest handler wins. */
   add(acts: Acts): () => void
-  /** False where nothing on the page does it now. */
+  /** Returns false if the command has no handler. */
   run(id: CommandId): boolean
   subscribe(changed: () => void): () => void
 }
@@ -45,7 +45,7 @@ export function createRegistry(): CommandRegistry {
 const Context = createContext<CommandRegistry | undefined>(undefined)
 export const RegistryProvider = Context
 
-/** Does these commands for as long as the component is there; which they are stays the same, what they do may change. */
+/** Registers command handlers while the component is mounted. Handlers may change between renders. */
 export function useCommands(acts: Acts): void {
   const registry = useContext(Context)
   const latest = useRef(acts)

@@ -1,6 +1,6 @@
 /**
- * What can be done from anywhere, and every key of every screen, as data: the palette and the help page are made from
- * these. Invariant: a key that a screen listens to stands here.
+ * Global commands and keyboard shortcuts, used to build the palette and the help page.
+ * Invariant: every shortcut that a screen handles is listed here.
  */
 import type { AppCommandId, PageCommandId, SectionCommandId } from '../../node-core/contract/commands.ts'
 import type { MessageId } from '../messages/shape.ts'
@@ -8,7 +8,7 @@ import { sectionIds, sections } from '../screens/settings/sections.ts'
 import type { Host } from './host.ts'
 import type { Preferences } from './preferences.ts'
 
-/** What a command may do to the page, and have the app around it do. */
+/** UI and host operations available to a command. */
 export interface CommandContext {
   readonly host: Pick<Host, 'call'>
   readonly go: (address: string) => void
@@ -18,9 +18,9 @@ export interface CommandContext {
 export interface Command {
   readonly id: AppCommandId | PageCommandId | SectionCommandId
   readonly name: MessageId
-  /** What kind of thing it is, told beside its name. */
+  /** Category shown next to the name. */
   readonly group: 'go' | 'do' | 'look' | 'settings' | 'app'
-  /** Further words that it is found by. */
+  /** Extra search keywords. */
   readonly words?: MessageId
   /** Offered before anything is typed. */
   readonly first?: boolean
@@ -64,7 +64,7 @@ export const commands: readonly Command[] = [
   { id: 'help', name: 'app.help', group: 'go', words: 'commands.help.words', act: to('/help') },
 ]
 
-/** What the app around the page does, where there is one; by menus and keys of its own, and from here. */
+/** Desktop-only commands, also available through native menus and shortcuts. */
 export const appCommands: readonly (Command & { readonly id: AppCommandId })[] = (
   ['new-window', 'back', 'forward', 'reload', 'zoom-in', 'zoom-out', 'zoom-reset', 'lock', 'lock-everything', 'updates'] as const
 ).map((id) => ({
@@ -74,12 +74,12 @@ export const appCommands: readonly (Command & { readonly id: AppCommandId })[] =
   act: ({ host }) => void host.call('commands.do', { id }).catch(() => undefined),
 }))
 
-/** Where a key works. */
+/** Shortcut scopes. */
 export const shortcutPlaces = ['everywhere', 'library', 'search', 'reader'] as const
 export interface Shortcut {
   readonly place: (typeof shortcutPlaces)[number]
   readonly name: MessageId
-  /** Each way to press it: keys that are held together. `Mod` is ⌘ on a Mac, Ctrl elsewhere. */
+  /** Alternative key combinations. `Mod` is ⌘ on a Mac, Ctrl elsewhere. */
   readonly keys: readonly (readonly string[])[]
 }
 

@@ -1,30 +1,30 @@
 /**
- * What a person is writing and has not kept yet, by its place. It outlives the screen that it is written on, and in the desktop
- * window the page as well: the app has a copy in its memory. It never comes to rest in a browser's storage or on a disk.
+ * Unsaved text, by key. Drafts survive navigation, and on desktop also reloads, because the main process has an in-memory
+ * copy. They are never written to browser storage or disk.
  */
 import { longestDraft } from '../../node-core/contract/shell.ts'
 import type { Host } from './host.ts'
 
 export interface Drafts {
-  /** Empty where nothing is being written. */
+  /** Empty if there is no draft. */
   text(place: string): string
-  /** An empty text was kept or discarded. */
+  /** An empty string removes the draft. */
   write(place: string, text: string): void
-  /** `text` was kept, as it stood there: what was written since then stays. */
+  /** Removes the saved `text` from the draft, keeping anything typed since. */
   kept(place: string, text: string): void
-  /** How the name goes on of a place that begins so and where something is being written. */
+  /** Finds a draft key with this prefix and returns the rest of the key. */
   find(beginning: string): string | undefined
-  /** Takes back what the app has of this window, as soon as it is open. */
+  /** Restores this window's drafts from the main process after unlock. */
   restore(): Promise<void>
   forget(): void
   subscribe(changed: () => void): () => void
 }
 
-/** @param page asks before it goes with something in it */
+/** @param page prompts before unloading with unsaved drafts */
 export function createDrafts(host: Pick<Host, 'offers' | 'call'>, page: EventTarget): Drafts {
   const texts = new Map<string, string>()
   const listeners = new Set<() => void>()
-  /** Whether the app hears of changes: not before it has given back what it has, which they would replace. */
+  /** Whether changes are mirrored to the main process. False until restored, so its copy is not overwritten. */
   let shared = false
   const at = (place: string) => texts.get(place) ?? ''
   const tell = (place: string) => {
@@ -50,10 +50,10 @@ export function createDrafts(host: Pick<Host, 'offers' | 'call'>, page: EventTar
     find: (beginning) => [...texts.keys()].find((place) => place.startsWith(beginning))?.slice(beginning.length),
     async restore() {
       if (shared || !host.offers('drafts.load')) return
-      // Windows that were locked again meanwhile ask anew.
+      // Fails if the window was locked again; the next unlock retries.
       const held = await host.call('drafts.load', undefined).catch(() => undefined)
       if (!held || shared) return
-      // A person may have begun anew while the node was still starting: that stands behind it.
+      // Append anything the user typed while the node was starting.
       for (const [place, text] of Object.entries(held)) write(place, [text, at(place)].filter(Boolean).join(' '))
       shared = true
       for (const place of texts.keys()) tell(place)

@@ -7,7 +7,7 @@ import { useText } from './language.tsx'
 import { pickDropped } from './picking.ts'
 import { useUploads } from './uploads-context.tsx'
 
-/** The whole window takes files and folders; while some are held over it, it says so. */
+/** Makes the whole window a drop target for files and folders, with an overlay during the drag. */
 export function DropAnywhere() {
   const text = useText()
   const toast = useToast()
@@ -16,7 +16,7 @@ export function DropAnywhere() {
   const [over, setOver] = useState(false)
 
   useEffect(() => {
-    // Every element that is entered and left says so: the window is left when all of them are.
+    // Every element fires enter and leave events. Depth 0 means the drag left the window.
     let depth = 0
     const hold = (event: DragEvent) => {
       if (!holdsFiles(event)) return
@@ -33,7 +33,7 @@ export function DropAnywhere() {
       depth = 0
       setOver(false)
       if (!holdsFiles(event) || !event.dataTransfer) return
-      // Else the browser would leave the page and open the file.
+      // Stop the browser from navigating to the file.
       event.preventDefault()
       if (path !== '/welcome') go('/import')
       pickDropped(event.dataTransfer).then(uploads.add, () => toast({ words: text('imports.unreadable-drop') }))

@@ -10,7 +10,7 @@ import { useHost } from './host-context.tsx'
 import { useText } from './language.tsx'
 import { usePreference } from './preferences-context.tsx'
 
-/** Does what the app around the page asks for, and tells it what can be done. In a browser nobody asks: there it is not loaded. */
+/** Handles events from the desktop host and reports the enabled commands to it. Not loaded in browsers. */
 export default function FollowHost({ registry }: { registry: CommandRegistry }) {
   const host = useHost()
   const text = useText()
@@ -22,7 +22,7 @@ export default function FollowHost({ registry }: { registry: CommandRegistry }) 
       host.on((event) => {
         if (event.type === 'go') go(event.path)
         else if (event.type === 'command') {
-          // What is asked in a dialogue comes first, as it does for the keys.
+          // An open dialog blocks commands, as it blocks shortcuts.
           if (!isAsking() || isAnywhere(event.id)) registry.run(event.id)
         } else if (event.type === 'search') {
           handWords(event.words)
@@ -47,7 +47,7 @@ export default function FollowHost({ registry }: { registry: CommandRegistry }) 
       told = next
       void host.call('commands.state', state).catch(() => undefined)
     }
-    // Parts of a screen that come and go together are told of once.
+    // Batch registry changes from the same tick.
     let waiting = false
     const soon = () => {
       if (waiting) return

@@ -1,10 +1,10 @@
 /**
- * What is typed between asking for the palette and its field having the focus: nothing of it is lost, and none of it is
- * a key of the page. One palette, so one place for it.
+ * Buffers keystrokes until the palette's input has focus, so none are lost or trigger shortcuts. State is global because
+ * there is one palette.
  */
 export interface HeldKeys {
   readonly words: string
-  /** Enter was pressed after the words. */
+  /** Whether Enter followed the text. */
   readonly enter: boolean
 }
 
@@ -12,11 +12,11 @@ let words = ''
 let enter = false
 let end: (() => void) | undefined
 
-/** Holds what is typed from now on. Escape, and the palette's own keys, give it up: `giveUp` is told. */
+/** Starts buffering. Escape or the palette shortcut cancels and calls `giveUp`. */
 export function holdKeys(giveUp: () => void): void {
   if (end) return
   const press = (event: KeyboardEvent) => {
-    // Words that are still being put together belong to the field in which that began.
+    // IME composition belongs to the field where it started.
     if (event.isComposing) return
     event.stopImmediatePropagation()
     const written = [...event.key].length === 1 ? event.key : undefined
@@ -31,7 +31,7 @@ export function holdKeys(giveUp: () => void): void {
       words = withoutLast(words)
       enter = false
     } else if (event.key === 'Enter') {
-      // Of no words it would choose what nobody has seen.
+      // With no text, Enter would select an item the user has not seen.
       enter = words.trim() !== ''
     } else if (written !== undefined) {
       words += written
@@ -42,14 +42,14 @@ export function holdKeys(giveUp: () => void): void {
   end = () => window.removeEventListener('keydown', press, true)
 }
 
-/** What was typed, once; from now on keys go where the focus is. */
+/** Stops buffering and returns the input. */
 export function takeKeys(): HeldKeys {
   const taken = { words, enter }
   releaseKeys()
   return taken
 }
 
-/** Holds nothing any more, and forgets what was held. */
+/** Stops buffering and discards the input. */
 export function releaseKeys(): void {
   end?.()
   end = undefined
@@ -57,7 +57,7 @@ export function releaseKeys(): void {
   enter = false
 }
 
-/** Without its last letter as a person sees letters: with its accents and joined signs. */
+/** Removes the last grapheme cluster. */
 function withoutLast(text: string): string {
   const last = [...new Intl.Segmenter(undefined, { granularity: 'grapheme' }).segment(text)].at(-1)
   return last ? text.slice(0, last.index) : ''

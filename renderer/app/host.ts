@@ -1,4 +1,4 @@
-/** What the page runs in: the desktop window, or a browser, which offers as much of the same as it has. */
+/** Abstracts the environment that runs the UI: the desktop window or a browser. */
 import { z } from 'zod'
 import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
 import type { ImportId } from '../../node-core/contract/ids.ts'
@@ -15,23 +15,23 @@ import type { Access } from '../client.ts'
 import { browserPreferences, type PreferenceStore } from './preferences.ts'
 
 export interface Host {
-  /** Present where the session is added to every request outside the page, so that there is none in here: in the desktop window. */
+  /** Set on desktop, where the main process authenticates requests and the renderer has no session. */
   readonly access: Access | undefined
   readonly preferences: PreferenceStore
-  /** Whether the person has the program `vivim` to type commands for: the desktop app brings none. */
+  /** Whether the user has the `vivim` CLI. The desktop app does not include it. */
   readonly commandLine: boolean
-  /** Whether a method of the app can be called here; what is shown depends on that, never on where the page runs. */
+  /** Whether the host supports a method. The UI checks this instead of the platform. */
   offers(name: ShellMethodName): boolean
-  /** @throws `VivimError` as the app answers it; `not-found` where it is not offered here */
+  /** @throws `VivimError` from the host; `not-found` if the method is unsupported */
   call<N extends ShellMethodName>(name: N, input: ShellInput<N>): Promise<ShellOutput<N>>
   /**
-   * Imports files that the person gave the page, by where they are on this machine; undefined where they have to be sent.
+   * Imports files by their local paths. Returns undefined if they must be uploaded instead.
    * @throws `VivimError`
    */
   openFiles(files: readonly File[]): Promise<ImportId | undefined>
-  /** What other programs open a conversation by; `path` is its address on the page. */
+  /** Builds an external link to the conversation at route `path`. */
   linkTo(path: string): string
-  /** Calls `hear` with what the app tells unasked; answers how to end that. */
+  /** Subscribes to host events and returns an unsubscribe function. */
   on(hear: (event: ShellEvent) => void): () => void
 }
 
@@ -44,7 +44,7 @@ const bridge = z.object({
 })
 type Bridge = z.output<typeof bridge>
 
-/** The preload's object is in `window` where the page runs in the desktop window. */
+/** Detects the desktop window by its preload bridge. */
 export function hostOf(window: Window): Host {
   const found = bridge.safeParse(Reflect.get(window, 'vivim'))
   return found.success ? desktopHost(found.data) : browserHost(window)
@@ -95,12 +95,12 @@ const browserHost = (window: Window): Host => ({
   on: () => () => undefined,
 })
 
-/** The window's own addresses mean nothing outside of it; the app's links do. */
+/** Converts a route to a `vivim://` deep link, which works outside the window. */
 function conversationLink(path: string): string {
   const { pathname, searchParams } = new URL(path, 'app://vivim')
   const unit = searchParams.get('unit')
   return `vivim://open/${pathname.slice('/c/'.length)}${unit ? `/${unit}` : ''}`
 }
 
-/** The desktop window's access: the app has it. */
+/** No token: the main process authenticates requests. */
 const desktopAccess: Access = { token: () => undefined, renew: async () => false }

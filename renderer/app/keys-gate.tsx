@@ -8,7 +8,7 @@ import { useLate } from './use-late.ts'
 
 const Locked = lazy(() => import('../screens/locked/locked.tsx'))
 
-/** The library where nothing stands before it; else what does: a lock, a question for a passphrase, a keychain that is away. */
+/** Renders the children unless the app is locked, needs a passphrase or cannot reach the keychain. */
 export function KeysGate({ host, children }: { host: Host; children: ReactNode }) {
   const state = useKeysState(host)
   const late = useLate(state?.is === 'opening')
@@ -18,7 +18,7 @@ export function KeysGate({ host, children }: { host: Host; children: ReactNode }
     if (open) void drafts.restore()
   }, [open, drafts])
   if (!state) return <Starting />
-  // A node that starts is waited for behind the screens, which have asked it by then; a lock takes the whole page away.
+  // Screens mount while the node starts, so their requests are already queued. Locking unmounts them.
   if (state.is === 'open' || state.is === 'opening')
     return (
       <>
@@ -33,7 +33,7 @@ export function KeysGate({ host, children }: { host: Host; children: ReactNode }
   )
 }
 
-/** Undefined until the app has answered. Where there is no app nothing is ever locked by it. */
+/** Undefined until the host responds. Always open in a browser. */
 function useKeysState(host: Host): KeysState | undefined {
   const [state, setState] = useState<KeysState | undefined>(host.offers('keys.state') ? undefined : { is: 'open' })
   useEffect(() => {
@@ -46,7 +46,7 @@ function useKeysState(host: Host): KeysState | undefined {
     })
     host.call('keys.state', undefined).then(
       (first) => told || setState(first),
-      // The page is shown all the same: what cannot be answered says so where it is asked.
+      // Render anyway: failing requests show their own errors.
       () => told || setState({ is: 'open' }),
     )
     return off

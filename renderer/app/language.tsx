@@ -5,7 +5,7 @@ import type { MessageId, Messages } from '../messages/shape.ts'
 import { directionOf, matchLanguage, regionalOf } from './languages.ts'
 import type { Preferences } from './preferences.ts'
 
-/** Loads the catalogue that the person asks for, and shows nothing until it is there: no flash of another language. */
+/** Loads the message catalogue. Renders nothing until then, to avoid flashing the wrong language. */
 export function LanguageProvider({ language, children }: { language: Preferences['language']; children: ReactNode }) {
   const wanted = language === 'system' ? matchLanguage(navigator.languages) : language
   const [loaded, setLoaded] = useState<{ locale: string; messages: Messages }>()
@@ -33,10 +33,10 @@ export function LanguageProvider({ language, children }: { language: Preferences
 }
 
 type Value = string | number | Date | null | undefined
-/** A text of the catalogue, with its arguments. */
+/** Formats a catalogue message. */
 export type Text = (id: MessageId, values?: Readonly<Record<string, Value>>) => string
 
-/** Every word that a screen shows comes through here. */
+/** Returns the translation function used for all UI text. */
 export function useText(): Text {
   const intl = useIntl()
   return (id, values) => intl.formatMessage({ id }, values)

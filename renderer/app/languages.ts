@@ -1,7 +1,7 @@
-/** The languages that the catalogues are complete in, and how to choose one. */
+/** Languages with a complete message catalogue. */
 
 export const languages = ['en', 'es', 'de', 'ar', 'ja'] as const
-/** Each in its own words, for the list to choose from. */
+/** Native names, for the language picker. */
 export const languageNames: Readonly<Record<(typeof languages)[number], string>> = {
   en: 'English',
   es: 'Español',
@@ -10,7 +10,7 @@ export const languageNames: Readonly<Record<(typeof languages)[number], string>>
   ja: '日本語',
 }
 
-/** The first of the person's languages that there is a catalogue for; English where there is none. */
+/** The first supported language in `wanted`, or English. */
 export function matchLanguage(wanted: readonly string[]): (typeof languages)[number] {
   for (const tag of wanted) {
     const primary = tag.toLowerCase().split('-')[0]
@@ -20,13 +20,13 @@ export function matchLanguage(wanted: readonly string[]): (typeof languages)[num
   return 'en'
 }
 
-/** The person's own form of a language, for dates and numbers: “en-GB” of the browser's languages for “en”. */
+/** The user's regional locale for dates and numbers, such as “en-GB” for “en”. */
 export function regionalOf(language: string, wanted: readonly string[]): string {
   const found = wanted.find((tag) => tag.toLowerCase().split('-')[0] === language)
   try {
     return (found && Intl.getCanonicalLocales(found)[0]) ?? language
   } catch {
-    return language // Some systems hand their own names to browsers.
+    return language // Some systems report invalid locale tags.
   }
 }
 

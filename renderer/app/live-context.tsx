@@ -10,7 +10,6 @@ export function useLive(): Live {
   return live
 }
 
-/** Whether the node answers now. */
 export function useReachable(): boolean {
   const live = useLive()
   return useSyncExternalStore(live.subscribe, () => live.reachable)

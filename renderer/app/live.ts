@@ -1,4 +1,4 @@
-/** Keeps what is on the screen true: the node says what changed, and the queries concerned load again. */
+/** Invalidates queries when the node reports changes. */
 import type { QueryClient } from '@tanstack/react-query'
 import { z } from 'zod'
 import { store } from '../../node-core/contract/api/store.ts'
@@ -6,27 +6,27 @@ import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Client } from '../client.ts'
 import type { Pages } from './pages.ts'
 
-/** Resources whose answers an event of a type can change, by the first part of its name and of the query's key. */
+/** Maps an event type prefix to the query key prefixes it invalidates. */
 const touched: Readonly<Record<string, readonly string[]>> = {
   library: ['conversations', 'units', 'facets', 'notes', 'tags', 'status', 'search'],
   imports: ['imports', 'conversations', 'facets', 'status', 'storage', 'search'],
   account: ['account', 'status'],
   device: ['account', 'devices'],
 }
-/** During an import there are many events a second; screens follow at this pace. In milliseconds. */
+/** Throttle in milliseconds. An import emits many events per second. */
 const pace = 1000
 const firstPause = 500
 const longestPause = 15_000
 
 export interface Live {
-  /** Whether the node answers; screens say so where it does not. */
+  /** Whether the node is responding. */
   readonly reachable: boolean
   subscribe(changed: () => void): () => void
-  /** Tries at once, not after the pause. */
+  /** Reconnects now, skipping the backoff. */
   retry(): void
 }
 
-/** What a page that listens tells the others of its browser, and what they ask of it. */
+/** Messages between the leader tab and the other tabs. */
 const told = z.discriminatedUnion('say', [
   z.object({ say: z.literal('changed'), id: z.string().optional(), types: z.array(z.string()) }),
   z.object({ say: z.literal('reachable'), reachable: z.boolean() }),
@@ -35,8 +35,8 @@ const told = z.discriminatedUnion('say', [
 type Told = z.infer<typeof told>
 
 /**
- * Follows until `signal` is aborted. One page of a browser listens, and opens a new connection after longer and longer
- * pauses when one ends; it tells the others, of which one takes its place when it is closed.
+ * Subscribes to changes until `signal` aborts. One leader tab holds the stream, reconnects with backoff and relays events.
+ * Another tab takes over when it closes.
  */
 export function followChanges(client: Client, queries: QueryClient, pages: Pages, signal: AbortSignal): Live {
   let reachable = true
@@ -92,7 +92,7 @@ export function followChanges(client: Client, queries: QueryClient, pages: Pages
         }
       } catch (error) {
         if (signal.aborted) return
-        // A session that ended while it was listened to may be renewed: asking again says whether.
+        // A session that expired mid-stream may be renewable, so reconnect before giving up.
         if (isVivimError(error, 'unauthenticated', 'session-expired') && !open) return
         answers(!isVivimError(error, 'unavailable'))
       }

@@ -1,12 +1,9 @@
-/** A secret in the address, and taking it out of sight. */
+/** Reads and removes secrets from the URL. */
 import type { Entry } from './session.ts'
 
 const marks = { link: '#link=', pair: '#pair=' } as const
 
-/**
- * The secret of a sign-in link or a pairing, where the page was opened by one; it is removed from the address bar and from this
- * entry of the history at once, so that it is neither seen nor shared nor sent.
- */
+/** Returns the sign-in or pairing secret in the URL, and removes it from the address bar and history so it cannot leak. */
 export function takeSecret(
   location: Pick<Location, 'hash' | 'pathname' | 'search'>,
   history: Pick<History, 'state' | 'replaceState'>,
@@ -19,7 +16,7 @@ export function takeSecret(
   return kind === 'link' ? { link: secret } : { pair: secret }
 }
 
-/** “Firefox on Linux”: what the list of sessions calls this one. */
+/** A name for the session list, such as “Firefox on Linux”. */
 export function browserName(userAgent: string): string {
   const browser = [
     ['Edg/', 'Edge'],

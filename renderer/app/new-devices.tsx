@@ -9,13 +9,10 @@ import css from './new-devices.module.css'
 import { usePreference } from './preferences-context.tsx'
 import { useSession } from './session-context.tsx'
 
-/** A fork of so long ago is no news, in milliseconds. */
+/** Forks older than this many milliseconds are not reported. */
 const news = 14 * 24 * 3_600_000
 
-/**
- * Tells every page of devices that were let in, and of those whose key was in use twice, until the person says that they know: a
- * stranger must not come in quietly.
- */
+/** Warns about newly authorized and forked devices until dismissed, so an intruder cannot join unnoticed. */
 export default function NewDevices() {
   const text = useText()
   const own = useSession()?.device

@@ -3,7 +3,7 @@ import { useToast } from '../components/toasts.tsx'
 import { useText } from './language.tsx'
 import { useHeld } from './offline-context.tsx'
 
-/** Says that a newer page has been fetched, and lets it in when the person says so. */
+/** Offers to reload when a UI update has been downloaded. */
 export function NewerPage() {
   const text = useText()
   const toast = useToast()

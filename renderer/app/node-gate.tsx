@@ -5,7 +5,7 @@ import type { Host } from './host.ts'
 
 const GivenUp = lazy(() => import('../screens/gate/given-up.tsx'))
 
-/** The library, unless its node ended so often that the app starts it no more by itself: then that, and what can be done. */
+/** Shows a recovery screen once the app stops restarting a repeatedly crashing node. */
 export function NodeGate({ host, children }: { host: Host; children: ReactNode }) {
   const standing = useNodeStanding(host)
   if (standing?.state !== 'given-up') return children
@@ -16,7 +16,7 @@ export function NodeGate({ host, children }: { host: Host; children: ReactNode }
   )
 }
 
-/** Undefined until the app has answered, and where there is no app. */
+/** Undefined until the host responds, and always in a browser. */
 function useNodeStanding(host: Host): NodeStanding | undefined {
   const [standing, setStanding] = useState<NodeStanding>()
   useEffect(() => {
@@ -27,7 +27,7 @@ function useNodeStanding(host: Host): NodeStanding | undefined {
       told = true
       setStanding(event.standing)
     })
-    // What cannot be answered says so where it is asked.
+    // Ignore failure: other requests show their own errors.
     host.call('node.standing', undefined).then(
       (first) => told || setStanding(first),
       () => undefined,

@@ -9,13 +9,13 @@ export interface Held {
 const Context = createContext<Held | undefined>(undefined)
 export const OfflineProvider = Context
 
-/** What this browser holds of the library; undefined in the desktop window. */
+/** Offline support for this browser. Undefined on desktop. */
 export const useHeld = (): Held | undefined => useContext(Context)
 
 const nothing: Standing = { state: 'off', figures: undefined, version: 0, lost: [] }
 const never = () => () => {}
 
-/** How it stands with what is held here. */
+/** The state of the offline cache. */
 export function useOfflineStanding(): Standing {
   const held = useHeld()
   return useSyncExternalStore(held?.offline.subscribe ?? never, () => held?.offline.standing ?? nothing)

@@ -1,8 +1,8 @@
-/** How fast bytes go, and how long the rest will take, from what was seen in the last seconds. Pure. */
+/** Estimates transfer rate and remaining time from recent samples. */
 
-/** Milliseconds that are looked back on: long enough to be calm, short enough to be true. */
+/** Sampling window in milliseconds, balancing stability and accuracy. */
 const lookBack = 8000
-/** Milliseconds after which a rate means something. */
+/** Minimum sampling time in milliseconds. */
 const sureAfter = 500
 
 export interface Sample {
@@ -11,13 +11,13 @@ export interface Sample {
   readonly bytes: number
 }
 
-/** The samples worth keeping once `next` is seen. */
+/** Appends `next` and drops samples outside the window. */
 export const withSample = (samples: readonly Sample[], next: Sample): Sample[] => [
   ...samples.filter(({ at }) => next.at - at <= lookBack),
   next,
 ]
 
-/** Bytes per second; null until it can be told. */
+/** Bytes per second, or null without enough data. */
 export function rateOf(samples: readonly Sample[]): number | null {
   const [first] = samples
   const last = samples.at(-1)
@@ -25,7 +25,7 @@ export function rateOf(samples: readonly Sample[]): number | null {
   return ((last.bytes - first.bytes) / (last.at - first.at)) * 1000
 }
 
-/** Seconds until `total` is reached; null until it can be told. */
+/** Seconds until `total` is reached, or null without enough data. */
 export function secondsLeft(samples: readonly Sample[], total: number): number | null {
   const rate = rateOf(samples)
   const last = samples.at(-1)

@@ -1,23 +1,23 @@
 /**
- * The pages of one browser, and the one of them that listens to the node for all. A browser opens six connections to a
- * node over all its tabs: were a stream held open in each, the seventh tab would have none left and stay empty.
+ * Leader election and messaging between tabs. Browsers allow six connections per origin, so one stream per tab would starve
+ * the seventh tab.
  */
 export interface Pages {
-  /** Does `work` once no other page does it, until it ends or `signal` is aborted; by then another page may begin. */
+  /** Runs `work` once this tab is the leader. Leadership ends when it finishes or `signal` aborts. */
   lead(work: () => Promise<void>, signal: AbortSignal): Promise<void>
-  /** Tells the other pages; only this browser's memory carries it. */
+  /** Broadcasts to the other tabs, in memory only. */
   tell(message: unknown): void
-  /** Listens to what the others tell, until `signal` is aborted. */
+  /** Receives broadcasts until `signal` aborts. */
   hear(listener: (message: unknown) => void, signal: AbortSignal): void
 }
 
-/** What of the browser is needed; a page that came over plain HTTP from another machine has no locks. */
+/** Required browser APIs. Web Locks are missing in insecure contexts. */
 interface Host {
   readonly navigator: { readonly locks?: Pick<LockManager, 'request'> }
   readonly BroadcastChannel?: typeof BroadcastChannel
 }
 
-/** The pages that share `name`; where the browser cannot tell which there are, each is alone. */
+/** Coordinates the tabs that share `name`. Without the required APIs, every tab leads. */
 export function pagesOf(host: Host, name: string): Pages {
   const { locks } = host.navigator
   if (!locks || !host.BroadcastChannel) return { lead: (work) => work(), tell: () => {}, hear: () => {} }
@@ -27,7 +27,7 @@ export function pagesOf(host: Host, name: string): Pages {
       try {
         await locks.request(name, { signal }, work)
       } catch {
-        // Aborted, or there are locks that this page may not have: then it is alone.
+        // Aborted, or locks are denied, in which case this tab works alone.
         if (!signal.aborted) await work()
       }
     },

@@ -1,27 +1,27 @@
-/** What a person chose or dropped, put together into what will each be one import. */
+/** Groups selected or dropped files into imports. */
 
 export interface PickedFile {
-  /** From the chosen folder's name on, with slashes; of a single file its name. */
+  /** Slash-separated path starting with the selected folder, or just the file name. */
   readonly path: string
   readonly file: File
 }
 /** Becomes one import. */
 export interface Picked {
   readonly name: string
-  /** Sent with their paths, as one folder; otherwise it is one file. */
+  /** True if uploaded as a folder with paths, false for a single file. */
   readonly folder: boolean
   readonly files: readonly PickedFile[]
-  /** Files, or a folder, that stand for all of it on this machine, where the person gave them to the page as such. */
+  /** The original files or folder, if available, for importing by local path. */
   readonly given?: readonly File[]
 }
 
-/** Folders whose names begin with a dot are programs' own business, except those in which sessions are kept. */
+/** Dot folders are skipped, except these, which contain chat sessions. */
 const kept = new Set(['.claude', '.codex'])
 const isSkipped = (name: string): boolean => name.startsWith('.') && !kept.has(name)
-/** Says that several archives are one export in parts. */
+/** Matches the manifest of a multi-part export. */
 const partsManifest = /^manifest-.*\.json$/i
 
-/** Single files: each an import of its own, unless one of them says that together they are one export. */
+/** One import per file, unless a manifest marks them as parts of one export. */
 export function pickFiles(files: readonly File[]): Picked[] {
   const all = files.map((file) => ({ path: file.name, file }))
   const manifest = all.find(({ path }) => partsManifest.test(path))
@@ -29,7 +29,7 @@ export function pickFiles(files: readonly File[]): Picked[] {
   return all.map((one) => ({ name: one.path, folder: false, files: [one], given: [one.file] }))
 }
 
-/** The files of folders, as a folder chooser gives them: one import for each folder. */
+/** Groups the files from a folder picker into one import per folder. */
 export function pickFolder(files: readonly File[]): Picked[] {
   const folders = new Map<string, PickedFile[]>()
   for (const file of files) {
@@ -43,9 +43,9 @@ export function pickFolder(files: readonly File[]): Picked[] {
   return [...folders].map(([name, inside]) => ({ name, folder: true, files: inside }))
 }
 
-/** What was dropped, folders walked through. Must be called within the drop's own event. */
+/** Collects dropped files recursively. Must be called synchronously in the drop handler. */
 export async function pickDropped(dropped: Pick<DataTransfer, 'items' | 'files'>): Promise<Picked[]> {
-  // After the event the items are gone, so all of them are taken before anything is awaited.
+  // Items expire after the event, so read them before the first await.
   const items = [...dropped.items].filter(({ kind }) => kind === 'file')
   const entries = items.map((item) => ({ entry: item.webkitGetAsEntry(), given: item.getAsFile() }))
   const files = [...dropped.files]
@@ -71,7 +71,7 @@ async function filesIn(folder: FileSystemDirectoryEntry, path: string): Promise<
   return found
 }
 
-/** A folder's entries come in batches, of which an empty one is the last. */
+/** Reads entries in batches until one is empty. */
 async function entriesOf(folder: FileSystemDirectoryEntry): Promise<FileSystemEntry[]> {
   const reader = folder.createReader()
   const all: FileSystemEntry[] = []

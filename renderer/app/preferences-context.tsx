@@ -4,7 +4,7 @@ import { type PreferenceKeeper, type Preferences, usePreferences } from './prefe
 const Context = createContext<PreferenceKeeper | undefined>(undefined)
 export const PreferenceProvider = Context
 
-/** How this window looks and speaks, and how to change that. */
+/** Returns the UI preferences and their setter. */
 export function usePreference(): [Preferences, PreferenceKeeper['change']] {
   const keeper = useContext(Context)
   if (!keeper) throw new Error('There are no preferences above this component.')

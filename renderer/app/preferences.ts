@@ -1,4 +1,4 @@
-/** How this window looks and speaks. Kept by this browser or app alone; nothing of the library is in it. */
+/** UI preferences. Stored only in this browser or app, and never contain library content. */
 import { useSyncExternalStore } from 'react'
 import { z } from 'zod'
 import { languages } from './languages.ts'
@@ -8,27 +8,27 @@ const shape = z.object({
   language: z.enum(['system', ...languages, 'pseudo']).catch('system'),
   textSize: z.enum(['usual', 'large', 'larger']).catch('usual'),
   readingFont: z.enum(['sans', 'serif']).catch('sans'),
-  /** Whether the first run was gone through or skipped. */
+  /** Whether onboarding was completed or skipped. */
   welcomed: z.boolean().catch(false),
-  /** Devices that were told of and dismissed, as `known-devices.ts` marks them. */
+  /** Acknowledged devices, encoded by `known-devices.ts`. */
   devicesKnown: z.string().catch(''),
-  /** What was said until then of keys in use twice, in milliseconds since 1970, was told of and dismissed. */
+  /** Fork warnings up to this time (Unix ms) were dismissed. */
   devicesSeen: z.number().catch(0),
-  /** Whether this browser holds conversations, where it is one of the account’s devices. */
+  /** Whether to cache conversations offline when this browser is paired. */
   holds: z.boolean().catch(true),
-  /** Whether it held some: what is gone then was removed by the browser. */
+  /** Whether a cache existed. Used to detect eviction by the browser. */
   held: z.boolean().catch(false),
 })
 export type Preferences = z.output<typeof shape>
-/** The language of the catalogue to show; `pseudo` shows which words are in none. */
+/** The display language. `pseudo` exposes untranslated strings. */
 export type Language = Exclude<Preferences['language'], 'system'>
 
-/** Where preferences rest: the browser's storage, or the desktop app. */
+/** Persists preferences in browser storage or the desktop app. */
 export interface PreferenceStore {
   load(): Promise<string | null>
-  /** Keeps these, and leaves the others as they are kept: other pages may have changed them. */
+  /** Saves only these keys, because other tabs may have changed the rest. */
   save(some: Partial<Preferences>): void
-  /** Calls `hear` with all that is kept whenever another page has changed it. */
+  /** Calls `hear` with the stored JSON when another tab changes it. */
   follow(hear: (text: string | null) => void): void
 }
 
@@ -38,7 +38,7 @@ export interface PreferenceKeeper {
   subscribe(changed: () => void): () => void
 }
 
-/** Loads what was kept; what cannot be read counts as not set. */
+/** Loads preferences, using defaults for invalid values. */
 export async function keepPreferences(store: PreferenceStore): Promise<PreferenceKeeper> {
   let current = shape.parse(readJson(await store.load()))
   const listeners = new Set<() => void>()
@@ -64,13 +64,13 @@ export async function keepPreferences(store: PreferenceStore): Promise<Preferenc
 
 const place = 'preferences'
 
-/** What of a window its preferences take. */
+/** The part of `Window` that preferences need. */
 interface KeepingPage {
   readonly localStorage: Pick<Storage, 'getItem' | 'setItem'>
   addEventListener(type: 'storage', hear: (event: Pick<StorageEvent, 'key' | 'newValue'>) => void): void
 }
 
-/** The browser's own storage; where a person forbids it, preferences last as long as the page. */
+/** Uses localStorage. If it is blocked, preferences last until the page closes. */
 export const browserPreferences = (page: KeepingPage): PreferenceStore => ({
   async load() {
     try {
@@ -84,7 +84,7 @@ export const browserPreferences = (page: KeepingPage): PreferenceStore => ({
       const { localStorage: storage } = page
       storage.setItem(place, JSON.stringify({ ...readJson(storage.getItem(place)), ...some }))
     } catch {
-      // Forbidden or full: they hold until the page closes.
+      // Storage is blocked or full. The values stay in memory.
     }
   },
   follow(hear) {
@@ -97,7 +97,7 @@ export const browserPreferences = (page: KeepingPage): PreferenceStore => ({
 export const usePreferences = (keeper: PreferenceKeeper): Preferences =>
   useSyncExternalStore(keeper.subscribe, () => keeper.current)
 
-/** Puts what style sheets ask for on the document. */
+/** Sets the data attributes that the style sheets use. */
 export function applyPreferences({ theme, textSize, readingFont }: Preferences, root: HTMLElement): void {
   root.dataset['theme'] = theme
   root.dataset['textSize'] = textSize

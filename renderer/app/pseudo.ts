@@ -1,10 +1,10 @@
-/** The pseudo-locale: every catalogue text marked, accented and a third longer, so that what is not in a catalogue or does not fit is seen. */
+/** Pseudo-locale: brackets, accents and lengthens messages by a third to expose untranslated or overflowing text. */
 
 const accented: Readonly<Record<string, string>> = Object.fromEntries(
   [...'aeiouyAEIOUYcnsz'].map((plain, at) => [plain, [...'áéíóúýÁÉÍÓÚÝçñšž'][at] ?? plain]),
 )
 
-/** Arguments, plural rules and tags of the message format stay as they are. */
+/** Preserves ICU arguments, plural rules and tags. */
 export function pseudo(message: string): string {
   let depth = 0
   let tag = false
@@ -13,7 +13,7 @@ export function pseudo(message: string): string {
   for (const character of message) {
     if (character === '{') depth++
     if (character === '<') tag = true
-    // Inside plural rules the texts stand at even depth.
+    // Literal text is at even brace depth.
     const plain = depth % 2 === 0 && !tag
     if (plain) shown++
     text += plain ? (accented[character] ?? character) : character

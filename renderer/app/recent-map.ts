@@ -1,6 +1,6 @@
-/** A map that keeps what was put into it last: what a page remembers must not grow for as long as it is open. */
+/** A bounded map, so a long-lived tab does not grow without limit. */
 
-/** `most`: entries; the one that was set longest ago is forgotten first. */
+/** Holds up to `most` entries and evicts the least recently set. */
 export function recentMap<Value>(
   most: number,
 ): Pick<Map<string, Value>, 'get' | 'has' | 'delete'> & { set(key: string, value: Value): void } {

@@ -1,4 +1,4 @@
-/** Which screen an address shows. Addresses hold ids and names of screens, never a word of the library. */
+/** Maps URLs to screens. URLs contain only ids and screen names, never library content. */
 import { lazy } from 'react'
 import { Redirect, Route, Switch } from 'wouter'
 import { Library } from '../screens/library/library.tsx'
@@ -17,7 +17,7 @@ const library = /^\/(?:c\/(?<conversation>[^/]+)\/?)?$/
 
 export const Routes = () => (
   <Switch>
-    {/* One route: the list stays as it is while conversations are opened from it. */}
+    {/* A single route keeps the list mounted while conversations open. */}
     <Route path={library}>{({ conversation }) => <Library conversation={conversation} />}</Route>
     <Route path="/search">
       <Search />

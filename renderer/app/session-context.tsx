@@ -5,10 +5,10 @@ import type { Session } from './session.ts'
 const Context = createContext<Session | undefined>(undefined)
 export const SessionProvider = Context
 
-/** This browser's session; undefined in the desktop window, where the app keeps it outside the page. */
+/** The browser session. Undefined on desktop, where the main process owns it. */
 export const useSession = (): Session | undefined => useContext(Context)
 
-/** Whether the page may do what needs `capability`: the desktop window, which is the node's own, always. */
+/** Whether the session has `capability`. Always true on desktop. */
 export function useMay(capability: Capability): boolean {
   const session = useSession()
   return session === undefined || session.may.includes(capability)

@@ -1,7 +1,6 @@
 /**
- * The page's session with its node. A sign-in link brings a secret once; from then on the session is renewed by proof
- * of this browser's key. A browser that is a device of the account signs in by the device's key instead. The access
- * token lives in this module's memory and nowhere else.
+ * The browser's session with its node. It starts with a one-time link secret and is renewed by proving possession of a key.
+ * A paired browser uses its device key instead. The access token is kept only in memory.
  */
 import { type AccessToken, auth } from '../../node-core/contract/api/auth.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
@@ -15,9 +14,9 @@ import { together } from '../together.ts'
 import { type KeptSession, makeKey, signChallenge } from './session-key.ts'
 
 /**
- * `no-session`: nothing was kept here. `link-invalid`: the link was used or is too old. `ended`: by the node. `left`: here.
- * `revoked`: the account threw this device out, for good. `forgotten`: here, by a person who pairs it as another device.
- * `other-node`: another node than this device’s answers. `forked`: the device’s key was in use twice, and it needs a new one.
+ * `no-session`: none stored. `link-invalid`: link used or expired. `ended`: ended by the node. `left`: user signed out.
+ * `revoked`: device permanently revoked. `forgotten`: user discarded the key to pair again.
+ * `other-node`: a different node responded. `forked`: the key was used in two places and must be replaced.
  */
 export type SignedOutWhy = 'no-session' | 'link-invalid' | 'ended' | 'left' | 'revoked' | 'forgotten' | 'other-node' | 'forked'
 
@@ -25,50 +24,47 @@ export type Standing =
   | { state: 'starting' }
   | { state: 'signed-in' }
   | { state: 'signed-out'; why: SignedOutWhy }
-  /** This browser asks to become a device; with a link's secret, or with a code that the person types. */
+  /** Pairing by link secret or typed code. */
   | { state: 'pairing'; secret: string | undefined }
   | { state: 'offline' }
   | { state: 'failed'; error: Error }
 
 export interface Session extends Access {
   readonly standing: Standing
-  /** Names the session to the node; undefined where there is none. Not a secret. */
+  /** The session id, if any. Not a secret. */
   readonly id: SessionId | undefined
-  /** Calls `changed` whenever the standing changes; answers how to stop that. */
+  /** Subscribes to state changes and returns an unsubscribe function. */
   subscribe(changed: () => void): () => void
-  /** What the node lets this session do. */
+  /** Granted capabilities. */
   readonly may: readonly Capability[]
-  /** The device that this browser is, once it has signed in as one. */
+  /** This browser's device id, once signed in as a device. */
   readonly device: Did | undefined
-  /** For the screen on which this browser is paired. */
+  /** Dependencies for the pairing screen. */
   readonly pairing: PairingDeps
-  /**
-   * Signs in with a link's secret, or with what this browser kept, or goes on with a pairing. Never throws: the standing says
-   * how it went.
-   */
+  /** Signs in with a link or stored credentials, or resumes pairing. Never throws; the result is in `standing`. */
   start(entry?: Entry): Promise<void>
-  /** Shows the screen on which this browser asks to be paired. */
+  /** Opens the pairing screen. */
   pair(secret?: string): void
-  /** This browser was paired: what it had of a link's session ends. */
+  /** Call after pairing. Ends any link session and signs in as the device. */
   paired(): Promise<void>
-  /** Forgets the key of the device that this browser was. */
+  /** Deletes this browser's device key. */
   forget(): Promise<void>
-  /** Ends the session at the node and forgets its key here. Throws, and is signed in still, where the node cannot be asked. */
+  /** Signs out and deletes the key. If the node is unreachable, throws and stays signed in. */
   leave(): Promise<void>
 }
 
-/** What an address brought: the secret of a sign-in link, or of a pairing. */
+/** A sign-in or pairing secret from the URL. */
 export type Entry = { link: string } | { pair: string }
 
 export interface SessionDeps {
   fetch: Fetch
-  /** Where the session of a link is kept. */
+  /** Stores the link session. */
   store: Kept<KeptSession>
-  /** Where this browser is kept as a device; it comes before a session. */
+  /** Stores the device credentials, which take precedence over a link session. */
   device: Kept<PairedDevice>
-  /** Where a pairing under way is kept. */
+  /** Stores a pairing in progress. */
   pending: Kept<PendingPairing>
-  /** What the list of sessions calls this browser. */
+  /** Name shown in the session list. */
   name: string
 }
 
@@ -76,7 +72,7 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
   let standing: Standing = { state: 'starting' }
   let token: string | undefined
   let id: SessionId | undefined
-  /** A link's secret until the node has answered to it. */
+  /** The link secret, retained until the node responds. */
   let unused: string | undefined
   let may: readonly Capability[] = []
   let own: Did | undefined
@@ -86,7 +82,7 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
     for (const listener of listeners) listener()
   }
 
-  /** What asks in the background takes nobody off the screen on which this browser is paired. */
+  /** A failed background request must not close the pairing screen. */
   const end = (why: SignedOutWhy) => {
     if (standing.state !== 'pairing') become({ state: 'signed-out', why })
   }
@@ -101,11 +97,11 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
   }
 
   let refreshToken: string | undefined
-  /** Undefined where this browser is no device of the account. */
+  /** Returns undefined if this browser is not paired. */
   const proveDevice = async (signal?: AbortSignal): Promise<boolean | undefined> => {
     const kept = await device.load()
     if (!kept) return undefined
-    // What only devices need is loaded by devices alone.
+    // Loaded lazily, since only paired browsers need it.
     const { signInDevice } = await import('../device/sign-in.ts')
     try {
       const answer = await signInDevice(fetch, kept, refreshToken, signal)
@@ -117,11 +113,11 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
       return answer !== undefined
     } catch (error) {
       if (!isVivimError(error, 'device-revoked', 'device-forked', 'unauthenticated')) throw error
-      // It was paired again meanwhile: the node speaks of the key before, and this browser has another.
+      // Paired again in the meantime, so the error concerns the old key.
       if ((await device.load())?.did !== kept.did) return await proveDevice(signal)
       token = undefined
       refreshToken = undefined
-      // A node that does not know the device may have lost it, with a backup: only its word that the device was revoked counts.
+      // A node restored from backup may not know the device. Delete the key only on explicit revocation.
       if (error.code === 'device-revoked') {
         await device.clear()
         become({ state: 'signed-out', why: 'revoked' })
@@ -151,15 +147,15 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
     }
   }
 
-  /** A new token by proof of a key; false where there is no session any more. */
+  /** Gets a new token by proof of key. Returns false if the session has ended. */
   const prove = async (signal?: AbortSignal): Promise<boolean> => (await proveDevice(signal)) ?? (await proveSession(signal))
-  // Several requests may be refused at once: one proof serves them all.
+  // Concurrent rejected requests share one renewal.
   const proveOnce = together(prove)
 
   const start = async (entry?: Entry): Promise<void> => {
     if (entry && 'pair' in entry) return become({ state: 'pairing', secret: entry.pair })
     unused = entry?.link ?? unused
-    // Trying again in the background changes nothing on the screen until there is something to say.
+    // Background retries keep the offline screen in place.
     if (standing.state !== 'offline') become({ state: 'starting' })
     try {
       if (unused === undefined && (await pending.load())) return become({ state: 'pairing', secret: undefined })
@@ -195,7 +191,7 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
       try {
         if (await proveSession()) await ask(fetch, auth['auth.end'], {}, token)
       } catch {
-        // It ends by itself, and could be ended by hand.
+        // Best effort: the session expires anyway and can be revoked manually.
       }
       await store.clear()
       await start()
@@ -208,7 +204,7 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
     async renew(signal) {
       const renewed = await proveOnce(signal)
       if (!renewed && standing.state !== 'signed-out') end('ended')
-      // The node answers again to a page that showed what it holds meanwhile.
+      // The node is reachable again.
       if (renewed && standing.state === 'offline') become({ state: 'signed-in' })
       return renewed
     },
@@ -223,7 +219,7 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
         await end()
       } catch (error) {
         if (!isVivimError(error, 'unauthenticated', 'session-expired')) throw error
-        // The token may only have been too old; where there is no session any more nothing is left to end.
+        // The token may just have expired. If renewal fails, the session has already ended.
         if (await prove()) await end()
       }
       token = undefined
@@ -235,7 +231,7 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
   }
 }
 
-/** False where the link is used, too old or cut short: a session that this browser already has may still hold. */
+/** False if the link is used, expired or truncated. An existing session may still be valid. */
 async function accepted(exchange: Promise<void>): Promise<boolean> {
   try {
     await exchange
@@ -246,7 +242,7 @@ async function accepted(exchange: Promise<void>): Promise<boolean> {
   }
 }
 
-/** Undefined where another node answers at this address: its challenge may have been taken from ours. */
+/** Returns undefined if a different node responds, since it could be relaying our node's challenge. */
 async function refresh(fetch: Fetch, kept: KeptSession, signal?: AbortSignal): Promise<AccessToken | undefined> {
   const { challenge, audience } = await ask(fetch, auth['auth.renew-challenge'], { session: kept.session }, undefined, signal)
   if (audience !== kept.instance) return undefined

@@ -18,7 +18,7 @@ interface Place {
   readonly to: string
   readonly name: MessageId
   readonly icon: LucideIcon
-  /** Whether an address belongs to this place. */
+  /** Whether a path belongs to this navigation item. */
   readonly holds: (path: string) => boolean
 }
 
@@ -35,7 +35,7 @@ const places: readonly Place[] = [
   { to: '/help', name: 'app.help', icon: CircleHelp, holds: (path) => path === '/help' },
 ]
 
-/** The frame of every screen: where one can go, search, and how the node stands. */
+/** The layout around every screen: navigation, search and node status. */
 export function Shell({ children, openPalette }: { children: ReactNode; openPalette: () => void }) {
   const text = useText()
   const [path] = useLocation()

@@ -1,11 +1,11 @@
-/** Keys that work on every screen. */
+/** Global keyboard shortcuts. */
 import { useEffect } from 'react'
 
 export interface ShortcutActions {
   readonly palette: () => void
 }
 
-/** Ctrl/⌘ K anywhere; “/” where the person is not typing. */
+/** Opens the palette on Ctrl/⌘ K, or on “/” outside text fields. */
 export function useShortcuts({ palette }: ShortcutActions): void {
   useEffect(() => {
     const press = (event: KeyboardEvent) => {
@@ -21,7 +21,7 @@ export function useShortcuts({ palette }: ShortcutActions): void {
   }, [palette])
 }
 
-/** Whether keys belong to a field now; one inside a shadow root is named by what holds the root. */
+/** Whether the target is an input field. Looks inside shadow roots, whose events are retargeted to the host. */
 export const isTyping = (target: EventTarget | null): boolean =>
   target instanceof HTMLElement &&
   (target.isContentEditable ||

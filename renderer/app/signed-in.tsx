@@ -26,16 +26,16 @@ import { UploadsProvider } from './uploads-provider.tsx'
 const CaptureWindow = lazy(() => import('../screens/capture/capture-window.tsx'))
 const FollowHost = lazy(() => import('./follow-host.tsx'))
 const palettePart = chunk(() => import('../screens/search/palette.tsx'))
-/** After so long the screen stands, in milliseconds. */
+/** Idle time before preloading, in milliseconds. */
 const settled = 500
 
-/** Answers are kept until the node says that they changed; what can be tried again is, twice, unless the node is `away`. */
+/** Caches results until the node reports a change. Retries retryable errors twice unless offline (`away`). */
 const newQueries = (away: () => boolean): QueryClient =>
   new QueryClient({
     defaultOptions: {
       queries: {
         staleTime: 60_000,
-        // The node is on this machine more often than not: a machine without a network still has it.
+        // The node is usually local, so it is reachable without a network.
         networkMode: 'always',
         refetchOnReconnect: false,
         refetchOnWindowFocus: false,
@@ -45,16 +45,16 @@ const newQueries = (away: () => boolean): QueryClient =>
     },
   })
 
-/** The app of somebody who is signed in. */
+/** The app for a signed-in user. */
 export function SignedIn({ client }: { client: Client }) {
   const { device, id } = useSession() ?? {}
-  // Every page of a device has a session of its own.
+  // Group tabs by device, since each tab of a paired browser has its own session.
   const session = device ?? id
   const held = useHeld()
   const [queries] = useState(() => newQueries(() => held?.offline.standing.figures?.away === true))
   const host = useHost()
   const [path] = useLocation()
-  // a window that is nothing else, where the app has one
+  // The desktop app's standalone capture window.
   const alone = path === captureWindowPath && host.offers('capture.close')
   const [registry] = useState(createRegistry)
   const [live, setLive] = useState<Live>()
@@ -68,7 +68,7 @@ export function SignedIn({ client }: { client: Client }) {
   const openPalette = useCallback(() => {
     if (paletteOpen.current) return
     paletteOpen.current = true
-    // Its code may still be on its way; the first letters are its own even so.
+    // Buffer keystrokes while the palette's code loads.
     holdKeys(closePalette)
     setPalette(true)
   }, [closePalette])
@@ -80,7 +80,7 @@ export function SignedIn({ client }: { client: Client }) {
     return () => abort.abort()
   }, [client, queries, session])
 
-  // What the node answered and what is held are not the same.
+  // Refetch when switching between the node and the offline cache.
   const { version } = useOfflineStanding()
   const shown = useRef(version)
   useEffect(() => {
@@ -128,7 +128,7 @@ export function SignedIn({ client }: { client: Client }) {
   )
 }
 
-/** The palette before it is asked for: it is there at once then. */
+/** Preloads the palette so it opens instantly. */
 function PaletteAhead() {
   useAhead(palettePart.begin, settled)
   return null

@@ -7,7 +7,7 @@ import { useReachable } from './live-context.tsx'
 import { useOfflineStanding } from './offline-context.tsx'
 import css from './status-button.module.css'
 
-/** One honest line on how the node stands; what it means in full is a click away. */
+/** One-line node status that links to the details. */
 export function StatusButton() {
   const text = useText()
   const reachable = useReachable()
@@ -33,7 +33,7 @@ export function StatusButton() {
   )
 }
 
-/** Without the node: that what is held here is shown, and how much waits to be sent. */
+/** Offline status, with the number of pending or rejected changes. */
 function HeldStatus({ figures: { away, waiting, refused } }: { figures: Figures }) {
   const text = useText()
   return (
@@ -56,7 +56,7 @@ function HeldStatus({ figures: { away, waiting, refused } }: { figures: Figures 
   )
 }
 
-/** A dot beside the words; where there is no room for them, what is wrong is told by more than a colour. */
+/** A status dot, plus an icon for narrow layouts so that problems are not shown by colour alone. */
 function Sign({ state }: { state: string }) {
   const Icon = state === 'trouble' ? CircleAlert : state === 'offline' ? CloudOff : undefined
   return (

@@ -1,11 +1,10 @@
 /**
- * Numbers by id that outlive a reload of this tab: where things were left. Session storage is on the disk while the tab
- * is open, and browsers bring it back after a crash, so that nothing may stand in it that a person has written or read:
- * ids and numbers only. It goes with the tab, and with the session at the node.
+ * Stores positions by id across reloads of a tab. Session storage reaches the disk and survives crashes, so it must hold
+ * only ids and numbers, never content. Cleared on tab close and sign-out.
  */
 import { recentMap } from './recent-map.ts'
 
-/** Of what is written: another one is not read. */
+/** Storage format version. Other versions are ignored. */
 const version = 1
 const prefix = 'numbers '
 
@@ -18,7 +17,7 @@ export interface TabNumbers {
 
 const forgetting = new Set<() => void>()
 
-/** `most`: entries; the one that was set longest ago is forgotten first. `storage` may be refused by the browser. */
+/** Holds up to `most` entries and evicts the least recently set. `storage` may throw if blocked. */
 export function tabNumbers(name: string, most: number, storage: () => Storage = () => window.sessionStorage): TabNumbers {
   const item = prefix + name
   let map = recentMap<Numbers>(most)
@@ -35,7 +34,7 @@ export function tabNumbers(name: string, most: number, storage: () => Storage = 
     try {
       storage().setItem(item, JSON.stringify({ version, entries }))
     } catch {
-      // Full or refused: they are known until the page is loaded again.
+      // Storage is full or blocked. The values stay in memory.
     }
   }
   forgetting.add(() => {
@@ -44,7 +43,7 @@ export function tabNumbers(name: string, most: number, storage: () => Storage = 
     try {
       storage().removeItem(item)
     } catch {
-      // Where it is refused there is nothing.
+      // Blocked storage has nothing to clear.
     }
   })
   return {
@@ -64,19 +63,19 @@ export function tabNumbers(name: string, most: number, storage: () => Storage = 
   }
 }
 
-/** Forgets all of them, here and in the tab's storage: what was read is no longer anybody's who opens this tab. */
+/** Clears memory and storage, so the tab's next user cannot see what was read. */
 export function forgetNumbers(storage: () => Storage = () => window.sessionStorage): void {
   for (const forget of forgetting) forget()
   try {
     const kept = storage()
-    // Also those of parts of the page that are not loaded.
+    // Include entries from modules that are not loaded.
     for (const item of Object.keys(kept)) if (item.startsWith(prefix)) kept.removeItem(item)
   } catch {
-    // Where it is refused there is nothing.
+    // Blocked storage has nothing to clear.
   }
 }
 
-/** Forgets those whose key begins with an entry of the history; before the parts that have them are loaded. */
+/** Clears the values of one history entry. Call before the modules that own them load. */
 export function forgetEntry(entry: string, storage: () => Storage = () => window.sessionStorage): void {
   try {
     const kept = storage()
@@ -86,7 +85,7 @@ export function forgetEntry(entry: string, storage: () => Storage = () => window
       kept.setItem(item, JSON.stringify({ version, entries }))
     }
   } catch {
-    // Where it is refused there is nothing.
+    // Blocked storage has nothing to clear.
   }
 }
 
@@ -98,7 +97,7 @@ function read(storage: () => Storage, item: string): unknown {
   }
 }
 
-/** What is no list of ids with numbers is nothing. */
+/** Parses stored entries, ignoring malformed ones. */
 function entriesIn(kept: unknown): [string, Numbers][] {
   if (typeof kept !== 'object' || kept === null || !('version' in kept) || kept.version !== version) return []
   if (!('entries' in kept) || !Array.isArray(kept.entries)) return []

@@ -4,7 +4,7 @@ import type { Upload, Uploads } from './uploads.ts'
 const Context = createContext<Uploads | undefined>(undefined)
 export const UploadsContext = Context
 
-/** What is on its way to the node, and how to send more. */
+/** Returns the current uploads and the upload queue. */
 export function useUploads(): [readonly Upload[], Uploads] {
   const uploads = useContext(Context)
   if (!uploads) throw new Error('There are no uploads above this component.')

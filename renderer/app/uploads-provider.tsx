@@ -11,7 +11,7 @@ import { useText } from './language.tsx'
 import { createUploads } from './uploads.ts'
 import { UploadsContext, useUploads } from './uploads-context.tsx'
 
-/** Keeps uploads going whichever screen is shown, takes files that are dropped, and says when an import has ended. */
+/** Runs uploads across screens, accepts dropped files and announces finished imports. */
 export function UploadsProvider({ children }: { children: ReactNode }) {
   const client = useClient()
   const changed = useRef(useImportsChanged()).current
@@ -34,7 +34,7 @@ export function UploadsProvider({ children }: { children: ReactNode }) {
   )
 }
 
-/** Closing the page would cut off what is on its way: the browser asks first. */
+/** Prompts before closing the page during an upload. */
 function StayOpen() {
   const [uploads] = useUploads()
   const busy = uploads.some(({ state }) => state !== 'failed')
@@ -47,10 +47,10 @@ function StayOpen() {
   return null
 }
 
-/** Whether what came of an import stands on that screen itself. The list of all has only a line of it, below others. */
+/** Whether the screen shows this import's result. A row in the import list does not count. */
 const shows = (path: string, id: ImportId): boolean => path === `/import/${id}` || path === '/welcome'
 
-/** Tells of imports that end: by a toast where the screen does not show them, else to those who only hear the page. */
+/** Announces finished imports with a toast, or only to screen readers if the result is already visible. */
 function SayEnds({ expected }: { expected: Set<ImportId> }) {
   const text = useText()
   const toast = useToast()

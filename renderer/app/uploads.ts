@@ -1,6 +1,6 @@
 /**
- * Files on their way to the node. They stand above the screens: going elsewhere in the app stops none of them.
- * Invariant: an upload is in the list until the node has all of it, or the person takes it away.
+ * The upload queue, which survives navigation.
+ * Invariant: an upload stays listed until the node has received all of it or the user removes it.
  */
 import { imports } from '../../node-core/contract/api/imports.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
@@ -16,14 +16,14 @@ export interface Upload {
   readonly id: number
   readonly name: string
   readonly files: number
-  /** Of its files; what is sent is a little more. */
+  /** Total file size, excluding request overhead. */
   readonly bytes: number
   readonly sent: number
   readonly state: 'waiting' | 'sending' | 'failed'
   /** Bytes per second. */
   readonly rate: number | null
   readonly secondsLeft: number | null
-  /** Why it failed: `unreadable` where the file itself could not be read, else what the node said. */
+  /** `unreadable` if the file could not be read, otherwise the node's error. */
   readonly error?: unknown
 }
 export const unreadable = Symbol('unreadable')
@@ -32,18 +32,18 @@ export interface Uploads {
   readonly current: readonly Upload[]
   subscribe(changed: () => void): () => void
   add(picked: readonly Picked[]): void
-  /** Takes an upload away; what is on its way is thrown away by the node. */
+  /** Cancels an upload. The node discards partial data. */
   cancel(id: number): void
   again(id: number): void
 }
 
-/** A browser opens few connections to one place, and what is on the screen needs some as well. */
+/** Browsers limit connections per origin, and the UI needs some too. */
 const together = 2
 const nameLimit = 200
 
 /**
- * `arrived` is awaited with the node's import before the upload leaves the list.
- * @param open has the node open files where they are on this machine; undefined where they have to be sent
+ * `arrived` is awaited before the upload leaves the list.
+ * @param open imports files by local path; resolves to undefined if they must be uploaded
  */
 export function createUploads(
   client: Pick<Client, 'upload'>,
@@ -144,7 +144,7 @@ async function begin(
   return await upload(imports['imports.upload-files'], { name }, form, { signal, onSent })
 }
 
-/** Whether the first files can still be read: a file that was moved or changed fails like a broken connection. */
+/** Checks that the first files are readable. A moved or changed file otherwise looks like a network error. */
 async function isReadable({ files }: Picked): Promise<boolean> {
   try {
     for (const { file } of files.slice(0, 100)) await file.slice(0, 1).arrayBuffer()

@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'react'
 
-/** So long a person looks at an empty screen, in milliseconds. */
+/** Milliseconds before a wait counts as slow. */
 const patience = 1500
 
-/** Whether something has been going on for longer than a person waits. */
+/** Whether `going` has been true for longer than `patience`. */
 export function useLate(going: boolean): boolean {
   const [late, setLate] = useState(false)
   useEffect(() => {

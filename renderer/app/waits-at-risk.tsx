@@ -4,13 +4,13 @@ import { useText } from './language.tsx'
 import css from './new-devices.module.css'
 import { useOfflineStanding } from './offline-context.tsx'
 
-/** Tells every page where changes wait in a browser that may remove them: they are nowhere else. */
+/** Warns when unsynced changes exist only in storage that the browser may evict. */
 export default function WaitsAtRisk() {
   const { figures } = useOfflineStanding()
   return figures && <AtRisk figures={figures} />
 }
 
-/** Nothing where none wait, or the browser promised to keep them. */
+/** Renders nothing if no changes are pending or storage is persistent. */
 export function AtRisk({ figures: { waiting, persisted } }: { figures: Pick<Figures, 'waiting' | 'persisted'> }) {
   const text = useText()
   if (waiting === 0 || persisted) return null

@@ -1,14 +1,14 @@
 import { Component, type ReactNode } from 'react'
 
 interface Props {
-  /** What is shown instead once something in `children` has failed. */
+  /** Rendered after `children` throws. */
   readonly fallback: ReactNode
-  /** Where the person is: somewhere else, what is there is tried anew. */
+  /** The current location. Changing it resets the boundary. */
   readonly at?: string
   readonly children: ReactNode
 }
 
-/** Keeps a mistake in one part of the page from taking the rest with it. React has no other way than a class. */
+/** An error boundary. React requires a class for this. */
 export class Boundary extends Component<Props, { failed: boolean }> {
   override state = { failed: false }
 

@@ -8,7 +8,7 @@ export function formatBytes(bytes: number, intl: Pick<IntlShape, 'formatNumber'>
   return intl.formatNumber(bytes / 1000 ** step, {
     style: 'unit',
     unit: units[step] ?? 'byte',
-    // Few bytes are said in full: “0 byte” is no English.
+    // The short form would give “0 byte”.
     unitDisplay: step === 0 ? 'long' : 'short',
     maximumFractionDigits: step > 1 ? 1 : 0,
   })

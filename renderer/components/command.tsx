@@ -8,14 +8,14 @@ interface LineProps {
 }
 
 /**
- * A command of the program `vivim` for the person to type, with a word on where; `within`: a command that the word holds, kept in
- * one piece. Nothing where the person does not have that program: something to press has to stand beside it there.
+ * Shows a `vivim` command with a hint. `within` is a part of the hint to format as code. Renders nothing without the CLI, so
+ * callers must also offer a button.
  */
 export function Command(props: LineProps) {
   return useHost().commandLine ? <ExactLine {...props} /> : null
 }
 
-/** What is taken over letter by letter, such as a folder. */
+/** A literal value to copy, such as a path. */
 export function ExactLine({ line, hint, within }: LineProps) {
   const [before, after] = hint && within ? hint.split(within) : [hint]
   return (

@@ -7,7 +7,7 @@ import css from './dialog.module.css'
 export interface ConfirmProps {
   readonly title: string
   readonly children: ReactNode
-  /** What the button does: “Delete”, never “OK”. */
+  /** The button label: “Delete”, never “OK”. */
   readonly action: string
   readonly danger?: boolean
   readonly busy?: boolean
@@ -15,7 +15,7 @@ export interface ConfirmProps {
   readonly close: () => void
 }
 
-/** The question itself; see confirm.tsx. */
+/** Loaded lazily by confirm.tsx. */
 export default function ConfirmDialog(props: ConfirmProps) {
   const text = useText()
   return (

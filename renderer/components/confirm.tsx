@@ -2,8 +2,8 @@ import { chunk } from '../app/chunk.tsx'
 import type { ConfirmProps } from './confirm-dialog.tsx'
 
 const dialog = chunk(() => import('./confirm-dialog.tsx'))
-/** Loads the question before it is asked. */
+/** Preloads the dialog. */
 export const beginConfirm = dialog.begin
 
-/** Asks before something that cannot be taken back; says what will be gone. */
+/** Confirmation dialog for irreversible actions. */
 export const Confirm = (props: ConfirmProps) => <dialog.Part {...props} />

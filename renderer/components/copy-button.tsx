@@ -5,10 +5,10 @@ import { Button, IconButton } from './button.tsx'
 import { copyText } from './copy-text.ts'
 import { useToast } from './toasts.tsx'
 
-/** For so long the button says that it was done, in milliseconds. */
+/** How long “Copied” is shown, in milliseconds. */
 const shownFor = 2000
 
-/** Copies `content`, and says so. `what`: the button's words, where “Copy” does not say enough; `wide`: shows them. */
+/** Copies `content`. `what` overrides the label, and `wide` makes it visible. */
 export function CopyButton({ content, what, wide = false }: { content: string; what?: string; wide?: boolean }) {
   const text = useText()
   const [copied, setCopied] = useState(false)

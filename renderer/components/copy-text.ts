@@ -1,6 +1,6 @@
 /**
- * Puts words on the clipboard; answers whether the browser let it. A page that came over plain HTTP has no clipboard to write
- * to, and a browser may refuse: then the words are copied as if a person had selected them.
+ * Copies text and returns whether it worked. Falls back to copying a selection if the Clipboard API is denied or missing, as
+ * on plain HTTP.
  */
 export async function copyText(words: string): Promise<boolean> {
   try {
@@ -16,7 +16,7 @@ function copySelected(words: string): boolean {
   const holder = document.createElement('textarea')
   holder.value = words
   holder.className = 'visually-hidden'
-  // Beside what has the focus: what is outside of an open dialog cannot be selected.
+  // Insert next to the focused element: content outside an open dialog cannot be selected.
   const place = activeElement?.parentElement ?? document.body
   place.append(holder)
   holder.select()

@@ -1,9 +1,9 @@
-/** Times as short as they can be told: the hour today, the weekday this week, the day this year. */
+/** Compact timestamps: the time for today, the weekday for this week, otherwise the date. */
 import type { IntlShape } from 'react-intl'
 
 const day = 86_400_000
 
-/** `time` and `now` in milliseconds since 1970. `year`: whether another year than this one is told. */
+/** Times are Unix ms. `year` adds the year if it is not the current one. */
 export function formatWhen(time: number, now: number, intl: Pick<IntlShape, 'formatDate' | 'formatTime'>, year = true): string {
   const date = new Date(time)
   const today = new Date(now)

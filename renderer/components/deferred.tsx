@@ -1,23 +1,21 @@
 import { type ReactNode, startTransition, useDeferredValue, useEffect, useReducer } from 'react'
 
 /**
- * A costly part that comes a moment after what is around it; `meanwhile` holds its place.
- *
- * What a click, an address or an answer of the node brings, React draws in one task, effects and all, and no key is heard
- * until that is over. What is deferred it draws in slices of some milliseconds.
+ * Renders expensive children after their surroundings, showing `meanwhile` first. Urgent React renders block input, while
+ * deferred ones are time-sliced.
  */
 export function Deferred({ children, meanwhile }: { children: ReactNode; meanwhile?: ReactNode }): ReactNode {
   return useDeferredValue(true, false) ? children : meanwhile
 }
 
 interface DeferredRows {
-  /** What stands for a row of `height` pixels meanwhile; undefined afterwards: rows that scrolling brings come at once. */
+  /** Renders a placeholder of `height` pixels. Undefined after the first fill, so scrolling is not deferred. */
   readonly room: ((height: number | undefined) => ReactNode) | undefined
-  /** Has the rows drawn now. */
+  /** Renders the rows now. */
   readonly fill: () => void
 }
 
-/** The same for the first screen of a virtual list, which draws all those rows in the task that measures it. */
+/** Defers a virtual list's first rows, which would otherwise render in the task that measures it. */
 export function useDeferredRows(): DeferredRows {
   const [filled, fill] = useReducer(() => true, false)
   return { room: filled ? undefined : (height) => <Room height={height} fill={fill} />, fill }

@@ -1,6 +1,6 @@
 import { Fragment, type ReactNode } from 'react'
 
-/** Short facts in one line; each keeps to itself whichever way it runs. What is not there is left out. */
+/** Joins non-empty values with dots, isolating the text direction of each. */
 export const Dotted = ({ facts }: { facts: readonly (string | false | null | undefined)[] }): ReactNode =>
   facts
     .filter((fact): fact is string => typeof fact === 'string' && fact !== '')

@@ -9,10 +9,10 @@ import css from './drop-area.module.css'
 import { errorText } from './notice.tsx'
 import { useToast } from './toasts.tsx'
 
-/** React's types do not know the attribute that every browser does. */
+/** Supported by all browsers but missing from React's types. */
 const wholeFolders = { webkitdirectory: '' }
 
-/** Where exports go in: dropped (the whole window takes them), or chosen. */
+/** File and folder pickers for imports. Drops are handled window-wide. */
 export function DropArea() {
   const text = useText()
   const [, uploads] = useUploads()
@@ -21,7 +21,7 @@ export function DropArea() {
   const host = useHost()
   const toast = useToast()
   const changed = useImportsChanged()
-  /** The app asks where they are, and its node opens them there; elsewhere the page is given them, and sends them. */
+  /** Desktop imports by path through a native dialog. Browsers upload the files. */
   const choose = (kind: 'files' | 'folder', field: HTMLInputElement | null) => {
     if (!host.offers('files.choose')) return field?.click()
     host.call('files.choose', { kind }).then(changed, (error: unknown) => toast({ words: errorText(error, text) }))

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react'
 import css from './empty.module.css'
 
-/** Nothing is here: what that means, and what to do next. */
+/** An empty state with an explanation and actions. */
 export const Empty = ({ title, children, actions }: { title: string; children?: ReactNode; actions?: ReactNode }) => (
   <div className={css.empty}>
     <h2>{title}</h2>

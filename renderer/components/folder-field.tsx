@@ -13,7 +13,7 @@ interface FolderFieldProps {
   readonly change: (path: string) => void
 }
 
-/** A folder of the node's machine: typed as a path, or chosen in the system's own dialogue where the app offers one. */
+/** Input for a folder path on the node's machine, with a native picker if available. */
 export function FolderField({ label, hint, value, change }: FolderFieldProps) {
   const text = useText()
   const host = useHost()

@@ -4,7 +4,7 @@ import css from './keys.module.css'
 
 const macNames: Readonly<Record<string, string>> = { Mod: '⌘', Alt: '⌥', Shift: '⇧' }
 
-/** Each way to press something, as keys to look at; see `app/commands.ts`. */
+/** Renders a shortcut's key combinations; see `app/commands.ts`. */
 export function Keys({ keys }: { keys: readonly (readonly string[])[] }) {
   const text = useText()
   return (

@@ -1,7 +1,7 @@
 import { useText } from '../app/language.tsx'
 import css from './loading.module.css'
 
-/** Something is on its way; shown only where it takes long enough to be noticed. */
+/** A loading indicator that appears after a short delay. */
 export function Loading() {
   const text = useText()
   return (

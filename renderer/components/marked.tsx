@@ -1,4 +1,4 @@
-/** A text with the words marked that were looked for; `marks` are [from, to) in UTF-16 code units, in order. */
+/** Highlights search matches. `marks` are sorted [from, to) ranges in UTF-16 code units. */
 export function Marked({ text, marks }: { text: string; marks: readonly (readonly [number, number])[] }) {
   const pieces: React.ReactNode[] = []
   let end = 0

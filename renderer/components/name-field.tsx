@@ -1,7 +1,7 @@
 import { useId } from 'react'
 import fields from './fields.module.css'
 
-/** A name that a person gives, of at most 200 characters; in whatever direction it is written. */
+/** A name input, limited to 200 characters, with automatic text direction. */
 export function NameField(props: { readonly label: string; readonly value: string; readonly change: (value: string) => void }) {
   const id = useId()
   return (

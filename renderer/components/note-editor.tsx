@@ -11,30 +11,30 @@ import type { TextHandle } from './text-editor/text-editor.tsx'
 
 const editor = chunk(() => import('./text-editor/text-editor.tsx'))
 
-/** Where a new note is written; without a target, the beginning of all of a conversation. */
+/** The draft key of a new note. Without a target, the prefix of all the conversation's note drafts. */
 export const noteDraft = (conversation: ConversationId | undefined, target: Target | '' = '') =>
   `note ${conversation ?? ''} ${target}`
 
 export interface NoteEditorProps {
-  /** What a new note is on. */
+  /** The target of a new note. */
   readonly target?: Target
-  /** One that is there. */
+  /** The existing note to edit. */
   readonly note?: Note
   readonly label?: string
-  /** Whose notes are shown; absent: all. */
+  /** The conversation whose notes are listed. Omit for all notes. */
   readonly conversation?: ConversationId
-  /** `returns`: whether the person goes back to where they came from, and not elsewhere already. */
+  /** `returns`: whether to restore focus. False if the user has moved on. */
   close(returns?: boolean): void
-  /** Says what happened to a person who may look elsewhere by then. */
+  /** Reports an outcome, even after the editor has closed. */
   announce(words: string): void
 }
 
-/** A field for a new note, or for the text of one that is there: that is changed as it is written, on all devices at once. */
+/** Creates or edits a note. Edits to an existing note sync live across devices. */
 export function NoteEditor({ target, note: given, label, conversation, close, announce }: NoteEditorProps) {
   const text = useText()
   const write = useWriteNote(conversation)
   const saved = useNoteSaved(conversation)
-  // as it was when the person began: what is written comes back as a newer one
+  // Pin the initial note, because edits come back as new props.
   const [note] = useState(given)
   const [failed, setFailed] = useState<unknown>()
   const [busy, setBusy] = useState(false)
@@ -59,8 +59,7 @@ export function NoteEditor({ target, note: given, label, conversation, close, an
       note && field.isLive()
         ? field.save().then(() => saved(note))
         : write.mutateAsync({ ...(target ? { target } : {}), text: words, ...(note ? { note } : {}) })
-    // A person who has gone elsewhere while the note was on its way is not brought back, nor is another field closed that
-    // stands in this one's place by then.
+    // If the user moved on during the save, do not steal focus or close a different editor.
     const leave = () => {
       if (form.current) close(document.activeElement === document.body || form.current.contains(document.activeElement))
     }

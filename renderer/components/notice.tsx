@@ -4,21 +4,21 @@ import { type Text, useText } from '../app/language.tsx'
 import { Button } from './button.tsx'
 import css from './notice.module.css'
 
-/** Something to know, beside the matter itself. */
+/** An inline note, warning or error. */
 export const Notice = ({ kind = 'note', children }: { kind?: 'note' | 'warning' | 'danger'; children: ReactNode }) => (
   <div className={css.notice} data-kind={kind} role={kind === 'danger' ? 'alert' : undefined}>
     {children}
   </div>
 )
 
-/** What an error means to a person: what happened, whether anything was lost, what to do. */
+/** The localized message for an error. */
 export const errorText = (error: unknown, text: Text): string =>
   text(isVivimError(error) ? `error.${error.code}` : 'error.internal')
 
-/** An error where its answer would have been. */
+/** An inline error with an optional retry button. */
 export function ErrorNotice({ error, again }: { error: unknown; again?: () => void }) {
   const text = useText()
-  // That the node does not answer is all there is to say.
+  // `unavailable` has no useful detail.
   const detail = isVivimError(error) && error.code !== 'unavailable' ? error.detail : undefined
   return (
     <Notice kind="danger">

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react'
 import css from './page.module.css'
 
-/** A screen that is read from top to bottom, in one quiet column; `back` leads to what it belongs to. */
+/** A single-column screen. `back` links to its parent. */
 export const Page = ({ back, children }: { back?: ReactNode; children: ReactNode }) => (
   <div className={css.page}>
     {back && <div className={css.back}>{back}</div>}
@@ -9,7 +9,7 @@ export const Page = ({ back, children }: { back?: ReactNode; children: ReactNode
   </div>
 )
 
-/** What a screen is called, and what it is for in a sentence. */
+/** A screen's title and one-line description. */
 export const PageHead = ({ title, lead }: { title: string; lead?: ReactNode }) => (
   <header className={css.head}>
     <h1>{title}</h1>

@@ -1,9 +1,9 @@
-/** What the sections are made of: a page with a title, parts with headings, facts in two columns. */
+/** Layout components for settings-style pages. */
 import { type ReactNode, useId } from 'react'
 import { PageHead } from './page.tsx'
 import css from './parts.module.css'
 
-/** One section: its title, what it is about in a sentence, and its parts. */
+/** A page with a title, description and sections. */
 export const Page = ({ title, lead, children }: { title: string; lead?: ReactNode; children: ReactNode }) => (
   <div className={css.page}>
     <PageHead title={title} lead={lead} />
@@ -23,7 +23,7 @@ export function Part({ title, children }: { title: string; children: ReactNode }
 
 export const Facts = ({ children }: { children: ReactNode }) => <dl className={css.facts}>{children}</dl>
 
-/** A name and what is to be said of it; `more` explains. */
+/** A label and value. `more` adds an explanation. */
 export const Fact = ({ name, children, more }: { name: string; children: ReactNode; more?: ReactNode }) => (
   <div className={css.fact}>
     <dt>{name}</dt>
@@ -34,10 +34,10 @@ export const Fact = ({ name, children, more }: { name: string; children: ReactNo
   </div>
 )
 
-/** What has names and can be acted on, one below the other. */
+/** A list of named items with actions. */
 export const Entries = ({ children }: { children: ReactNode }) => <ul className={css.entries}>{children}</ul>
 
-/** One of them: its name, what marks it out (`own`: it is the person's) and in what state it is; then what is to be said of it, and its buttons. */
+/** A list item with a name, badges (`own`, `state`), details and actions. */
 export const Entry = (props: {
   name: string
   own?: string | false
@@ -57,10 +57,10 @@ export const Entry = (props: {
     {props.actions && <div className={css.actions}>{props.actions}</div>}
   </li>
 )
-/** A line of what is said of it. */
+/** A detail line of an item. */
 export const EntryFact = ({ children }: { children: ReactNode }) => <span className={css.more}>{children}</span>
 
-/** Buttons beside one another. */
+/** A row of buttons. */
 export const Actions = ({ children }: { children: ReactNode }) => <div className={css.actions}>{children}</div>
-/** Explains, in a softer voice. */
+/** Muted helper text. */
 export const Soft = ({ children }: { children: ReactNode }) => <p className={css.soft}>{children}</p>

@@ -1,4 +1,4 @@
-/** A snippet of Markdown without its signs, for where a line of it stands alone. Pure. */
+/** Strips Markdown syntax from snippets. */
 
 export interface Snippet {
   readonly text: string
@@ -6,27 +6,24 @@ export interface Snippet {
   readonly marks: readonly (readonly [number, number])[]
 }
 
-/**
- * What is taken out; with a group, all but the group. Careful rather than complete: a sign that could be meant
- * (`2**3`, `__init__`) stays.
- */
+/** Patterns to remove, keeping any capture group. Conservative: ambiguous text such as `2**3` and `__init__` stays. */
 const signs: readonly RegExp[] = [
-  // fences, headings, quotations, the line under a table's head
+  // Fences, headings, quotes and table separators
   /^[ \t]*(?:```|~~~)[\w+-]*[ \t]*\n?/gm,
   /^ {0,3}#{1,6}[ \t]+/gm,
   /^ {0,3}(?:>[ \t]?)+/gm,
   /^[ \t]*\|?(?:[ \t]*:?-+:?[ \t]*\|)+(?:[ \t]*:?-+:?)?[ \t]*\n?/gm,
   // links and pictures
   /!?\[([^[\]\n]{1,200})\]\([^()\s]{0,200}(?:[ \t]+"[^"\n]{0,200}")?\)/g,
-  // strong, struck, emphasis: the sign at the outer side of a word
+  // Bold, strikethrough and emphasis at word boundaries
   /(?<![\p{L}\p{N}*~])(?:\*\*\*|\*\*|~~)(?=[\p{L}\p{N}"'“„«([`¿¡])/gu,
   /(?<=[\p{L}\p{N}"'”“»)\]`.,:;!?…%])(?:\*\*\*|\*\*|~~)(?![\p{L}\p{N}*~])/gu,
   /(?<![\p{L}\p{N}*\\])\*(?=[\p{L}\p{N}"'“([][^*\n]*[\p{L}\p{N}"'”)\].,:;!?]\*(?![\p{L}\p{N}*]))|(?<=(?<![\p{L}\p{N}*\\])\*[\p{L}\p{N}"'“([][^*\n]*[\p{L}\p{N}"'”)\].,:;!?])\*(?![\p{L}\p{N}*])/gu,
-  // code in a line
+  // Inline code
   /(?<!`)`([^`\n]{1,200})`(?!`)/g,
 ]
 
-/** The snippet as it reads; what was found is never taken out, nor is its mark moved off it. */
+/** Strips syntax, preserving matched text and adjusting its ranges. */
 export function plainWords({ text, marks }: Snippet): Snippet {
   const out = new Uint8Array(text.length)
   const take = (from: number, to: number) => {
@@ -36,7 +33,7 @@ export function plainWords({ text, marks }: Snippet): Snippet {
     for (const { 0: whole, 1: kept, index } of text.matchAll(sign)) {
       const from = kept === undefined ? -1 : index + whole.indexOf(kept)
       if (kept === undefined) take(index, index + whole.length)
-      // Both sides of what is kept go, or neither.
+      // Remove both delimiters or neither.
       else if (
         !marks.some(([start, end]) => (start < from && end > index) || (end > from + kept.length && start < index + whole.length))
       ) {

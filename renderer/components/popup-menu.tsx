@@ -1,10 +1,7 @@
 import { Menu, type MenuProps, useMenuContext } from '@ariakit/react'
 import css from './menu.module.css'
 
-/**
- * A menu over everything, and yet inside the page's main part: what opens outside of it belongs to no landmark. Tab
- * closes it, as Escape does, and the focus is back where it was.
- */
+/** A menu portalled into `main`, so it stays inside a landmark. Tab and Escape close it and restore focus. */
 export function PopupMenu(props: MenuProps) {
   const menu = useMenuContext()
   return (

@@ -8,7 +8,7 @@ const steps = [
   ['minute', 60_000],
 ] as const
 
-/** A time by its distance from now, in the largest unit of which one has passed; below a minute: “now”. Milliseconds. */
+/** Formats a time (Unix ms) relative to `now` in the largest whole unit. Under a minute is “now”. */
 export function relativeTime(time: number, now: number, intl: Pick<IntlShape, 'formatRelativeTime'>): string {
   const distance = time - now
   const [unit, length] = steps.find(([, length]) => Math.abs(distance) >= length) ?? ['second', Number.POSITIVE_INFINITY]

@@ -4,7 +4,7 @@ import { Button } from './button.tsx'
 import { ErrorNotice } from './notice.tsx'
 import css from './sample-offer.module.css'
 
-/** Offers the sample to those who have nothing to import yet; where it is here, says so and takes it out in one click. */
+/** Offers to add the sample data, or to remove it if present. */
 export function SampleOffer({ offer = true }: { offer?: boolean }) {
   const text = useText()
   const { run, busy, error, add, remove } = useSample()

@@ -1,4 +1,4 @@
-/** Saving an answer of the node as a file of the person's, piece by piece where the browser can. */
+/** Saves a response to a file, streaming if the browser supports it. */
 
 /** The part of the File System Access interface that is used; not every browser has it. */
 interface Saver {
@@ -8,14 +8,14 @@ const saverOf = (host: object): Saver | undefined => ('showSaveFilePicker' in ho
 
 export interface Saving {
   readonly signal: AbortSignal
-  /** Bytes that have come so far, and of how many where that is known. */
+  /** Reports bytes received and the total, if known. */
   readonly onProgress?: (bytes: number, total: number | undefined) => void
 }
 
 /**
- * Asks where the file should go, then writes there what `download` answers. A browser that cannot ask gathers it and
- * offers it as a download under the name that the node gave. Answers false where the person thought better of it.
- * @param suggested the file's name where the person is asked before the node is
+ * Prompts for a location and streams the download there. Without a save picker, buffers it and downloads it under the node's
+ * file name. Returns false if cancelled.
+ * @param suggested the default name in the picker
  */
 export async function saveFile(
   suggested: string,
@@ -36,7 +36,7 @@ export async function saveFile(
   })
   const body = (response.body ?? new Blob().stream()).pipeThrough(counting)
   if (target) {
-    // Nothing is there under the name until all of it is written.
+    // The file is committed only when fully written.
     await body.pipeTo(await target.createWritable(), { signal })
     return true
   }
@@ -44,14 +44,14 @@ export async function saveFile(
   return true
 }
 
-/** Offers bytes that are in the page already as a download. */
+/** Downloads a blob. */
 export function offer(blob: Blob, name: string): void {
   const address = URL.createObjectURL(blob)
   const link = document.createElement('a')
   link.href = address
   link.download = name
   link.click()
-  // The browser takes its own hold of the bytes once it began.
+  // A download that has started no longer needs the URL.
   setTimeout(() => URL.revokeObjectURL(address), 60_000)
 }
 
@@ -62,18 +62,18 @@ async function chosenTarget(suggestedName: string): Promise<Target | 'cancelled'
     return await saverOf(window)?.showSaveFilePicker({ suggestedName })
   } catch (error) {
     if (error instanceof DOMException && error.name === 'AbortError') return 'cancelled'
-    // Forbidden here, as in the desktop window: the usual download is left.
+    // The picker is blocked, as on desktop. Use a normal download.
     return undefined
   }
 }
 
-/** The file's name that an answer offers (RFC 6266). */
+/** The file name from Content-Disposition (RFC 6266). */
 export function nameIn(disposition: string | null): string | undefined {
   const whole = /filename\*=UTF-8''([^;]+)/i.exec(disposition ?? '')?.[1]
   try {
     if (whole) return decodeURIComponent(whole)
   } catch {
-    // Badly escaped: the plain name is left.
+    // Invalid encoding. Use the plain `filename`.
   }
   return /filename="([^"]+)"/i.exec(disposition ?? '')?.[1]
 }

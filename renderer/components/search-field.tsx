@@ -10,7 +10,7 @@ export interface SearchFieldProps extends Omit<ComponentProps<'input'>, 'onChang
   large?: boolean
 }
 
-/** A field to look for something by words; what is typed is kept by nobody but the screen. */
+/** A search input. Autocomplete is off so the browser does not store queries. */
 export function SearchField({ label, value, change, large = false, className, ...rest }: SearchFieldProps) {
   const text = useText()
   return (
@@ -18,7 +18,7 @@ export function SearchField({ label, value, change, large = false, className, ..
       <Search size={large ? 20 : 16} strokeWidth={1.75} aria-hidden />
       <input
         type="search"
-        // An empty field would be left to right, its placeholder with it.
+        // With `auto`, an empty field and its placeholder would always be left-to-right.
         dir={value === '' ? undefined : 'auto'}
         aria-label={label}
         placeholder={label}

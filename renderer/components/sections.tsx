@@ -4,14 +4,14 @@ import { Link } from 'wouter'
 import css from './sections.module.css'
 
 export interface SectionLink {
-  /** An address, or the fragment of a place on this page. */
+  /** A route or URL fragment. */
   readonly to: string
   readonly name: string
   readonly icon?: LucideIcon
   readonly current?: boolean
 }
 
-/** A list of sections beside what is read; on a phone the list is above it, or alone. */
+/** Section navigation beside the content. On phones it is above the content, or alone. */
 export const Sections = ({ children }: { children: ReactNode }) => <div className={css.sections}>{children}</div>
 
 /** On a phone, when no section is open. */
@@ -26,7 +26,7 @@ export const SectionList = ({ name, links }: { name: string; links: readonly Sec
           {name}
         </>
       )
-      // The browser itself knows how to go to a place on the page.
+      // Let the browser handle fragment links.
       return to.startsWith('#') ? (
         <a key={to} href={to} className={css.entry}>
           {content}

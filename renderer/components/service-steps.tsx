@@ -1,4 +1,4 @@
-/** How a person gets their conversations out of each service: exact steps, and the service's own page. */
+/** Export instructions for each service. */
 import { Disclosure, DisclosureContent, DisclosureProvider } from '@ariakit/react'
 import { ChevronRight } from 'lucide-react'
 import type { Source } from '../../node-core/contract/content.ts'
@@ -11,13 +11,13 @@ import { sourceNames } from './source-name.ts'
 interface Service {
   readonly source: Source
   readonly steps: readonly MessageId[]
-  /** The service's own page for it. */
+  /** The service's export page. */
   readonly page?: string
-  /** Where a program keeps its conversations on this machine, and where on Windows. */
+  /** The local conversation folder on Unix and on Windows. */
   readonly folder?: readonly [string, string]
 }
 
-/** In the order in which people are likely to need them. */
+/** Most commonly used first. */
 const services: readonly Service[] = [
   {
     source: 'chatgpt',

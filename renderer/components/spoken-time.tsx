@@ -2,7 +2,7 @@ import { useIntl } from 'react-intl'
 import { useNow } from '../app/clock.tsx'
 import { relativeTime } from './relative-time.ts'
 
-/** A time as one says it, “3 hours ago”, with the exact one beside it for those who ask. */
+/** A relative time such as “3 hours ago”, with the exact time as a tooltip. */
 export function SpokenTime({ time }: { time: number }) {
   const intl = useIntl()
   const now = useNow(30_000)

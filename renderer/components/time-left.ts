@@ -1,4 +1,4 @@
-/** A time still to go in steps that do not jump about: nobody knows it to the second. */
+/** Remaining time, rounded coarsely so the estimate looks stable. */
 export interface TimeLeft {
   readonly unit: 'moment' | 'seconds' | 'minutes' | 'hours'
   readonly count: number

@@ -7,17 +7,17 @@ import css from './toasts.module.css'
 
 export interface Toast {
   readonly words: string
-  /** Where more of it stands. */
+  /** A link to details. */
   readonly link?: { readonly to: string; readonly words: string }
-  /** What can be done about it; it then stays until the person closes it. */
+  /** A toast with an action stays until dismissed. */
   readonly action?: { readonly act: () => void; readonly words: string }
 }
 
-/** For so long one is shown while nobody points at it or is in it, in milliseconds. Nothing is only said there. */
+/** Display time in milliseconds, unless hovered or focused. A toast must never be the only source of information. */
 const shownFor = 12_000
 
 const Context = createContext<(toast: Toast) => void>(() => {})
-/** Says something that has happened, beside whatever the person does now. */
+/** Returns a function that shows a toast. */
 export const useToast = (): ((toast: Toast) => void) => useContext(Context)
 
 export function ToastProvider({ children }: { children: ReactNode }) {
@@ -52,7 +52,7 @@ function Shown({ toast: { words, link, action }, close }: { toast: Toast; close:
     return () => clearTimeout(timer)
   }, [held, action])
   return (
-    // biome-ignore lint/a11y/noStaticElementInteractions: it only stays while somebody is in it
+    // biome-ignore lint/a11y/noStaticElementInteractions: the handlers only pause auto-dismiss
     <div
       className={css.toast}
       onPointerEnter={() => setHeld(true)}

@@ -1,9 +1,8 @@
 import { type FocusEvent, type RefObject, useLayoutEffect, useRef } from 'react'
 
 /**
- * Keeps the keys with a part of the screen: when the element inside it that had the focus goes from the document (a tag
- * that is taken off, a field that is closed), `instead` gets it, where it would otherwise be nowhere. The handlers go on
- * the element around that part; it has to be drawn anew with what is in it.
+ * Focuses `instead` when the focused element is removed. Put the returned handlers on a container that re-renders with its
+ * children.
  */
 export function useKeptFocus(instead: RefObject<HTMLElement | null>) {
   const had = useRef<Element>(undefined)
@@ -16,7 +15,7 @@ export function useKeptFocus(instead: RefObject<HTMLElement | null>) {
     onFocus: ({ target }: FocusEvent) => {
       had.current = target
     },
-    // What is removed or disabled loses the focus to nothing: only another element takes it from here.
+    // A removed or disabled element blurs without a `relatedTarget`.
     onBlur: ({ relatedTarget }: FocusEvent) => {
       if (relatedTarget) had.current = undefined
     },

@@ -1,18 +1,18 @@
 import { type KeyboardEvent, type RefObject, useCallback, useEffect, useRef } from 'react'
 
-/** Frames that a row may take until it can have the focus. */
+/** Frames to wait for a row to become focusable. */
 const patience = 60
 
 interface MovingFocus {
-  /** Moves the focus to the row of this selector as soon as it can have it. */
+  /** Focuses the matching row once it is rendered. */
   readonly moveTo: (selector: string) => void
-  /** Does for the row what Enter means there, while the list still holds the focus for it. Answers whether it did. */
+  /** Activates the row on Enter while its focus is pending. Returns whether the key was handled. */
   readonly openEarly: (event: KeyboardEvent, selector: string) => boolean
 }
 
 /**
- * Moves the focus to a row of a virtual list, which may have to be rendered and measured first. Until then the list
- * itself (`tabIndex={-1}`) holds the focus, so that no key is lost when the row that had it goes.
+ * Focuses a virtual list row that may not be rendered yet. The list (`tabIndex={-1}`) takes focus in the meantime, so no
+ * keystroke is lost.
  */
 export function useMovingFocus(list: RefObject<HTMLElement | null>): MovingFocus {
   const frame = useRef(0)
@@ -33,7 +33,7 @@ export function useMovingFocus(list: RefObject<HTMLElement | null>): MovingFocus
   )
   const openEarly = useCallback(
     (event: KeyboardEvent, selector: string) => {
-      // Where a row has the focus, the browser itself makes a click of the key.
+      // The browser handles Enter on a focused row.
       if (event.key !== 'Enter' || event.target !== list.current) return false
       const { altKey, ctrlKey, metaKey, shiftKey } = event
       const click = new MouseEvent('click', { bubbles: true, cancelable: true, altKey, ctrlKey, metaKey, shiftKey })
@@ -45,5 +45,5 @@ export function useMovingFocus(list: RefObject<HTMLElement | null>): MovingFocus
   return { moveTo, openEarly }
 }
 
-/** Whether the focus still waits for its row: who has left the list meanwhile is not brought back. */
+/** False once the user has moved focus out of the list. */
 const isHeld = (list: HTMLElement | null) => document.activeElement === list || document.activeElement === document.body

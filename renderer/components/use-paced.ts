@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'react'
 
-/** `value` at once, but no more often than every so many milliseconds; the last one always comes. */
+/** Throttles `value` with leading and trailing updates. */
 export function usePaced<T>(value: T, milliseconds: number): T {
   const [paced, setPaced] = useState(value)
   const latest = useRef(value)

@@ -1,7 +1,7 @@
 import { useEffect } from 'react'
 import { isTyping } from '../app/shortcuts.ts'
 
-/** Calls `act` when a plain key is pressed where nobody types and nothing is open above the page. */
+/** Calls `act` on an unmodified key press, unless the user is typing or a dialog or menu is open. */
 export function useWindowKey(key: string, act: () => void): void {
   useEffect(() => {
     const press = (event: KeyboardEvent) => {

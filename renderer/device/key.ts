@@ -1,15 +1,12 @@
-/**
- * This browser as a device of the account: an Ed25519 key that signs its events and an X25519 key to seal things for it.
- * Neither private key can leave WebCrypto, for this page or any script in it.
- */
+/** Device keys of a paired browser: Ed25519 for signing and X25519 for encryption. Both private keys are non-extractable. */
 import { base58 } from '@scure/base'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { toBase64url } from '../base64url.ts'
 
-/** What a device signs: a signature for one purpose is worth nothing for another (PROTOCOL.md, Identity and keys). */
+/** Domain separation: a signature is valid for one purpose only (PROTOCOL.md, Identity and keys). */
 export type Purpose = 'event' | 'challenge' | 'pairing'
 
-/** As it is kept in IndexedDB. */
+/** Stored in IndexedDB. */
 export interface DeviceKeys {
   readonly did: Did
   readonly signing: CryptoKey
@@ -18,21 +15,21 @@ export interface DeviceKeys {
   readonly encryption: string
 }
 
-/** A device that the account let in. */
+/** A device authorized by the account. */
 export interface PairedDevice extends DeviceKeys {
   readonly name: string
   readonly account: Did
-  /** The node that it was paired with: challenges of any other are not signed. */
+  /** The paired node. Challenges from other nodes are never signed. */
   readonly instance: Did
-  /** The signed grant, DAG-CBOR in base64url: its first event holds it. Undefined where it did not come: the log has it too. */
+  /** The signed grant (DAG-CBOR, base64url) for the device's first event. Undefined if never received; the log has a copy. */
   readonly grant: string | undefined
-  /** A node said that the key was in use twice: nothing more is taken under it. */
+  /** The node reported this key as used in two places and rejects further events from it. */
   readonly forked?: boolean
 }
 
-/** Makes a device's keys; undefined where the browser has no Ed25519 or X25519, or the page is no secure context. */
+/** Generates device keys. Returns undefined without Ed25519, X25519 or a secure context. */
 export async function makeDeviceKeys(crypto: Crypto): Promise<DeviceKeys | undefined> {
-  // Browsers show `subtle` to secure contexts alone, and refuse the algorithms that they do not know.
+  // `subtle` exists only in secure contexts and rejects unknown algorithms.
   const subtle: SubtleCrypto | undefined = crypto.subtle
   const made = await Promise.all([
     subtle?.generateKey({ name: 'Ed25519' }, false, ['sign', 'verify']),

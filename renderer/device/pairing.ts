@@ -1,6 +1,6 @@
 /**
- * The new device's half of a pairing (contract/api/pairings.ts): it makes its keys, claims, shows its number and waits. What
- * it has so far is kept, so that a page that was closed or fell asleep goes on where it was.
+ * The new device's side of pairing (contract/api/pairings.ts): generate keys, claim, show the fingerprint and wait. Progress
+ * is stored so a closed or suspended tab can resume.
  */
 import { encode } from '@ipld/dag-cbor'
 import { pairings } from '../../node-core/contract/api/pairings.ts'
@@ -19,7 +19,7 @@ export interface PendingPairing {
   readonly kind: 'phone' | 'browser'
   /** The link's secret, or the code. */
   readonly secret: string
-  /** What the node answered. */
+  /** The node's response to the claim. */
   readonly claimed?: { readonly ticket: string; readonly account: Did; readonly instance: Did }
 }
 
@@ -29,13 +29,13 @@ export interface PairingDeps {
   readonly device: Kept<PairedDevice>
 }
 
-/** Between two questions how the pairing stands, in milliseconds. */
+/** Polling interval in milliseconds. */
 const pace = 1500
 
 /**
- * Claims the pairing, or asks for it again: for the same device that changes nothing. Errors: `pairing-invalid`, after which
- * nothing is kept; `other-account` where this browser is a device of another account; `device-forked` where the key was in use
- * twice, as it is kept from then on; `unavailable`, after which it can be tried again.
+ * Claims the pairing. Idempotent per device.
+ * Errors: `pairing-invalid` (clears the pending pairing), `other-account`, `device-forked` (marks the stored key),
+ * `unavailable` (retryable).
  */
 export async function claim({ fetch, pending, device: known }: PairingDeps, asked: PendingPairing): Promise<PendingPairing> {
   const { keys, name, kind, secret } = asked
@@ -61,8 +61,8 @@ export async function claim({ fetch, pending, device: known }: PairingDeps, aske
 }
 
 /**
- * Waits until somebody confirms or refuses; once confirmed, this browser is kept as a device. `heard` is told whether the
- * node answers. Errors: `pairing-invalid` where it is over; the signal's reason.
+ * Polls until the pairing is confirmed or refused, and stores the device if confirmed. `heard` reports reachability.
+ * Errors: `pairing-invalid` if it has ended; the signal's reason.
  */
 export async function follow(
   parts: PairingDeps,
@@ -89,7 +89,7 @@ export async function follow(
       }
     } catch (error) {
       if (isVivimError(error, 'pairing-invalid')) {
-        // Over, or confirmed while this page slept: the key says which.
+        // Either expired or confirmed while the tab was suspended. Try signing in to find out.
         if (await letIn(fetch, { ...keys, name, account, instance, grant: undefined }, signal)) return await admit(undefined)
         await pending.clear()
         throw error

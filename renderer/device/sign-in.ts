@@ -1,4 +1,4 @@
-/** How a paired device signs in: proof of its key once, then refresh tokens of which each works once (PROTOCOL.md, Signing in). */
+/** Device sign-in: one proof of key, then single-use refresh tokens (PROTOCOL.md, Signing in). */
 import { encode } from '@ipld/dag-cbor'
 import { auth, type DeviceToken } from '../../node-core/contract/api/auth.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
@@ -7,9 +7,9 @@ import { ask, type Fetch } from '../client.ts'
 import { type PairedDevice, sign } from './key.ts'
 
 /**
- * The next token of a device. `last` is its newest refresh token, where this page has one: it is kept in memory alone, so
- * that two tabs never use one twice. Undefined where another node answers at this address: its challenge may have been
- * taken from ours. Errors: `device-revoked`, `unauthenticated` where the node knows no such device, `unavailable`.
+ * Gets a device token. `last` is the latest refresh token, kept only in memory so tabs never share one. Returns undefined if
+ * a different node responds, since it could be relaying our node's challenge.
+ * Errors: `device-revoked`, `unauthenticated` (unknown device), `unavailable`.
  */
 export async function signInDevice(
   fetch: Fetch,
@@ -21,7 +21,7 @@ export async function signInDevice(
     try {
       return await ask(fetch, auth['auth.refresh'], { refreshToken: last }, undefined, signal)
     } catch (error) {
-      // The session has ended, and maybe that alone: the key says whether the device has.
+      // The session ended, but the device may still be valid. Fall back to its key.
       if (!isVivimError(error, 'session-expired', 'unauthenticated')) throw error
     }
   }

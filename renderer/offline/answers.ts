@@ -1,4 +1,4 @@
-/** What the node would answer, out of what is held here. A method that is not among these needs the node. */
+/** Serves read requests from the offline cache. Other methods need the node. */
 import type { z } from 'zod'
 import { accounts } from '../../node-core/contract/api/account.ts'
 import { conversations } from '../../node-core/contract/api/conversations.ts'
@@ -12,10 +12,10 @@ import { alone, type Held, type Note, type Path } from './held.ts'
 import { cursorFor, facetsOf, listed, offsetIn } from './listing.ts'
 import { searched } from './searched.ts'
 
-/** Answers from what is held; throws `not-found` and `unavailable` as the node and its absence would. */
+/** An offline handler. Throws `not-found` as the node would, or `unavailable` on a cache miss. */
 export type Answer = (input: unknown) => Promise<unknown>
 
-/** Answers of no conversation that are kept as they came, by method; of listings the first page. */
+/** Account-wide responses cached verbatim, by method. Lists cache only their first page. */
 export const keptAsTheyCome: ReadonlyMap<Method, string> = new Map<Method, string>([
   [accounts['account.get'], 'account'],
   [accounts['status.get'], 'status'],
@@ -24,7 +24,7 @@ export const keptAsTheyCome: ReadonlyMap<Method, string> = new Map<Method, strin
 
 export const notHeld = (): VivimError => new VivimError('unavailable', 'That is not held here.')
 
-/** One answer per method that what is held can stand in for. */
+/** Builds the offline read handlers. */
 export function answersOf(held: Held): ReadonlyMap<Method, Answer> {
   const answers = new Map<Method, Answer>()
   const add = <M extends Method>(method: M, answer: (input: z.output<M['input']>) => Promise<Output<M>>) =>
@@ -86,11 +86,11 @@ export function answersOf(held: Held): ReadonlyMap<Method, Answer> {
   return answers
 }
 
-/** Whether an input asks for the beginning of a listing, or for no listing at all. */
+/** Whether the input has no cursor. */
 export const isFirstPage = (input: unknown): boolean =>
   typeof input !== 'object' || input === null || Reflect.get(input, 'cursor') === undefined
 
-/** The conversation that an id of a message or unit begins with. */
+/** Extracts the conversation id from a message or unit id. */
 export const conversationOf = (id: string): ConversationId => id.slice(0, 26) as ConversationId
 
 async function notesOn(held: Held, target: string): Promise<Note[]> {
@@ -110,7 +110,7 @@ const leadsThrough = ({ leaf, units }: Path, wanted: MessageId | undefined): boo
 
 type UnitsMethod = (typeof conversations)['conversations.units']
 
-/** One page of a path. Error: `not-found` where the path does not lead through `start`. */
+/** One page of a path. Error: `not-found` if the path does not contain `start`. */
 function unitsOf({ leaf, units }: Path, input: z.output<UnitsMethod['input']>): Output<UnitsMethod> {
   const { cursor, start, at, limit } = input
   const from = cursor ? offsetIn(cursor) : start ? placeOf(units, start) : (at ?? 0)

@@ -1,4 +1,4 @@
-/** Writing into this device's own chain without the node. */
+/** Appends to this device's event chain while offline. */
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { grantIntent, type Intent, type Signer, signNext } from './chain.ts'
 import type { Outbox } from './outbox.ts'
@@ -12,9 +12,8 @@ export interface AppendDeps {
 }
 
 /**
- * Signs changes behind all that this device has signed, and keeps them until the node has them. Called by who holds the
- * lock of exchanges. Errors: `unavailable` before the node was asked once under this key, as nobody here knows how far its
- * chain goes; `storage-full`.
+ * Signs changes and queues them in the outbox. The caller must hold the sync lock.
+ * Errors: `unavailable` before this key's first sync, since the chain head is unknown; `storage-full`.
  */
 export async function append({ outbox, signer, now, random }: AppendDeps, intents: readonly Intent[]): Promise<void> {
   let standing = await outbox.standing()

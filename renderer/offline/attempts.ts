@@ -1,14 +1,14 @@
 /**
- * When a page tries to reach its node: one attempt at a time, and the next at the earliest moment that anything asked for.
- * What is asked for during an attempt begins another right behind it, however that one ended.
+ * Schedules sync attempts one at a time, at the earliest requested moment. A request during an attempt starts another right
+ * after it.
  */
 
 export interface Attempts {
-  /** At once, and after short pauses again: something says that the node may answer by now. */
+  /** Tries immediately and resets the backoff. */
   now(): void
-  /** After the pause that there is between attempts by now. */
+  /** Tries after the current backoff. */
   soon(): void
-  /** Once this has not been called for a moment: a change is followed by others more often than not. Holds nothing else up. */
+  /** Debounced, since changes come in bursts. Does not delay other requests. */
   whenQuiet(): void
   close(): void
 }
@@ -18,10 +18,7 @@ const firstPause = 2000
 const longestPause = 30_000
 const quiet = 1000
 
-/**
- * `attempt` answers whether all was done, and never rejects. Its signal is aborted when another one is to begin: it ends as soon
- * as it can.
- */
+/** `attempt` resolves to whether it finished and never rejects. Its signal aborts when another attempt is due. */
 export function attemptsOf(attempt: (asked: AbortSignal) => Promise<boolean>): Attempts {
   const timers = new Set<ReturnType<typeof setTimeout>>()
   let settling: ReturnType<typeof setTimeout> | undefined
@@ -52,7 +49,7 @@ export function attemptsOf(attempt: (asked: AbortSignal) => Promise<boolean>): A
   }
   const whenQuiet = () => {
     clearTimeout(settling)
-    // What others say can wait for the attempt under way, and does not cut it short.
+    // Remote changes wait for the running attempt instead of aborting it.
     if (!closed) settling = setTimeout(() => (running ? whenQuiet() : void begin()), quiet)
   }
   return {

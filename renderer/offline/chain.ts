@@ -1,6 +1,6 @@
 /**
- * This device's own chain of events (PROTOCOL.md, Events), signed here by a key that cannot leave the browser. The bytes
- * are those that a node writes: the same test vectors hold for both.
+ * Signs this device's event chain (PROTOCOL.md, Events) with a non-extractable key. The encoding matches the node's and
+ * shares its test vectors.
  */
 import { encode } from '@ipld/dag-cbor'
 import { sha256 } from '@noble/hashes/sha2.js'
@@ -10,31 +10,31 @@ import type { EventType } from '../../node-core/contract/events.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { fromBase64url, toBase64url } from '../base64url.ts'
 
-/** Who signs: what {@link PairedDevice} is, with its key at hand. */
+/** A {@link PairedDevice} identity with a signing function. */
 export interface Signer {
   readonly account: Did
   readonly did: Did
-  /** The signed grant, DAG-CBOR in base64url; undefined where it never came here. */
+  /** The signed grant (DAG-CBOR, base64url), if it was received. */
   readonly grant: string | undefined
   sign(bytes: Uint8Array): Promise<Uint8Array>
 }
 
-/** A change as the person made it, before it is an event. */
+/** A change that has not been signed yet. */
 export interface Intent {
   readonly type: EventType
   /** DAG-CBOR of each part, in base64url. */
   readonly parts: readonly string[]
   readonly shown: Shown
 }
-/** What a person sees of a change that waits or was refused. */
+/** Display summary of a pending or rejected change. */
 export interface Shown {
-  /** `nothing`: no change of a person's, as the grant that begins the chain, or none any more, as what it was about is deleted. */
+  /** `nothing` marks the initial grant, or a change whose subject was deleted. */
   readonly kind: 'note' | 'snippet' | 'tag' | 'untag' | 'edit' | 'nothing'
-  /** Empty: none. */
+  /** Empty if there is no conversation. */
   readonly conversation: string
   readonly text: string
 }
-/** A signed event with the change that it says; bytes in base64url. */
+/** A signed event and its change. Bytes are base64url. */
 export interface ChainEvent extends Intent {
   readonly seq: number
   readonly id: string
@@ -42,19 +42,19 @@ export interface ChainEvent extends Intent {
   /** Null for a part that was deleted. */
   readonly chunks: readonly (string | null)[]
 }
-/** Whether it says something of a person's. */
+/** Whether the event is a user's change. */
 export const isChange = ({ shown }: Pick<Intent, 'shown'>): boolean => shown.kind !== 'nothing'
 export const shownNothing: Shown = { kind: 'nothing', conversation: '', text: '' }
 
-/** Where this device's view of the account stands; kept from one sync to the next. */
+/** Sync state, persisted between syncs. */
 export interface Standing {
-  /** Whose chain `own` and what waits is of; undefined where there is none yet. */
+  /** The key that signed `own` and the pending events, if any. */
   readonly by?: Did
-  /** Keys that this browser had before, and signs with no more. */
+  /** This browser's retired keys. */
   readonly former?: readonly Did[]
-  /** The newest event that was seen of each other device's chain; of each part of one that was forked. `id` in base64url. */
+  /** Latest seen event of each other chain, one per branch of a fork. `id` is base64url. */
   readonly heads: Readonly<Record<string, { readonly seq: number; readonly id: string }>>
-  /** Up to where this device's own events have named others' as their causes. */
+  /** Highest sequence number per chain already cited as a dependency. */
   readonly named: Readonly<Record<string, number>>
   /** The latest time of any event that was seen or signed. */
   readonly time: Hlc
@@ -62,12 +62,12 @@ export interface Standing {
   readonly seen: Hlc
   /** This device's newest event; null before its first. */
   readonly own: { readonly seq: number; readonly id: string } | null
-  /** By so many milliseconds this browser's clock is ahead of the node's. */
+  /** Milliseconds by which the browser's clock leads the node's. */
   readonly ahead: number
   readonly cursor: { readonly epoch: string; readonly seq: number } | null
   /**
-   * Others' events were passed over, and with them what they deleted: from this number on the node is still to say which
-   * parts of this device's own events it has.
+   * Set after skipping remote events, which may include deletions. Own events from this sequence number must be rechecked
+   * for deleted parts.
    */
   readonly lookFrom?: number | undefined
 }
@@ -76,8 +76,8 @@ export const nothingSeen: Standing = { heads: {}, named: {}, time: [0, 0], seen:
 export const encoded = (value: unknown): string => toBase64url(encode(value))
 
 /**
- * Signs the next event behind `standing`. `now`: milliseconds by this browser's clock. The first event of a chain is the
- * device's grant. Error: `event-too-large`.
+ * Signs the next event. `now` is browser time in milliseconds. A chain starts with the device's grant. Error:
+ * `event-too-large`.
  */
 export async function signNext(
   signer: Signer,
@@ -123,7 +123,7 @@ export async function signNext(
   return { event, standing: next }
 }
 
-/** Of a device that was forked one part's head is named: the word of the fork names them all. */
+/** Cites one branch head per forked device. The fork event references all of them. */
 function causesIn(seen: readonly [string, { readonly seq: number; readonly id: string }][]): Envelope['deps'] {
   const causes = new Map<string, { seq: number; id: string }>()
   for (const [chain, head] of seen) {
@@ -135,10 +135,10 @@ function causesIn(seen: readonly [string, { readonly seq: number; readonly id: s
     .map(([device, { seq, id }]) => ({ device: device as Did, seq, id: fromBase64url(id) }))
 }
 
-/** Whether what was signed here was signed by another key: this browser has got a new one since. */
+/** Whether the stored chain was signed by a previous key. */
 export const isForeign = ({ by }: Standing, { did }: Signer): boolean => by !== undefined && by !== did
 
-/** The change that begins a chain. Error: `unavailable` where the grant is not at hand: nothing can be signed yet. */
+/** The first change of a chain. Error: `unavailable` if the grant is missing. */
 export function grantIntent({ grant }: Signer): Intent {
   if (grant === undefined) throw new VivimError('unavailable', 'This device’s grant is not here.')
   return { type: 'device.granted', parts: [grant], shown: shownNothing }

@@ -1,37 +1,34 @@
-/**
- * What this browser holds for when its node is out of reach, in IndexedDB. Plain are ids, times and sizes, as they are in
- * the node's own store; every text is sealed.
- */
+/** The offline IndexedDB database. As on the node, ids, times and sizes are plaintext and all text is encrypted. */
 import { Dexie, type Table } from 'dexie'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { newSealingKey, type Sealer, sealerOf } from './seal.ts'
 
-/** One sealed piece: `c/<conversation>/<part>`, or `g/<name>` of no conversation. */
+/** An encrypted record, keyed `c/<conversation>/<part>` or, if global, `g/<name>`. */
 export interface PieceRow {
   readonly id: string
   readonly conversation: string
   readonly sealed: Uint8Array
 }
-/** One held conversation. */
+/** A cached conversation. */
 export interface HeldRow {
   readonly id: ConversationId
-  /** Milliseconds since 1970: read here last, or changed last, whichever is later. What was used longest ago goes first. */
+  /** Last read or change (Unix ms), for LRU eviction. */
   readonly used: number
-  /** Starred: goes last. */
+  /** Starred conversations are evicted last. */
   readonly pinned: 0 | 1
-  /** Bytes of its pieces. */
+  /** Total size in bytes. */
   readonly size: number
-  /** How often something newer was heard of than what is held; 0: it is as the node has it. */
+  /** Number of invalidations since caching. 0 means up to date. */
   readonly stale: number
 }
 /** One event of this browser's own chain. */
 export interface ChainRow {
   readonly seq: number
-  /** Null until the node has it; then when it was taken, in milliseconds. */
+  /** 1 once the node has accepted the event. */
   readonly taken: 0 | 1
   readonly sealed: Uint8Array
 }
-/** One change that the node did not take. */
+/** A change that the node rejected. */
 export interface RefusedRow {
   readonly id?: number
   readonly sealed: Uint8Array
@@ -43,18 +40,18 @@ export interface Database {
   readonly chain: Table<ChainRow, number>
   readonly refused: Table<RefusedRow, number>
   readonly sealer: Sealer
-  /** True where there was nothing yet. */
+  /** True if the database was just created. */
   readonly fresh: boolean
-  /** All or nothing. */
+  /** Runs `work` in a transaction. */
   write(work: () => Promise<unknown>): Promise<void>
   close(): void
 }
 
 const databaseName = 'vivim-held'
 
-/** Opens what is held; makes an empty one with a key of its own where there is none. */
+/** Opens the database, creating it and its encryption key if needed. */
 export async function openDatabase(random: (length: number) => Uint8Array<ArrayBuffer>): Promise<Database> {
-  // Chromium answers a write before it is on the disk unless asked: a change that counts as kept must outlast a power cut.
+  // By default Chromium acknowledges writes before flushing. Saved changes must survive a power cut.
   const database = new Dexie(databaseName, { chromeTransactionDurability: 'strict' })
   database.version(1).stores({
     pieces: 'id, conversation',
@@ -86,5 +83,5 @@ export async function openDatabase(random: (length: number) => Uint8Array<ArrayB
   }
 }
 
-/** Removes everything that is held, its key first of all. */
+/** Deletes the database, including its key. */
 export const removeDatabase = (): Promise<void> => Dexie.delete(databaseName)

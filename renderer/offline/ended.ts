@@ -1,4 +1,4 @@
-/** What other devices deleted, and whether one of this device's own events spoke of it. Pure. */
+/** Matches deletions by other devices against this device's events. */
 import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
 import type { SignedEvent } from '../../node-core/contract/api/sync.ts'
@@ -7,7 +7,7 @@ import { type NoteId, toBase32 } from '../../node-core/contract/ids.ts'
 import { fromBase64url, toBase64url } from '../base64url.ts'
 import type { ChainEvent, Intent } from './chain.ts'
 
-/** Names of what has ended, with the time before which whatever was said of it has ended too. */
+/** Maps a deleted subject to the time before which its events are deleted too. */
 export type Ended = Map<string, Hlc>
 
 const bytes = z.instanceof(Uint8Array)
@@ -19,27 +19,27 @@ const said = z.looseObject({
   tag: z.string().optional(),
   on: z.boolean().optional(),
 })
-/** A contribution says first what it is about. */
+/** A contribution's first element identifies its subject. */
 const part = z.union([z.tuple([said], z.unknown()).transform(([first]) => first), said])
 type Said = z.output<typeof part>
 
-/** What a part speaks of, the widest first. */
+/** The subjects of a part, broadest first. */
 function subjectsOf({ conversation, incarnation = 0, target, note, tag }: Said): string[] {
   const whole = target ?? (conversation && { conversation, incarnation })
   return [
     ...(whole ? [`conversation ${toBase32(whole.conversation)} ${whole.incarnation}`] : []),
     ...(note ? [`note ${toBase32(note)}`] : []),
-    // as the node tells tags apart
+    // Same tag normalization as the node.
     ...(tag !== undefined && target
       ? [`tag ${toBase64url(encode(target))} ${tag.normalize('NFC').toLowerCase().normalize('NFC')}`]
       : []),
   ]
 }
 
-/** Whoever deletes for good wins over all that was said, whenever that was. */
+/** Permanent deletion wins regardless of timestamps. */
 const always: Hlc = [Number.MAX_SAFE_INTEGER, 0]
 
-/** Adds what an event of another device ends: conversations and notes that are deleted, tags that are taken off. */
+/** Records the conversations, notes and tags that a remote event removes. */
 export function noteEnds(ended: Ended, type: string, time: Hlc, chunks: SignedEvent['chunks']): void {
   const deletes = type === 'library.conversation-deleted' || type === 'library.note-deleted'
   if (!deletes && type !== 'library.tagged') return
@@ -54,7 +54,7 @@ const timed = z.looseObject({ time: z.tuple([z.int(), z.int()]) })
 const saidIn = ({ parts }: Intent): Said[] =>
   parts.map((one) => part.safeParse(decode(fromBase64url(one))).data).filter((value) => value !== undefined)
 
-/** Whether what an own event said has ended. */
+/** Whether the subject of an own event was deleted. */
 export function hasEnded(event: ChainEvent, ended: Ended): boolean {
   const { time } = timed.parse(decode(fromBase64url(event.envelope)))
   return saidIn(event)

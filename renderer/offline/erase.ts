@@ -1,6 +1,6 @@
 /**
- * Deletion reaches what this device keeps of its own events (PROTOCOL.md, Sync): their words go, the signed envelopes stay,
- * so that the chain can be given to a node that lost some of it.
+ * Applies deletions to this device's stored events (PROTOCOL.md, Sync). Content is erased. Signed envelopes remain, so the
+ * chain can be resent to a node that lost it.
  */
 import { notes } from '../../node-core/contract/api/notes.ts'
 import type { SignedEvent } from '../../node-core/contract/api/sync.ts'
@@ -18,7 +18,7 @@ export interface EraseDeps {
   readonly signal: AbortSignal
 }
 
-/** Erases what events that came from the node say is deleted, or own ones whose parts it has no more. Errors: the node's. */
+/** Erases own events that `events` delete, or whose parts the node has dropped. Throws the node's errors. */
 export async function eraseEnded(parts: EraseDeps, events: readonly SignedEvent[]): Promise<void> {
   const { outbox, signer } = parts
   const ended: Ended = new Map()
@@ -34,7 +34,7 @@ export async function eraseEnded(parts: EraseDeps, events: readonly SignedEvent[
   if (ended.size + gone.size > 0) await outbox.erase((event) => gone.has(event.seq) || hasEnded(event, ended))
 }
 
-/** A note's parts also go where another event says the same: a node that lost that one needs them again. */
+/** The node also drops note parts that another event duplicates. Keep those, in case it loses that event. */
 async function isSaidElsewhere({ call, signal }: EraseDeps, event: ChainEvent): Promise<boolean> {
   const note = noteIn(event)
   if (!note) return false

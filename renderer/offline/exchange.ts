@@ -1,7 +1,6 @@
 /**
- * Brings this browser and its node to the same state (PROTOCOL.md, Sync): gives the events that wait, and learns from
- * others' which held conversations are out of date. What is held are views and not the log, so that a page that was away
- * for long does not fetch the log: it goes on from the newest events and holds everything anew.
+ * Syncs with the node (PROTOCOL.md, Sync): sends pending events and marks cached conversations stale. The cache holds views,
+ * not the log, so after a long absence it skips to the latest events and refetches everything.
  */
 import { CID } from 'multiformats/cid'
 import { type SyncAnswer, type SyncHeads, sync } from '../../node-core/contract/api/sync.ts'
@@ -26,28 +25,27 @@ export interface ExchangeDeps {
   readonly random: (length: number) => Uint8Array<ArrayBuffer>
   readonly signal: AbortSignal
 }
-/** What an exchange came to. */
 export interface Exchanged {
   readonly sent: number
   readonly refused: number
-  /** Whether notes that stand on their own may be others by now. */
+  /** Whether standalone notes may have changed. */
   readonly notes: boolean
 }
 
-/** Whoever signs or exchanges holds this lock: a chain has one end. */
+/** Held while signing or syncing, so tabs cannot fork the chain. */
 export const exchangeLock = 'vivim-held-exchange'
-/** Tells the pages of this browser that something changed: true where it is what they show. */
+/** Broadcasts cache changes to other tabs. The message is true if visible data changed. */
 export const heldChannel = 'vivim-held'
-/** So many pages of others' events are read; behind that everything is held anew. */
+/** Pages of remote events to read before refetching everything instead. */
 const mostPages = 4
-/** So many changes go in one request. */
+/** Changes per request. */
 const mostChanges = 200
-/** So often what is refused is signed anew before it is given up. */
+/** Re-signing attempts before a rejected change is dropped. */
 const mostRounds = 5
 
 /**
- * Errors: the node's, `device-forked` where it takes nothing more under this device's key; what waits then goes on waiting.
- * Called by one page at a time.
+ * Runs one sync, in one tab at a time. Throws the node's errors, or `device-forked` if it rejects this key. Pending events
+ * stay queued on error.
  */
 export async function exchange(parts: ExchangeDeps): Promise<Exchanged> {
   const { call, held, outbox, signer, signal } = parts
@@ -56,7 +54,7 @@ export async function exchange(parts: ExchangeDeps): Promise<Exchanged> {
   let sent = 0
   let refused = 0
   let standing = await outbox.standing()
-  // Another page of this browser has a new key by now, and signs what waits.
+  // Another tab has a new key and will re-sign the pending events.
   if (standing.former?.includes(signer.did)) throw new VivimError('device-forked')
   if (isForeign(standing, signer)) standing = await signAnew(parts, standing)
   let clock = clockOf(standing)
@@ -98,7 +96,7 @@ export async function exchange(parts: ExchangeDeps): Promise<Exchanged> {
       taken.map(({ seq }) => seq),
       changed,
     )
-    // before these events count as read
+    // Erase before advancing the cursor.
     await eraseEnded(parts, answer.events)
     await outbox.setStanding(standing, everything ? 'all' : [...touched])
     for (const id of changed) touched.add(id)
@@ -110,7 +108,7 @@ export async function exchange(parts: ExchangeDeps): Promise<Exchanged> {
       if (failed && bad.code === 'event-fork') {
         const shared = await sharedUpTo(parts, failed.seq - 1)
         if (shared === undefined || shared === failed.seq - 1) throw new VivimError('device-forked')
-        // What it had taken, and lost since, shows it that the key was in use twice.
+        // Resend events the node accepted and later lost, so it can detect the fork.
         await outbox.holdsUpTo(shared)
         continue
       }
@@ -122,7 +120,7 @@ export async function exchange(parts: ExchangeDeps): Promise<Exchanged> {
       }
       continue
     }
-    // A node that went back to a backup lacks events that it had taken: they are given once more.
+    // A node restored from backup lacks events it had accepted. Resend them.
     const holds = answer.vectorClock[signer.did] ?? 0
     if (holds < (standing.own?.seq ?? 0) && (await outbox.waiting()).length === 0 && rounds++ < mostRounds) {
       await outbox.holdsUpTo(holds)
@@ -139,7 +137,7 @@ export async function exchange(parts: ExchangeDeps): Promise<Exchanged> {
   return { sent, refused, notes: everything || touched.has(alone) }
 }
 
-/** What of each chain this browser counts as seen; of its own what it signed and the node may not have is not said. */
+/** The vector clock of other devices' chains. */
 const clockOf = ({ heads }: Standing): Record<string, number> =>
   Object.fromEntries(Object.entries(heads).map(([device, { seq }]) => [device, seq]))
 
@@ -168,8 +166,8 @@ function followed(before: Standing, answer: SyncAnswer, own: string): Standing {
 }
 
 /**
- * Goes on from the newest events: of each device the last one is asked for, for its id and its time. What this device
- * signed stays its own; where this browser knows of none, the node does.
+ * Skips to the latest events, requesting each device's last one for its id and time. Keeps the local head of this device's
+ * chain, or adopts the node's.
  */
 async function beginning(
   { call, outbox, signer, signal }: ExchangeDeps,
@@ -184,9 +182,8 @@ async function beginning(
 }
 
 /**
- * This device has a new key: what was signed by the old one and the node does not have is signed by the new. It says the
- * same, of the same notes and tags, so that nothing is there twice where some of it did arrive. Errors: `unavailable` where
- * the new grant is not at hand.
+ * Re-signs pending events after a key change. Note and tag ids stay the same, so events that did arrive create no
+ * duplicates. Error: `unavailable` if the new grant is missing.
  */
 async function signAnew(parts: ExchangeDeps, before: Standing): Promise<Standing> {
   const { call, outbox, signer, signal } = parts
@@ -203,7 +200,7 @@ async function signAnew(parts: ExchangeDeps, before: Standing): Promise<Standing
   return standing
 }
 
-/** Signs changes one behind the other; a chain that has not begun begins with its grant. */
+/** Signs changes in order, starting a new chain with its grant. */
 async function signAll({ signer, now, random }: ExchangeDeps, from: Standing, changes: readonly Intent[]) {
   const events: ChainEvent[] = []
   let standing = from
@@ -216,15 +213,15 @@ async function signAll({ signer, now, random }: ExchangeDeps, from: Standing, ch
 }
 
 /**
- * Whether the node has said anew what a clock had dated ahead (PROTOCOL.md, Events): this browser saw events dated later than all
- * that the node holds now, and later than its time is.
+ * Whether the node re-signed future-dated events (PROTOCOL.md, Events): this browser has seen timestamps beyond both the
+ * node's clock and its newest event.
  */
 const isDatedAnew = ({ seen: [seen] }: Standing, answer: SyncAnswer): answer is SyncAnswer & { newest: number } =>
   answer.now !== undefined && seen > answer.now + limits.clockAheadMs && answer.newest !== undefined && seen > answer.newest
 
 /**
- * Goes on from what the node holds now: what this device had given it, it has said itself. What waits is signed once more, or its
- * time would be ahead for ever.
+ * Resumes from the node's heads after it re-signed events, including this device's. Pending events are re-signed to drop
+ * their future timestamps.
  */
 async function goOnAnew(parts: ExchangeDeps, before: Standing, newest: number): Promise<Standing> {
   const { call, outbox, signer, signal } = parts
@@ -236,7 +233,7 @@ async function goOnAnew(parts: ExchangeDeps, before: Standing, newest: number): 
   return standing
 }
 
-/** Where this device and the others stand by what the node holds. */
+/** Chain positions according to the node. */
 function placesIn(heads: SyncHeads['heads'], own: string): Pick<Standing, 'heads' | 'own' | 'named' | 'cursor'> {
   const places = Object.fromEntries(heads.map(({ device, seq, id }) => [device, { seq, id: digestIn(id) }]))
   const { [own]: mine = null, ...others } = places
@@ -244,8 +241,8 @@ function placesIn(heads: SyncHeads['heads'], own: string): Pick<Standing, 'heads
 }
 
 /**
- * The newest number, at most `from`, under which the node holds this device's own event; undefined where that cannot be told,
- * as what comes before is not here any more.
+ * The highest sequence number up to `from` at which the node has the same event. Undefined if local history is too short to
+ * tell.
  */
 async function sharedUpTo({ call, outbox, signer, signal }: ExchangeDeps, from: number): Promise<number | undefined> {
   for (let seq = from; seq > 0; seq--) {
@@ -261,9 +258,8 @@ async function sharedUpTo({ call, outbox, signer, signal }: ExchangeDeps, from: 
 const digestIn = (id: EventId): string => toBase64url(CID.parse(id).multihash.digest)
 
 /**
- * What to do about an event that was refused: it and all behind it are signed anew where that can help, else it alone is
- * given up, with the reason, and what follows it is signed anew without it. Answers whether it was given up. Errors: one
- * that goes away by waiting.
+ * Handles a rejected event by re-signing it and its successors. If that cannot help, drops it, records the reason and
+ * re-signs the rest. Returns whether it was dropped. Throws retryable errors.
  */
 async function amend(
   parts: ExchangeDeps,
@@ -275,7 +271,7 @@ async function amend(
   const { call, outbox, signer, now, signal } = parts
   const early = code === 'event-clock-ahead'
   const anew = early || code === 'event-missing-cause' || code === 'event-sequence'
-  // a clock is right some day
+  // Clock errors resolve with time, so never drop a change for one.
   if ((!anew || (early && giveUp)) && catalogue[code].retryable) throw new VivimError(code, detail)
   const lost = !anew || giveUp
   const { heads } = await call(sync['sync.heads'], {}, signal)
@@ -283,10 +279,10 @@ async function amend(
   const { own, ...others } = placesIn(heads, signer.did)
   const from: Standing = {
     ...before,
-    // The node went back to a backup: what it no longer has is no cause of anything there.
+    // The node was restored from backup. Do not depend on events it lost.
     ...(code === 'event-missing-cause' ? others : { named: {} }),
     own,
-    // What this browser's own clock had said is taken back with the events that said it.
+    // Discard the bad local timestamps along with their events.
     ...(early ? { ahead: Math.max(0, now() - (nodeTime ?? now())), time: before.seen } : {}),
   }
   const held = own?.seq ?? 0

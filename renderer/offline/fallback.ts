@@ -1,4 +1,4 @@
-/** The node's interface with what is held here behind it: asked of the node while it answers, and of that while it does not. */
+/** Wraps the client to use the offline cache while the node is unreachable. */
 import type { z } from 'zod'
 import { liveNotes } from '../../node-core/contract/api/live-notes.ts'
 import { store } from '../../node-core/contract/api/store.ts'
@@ -14,26 +14,26 @@ import { inTime } from './in-time.ts'
 export interface FallbackDeps {
   readonly base: Client
   readonly held: Held
-  /** What can be answered or done without the node. */
+  /** Offline handlers, by method. */
   readonly here: ReadonlyMap<Method, Answer>
   readonly isAway: () => boolean
   /** The node did not answer. */
   readonly missed: () => void
   readonly answered: (method: Method, input: unknown, answer: unknown) => void
-  /** The node tells of changes again. */
+  /** Called when the change stream connects. */
   readonly listening: () => void
-  /** It told of one. */
+  /** Called for each change event. */
   readonly changed: () => void
 }
 
-/** The node has so long to answer what can be answered here too, in milliseconds. */
+/** Milliseconds to wait for the node before using the cache. */
 export const patience = 5000
 
 export function withFallback({ base, held, here, isAway, ...told }: FallbackDeps): Client {
   return {
     ...base,
     async call<M extends Method>(method: M, input: z.input<M['input']>, signal?: AbortSignal): Promise<Output<M>> {
-      // What the method's own schema made of what is held, or of what the person wrote.
+      // The cast is safe: handlers return the method's output type.
       const local = here.get(method) as ((input: unknown) => Promise<Output<M>>) | undefined
       if (local && isAway()) return await local(input)
       try {
@@ -50,10 +50,10 @@ export function withFallback({ base, held, here, isAway, ...told }: FallbackDeps
     },
     async *listen(method, input, signal, opened) {
       const isChanges = method.http === store['events.stream'].http
-      // A note can be written in here too.
+      // Notes can also be edited offline.
       const follow = liveNotes['notes.follow']
       const note = method.http === follow.http ? follow.input.parse(input).note : undefined
-      // What the method's own schema made of what is held.
+      // The cast is safe: only `notes.follow` reaches this.
       const fromHere = (id: NoteId) => followed(held, id) as AsyncGenerator<Output<typeof method>>
       if (note && isAway()) return yield* fromHere(note)
       const late = new AbortController()

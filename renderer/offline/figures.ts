@@ -1,33 +1,33 @@
-/** How it stands with what is held here, as people see it. */
+/** Offline cache statistics for the UI. */
 import { isChange } from './chain.ts'
 import type { Held } from './held.ts'
 import type { Outbox, Refused } from './outbox.ts'
 
 export interface Figures {
-  /** Whether answers come from what is held here. */
+  /** Whether responses come from the cache. */
   readonly away: boolean
   /** Changes that the node does not have yet. */
   readonly waiting: number
   readonly refused: readonly Refused[]
   readonly conversations: number
-  /** Bytes of what is held, and that may be held. */
+  /** Cache size and limit, in bytes. */
   readonly size: number
   readonly budget: number
-  /** Whether the browser promised not to remove it when the disk fills. */
+  /** Whether the browser granted persistent storage. */
   readonly persisted: boolean
-  /** Whether the browser had removed what was held. */
+  /** Whether the browser evicted the cache. */
   readonly evicted: boolean
 }
 
-/** Bytes that are held at most, and the share of what the browser gives. */
+/** Cache limits: in bytes, and as a share of the browser's quota. */
 const mostHeld = 256 * 1024 * 1024
 const share = 0.5
 
-/** Bytes that may be held. */
+/** The cache limit in bytes. */
 export const budgetOf = async (storage: StorageManager): Promise<number> =>
   Math.min(mostHeld, ((await storage.estimate()).quota ?? mostHeld) * share)
 
-/** What the store and the browser say of it now. */
+/** Reads the current statistics. */
 export async function countHeld(held: Held, outbox: Outbox, storage: StorageManager): Promise<Omit<Figures, 'away' | 'evicted'>> {
   const rows = await held.rows()
   return {

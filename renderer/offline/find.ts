@@ -1,12 +1,12 @@
 /**
- * Finding in what is held, word by word: all words, "phrases", begun words*, -without. Without the node's index there is
- * no forgiving of typos, and rank is how often the words occur. Pure.
+ * Offline text matching: words, "phrases", prefixes* and -exclusions. There is no typo tolerance, and ranking uses term
+ * frequency.
  */
 
-/** A word or phrase to be found, folded. */
+/** A normalized word or phrase. */
 interface Term {
   readonly text: string
-  /** Whether a word may only begin with it. */
+  /** Whether this is a prefix match. */
   readonly begun: boolean
 }
 export interface Query {
@@ -16,7 +16,7 @@ export interface Query {
 /** [from, to) in UTF-16 code units of the text. */
 export type Mark = [from: number, to: number]
 
-/** Case, accents and compatibility forms fold away, as in the node's search. */
+/** Normalizes case, accents and compatibility forms, like the node's search. */
 const fold = (text: string): string =>
   text
     .normalize('NFKD')
@@ -25,7 +25,7 @@ const fold = (text: string): string =>
 const isWord = (character: string | undefined): boolean => character !== undefined && /[\p{L}\p{N}]/u.test(character)
 const isIdeograph = (text: string): boolean => /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Thai}]/u.test(text)
 
-/** `prefix`: the last word may be unfinished, as one types. */
+/** Parses a query. `prefix` treats the last word as unfinished. */
 export function queryOf(text: string, prefix: boolean): Query {
   const terms: Term[] = []
   const without: Term[] = []
@@ -42,7 +42,7 @@ export function queryOf(text: string, prefix: boolean): Query {
   return { terms, without }
 }
 
-/** Where the query's words stand in a text; undefined where it is not found there. Quick where it is not. */
+/** Returns the match ranges, or undefined. Non-matching text takes a fast path. */
 export function marksIn(text: string, { terms, without }: Query): Mark[] | undefined {
   if (terms.length === 0) return undefined
   const plain = fold(text)
@@ -59,7 +59,7 @@ export function marksIn(text: string, { terms, without }: Query): Mark[] | undef
   return marks.sort((a, b) => a[0] - b[0])
 }
 
-/** The folded text, with what is no word as single spaces, and of each of its units the character that it comes from. */
+/** Normalizes text, collapses separators and maps each code unit to its original offsets. */
 function mapped(text: string): { folded: string; starts: number[]; ends: number[] } {
   let folded = ''
   const starts: number[] = []
@@ -96,7 +96,7 @@ function wordEnd(folded: string, from: number): number {
   return end < 0 ? folded.length : end
 }
 
-/** Characters before and behind the first found word. */
+/** Characters of context around the first match. */
 const before = 60
 const behind = 140
 
@@ -113,7 +113,7 @@ export function snippetOf(text: string, marks: readonly Mark[]): { text: string;
   }
 }
 
-/** Not between the two halves of one character. */
+/** Moves an offset so it does not split a surrogate pair. */
 const beginning = (text: string, at: number): number => {
   const unit = text.charCodeAt(at)
   return unit >= 0xdc00 && unit <= 0xdfff ? at - 1 : at

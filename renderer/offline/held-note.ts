@@ -1,4 +1,4 @@
-/** Notes that are held here, as documents to write in. */
+/** Cached notes as editable documents. */
 import { type liveNotes, nobody } from '../../node-core/contract/api/live-notes.ts'
 import type { NoteId } from '../../node-core/contract/ids.ts'
 import type { Output } from '../../node-core/contract/method.ts'
@@ -10,11 +10,11 @@ import { alone, type Held, type Holder, type Note } from './held.ts'
 export interface HeldNote {
   readonly note: Note
   readonly holder: Holder
-  /** Its document's state; undefined where only its text is held. */
+  /** Yjs state, or undefined if only the text is cached. */
   readonly state: Uint8Array | undefined
 }
 
-/** Error: `unavailable` where the note is not held here. */
+/** Error: `unavailable` if the note is not cached. */
 export async function findNote(held: Held, id: NoteId): Promise<HeldNote> {
   for (const holder of [alone, ...(await held.rows()).map((row) => row.id)] as const) {
     const note = (await held.part(holder, 'notes'))?.find((one) => one.id === id)
@@ -25,7 +25,7 @@ export async function findNote(held: Held, id: NoteId): Promise<HeldNote> {
   throw notHeld()
 }
 
-/** What the node would say first to one who opens the note, and nothing more. Error: `unavailable`. */
+/** Emulates the opening events of `notes.follow`. Error: `unavailable`. */
 export async function* followed(held: Held, id: NoteId): AsyncGenerator<Output<(typeof liveNotes)['notes.follow']>> {
   const { state } = await findNote(held, id)
   if (!state) throw notHeld()

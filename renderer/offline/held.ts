@@ -1,4 +1,4 @@
-/** Held conversations: put in, read back, and let go when there is no room. */
+/** The offline conversation cache: storage, lookup and eviction. */
 import type { z } from 'zod'
 import type { conversations, unit } from '../../node-core/contract/api/conversations.ts'
 import type { notes } from '../../node-core/contract/api/notes.ts'
@@ -11,56 +11,56 @@ export type Unit = z.output<typeof unit>
 export type Note = Output<(typeof notes)['notes.get']>
 export type Tag = Output<(typeof notes)['tags.add']>
 export type Outline = Output<(typeof conversations)['conversations.outline']>['items']
-/** One way through a conversation, whole. */
+/** One complete branch of a conversation. */
 export interface Path {
   readonly leaf: MessageId | null
   readonly units: readonly Unit[]
 }
-/** Everything of a conversation that is held. */
+/** All cached data of a conversation. */
 export interface Whole {
   readonly head: Head
   readonly path: Path
   readonly outline: Outline
   readonly notes: readonly Note[]
-  /** The documents of notes, as Yjs updates in base64url, by the note's id: of those that can be changed here. */
+  /** Yjs state (base64url) by note id, for notes that can be edited offline. */
   readonly documents: Readonly<Record<string, string>>
   readonly tags: readonly Tag[]
 }
 export type PartName = keyof Whole
-/** Where notes are held that stand on their own, as if they were on a conversation of this name. */
+/** The pseudo conversation id under which standalone notes are cached. */
 export const alone = 'alone'
-/** What notes are held by. */
+/** The cache key of a group of notes. */
 export type Holder = ConversationId | typeof alone
 const partNames = ['head', 'path', 'outline', 'notes', 'documents', 'tags'] as const satisfies readonly PartName[]
 
 export interface Held {
-  /** Ids and figures of all that is held. */
+  /** Metadata of all cached conversations. */
   rows(): Promise<HeldRow[]>
-  /** Heads of all that is held, in no order. */
+  /** Headers of all cached conversations, unordered. */
   heads(): Promise<Head[]>
   part<P extends PartName>(of: Holder, part: P): Promise<Whole[P] | undefined>
-  /** What holds any of these notes. */
+  /** The cache keys that contain any of these notes. */
   holdersOf(notes: ReadonlySet<NoteId>): Promise<Holder[]>
   /**
-   * Puts a conversation in, in place of what was held of it. `heard`: how often something newer had been heard of when it was asked
-   * for; what another page hears of meanwhile leaves it outdated.
+   * Stores or replaces a conversation. `heard` is its invalidation count when the fetch began, so later invalidations leave
+   * it stale.
    */
   put(whole: Whole, used: number, heard?: number): Promise<void>
-  /** Puts the notes in that stand on their own, in place of what was held of them. */
+  /** Replaces the standalone notes. */
   putAlone(whole: Pick<Whole, 'notes' | 'documents'>): Promise<void>
-  /** Changes one part in place, where it is held. `change` is asked again where another page was quicker. */
+  /** Updates a part if it is cached. Calls `change` again if another tab wrote first. */
   change<P extends PartName>(of: Holder, part: P, change: (now: Whole[P]) => Whole[P]): Promise<void>
   /** Marks it as read now. */
   use(conversation: ConversationId, now: number): Promise<void>
-  /** Says that the node has something newer: of these, or of all. */
+  /** Marks entries as stale. */
   outdate(of: readonly Holder[] | 'all'): Promise<void>
   drop(conversations: readonly ConversationId[]): Promise<void>
-  /** Lets go of what was used longest ago until `budget` bytes are enough, but never of `kept`. Answers what went. */
+  /** Evicts least recently used entries, except `kept`, down to `budget` bytes. Returns the evicted ids. */
   makeRoom(budget: number, kept: ReadonlySet<string>): Promise<ConversationId[]>
-  /** A value of no conversation, by its name. */
+  /** Reads an account-wide value. */
   global(name: string): Promise<unknown>
   setGlobal(name: string, value: unknown): Promise<void>
-  /** The same, sealed but not yet written. */
+  /** Encrypts an account-wide value without writing it. */
   globalPiece(name: string, value: unknown): Promise<PieceRow>
 }
 
@@ -75,7 +75,7 @@ export function heldOf(database: Database): Held {
     conversation,
     sealed: await sealer.seal(id, toBytes(value)),
   })
-  /** What was written here by this page: its shape is its own. */
+  /** Decrypts without validation, since this module wrote the data. */
   const opened = async <T>(row: PieceRow | undefined): Promise<T | undefined> => {
     const bytes = row && (await sealer.open(row.id, row.sealed))
     return bytes && (fromBytes(bytes) as T)
@@ -129,7 +129,7 @@ export function heldOf(database: Database): Held {
         const row = await pieces.get(id)
         const now = await opened<Parameters<typeof change>[0]>(row)
         if (!row || now === undefined) return
-        // A transaction ends where it waits for a key: it only looks whether the row is still the one that was read.
+        // Awaiting WebCrypto would end the transaction, so encrypt first, then compare and swap.
         const next = await sealed(id, of, change(now))
         await write(async () => {
           const still = await pieces.get(id)

@@ -1,11 +1,11 @@
-/** Waiting for the node no longer than makes sense: an address that leads nowhere any more answers nothing at all. */
+/** Request timeouts. Without them, a request to a dead address can hang. */
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { Call } from '../client.ts'
 
-/** The node has so long for any answer, in milliseconds. */
+/** Request timeout in milliseconds. */
 export const longestAnswer = 30_000
 
-/** What `ask` answers. Errors: its own; `unavailable` where that took longer than so many milliseconds. */
+/** Runs `ask` and throws `unavailable` if it times out. */
 export async function inTime<T>(
   milliseconds: number,
   signal: AbortSignal | undefined,
@@ -22,7 +22,7 @@ export async function inTime<T>(
   }
 }
 
-/** Calls that end in any case. */
+/** Adds the default timeout to every call. */
 export const patient =
   (call: Call): Call =>
   (method, input, signal) =>

@@ -1,4 +1,4 @@
-/** What events of other devices say to a page that holds views of conversations and not the log. Pure. */
+/** Works out which cached views a remote event affects. */
 import { decode, encode } from '@ipld/dag-cbor'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { z } from 'zod'
@@ -15,27 +15,27 @@ const envelopeShape = z.looseObject({
   seq: z.int().min(1),
   time: z.tuple([count, count]),
   type: z.string(),
-  // a later event of the same device proves one that has none
+  // An unsigned event is authenticated by a later event in its chain.
   sig: z.instanceof(Uint8Array).optional(),
 })
 
-/** What is to be known of a foreign event. */
+/** Summary of a remote event. */
 export interface Seen {
   readonly device: string
-  /** Its device's chain, or the part of it. */
+  /** The device's chain, or a branch of it after a fork. */
   readonly chain: string
   readonly seq: number
   readonly type: string
   readonly time: Hlc
   /** SHA-256 of the bytes that were signed. */
   readonly id: Uint8Array
-  /** What holds what it changes; `all` where that cannot be told. */
+  /** Affected cache entries, or `all` if unknown. */
   readonly touched: readonly Holder[] | 'all'
-  /** Notes that it changes without saying what holds them. */
+  /** Affected notes whose conversation the event does not name. */
   readonly notes: readonly NoteId[]
 }
 
-/** Throws where the bytes are no event: the node that sent it has checked it already. */
+/** Parses an event that the node has already verified. Throws if it is malformed. */
 export function readEvent({ envelope, chunks, chain }: SignedEvent): Seen {
   const { sig, ...fields } = envelopeShape.parse(decode(envelope))
   return {
@@ -49,7 +49,7 @@ export function readEvent({ envelope, chunks, chain }: SignedEvent): Seen {
   }
 }
 
-/** Types that change no conversation that is held, nor bring one. */
+/** Event types that do not affect conversations. */
 const elsewhere = ['account.', 'device.', 'imports.started', 'imports.completed']
 
 function changedBy(type: string, chunks: SignedEvent['chunks']): Pick<Seen, 'touched' | 'notes'> {
@@ -57,7 +57,7 @@ function changedBy(type: string, chunks: SignedEvent['chunks']): Pick<Seen, 'tou
   const touched = new Set<Holder>()
   const notes = new Set<NoteId>()
   for (const chunk of chunks) {
-    // What was deleted of a note is named by an event of its own, which comes too.
+    // A separate deletion event covers the erased note content.
     if (!chunk && type === 'library.note-written') continue
     const about = chunk && z.tuple([z.unknown(), part]).safeParse(decode(chunk)).data?.[1]
     if (!about) return { touched: 'all', notes: [] }
@@ -69,7 +69,7 @@ function changedBy(type: string, chunks: SignedEvent['chunks']): Pick<Seen, 'tou
 
 const bytes = z.instanceof(Uint8Array)
 const named = z.object({ conversation: bytes })
-/** What a part of an event is about. */
+/** Extracts the subject of an event part. */
 const part = z.union([
   named,
   z.object({ target: named }).transform(({ target }) => target),

@@ -1,23 +1,23 @@
-/** The worker that serves the page without its node: put in, taken out, and brought up to date when the person says so. */
+/** Registers, removes and updates the service worker. */
 import { outboxTag, takeOver } from '../worker/messages.ts'
 
 export interface Install {
   begin(): Promise<void>
   end(): Promise<void>
-  /** Calls `ready` when a newer page has been fetched; its argument lets it in and loads it. */
-  /** Has the worker send what waits when there is a network again, where the browser does that. */
+  /** Requests a background sync of the outbox, if the browser supports it. */
   readonly sendLater: () => void
+  /** Calls `ready` when an update has been downloaded. Its argument activates the update and reloads. */
   onNewer(ready: (letIn: () => void) => void): void
 }
 
 const script = '/service-worker.js'
 
-/** `workers` is undefined where the page is no secure context: then nothing is put in. */
+/** `workers` is undefined in insecure contexts, where nothing is registered. */
 export function installOf(workers: ServiceWorkerContainer | undefined, reload: () => void): Install {
   let ready: ((letIn: () => void) => void) | undefined
   let newer: ServiceWorker | undefined
   const offer = (worker: ServiceWorker | null) => {
-    // The first one of all takes nobody's place.
+    // The first install is not an update.
     if (!worker || !workers?.controller) return
     newer = worker
     tell()
@@ -41,7 +41,7 @@ export function installOf(workers: ServiceWorkerContainer | undefined, reload: (
           worker?.addEventListener('statechange', () => worker.state === 'installed' && offer(worker))
         })
       } catch {
-        // The browser forbids it, or the node is away: the page works as before, with its node.
+        // Blocked or offline. The UI still works while the node is reachable.
       }
     },
     async end() {
@@ -49,7 +49,7 @@ export function installOf(workers: ServiceWorkerContainer | undefined, reload: (
       for (const name of workers ? await caches.keys() : []) await caches.delete(name)
     },
     sendLater() {
-      // Most browsers have no background sync: then the page sends when it is open again.
+      // Most browsers lack background sync and send on the next visit instead.
       void workers?.getRegistration().then((registration) => {
         const sync: unknown = registration && Reflect.get(registration, 'sync')
         if (hasRegister(sync)) void sync.register(outboxTag).catch(() => {})

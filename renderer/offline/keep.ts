@@ -1,4 +1,4 @@
-/** Brings here what is to be held: the starred, what was read here, and the newest, as far as there is room. */
+/** Fills the cache with starred, recently read and newest conversations, within its size limit. */
 import { conversations } from '../../node-core/contract/api/conversations.ts'
 import { liveNotes } from '../../node-core/contract/api/live-notes.ts'
 import { notes } from '../../node-core/contract/api/notes.ts'
@@ -11,28 +11,28 @@ import { alone, type Held, type Holder, type Note, type Path, type Tag, type Uni
 import { inTime, longestAnswer } from './in-time.ts'
 import { merged } from './note-document.ts'
 
-/** Conversations that are brought without having been read here: the newest. */
+/** Number of recent conversations to prefetch. */
 const newest = 60
 const pinnedAtMost = 200
-/** A conversation beyond so many units is read with the node alone. */
+/** Longer conversations are not cached. */
 const mostUnits = 20_000
 
 export interface KeepDeps {
   readonly call: Call
   readonly listen: Client['listen']
   readonly held: Held
-  /** Bytes that may be held. */
+  /** Cache limit in bytes. */
   readonly budget: number
-  /** Conversations that a change waits for: never let go. */
+  /** Conversations with pending changes, which are never evicted. */
   readonly kept: ReadonlySet<string>
-  /** What was read here since the last time, and when: milliseconds since 1970. */
+  /** Conversations read since the last refresh, with times in Unix ms. */
   readonly read: ReadonlyMap<ConversationId, number>
-  /** Whether notes that stand on their own may be others by now. */
+  /** Whether standalone notes may have changed. */
   readonly notes: boolean
   readonly signal: AbortSignal
 }
 
-/** Brings what is missing or outdated. Answers whether anything changed. Errors: the node's. */
+/** Fetches missing and stale entries and returns whether anything changed. Throws the node's errors. */
 export async function keepUp(parts: KeepDeps): Promise<boolean> {
   const { call, listen, held, budget, kept, read, signal } = parts
   if (parts.notes) await keepAlone(parts)
@@ -48,7 +48,7 @@ export async function keepUp(parts: KeepDeps): Promise<boolean> {
     signal.throwIfAborted()
     const row = rows.get(id)
     if (row?.stale === 0 && !(summary && (await differs(held, summary)))) continue
-    // The newest come only while there is room; for what the person chose others go.
+    // Prefetch only while there is room. Starred and read conversations may evict others.
     if (!row && size >= budget && !summary?.starred && !read.has(id)) continue
     const whole = await fetchWhole({ call, listen, held, signal }, id)
     if (whole) {
@@ -56,7 +56,7 @@ export async function keepUp(parts: KeepDeps): Promise<boolean> {
         await held.put(whole, Math.max(whole.head.updated ?? 0, read.get(id) ?? 0), row?.stale)
       } catch (error) {
         if (!isFull(error)) throw error
-        // The browser gives less than it said: some room is made, also for what the person may write.
+        // The real quota is below the estimate. Free some space, including for offline writes.
         return (await held.makeRoom(size * spare, kept)).length > 0 || changed
       }
       size += row ? 0 : ((await held.rows()).find((one) => one.id === id)?.size ?? 0)
@@ -66,7 +66,7 @@ export async function keepUp(parts: KeepDeps): Promise<boolean> {
   return (await held.makeRoom(budget, kept)).length > 0 || changed
 }
 
-/** They are few and a person's own: all of them are held. */
+/** Caches all standalone notes, since there are few. */
 async function keepAlone(parts: FetchDeps): Promise<void> {
   const written = await all((more) => parts.call(notes['notes.list'], { alone: true, limit: 200, ...more }, parts.signal))
   const documents = await fetchDocuments(parts, alone, written)
@@ -75,7 +75,7 @@ async function keepAlone(parts: FetchDeps): Promise<void> {
   })
 }
 
-/** What stays of what is held where the browser is full. */
+/** Fraction of the cache to keep after a quota error. */
 const spare = 0.75
 const isFull = (error: unknown): boolean => error instanceof Error && /QuotaExceeded/.test(`${error.name} ${error.message}`)
 
@@ -88,7 +88,7 @@ async function differs(held: Held, summary: Summary): Promise<boolean> {
 
 type FetchDeps = Pick<KeepDeps, 'call' | 'listen' | 'held' | 'signal'>
 
-/** A conversation with everything on its active path; undefined where it is gone or too long. */
+/** Fetches a conversation's active branch. Undefined if deleted or too long. */
 async function fetchWhole(parts: FetchDeps, id: ConversationId): Promise<Whole | undefined> {
   const { call, signal } = parts
   try {
@@ -105,7 +105,7 @@ async function fetchWhole(parts: FetchDeps, id: ConversationId): Promise<Whole |
   }
 }
 
-/** So many notes of a conversation, or on their own, can be changed without the node: those that were changed last. */
+/** Number of most recently changed notes per cache entry that can be edited offline. */
 const mostDocuments = 50
 
 async function fetchDocuments(
@@ -123,7 +123,7 @@ async function fetchDocuments(
   return found
 }
 
-/** The note's document, as one who writes in it gets it. */
+/** Fetches a note's Yjs state. */
 async function fetchDocument(listen: Client['listen'], { id }: Note, signal: AbortSignal): Promise<string> {
   const enough = new AbortController()
   const updates: Uint8Array[] = []

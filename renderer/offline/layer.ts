@@ -1,8 +1,6 @@
 /**
- * What a device holds, and how it and its node come together again. Loaded by devices alone.
- *
- * Invariant: reading goes back to the node only after what was written here has reached it, so that nobody's own words
- * vanish from the screen for a moment.
+ * Coordinates the offline cache and sync. Loaded only by paired browsers.
+ * Invariant: reads switch back to the node only after local writes reach it, so the user's changes never briefly disappear.
  */
 import { decode } from '@ipld/dag-cbor'
 import { z } from 'zod'
@@ -35,30 +33,30 @@ export interface LayerDeps {
   readonly random: (length: number) => Uint8Array<ArrayBuffer>
   readonly storage: StorageManager
   readonly locks: LockManager
-  /** Asks the browser to send what waits even when the page is closed, where it can. */
+  /** Requests a background sync, which can run after the page closes. */
   readonly sendLater: () => void
-  /** Whether something was held here before. */
+  /** Whether a cache existed before. */
   readonly before: boolean
-  /** Called whenever the figures changed; `content` where what is held did. */
+  /** Called when statistics change. `content` is true if cached data changed too. */
   readonly told: (figures: Figures, content: boolean) => void
 }
 export interface Layer {
   readonly client: Client
   /** The device that signs. */
   readonly device: Did
-  /** Tries at once whether the node answers. */
+  /** Tries to reach the node now. */
   retry(): void
   /** Gives a refused change another try. */
   again(refused: Refused): Promise<void>
   forget(refused: Refused): Promise<void>
-  /** What was written here and is nowhere else. */
+  /** Changes that exist only in this browser. */
   unsent(): Promise<Shown[]>
-  /** Asks the browser to keep what is held. */
+  /** Requests persistent storage. */
   persist(): Promise<void>
   close(): void
 }
 
-/** One page brings what is to be held at a time. */
+/** Ensures that one tab refreshes the cache at a time. */
 const keepLock = 'vivim-held-keep'
 
 export async function openLayer(parts: LayerDeps): Promise<Layer> {
@@ -72,9 +70,9 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
   const call = patient(base.call)
   const read = new Map<ConversationId, number>()
   let away = false
-  /** Whether the node has answered since it last did not. */
+  /** Whether the node has responded since the last failure. */
   let heard = false
-  /** Whether notes that stand on their own may be others by now: nobody knows that of what happened before. */
+  /** Whether standalone notes may be stale. Assumed at startup. */
   let notesOld = true
 
   const tell = async (content: boolean) => {
@@ -86,31 +84,31 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
     await tell(content)
   }
   channel.onmessage = ({ data }: MessageEvent<boolean>) => {
-    // Who sends what waits while no page does reads others' events too, and brings nothing.
+    // Background sync consumes remote events without refreshing the cache.
     notesOld ||= data
     void tell(data)
   }
   const locked = <T>(name: string, signal: AbortSignal, work: () => Promise<T>): Promise<T> =>
     locks.request(name, { signal }, work)
 
-  /** Gives and takes what changed. */
+  /** Syncs with the node. */
   const meet = async (signal: AbortSignal) => {
     let back = false
     const done = await locked(exchangeLock, signal, async () => {
       const exchanged = await exchange({ call, held, outbox, signer, now, random, signal })
-      // Before anybody else has the lock: who writes behind this exchange knows by it whether to ask for another.
+      // Update inside the lock, so the next writer knows whether to request another sync.
       back = away
       away = false
       return exchanged
     }).catch((error: unknown) => {
-      // It may have read of some that changed, and does not say so any more.
+      // The failed sync may have consumed note changes.
       notesOld = true
       throw error
     })
     notesOld ||= done.notes
     if (back || done.sent + done.refused > 0) await tellAll(back)
   }
-  /** Brings what is to be held. */
+  /** Refreshes the cache. */
   const keep = async (signal: AbortSignal) => {
     const kept = new Set((await outbox.waiting()).map(({ shown }) => shown.conversation))
     const readNow = new Map(read)
@@ -134,7 +132,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
       notesOld ||= notes
       throw error
     } finally {
-      // Also where it ended early: some of it may be here.
+      // Notify on failure too, since some entries may have been stored.
       if (changed) await tellAll(false)
     }
     for (const [id, at] of readNow) if (read.get(id) === at) read.delete(id)
@@ -143,7 +141,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
   const attempt = async (asked: AbortSignal): Promise<boolean> => {
     const signal = AbortSignal.any([closing.signal, asked])
     try {
-      // What is written here waits for an exchange to end: none begins with a node that may say nothing.
+      // A sync blocks local writes, so first check that the node responds.
       if (!heard) await call(accounts['account.get'], {}, signal)
       heard = true
       await meet(signal)
@@ -155,7 +153,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
         return false
       }
       if (signal.aborted) return false
-      // The node answers, if only that it has no room: it is read from again, and what waits is tried later.
+      // The node responded, though with an error such as a full disk. Resume reading from it and retry the outbox later.
       const was = away
       away = false
       if (was) void tellAll(true)
@@ -165,7 +163,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
   const attempts = attemptsOf(attempt)
   const leave = () => {
     heard = false
-    // While it is away an attempt is always to come or under way: what fails meanwhile neither hastens nor ends one.
+    // While offline, an attempt is always scheduled or running. Further failures do not affect it.
     if (away) return
     away = true
     attempts.soon()
@@ -173,7 +171,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
   }
 
   const appendNext = (intents: readonly Intent[]) => {
-    // An exchange to whose node the way was lost meanwhile is given up, and begun anew behind this.
+    // If a stalled sync holds the lock, abort it and restart after this write.
     const waited = setTimeout(attempts.now, patience)
     return locked(exchangeLock, closing.signal, () => append({ outbox, signer, now, random }, intents)).finally(() =>
       clearTimeout(waited),
@@ -184,10 +182,10 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
     for (const [method, write] of writesOf({ account: device.account, held, append: appendNext, now, random }))
       here.set(method, async (input) => {
         const answer = await write(input)
-        // It waited for an exchange that brought the node back: nothing else would send it.
+        // The node came back while this write waited for the lock, so trigger its sync.
         if (!away) attempts.now()
         sendLater()
-        // What is nowhere else must not go when the disk fills; most browsers decide without asking.
+        // Protect unsynced changes from eviction. Most browsers do not prompt for this.
         void storage.persist().catch(() => false)
         await tellAll(true)
         return answer
@@ -244,7 +242,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
 
 const granted = z.looseObject({ capabilities: z.array(z.string()) })
 
-/** Whether the device's grant lets it write; the node says so at the latest. */
+/** Whether the device's grant allows writes. The node has the final say. */
 function mayWrite({ grant }: PairedDevice): boolean {
   if (grant === undefined) return true
   return granted.safeParse(decode(fromBase64url(grant))).data?.capabilities.includes('write') ?? false

@@ -1,4 +1,4 @@
-/** Listing, filtering and counting what is held, as the node does it with everything. Pure. */
+/** Offline equivalents of the node's listing, filtering and facet counts. */
 import type { z } from 'zod'
 import type { conversations } from '../../node-core/contract/api/conversations.ts'
 import type { Cursor } from '../../node-core/contract/ids.ts'
@@ -8,7 +8,7 @@ import type { Head } from './held.ts'
 type List = (typeof conversations)['conversations.list']
 export type Filters = Omit<z.output<List['input']>, 'order' | 'cursor' | 'limit'>
 
-/** Whether a conversation is chosen by every filter. */
+/** Whether a conversation matches all filters. */
 export function isChosen(head: Head, filters: Filters): boolean {
   const { source, model, project, tag, from, to } = filters
   const any = (wanted: readonly string[] | undefined, has: readonly string[]) =>
@@ -23,10 +23,10 @@ export function isChosen(head: Head, filters: Filters): boolean {
   )
 }
 
-/** Names are told apart without case, as the node does. */
+/** Names are case-insensitive, as on the node. */
 const folded = (name: string): string => name.normalize('NFKC').toLowerCase()
 
-/** A page of what is held, newest first. */
+/** A page of cached conversations, newest first. */
 export function listed(heads: readonly Head[], input: z.output<List['input']>): Output<List> {
   const { order, cursor, limit, ...filters } = input
   const chosen = heads.filter((head) => head.kind === null && isChosen(head, filters))
@@ -35,7 +35,7 @@ export function listed(heads: readonly Head[], input: z.output<List['input']>): 
   return { items: chosen.slice(from, from + limit), next: from + limit < chosen.length ? cursorFor(from + limit) : null }
 }
 
-/** What is held can be filtered by, the most frequent first. */
+/** Facet counts, most frequent first. */
 export function facetsOf(heads: readonly Head[]): Output<(typeof conversations)['facets.get']> {
   return {
     sources: counted(heads.map(({ source }) => source)),
@@ -51,6 +51,6 @@ function counted<T extends string>(values: readonly T[]): { value: T; count: num
   return [...counts].map(([value, count]) => ({ value, count })).sort((a, b) => b.count - a.count)
 }
 
-/** Positions in what is held are told from the node's own: those mean nothing here, and begin anew. */
+/** Offline cursors have their own prefix. A cursor from the node restarts the list. */
 export const cursorFor = (offset: number): Cursor => `held-${offset}` as Cursor
 export const offsetIn = (cursor: Cursor | undefined): number => Number(/^held-(\d{1,9})$/.exec(cursor ?? '')?.[1] ?? 0)

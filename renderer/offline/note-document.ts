@@ -1,13 +1,12 @@
-/** A note as a Yjs document whose text `note` is what was written (PROTOCOL.md, Events): pure over bytes. */
+/** Pure helpers for a note's Yjs document, whose text field is `note` (PROTOCOL.md, Events). */
 import * as Y from 'yjs'
 import { textName } from '../../node-core/text/update.ts'
 
-/** What several updates say, as one. */
 export const merged = (updates: readonly Uint8Array[]): Uint8Array => Y.mergeUpdates([...updates])
 
 /**
- * What an update adds to a state, and the state and text it leads to; undefined where something before it is missing.
- * `added` is undefined where the state holds all of it already.
+ * Applies an update and returns the new state, text and delta. Returns undefined if dependencies are missing. `added` is
+ * undefined if the update was already applied.
  */
 export function joined(
   state: Uint8Array | undefined,

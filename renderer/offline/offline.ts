@@ -1,6 +1,6 @@
 /**
- * What this page does without its node. A browser that is a device of the account holds some conversations, and signs
- * changes itself; any other holds nothing. The parts that do it are loaded by devices alone.
+ * Offline support. Paired browsers cache conversations and sign their own changes. Other browsers cache nothing and never
+ * load that code.
  */
 import type { Did } from '../../node-core/contract/ids.ts'
 import type { Client } from '../client.ts'
@@ -12,23 +12,23 @@ import type { Layer } from './layer.ts'
 import type { Refused } from './outbox.ts'
 
 export interface Standing {
-  /** off: nothing is held. opening: it is being looked at. */
+  /** `off`: no cache. `opening`: the cache is loading. */
   readonly state: 'off' | 'opening' | 'on'
   readonly figures: Figures | undefined
-  /** Grows when what is shown may be another. */
+  /** Incremented when displayed data may have changed. */
   readonly version: number
-  /** What was written here and never reached the node, where this browser was thrown out; in memory alone. */
+  /** Changes that were unsent when this device was revoked. Kept only in memory. */
   readonly lost: readonly Shown[]
 }
 
 export interface Offline {
-  /** The node's interface, with what is held behind it. */
+  /** The API client with offline fallback. */
   readonly client: Client
   readonly standing: Standing
   subscribe(changed: () => void): () => void
-  /** Begins to hold, where this browser is a device; again is fine. `as`: the device that it is by now. */
+  /** Opens the cache if this browser is paired. Idempotent. `as` is the current device id. */
   open(as?: Did): Promise<void>
-  /** Removes everything that is held, and what serves the page offline. `lost`: what was not sent is shown once more. */
+  /** Deletes the cache and service worker. `lost` shows unsent changes one last time. */
   remove(lost: boolean): Promise<void>
   readonly layer: () => Promise<Layer | undefined>
 }
@@ -37,12 +37,12 @@ export type { Figures, Refused, Shown }
 export interface OfflineDeps {
   readonly base: Client
   readonly device: Kept<PairedDevice>
-  /** Whether the person wants it. */
+  /** Whether the user has enabled offline storage. */
   readonly wanted: () => boolean
   readonly load: (device: PairedDevice, told: (figures: Figures, content: boolean) => void) => Promise<Layer>
-  /** Serves the page without the node; and no longer. */
+  /** Registers and removes the service worker. */
   readonly install: { begin(): Promise<void>; end(): Promise<void> }
-  /** Deletes what is held. */
+  /** Deletes the cache. */
   readonly erase: () => Promise<void>
 }
 
@@ -79,11 +79,11 @@ export function createOffline({ base, device, wanted, load, install, erase }: Of
       if (standing.state === 'on' && as !== undefined) {
         const before = await layer
         if (before?.device === as || standing.state !== 'on') return
-        // It has got a new key: what is held stays, and is opened by that.
+        // The device key changed. Reopen the same cache with the new key.
         before?.close()
       } else if (standing.state !== 'off') return
       become({ state: 'opening' })
-      // Set before anything is waited for, so that no request passes by.
+      // Assign before any await, so no request bypasses the layer.
       layer = (async () => {
         const kept = wanted() ? await device.load() : undefined
         return kept && (await load(kept, told))

@@ -1,11 +1,11 @@
-/** Changes that wait for the node, as signed events of this device's chain; and those that it did not take. */
+/** Stores this device's signed events awaiting sync, and changes that the node rejected. */
 import { z } from 'zod'
 import { catalogue, type ErrorCode } from '../../node-core/contract/errors.ts'
 import { type ChainEvent, type Intent, isChange, nothingSeen, type Shown, type Standing, shownNothing } from './chain.ts'
 import type { Database } from './database.ts'
 import type { Held, Holder } from './held.ts'
 
-/** A change that the node did not take, and why. */
+/** A rejected change and the reason. */
 export interface Refused {
   readonly id: number
   readonly code: ErrorCode
@@ -13,7 +13,7 @@ export interface Refused {
   readonly intent: Intent
 }
 
-/** A change that is given up, and why. */
+/** A change being dropped from the chain and the reason. */
 export interface GivenUp {
   readonly intent: Intent
   readonly code: ErrorCode
@@ -21,27 +21,27 @@ export interface GivenUp {
 
 export interface Outbox {
   standing(): Promise<Standing>
-  /** With the cursor goes what is out of date here by then, together: a page can end before it has fetched that. */
+  /** Saves sync state and stale marks atomically, since the page may close before refetching. */
   setStanding(standing: Standing, outdated: readonly Holder[] | 'all'): Promise<void>
-  /** Puts a signed event behind the others, and where the chain then stands, together. */
+  /** Appends an event and saves sync state atomically. */
   add(event: ChainEvent, standing: Standing): Promise<void>
   /** Events that the node does not have, in their order. */
   waiting(): Promise<ChainEvent[]>
-  /** The node has these now, and what they are about as it is there: that is out of date here. */
+  /** Marks events as accepted and the affected cache entries as stale. */
   taken(seqs: readonly number[], outdated: readonly Holder[]): Promise<void>
-  /** The node has this device's events up to `seq` and none behind it, whatever was thought. */
+  /** Marks events up to `seq` as accepted and later ones as pending. */
   holdsUpTo(seq: number): Promise<void>
-  /** An event that is still here, by its number; the node has it or not. */
+  /** Looks up a stored event, accepted or pending. */
   at(seq: number): Promise<ChainEvent | undefined>
-  /** The number of the oldest event that is still here. */
+  /** The lowest stored sequence number. */
   oldest(): Promise<number | undefined>
-  /** Forgets what events said that the node has, but not that they were: their signed envelopes stay. */
+  /** Erases the content of matching accepted events, keeping their signed envelopes. */
   erase(which: (event: ChainEvent) => boolean): Promise<void>
-  /** This device's events behind `seq`, whether the node has them or not. */
+  /** All events after `seq`, accepted or pending. */
   behind(seq: number): Promise<ChainEvent[]>
   /**
-   * In place of all events behind `seq` these, with where the chain then stands and what is given up, together: a page can
-   * end at any moment, and what a person wrote is in one of them.
+   * Replaces events after `seq`, saves sync state and records any dropped change. Atomic, so closing the page cannot lose a
+   * change.
    */
   replace(seq: number, events: readonly ChainEvent[], standing: Standing, givenUp?: GivenUp): Promise<void>
   refused(): Promise<Refused[]>
@@ -54,7 +54,7 @@ const shownShape = z.object({
   text: z.string(),
 })
 const intentShape = z.looseObject({ type: z.string(), parts: z.array(z.string()), shown: shownShape })
-/** Events that the node has are kept so long as it may lose them, by going back to a backup. */
+/** Number of accepted events retained in case the node is restored from backup. */
 const keptOfChain = 500
 
 export function outboxOf(database: Database, held: Held): Outbox {
@@ -65,7 +65,7 @@ export function outboxOf(database: Database, held: Held): Outbox {
     return bytes && JSON.parse(new TextDecoder().decode(bytes))
   }
   const eventsOf = async (rows: readonly { seq: number; sealed: Uint8Array }[]): Promise<ChainEvent[]> =>
-    // Written here by this page: its shape is its own.
+    // No validation needed, since this module wrote the data.
     (await Promise.all(rows.map(({ seq, sealed }) => open(`chain/${seq}`, sealed)))) as ChainEvent[]
   return {
     standing: async () => ((await held.global('standing')) as Standing | undefined) ?? nothingSeen,
@@ -151,5 +151,5 @@ export function outboxOf(database: Database, held: Held): Outbox {
   }
 }
 
-/** Without the event that said it: that is nowhere any more. */
+/** Keeps only the change, because its signed event was discarded. */
 const givenUpRow = ({ code, intent: { type, parts, shown } }: GivenUp) => ({ code, intent: { type, parts, shown } })

@@ -1,21 +1,21 @@
 /**
- * Seals what this browser holds: AES-256-GCM by a key that no script can export, each value bound to its place. It keeps
- * words out of the files of the browser's profile; whoever has the unlocked profile has the key as well.
+ * Encrypts the cache with AES-256-GCM and a non-extractable key, using each record's id as associated data. This keeps
+ * plaintext out of profile files, but anyone with the unlocked profile also has the key.
  */
 
 const nonceBytes = 12
 
 export interface Sealer {
   seal(place: string, bytes: Uint8Array): Promise<Uint8Array<ArrayBuffer>>
-  /** Undefined where the bytes are not what was sealed for this place. */
+  /** Returns undefined if authentication fails. */
   open(place: string, sealed: Uint8Array): Promise<Uint8Array | undefined>
 }
 
-/** A new key, for IndexedDB to keep: it takes keys without showing them. */
+/** Generates a non-extractable key for storage in IndexedDB. */
 export const newSealingKey = (): Promise<CryptoKey> =>
   crypto.subtle.generateKey({ name: 'AES-GCM', length: 256 }, false, ['encrypt', 'decrypt'])
 
-/** @param random as many random bytes as asked for */
+/** @param random source of nonces */
 export function sealerOf(key: CryptoKey, random: (length: number) => Uint8Array<ArrayBuffer>): Sealer {
   const how = (place: string, iv: Uint8Array<ArrayBuffer>) => ({
     name: 'AES-GCM',

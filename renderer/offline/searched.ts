@@ -1,4 +1,4 @@
-/** Searching what is held: titles, messages and notes of conversations that the filters choose. */
+/** Offline search of titles, messages and notes. */
 import type { z } from 'zod'
 import type { search } from '../../node-core/contract/api/search.ts'
 import type { Output } from '../../node-core/contract/method.ts'
@@ -19,7 +19,7 @@ export async function searched(held: Held, input: Input): Promise<Output<Find>> 
     if (input.conversation ? head.id !== input.conversation : !isChosen(head, input)) continue
     hits.push(...(await hitsIn(held, head, query, input)))
   }
-  // A note that stands on its own is in nothing that could be chosen.
+  // Standalone notes cannot match conversation filters.
   if (Object.values(filters).every((value) => value === undefined) && (kind ? kind.includes('note') : !role))
     hits.push(...noteHits((await held.part(alone, 'notes')) ?? [], query, null))
   const newest = (a: Hit, b: Hit) => (b.time ?? 0) - (a.time ?? 0)
@@ -44,7 +44,7 @@ async function hitsIn(held: Held, head: Head, query: Query, { kind, role }: Inpu
       role: null,
       time: head.updated,
       snippet: { text: head.title, marks: titleMarks },
-      // A title is short: a word in it says more than one in a text.
+      // Title matches count double.
       score: scoreOf(head.title, titleMarks) * 2,
     })
   if (wants('message'))
@@ -69,7 +69,7 @@ function noteHits(notes: readonly Note[], query: Query, conversation: Hit['conve
   })
 }
 
-/** Units that follow one another of the same message. */
+/** Groups consecutive units by message. */
 function messagesOf(units: readonly Unit[]): Unit[][] {
   const messages: Unit[][] = []
   for (const unit of units) {
@@ -80,7 +80,7 @@ function messagesOf(units: readonly Unit[]): Unit[][] {
   return messages
 }
 
-/** All words have to occur in the message; it opens at the unit where the first of them stands. */
+/** All terms must occur in the message. The hit points to the unit with the first match. */
 function hitIn(units: readonly Unit[], query: Query): Pick<Hit, 'unit' | 'snippet' | 'score'> | undefined {
   const text = units.map((unit) => unit.text).join('\n')
   const marks = marksIn(text, query)
@@ -98,5 +98,5 @@ function hitIn(units: readonly Unit[], query: Query): Pick<Hit, 'unit' | 'snippe
   return undefined
 }
 
-/** How often the words occur, less where there are many others. */
+/** Term frequency, normalized by length. */
 const scoreOf = (text: string, marks: readonly Mark[]): number => marks.length / Math.sqrt(text.length + 100)

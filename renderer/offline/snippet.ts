@@ -1,4 +1,4 @@
-/** A snippet as this device says and shows it before the node has it. Pure. */
+/** The local representation of a snippet that has not synced yet. */
 import { sha256 } from '@noble/hashes/sha2.js'
 import { type ConversationId, type Did, messageIdOf, toBase32, unitIdOf } from '../../node-core/contract/ids.ts'
 import { conversationSeed, messageSeed, snippet } from '../../node-core/contract/snippet.ts'
@@ -9,7 +9,7 @@ const digest = (seed: string, length: number): Uint8Array => sha256(new TextEnco
 export const snippetId = (owner: Did, key: string): Uint8Array =>
   digest(conversationSeed(owner, snippet.source, `${snippet.beginning}${key}`), 16)
 
-/** The conversation that is held of it until the node says how it is cut into units: one, as a whole. */
+/** Builds a single-unit conversation, used until the node splits the text. */
 export function heldSnippet(
   name: Uint8Array,
   key: string,

@@ -1,4 +1,4 @@
-/** Writing without the node: what a person does becomes signed events that wait, and is shown at once. */
+/** Offline writes: queues signed events and updates the cache immediately. */
 import type { z } from 'zod'
 import { conversations } from '../../node-core/contract/api/conversations.ts'
 import { liveNotes } from '../../node-core/contract/api/live-notes.ts'
@@ -33,14 +33,14 @@ import { heldSnippet, snippetId } from './snippet.ts'
 export interface WriteDeps {
   readonly account: Did
   readonly held: Held
-  /** Signs changes and keeps them until the node has them. */
+  /** Signs changes and queues them in the outbox. */
   readonly append: (intents: readonly Intent[]) => Promise<void>
   readonly now: () => number
   readonly random: (length: number) => Uint8Array<ArrayBuffer>
 }
 type TargetId = ConversationId | MessageId | UnitId
 
-/** One function per method that can be done here. What needs the node, as deleting does, is not among them. */
+/** Builds the offline write handlers. Other methods, such as deletion, need the node. */
 export function writesOf({ account, held, append, now, random }: WriteDeps): ReadonlyMap<Method, Answer> {
   const writes = new Map<Method, Answer>()
   const add = <M extends Method>(method: M, write: (input: z.output<M['input']>) => Promise<Output<M>>) =>
@@ -51,17 +51,17 @@ export function writesOf({ account, held, append, now, random }: WriteDeps): Rea
     if (!head) throw notHeld()
     return head
   }
-  /** What an event says of a target; it has to be held here. */
+  /** Builds an event target. The conversation must be cached. */
   const targetOf = async (id: TargetId): Promise<EventTarget> => {
     const { incarnation } = await headOf(conversationOf(id))
     return { ...partsOf(id), ...(incarnation > 0 ? { incarnation } : {}) }
   }
 
-  // The node may have this very note already, where only its answer was lost: then both say the same.
+  // Idempotent, because the node may already have this note if only its response was lost.
   add(notes['notes.create'], async ({ id: given, target, text }) => {
     const holder = target ? conversationOf(target) : alone
     const on = target ? await targetOf(target) : null
-    // What could not be shown would seem lost.
+    // Refuse a note that could not be displayed, since it would appear lost.
     if (!(await held.part(holder, 'notes'))) throw notHeld()
     const id = given ?? (toBase32(random(16)) as NoteId)
     const note = fromBase32(id)
@@ -78,9 +78,9 @@ export function writesOf({ account, held, append, now, random }: WriteDeps): Rea
     return written
   })
 
-  // As a field hands over a note that it has open. Saying the same again adds nothing.
+  // Receives an open editor's document. Idempotent.
   add(liveNotes['notes.change'], async ({ note, update, save }) => {
-    // Each letter on its own stays in the field until it is saved or left.
+    // Individual keystrokes stay in the editor until it saves or closes.
     if (update === undefined || save !== true) throw notHeld()
     const found = await findNote(held, note)
     const after = joined(found.state, fromBase64url(update))
@@ -149,7 +149,7 @@ export function writesOf({ account, held, append, now, random }: WriteDeps): Rea
 
   add(conversations['conversations.edit'], async ({ conversation, title, archived, starred }) => {
     const head = await headOf(conversation)
-    // What was imported is the node's to know: going back to it waits.
+    // Only the node knows the imported values, so reverting to them needs a connection.
     if (title === null || archived === null || starred === null) throw notHeld()
     const said = {
       ...(title !== undefined ? { title } : {}),
@@ -171,7 +171,7 @@ async function keepNote(held: Held, holder: Holder, note: Note, state: Uint8Arra
   await held.change(holder, 'notes', (all) => [note, ...all.filter(({ id }) => id !== note.id)])
 }
 
-/** The tags that a list shows of a conversation: what the service gave stays, what the person gave is as it is now. */
+/** A conversation's listed tags: the existing ones plus `added`. */
 function tagsShown(head: Head, left: Whole['tags'], added: string | undefined): string[] {
   const folded = new Set(left.map(({ tag }) => tag.toLowerCase()))
   const kept = head.tags.filter((tag) => tag.toLowerCase() !== added?.toLowerCase())

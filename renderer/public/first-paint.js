@@ -1,12 +1,12 @@
-// Before anything is drawn: the theme that was chosen here, so that no other flashes up while the page loads. The page
-// itself reads all preferences again, with care; the desktop app keeps them elsewhere.
+// Applies the saved theme before first paint to avoid a flash. The app later reloads and validates all preferences.
+// The desktop app stores them elsewhere.
 try {
   const { theme } = JSON.parse(localStorage.getItem('preferences') ?? '{}')
   if (theme === 'light' || theme === 'dark') document.documentElement.dataset.theme = theme
 } catch {
-  // Storage is forbidden, or holds something else.
+  // Storage is blocked or contains invalid data.
 }
 
-// Zod tries `new Function` as soon as the first schema is made, which the content policy refuses and reports. Modules that
-// hold schemas are evaluated before the page's entry can tell it not to, so it is told here.
+// Zod tries `new Function` when the first schema is created, which violates the CSP. Schema modules load before the
+// entry point runs, so disable it here.
 globalThis.__zod_globalConfig = { jitless: true }

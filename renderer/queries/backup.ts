@@ -8,14 +8,14 @@ import { type SavingState, useSaving } from './saving.ts'
 export type OwnBackups = Output<(typeof backups)['backups.schedule']>
 const key = ['own-backups']
 
-/** Saves a sealed copy of everything as a file. */
+/** Downloads an encrypted backup. */
 export function useBackup(): { standing: SavingState; start: (name: string) => void } {
   const { download } = useClient()
   const { standing, start } = useSaving('backup')
   return { standing, start: (name) => start((signal) => download(backups['backups.get'], {}, signal), name) }
 }
 
-/** The backups that the node makes by itself. They are no part of the log, so that nothing tells when there is a new one. */
+/** Scheduled backup status. Polled, because backups emit no log events. */
 export function useOwnBackups() {
   const { call } = useClient()
   return useQuery({
@@ -27,7 +27,7 @@ export function useOwnBackups() {
   })
 }
 
-/** Where to, how often, and how many. */
+/** Sets the backup folder, interval and retention count. */
 export function useSetOwnBackups() {
   const { call } = useClient()
   const queries = useQueryClient()

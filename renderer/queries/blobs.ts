@@ -7,12 +7,12 @@ import { useClient } from '../app/client-context.tsx'
 /** A media type that is safe to show: none of them runs scripts. */
 export type InertType = (typeof inertTypes)[number]
 
-/** For so long the bytes of a file stay in memory after it went out of sight, in milliseconds. */
+/** Milliseconds to cache an unused blob. */
 const kept = 30_000
 
 /**
- * An address in this page for the bytes of a file, once `wanted`; it ends with the component. The bytes are in memory
- * only, typed by what they may be shown as and never by what they say they are.
+ * Fetches a blob when `wanted` and returns an object URL, revoked on unmount. The bytes stay in memory and get the
+ * allowlisted `type`, never the file's declared type.
  */
 export function useBlobAddress(blob: BlobId | undefined, type: InertType | undefined, wanted: boolean) {
   const { download } = useClient()

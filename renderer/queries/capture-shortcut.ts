@@ -3,7 +3,7 @@ import { useHost } from '../app/host-context.tsx'
 
 const key = ['capture-shortcut']
 
-/** The shortcut that opens the small window for a snippet; asked for only where there is one. */
+/** The global quick-capture shortcut. Desktop only. */
 export function useCaptureShortcut() {
   const host = useHost()
   return useQuery({
@@ -13,7 +13,7 @@ export function useCaptureShortcut() {
   })
 }
 
-/** Another one from now on; null: none. */
+/** Sets the shortcut. Null disables it. */
 export function useChooseShortcut() {
   const host = useHost()
   const queries = useQueryClient()

@@ -7,7 +7,7 @@ import { inOrder } from './conversations.ts'
 
 export type Conversation = Output<(typeof conversations)['conversations.get']>
 export type OutlineEntry = Output<(typeof conversations)['conversations.outline']>['items'][number]
-/** What a person may set over what was imported; null goes back to that. */
+/** User overrides of imported values. Null reverts to the imported value. */
 export interface ConversationEdit {
   readonly title?: string | null
   readonly archived?: boolean | null
@@ -25,7 +25,7 @@ export function useConversation(conversation: ConversationId) {
   })
 }
 
-/** Sets title, star and archive; shown at once, taken back where the node refuses. */
+/** Optimistically updates title, star and archive state, rolling back on error. */
 export function useEditConversation(conversation: ConversationId) {
   const { call } = useClient()
   const queries = useQueryClient()
@@ -55,7 +55,7 @@ export function useEditConversation(conversation: ConversationId) {
   })
 }
 
-/** Deletes for good. */
+/** Deletes permanently. */
 export function useDeleteConversation(conversation: ConversationId) {
   const { call } = useClient()
   const queries = useQueryClient()

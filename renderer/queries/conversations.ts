@@ -8,19 +8,16 @@ import type { filterInput } from '../components/filters/filters.ts'
 import { appended, edited, type Listing, merged, newListing, type Order, overlaps, pageAround, type Summary } from './listing.ts'
 
 export type { Order, Summary }
-/** Filters as `conversations.list` takes them. */
+/** Filter input for `conversations.list`. */
 export type ListInput = ReturnType<typeof filterInput>
 
 const pageSize = 200
-/** What a screen shows, and some more: that is there sooner. */
+/** A little over one screenful, so the first page loads quickly. */
 const firstPage = 60
-/** So many pages are loaded to find where new ones meet those that are shown. */
+/** Maximum pages to fetch when looking for overlap with the loaded list. */
 const mostPages = 5
 const listKey = ['conversations', 'list'] as const
-/**
- * Changes of conversations go one after the other, as the person made them: requests that travel side by side may
- * arrive in another order, and “archive” would win over the “undo” behind it.
- */
+/** Serializes conversation mutations. Parallel requests could be reordered, letting “archive” override its “undo”. */
 export const inOrder = { id: 'conversations' } as const
 
 export interface ConversationList {
@@ -29,17 +26,14 @@ export interface ConversationList {
   readonly more: boolean
   readonly loadingMore: boolean
   readonly error: Error | null
-  /** Whether `items` are still those of other filters. */
+  /** Whether `items` still belong to the previous filters. */
   readonly stale: boolean
-  /** Loads the next page; at once true where there was one. */
+  /** Loads the next page and resolves to whether one was loaded. */
   loadMore(): Promise<boolean>
   again(): void
 }
 
-/**
- * Conversations by filters. `visible` tells the index that the person looks at: its page is loaded again, with the
- * first one, when the node says that something changed.
- */
+/** Lists conversations. On invalidation, refetches only the first page and the page at the `visible` index. */
 export function useConversations(input: ListInput, order: Order, visible: () => number): ConversationList {
   const { call } = useClient()
   const queries = useQueryClient()
@@ -50,13 +44,13 @@ export function useConversations(input: ListInput, order: Order, visible: () => 
     queryFn: ({ signal }) => load(call, input, order, queries.getQueryData<Listing>(key), visible(), signal),
     placeholderData: keepPreviousData,
     structuralSharing: false,
-    // An hour: whoever comes back finds the list as long as it was.
+    // Keep loaded pages for an hour, for when the user returns.
     gcTime: 3_600_000,
   })
   const [more, setMore] = useState<{ name: string; error: Error | null; busy: boolean }>({ name, error: null, busy: false })
   const running = useRef<{ name: string; promise: Promise<boolean> }>(undefined)
 
-  // biome-ignore lint/correctness/useExhaustiveDependencies: the name tells apart all that the key is made of.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `name` is the serialized key.
   const loadMore = useCallback((): Promise<boolean> => {
     if (running.current?.name === name) return running.current.promise
     const before = queries.getQueryData<Listing>(key)
@@ -65,7 +59,7 @@ export function useConversations(input: ListInput, order: Order, visible: () => 
     const promise = call(conversations['conversations.list'], { ...input, order, limit: pageSize, cursor: before.next })
       .then(
         (page) => {
-          // A page that no longer follows, as the listing was cut meanwhile, is not put behind it.
+          // Discard the page if the list's cursor changed in the meantime.
           queries.setQueryData<Listing>(key, (now) => (now?.next === before.next ? appended(now, page) : now))
           setMore({ name, error: null, busy: false })
           return true
@@ -115,11 +109,11 @@ async function load(
   return around ? merged(top, await pageAt(around.cursor), around.from, order) : top
 }
 
-/** Whether a list is asked for of which nothing is there yet: what can wait does. */
+/** Whether a list is on its first load. Used to defer less important requests. */
 export const useListWaits = (): boolean =>
   useIsFetching({ queryKey: listKey, predicate: ({ state }) => state.status === 'pending' }) > 0
 
-/** One conversation’s summary, for where it stands in no listing. */
+/** Fetches one conversation's summary. */
 export function useSummary(id: ConversationId) {
   const { call } = useClient()
   return useQuery({
@@ -128,7 +122,7 @@ export function useSummary(id: ConversationId) {
   })
 }
 
-/** What is known of a conversation without asking. */
+/** Looks up a summary in the query cache. */
 export function summaryIn(queries: QueryClient, id: ConversationId): Summary | undefined {
   const one = queries.getQueryData<Summary>(['conversations', 'one', id])
   if (one) return one
@@ -139,13 +133,13 @@ export function summaryIn(queries: QueryClient, id: ConversationId): Summary | u
   return undefined
 }
 
-/** Puts a change into everything that is shown of a conversation, before the node has answered. */
+/** Applies a change to every cached copy of a conversation. */
 function show(queries: QueryClient, id: ConversationId, change: (one: Summary) => Summary | undefined): void {
   queries.setQueriesData<Listing>({ queryKey: listKey }, (listing) => listing && edited(listing, id, change))
   queries.setQueriesData<Summary>({ queryKey: ['conversations', 'one', id] }, (one) => one && change(one))
 }
 
-/** Stars or archives; shown at once, taken back where the node refuses. */
+/** Optimistically stars or archives a conversation. */
 export function useMark() {
   const { call } = useClient()
   const queries = useQueryClient()
@@ -158,7 +152,7 @@ export function useMark() {
   })
 }
 
-/** Deletes for good; out of the lists at once. */
+/** Deletes permanently and removes the conversation from cached lists. */
 export function useDelete() {
   const { call } = useClient()
   const queries = useQueryClient()

@@ -9,7 +9,7 @@ import { useClient } from '../app/client-context.tsx'
 export type Device = Output<(typeof devices)['devices.list']>['items'][number]
 export type { Pairing }
 
-/** Every device of the account; the log says when they change, but not when one was last seen. */
+/** The account's devices. Polled, because last-seen times emit no log events. */
 export function useDevices() {
   const { call } = useClient()
   return useQuery({
@@ -31,7 +31,7 @@ export function useChangeDevice() {
   return { revoke, rename }
 }
 
-/** The pairings that are open; no event tells of them, so they are asked for: often while one is looked at. */
+/** Polls open pairings, which emit no events. `often` polls faster. */
 export function usePairings(enabled: boolean, often: boolean) {
   const { call } = useClient()
   return useQuery({
@@ -64,7 +64,7 @@ export function useChangePairing() {
       try {
         await call(pairings['pairings.cancel'], { pairing })
       } catch (error) {
-        // over already
+        // Ignore a pairing that has already ended.
         if (!isVivimError(error, 'not-found')) throw error
       }
     },

@@ -3,7 +3,7 @@ import { store } from '../../node-core/contract/api/store.ts'
 import { useClient } from '../app/client-context.tsx'
 import { type SavingState, useSaving } from './saving.ts'
 
-/** What of the library is taken out; nothing chosen: everything. */
+/** Export filters. Empty exports everything. */
 export type ExportChoice = z.input<(typeof store)['export.get']['input']>
 
 /** Saves an export as a file. */

@@ -5,7 +5,7 @@ import { useClient } from '../app/client-context.tsx'
 
 export type Facets = Output<(typeof conversations)['facets.get']>
 
-/** What conversations can be filtered by, with counts. Asked for when it is `wanted`: the node looks at every conversation for it. */
+/** Filter values with counts. Fetched only when `wanted`, because the node scans every conversation. */
 export function useFacets(wanted = true) {
   const { call } = useClient()
   return useQuery({

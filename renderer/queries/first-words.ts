@@ -6,14 +6,14 @@ import { useText } from '../app/language.tsx'
 
 const most = 120
 
-/** What a conversation is called: its title, or how it begins. `title` is undefined while that is not known. */
+/** A conversation's title, falling back to its opening text. Pass undefined while the title is loading. */
 export function useTitle(id: ConversationId, title: string | null | undefined): string {
   const text = useText()
   const { data: words } = useFirstWords(id, title === null)
   return title ?? (words || text('library.untitled'))
 }
 
-/** How a conversation without a title begins; empty where nothing in it is of words. */
+/** The opening text of a conversation, or an empty string. */
 function useFirstWords(id: ConversationId, wanted: boolean) {
   const { call } = useClient()
   return useQuery({
@@ -25,7 +25,7 @@ function useFirstWords(id: ConversationId, wanted: boolean) {
       return (first?.text ?? '').replaceAll(/\s+/g, ' ').trim().slice(0, most)
     },
     enabled: wanted,
-    // What a conversation begins with hardly ever changes.
+    // The opening text rarely changes.
     staleTime: 600_000,
   })
 }

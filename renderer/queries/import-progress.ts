@@ -13,7 +13,7 @@ export type ImportProgress = Extract<Event, { event: 'progress' }>['data']
 const firstPause = 500
 const longestPause = 10_000
 
-/** An import's progress while it is under way and `followed`; undefined until the node has said something. */
+/** Streams import progress while `followed`. Undefined until the first event. */
 export function useImportProgress(id: ImportId, followed: boolean): ImportProgress | undefined {
   const client = useClient()
   const [progress, setProgress] = useState<ImportProgress>()
@@ -27,7 +27,7 @@ export function useImportProgress(id: ImportId, followed: boolean): ImportProgre
   return progress
 }
 
-/** Listens until the import has ended, again after every break; true where it has. */
+/** Streams progress, reconnecting as needed. Returns true if the import finished. */
 async function follow(
   client: Client,
   id: ImportId,

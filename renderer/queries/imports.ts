@@ -12,7 +12,7 @@ export type ImportFinding = ImportReport['warnings'][number]
 export type ImportReport = Output<(typeof imports)['imports.report']>
 
 const underWay: readonly ImportState[] = ['receiving', 'waiting', 'checking', 'importing']
-/** Whether an import still has to come to an end. */
+/** Whether an import is queued or running. */
 export const isUnderWay = ({ state }: { readonly state: ImportState }): boolean => underWay.includes(state)
 
 /** Every import, newest first, a page at a time. */
@@ -37,7 +37,7 @@ export function useImport(id: ImportId) {
   })
 }
 
-/** What an import that has ended brought. */
+/** The report of a finished import. */
 export function useImportReport(id: ImportId, ended: boolean) {
   const { call } = useClient()
   return useQuery({
@@ -47,7 +47,7 @@ export function useImportReport(id: ImportId, ended: boolean) {
   })
 }
 
-/** The conversations that an import brought or changed, newest first. */
+/** Conversations that an import added or changed, newest first. */
 export function useImportedConversations(id: ImportId, enabled: boolean) {
   const { call } = useClient()
   const query = useInfiniteQuery({
@@ -62,19 +62,16 @@ export function useImportedConversations(id: ImportId, enabled: boolean) {
   return { ...query, items }
 }
 
-/** Everything that an import can change on the screen. */
+/** Query keys that an import can affect. */
 const touched = ['imports', 'conversations', 'facets', 'status', 'storage', 'search']
-/** Loads again what an import changed. */
+/** Returns a function that invalidates those queries. */
 export function useImportsChanged(): () => Promise<unknown> {
   const queries = useQueryClient()
   return () => Promise.all(touched.map((resource) => queries.invalidateQueries({ queryKey: [resource] })))
 }
 
-/** Stops an import that is under way. */
 export const useCancelImport = () => useChange('imports.cancel')
-/** Goes on with one that was stopped. */
 export const useResumeImport = () => useChange('imports.resume')
-/** Takes back what one brought. */
 export const useUndoImport = () => useChange('imports.undo')
 
 function useChange(name: 'imports.cancel' | 'imports.resume' | 'imports.undo') {

@@ -1,6 +1,6 @@
 /**
- * A long listing that is loaded page by page and kept true without loading it all again. Pure.
- * Invariant: the items of a listing are one run of the node's listing without holes, as of the pages last merged.
+ * A paginated list that can be refreshed without reloading every page.
+ * Invariant: the items are a contiguous range of the node's list, as of the last merge.
  */
 
 import type { z } from 'zod'
@@ -14,13 +14,13 @@ export interface Page {
   readonly next: Cursor | null
 }
 export interface Listing extends Page {
-  /** Where pages began: the cursor that leads behind an item. */
+  /** Page boundaries: the cursor that follows each page's last item. */
   readonly marks: ReadonlyMap<ConversationId, Cursor>
 }
 
 export const newListing = ({ items, next }: Page): Listing => ({ items, next, marks: new Map() })
 
-/** The listing with its next page behind it. */
+/** Appends the next page. */
 export function appended(listing: Listing, page: Page): Listing {
   const known = new Set(listing.items.map(({ id }) => id))
   const last = listing.items.at(-1)
@@ -36,8 +36,8 @@ export function overlaps(listing: Listing, items: readonly Summary[], from: numb
 }
 
 /**
- * The listing with a page put in its place, which begins at index `from`. What the page says holds for its whole span:
- * items of the span that it lacks are gone. Where it shares nothing with the listing, the listing ends with it.
+ * Merges a refetched page at index `from`. Items in its range that it lacks are removed. Without overlap, the list is
+ * truncated after the page.
  */
 export function merged(listing: Listing, page: Page, from: number, order: Order): Listing {
   const fresh = new Set(page.items.map(({ id }) => id))
@@ -52,7 +52,7 @@ export function merged(listing: Listing, page: Page, from: number, order: Order)
     const time = one[order] ?? 0
     return time < bound || (time === bound && at > shared)
   })
-  // With nothing behind the page, the page knows how it goes on.
+  // If nothing follows the page, use its cursor.
   return kept([...head, ...page.items, ...tail], tail.length > 0 ? listing.next : page.next, listing.marks)
 }
 
@@ -61,7 +61,7 @@ function kept(items: readonly Summary[], next: Cursor | null, marks: Listing['ma
   return { items, next, marks: new Map([...marks].filter(([id]) => ids.has(id))) }
 }
 
-/** The page to load again for what stands at `index`: its cursor, and the index that it begins at. */
+/** The cursor and start index of the page containing `index`. */
 export function pageAround(listing: Listing, index: number): { cursor: Cursor; from: number } | undefined {
   for (let at = Math.min(index, listing.items.length) - 1; at >= 0; at--) {
     const id = listing.items[at]?.id
@@ -71,7 +71,7 @@ export function pageAround(listing: Listing, index: number): { cursor: Cursor; f
   return undefined
 }
 
-/** The listing with one conversation changed, or without it. */
+/** Updates or removes one conversation. */
 export const edited = (listing: Listing, id: ConversationId, change: (one: Summary) => Summary | undefined): Listing => ({
   ...listing,
   items: listing.items.flatMap((one) => (one.id === id ? (change(one) ?? []) : [one])),

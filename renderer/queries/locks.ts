@@ -2,13 +2,13 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import type { LockSettings } from '../../node-core/contract/shell-keys.ts'
 import { useHost } from '../app/host-context.tsx'
 
-/** Where the desktop app's node has its keys; null while that is not known. */
+/** Where the desktop node stores its keys. Null while unknown. */
 export function useKeysAbout() {
   const host = useHost()
   return useQuery({ queryKey: ['keys-about'], queryFn: () => host.call('keys.about', undefined) })
 }
 
-/** Changes the passphrase, or brings the keys to another place; an absent passphrase: the one that was made for the person. */
+/** Changes the passphrase or key store. Omit `current` if the passphrase was generated. */
 export function useMoveKeys() {
   const host = useHost()
   const queries = useQueryClient()
@@ -28,10 +28,7 @@ export function useMoveKeys() {
   })
 }
 
-/**
- * Takes the 24 words back as proof that they were written down. No mutation: that would keep them in memory for a while.
- * Errors: as `phrase.confirm` says.
- */
+/** Confirms the recovery phrase. Avoids `useMutation`, which would cache the phrase. Errors: see `phrase.confirm`. */
 export function useConfirmPhrase(): (phrase: string) => Promise<void> {
   const host = useHost()
   const queries = useQueryClient()
@@ -41,7 +38,7 @@ export function useConfirmPhrase(): (phrase: string) => Promise<void> {
   }
 }
 
-/** Has the desktop app's node keep the account's root key. No mutation, as above. Errors: as `phrase.keep-root` says. */
+/** Stores the root key on the desktop node, without caching the phrase. Errors: see `phrase.keep-root`. */
 export function useKeepRoot(): (phrase: string) => Promise<void> {
   const host = useHost()
   const queries = useQueryClient()
@@ -51,7 +48,7 @@ export function useKeepRoot(): (phrase: string) => Promise<void> {
   }
 }
 
-/** When the windows lock by themselves. */
+/** Auto-lock settings. */
 export function useLockSettings() {
   const host = useHost()
   const queries = useQueryClient()

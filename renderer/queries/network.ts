@@ -1,10 +1,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useHost } from '../app/host-context.tsx'
 
-/**
- * Lets the devices in the person's network reach this node, or no longer, where the app offers that. The node is started again
- * for it, which ends every pairing that was open.
- */
+/** Toggles LAN access on desktop. This restarts the node and ends open pairings. */
 export function useChangeNetwork() {
   const host = useHost()
   const queries = useQueryClient()

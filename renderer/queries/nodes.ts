@@ -8,7 +8,7 @@ export type { OtherNode }
 
 const key = ['nodes']
 
-/** The nodes that this one follows. How that goes is no part of the log, so that it is asked for. */
+/** Nodes that this one syncs with. Polled, because sync status emits no log events. */
 export function useOtherNodes() {
   const { call } = useClient()
   return useQuery({
@@ -28,28 +28,28 @@ export function useChangeNode() {
   return { sync, remove }
 }
 
-/** What is asked of another node. */
+/** A request to pair with another node. */
 export interface NodeRequest {
   /** Its pairing link, or its address. */
   readonly url: string
   readonly code: string | undefined
-  /** The fingerprint that the person compared. */
+  /** The certificate fingerprint that the user verified. */
   readonly authority?: string
   readonly changes?: RevokedChanges
 }
-/** How adding a node stands. */
+/** State of the add-node flow. */
 export type Adding =
   | { readonly step: 'form'; readonly error?: unknown }
   | { readonly step: 'asking' }
-  /** Nobody who is trusted vouches for it: the person compares. */
+  /** The certificate is untrusted, so the user must verify its fingerprint. */
   | { readonly step: 'compare'; readonly request: NodeRequest; readonly fingerprint: string }
-  /** It waits for the person’s confirmation there. */
+  /** Awaiting confirmation on the other node. */
   | { readonly step: 'confirm'; readonly number: string }
-  /** This node’s device had been revoked: the person says whether so many changes are theirs. */
+  /** This node's device was revoked. The user must say whether its changes are theirs. */
   | { readonly step: 'revoked'; readonly request: NodeRequest; readonly changes: number }
   | { readonly step: 'done'; readonly node: OtherNode }
 
-/** Adds a node, in as many steps as it takes; what is under way is given up with its window. */
+/** Runs the add-node flow. Unmounting aborts it. */
 export function useAddNode() {
   const { listen } = useClient()
   const queries = useQueryClient()

@@ -15,12 +15,12 @@ import { useRandom } from '../app/chance.tsx'
 import { useClient } from '../app/client-context.tsx'
 
 export type Note = Output<(typeof notes)['notes.get']>
-/** What notes and tags hang on. */
+/** Anything that can have notes and tags. */
 export type Target = ConversationId | MessageId | UnitId
 
 const keyOf = (conversation: ConversationId) => ['notes', conversation] as const
 
-/** All notes of a conversation, those inside it too, the last changed first. */
+/** Notes on a conversation and its contents, most recently changed first. */
 export function useNotes(conversation: ConversationId) {
   const { call } = useClient()
   return useQuery({
@@ -39,7 +39,7 @@ export function useNotes(conversation: ConversationId) {
   })
 }
 
-/** Every note that there is, the last changed first, a page at a time. */
+/** All notes, paginated, most recently changed first. */
 export function useAllNotes() {
   const { call } = useClient()
   const query = useInfiniteQuery({
@@ -53,14 +53,14 @@ export function useAllNotes() {
 }
 
 /**
- * Writes a new note, or the new text of one: the revision that was read goes along, so that edits elsewhere are merged.
- * `conversation`: whose notes are shown; without a target the note stands on its own.
+ * Creates or updates a note. Updates send the base revision so concurrent edits merge. `conversation` selects the cached
+ * list to update. A note without a target is standalone.
  */
 export function useWriteNote(conversation?: ConversationId) {
   const { call } = useClient()
   const queries = useQueryClient()
   const random = useRandom()
-  /** A new note whose answer did not come, as it was sent: it may be there. */
+  /** A create request with no response. It may have succeeded, so retries reuse it. */
   const sent = useRef<Input<(typeof notes)['notes.create']>>(undefined)
   const change = ({ id, revision }: Note, text: string) => call(notes['notes.update'], { note: id, text, revision })
   const create = async (target: Target | undefined, text: string): Promise<Note> => {
@@ -88,7 +88,7 @@ export function useWriteNote(conversation?: ConversationId) {
   })
 }
 
-/** Makes the person's version of a unit's text, where there is none yet; answers its note. */
+/** Gets or creates the note that holds the user's edit of a unit. */
 export function useBeginEdit(conversation: ConversationId) {
   const { call } = useClient()
   const queries = useQueryClient()
@@ -99,7 +99,7 @@ export function useBeginEdit(conversation: ConversationId) {
   }
 }
 
-/** Shows a note as the node has it now, where it was written as a document. */
+/** Refetches a note after a live edit. */
 export function useNoteSaved(conversation?: ConversationId) {
   const { call } = useClient()
   const queries = useQueryClient()
@@ -111,7 +111,7 @@ export function useNoteSaved(conversation?: ConversationId) {
   }
 }
 
-/** Deletes a note for good. */
+/** Deletes a note permanently. */
 export function useDeleteNote(conversation?: ConversationId) {
   const { call } = useClient()
   const queries = useQueryClient()

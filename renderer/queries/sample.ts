@@ -6,11 +6,11 @@ import { useClient } from '../app/client-context.tsx'
 import { useUploads } from '../app/uploads-context.tsx'
 import { type ImportRun, isUnderWay, useImports, useUndoImport } from './imports.ts'
 
-/** The sample's name among the imports, the same in every language. */
+/** The sample import's name. Not translated. */
 export const sampleName = 'VIVIM sample'
 
 export interface Sample {
-  /** The import that brought it, while it is here. */
+  /** The sample's import, if present. */
   readonly run: ImportRun | undefined
   readonly busy: boolean
   add(): Promise<void>
@@ -18,7 +18,7 @@ export interface Sample {
   readonly error: unknown
 }
 
-/** A few conversations to look around with, and taking them out again. */
+/** Adds and removes the sample conversations. */
 export function useSample(): Sample {
   const { call } = useClient()
   const { runs } = useImports()
@@ -55,7 +55,7 @@ export function useSample(): Sample {
   }
 }
 
-/** A note that the person has deleted already is no trouble; any other is seen when the import is undone. */
+/** Ignores API errors: the note may already be deleted, and other failures surface in the undo that follows. */
 function unlessGone(error: unknown): void {
   if (!isVivimError(error)) throw error
 }

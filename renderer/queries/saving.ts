@@ -1,7 +1,7 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { saveFile } from '../components/save-file.ts'
 
-/** How the saving of a file stands. `bytes`: how much has come so far. */
+/** Download state. `bytes` is the amount received. */
 export type SavingState =
   | { state: 'none' }
   | { state: 'running'; bytes: number; stop: () => void }
@@ -10,15 +10,15 @@ export type SavingState =
 
 export interface Saving {
   readonly standing: SavingState
-  /** Nothing happens while one is running. */
+  /** Does nothing while a download is running. */
   readonly start: (download: (signal: AbortSignal) => Promise<Response>, name: string) => void
 }
 
 const none: SavingState = { state: 'none' }
-/** The figure on the screen moves on after so many bytes. */
+/** Bytes between progress updates. */
 const pace = 256 * 1024
 
-/** One file of a kind at a time; it goes on while the person looks at other screens. */
+/** Runs one download per kind. It continues across navigation. */
 export function useSaving(kind: 'export' | 'backup'): Saving {
   const queries = useQueryClient()
   const key = [kind]

@@ -8,16 +8,13 @@ import { useClient } from '../app/client-context.tsx'
 const find = search['search.find']
 type SearchPage = Output<typeof find>
 export type Hit = SearchPage['items'][number]
-/** Words and filters as `search.find` takes them. */
+/** Input for `search.find`, without paging. */
 export type SearchInput = Omit<z.input<(typeof find)['input']>, 'cursor' | 'limit'>
 
-/** What a person can type at most. */
+/** Maximum query length. */
 export const longestQuery = 1000
 
-/**
- * Hits page by page; while the next words are looked for, those of the last stay. A search that nobody waits for any
- * more is aborted. `q` empty: nothing is asked.
- */
+/** Paginated search. Keeps previous results while loading and aborts superseded requests. An empty `q` sends nothing. */
 export function useHits(input: SearchInput, limit: number) {
   const { call } = useClient()
   const asking = input.q.trim() !== ''
@@ -26,14 +23,14 @@ export function useHits(input: SearchInput, limit: number) {
     queryFn: ({ pageParam, signal }) => call(find, { ...input, limit, ...(pageParam && { cursor: pageParam }) }, signal),
     initialPageParam: undefined as Cursor | undefined,
     getNextPageParam: (page) => page.next ?? undefined,
-    // An empty field is an answer too, without pages: else the next letter brings back the hits of what was cleared.
+    // Give the empty query empty data, or the next keystroke would show the cleared query's results.
     initialData: () => (asking ? undefined : { pages: [], pageParams: [] }),
     placeholderData: (last) => (last?.pages.length ? last : undefined),
     enabled: asking,
   })
 }
 
-/** How many hits there would be. */
+/** The number of matches. */
 export function useHitCount(input: SearchInput, wanted: boolean) {
   const { call } = useClient()
   return useQuery({

@@ -7,7 +7,7 @@ import { useClient } from '../app/client-context.tsx'
 type SessionList = Output<(typeof auth)['sessions.list']>
 export type SessionEntry = SessionList['items'][number]
 
-/** Every session of the account. They are no part of the log, so that nothing tells when they change. */
+/** The account's sessions. Polled, because they emit no log events. */
 export function useSessions() {
   const { call } = useClient()
   return useQuery({
@@ -18,7 +18,7 @@ export function useSessions() {
   })
 }
 
-/** Ends sessions, at once; one that has ended meanwhile is as good. */
+/** Ends sessions, ignoring those that have already ended. */
 export function useEndSessions() {
   const { call } = useClient()
   const queries = useQueryClient()
@@ -40,12 +40,12 @@ export function useEndSessions() {
   })
 }
 
-/** Makes a sign-in link for another browser: path and fragment, to be put behind the node's address. */
+/** Creates a sign-in link, as a path and fragment relative to the node's address. */
 export function useCreateLink() {
   const { call } = useClient()
   return useMutation({
     mutationFn: (capabilities: Capability[]) => call(auth['links.create'], { capabilities }),
-    // Whoever has the link can sign in: it is not kept when its dialog closes.
+    // The link is a credential, so do not cache it after the dialog closes.
     gcTime: 0,
   })
 }

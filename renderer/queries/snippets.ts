@@ -6,7 +6,7 @@ import { useClient } from '../app/client-context.tsx'
 
 const longestPause = 5000
 
-/** Keeps a text in the library. While the node does not answer it is sent again and again: under one key it is kept once. */
+/** Saves a snippet, retrying while the node is unreachable. Its key makes retries idempotent. */
 export function useCapture() {
   const { call } = useClient()
   const queries = useQueryClient()

@@ -5,13 +5,13 @@ import { useClient } from '../app/client-context.tsx'
 
 export type Status = Output<(typeof accounts)['status.get']>
 
-/** What the node is doing, and how much the account holds. */
+/** Node status and account totals. */
 export function useStatus() {
   const { call } = useClient()
   return useQuery({
     queryKey: ['status'],
     queryFn: ({ signal }) => call(accounts['status.get'], {}, signal),
-    // The end of a check is no event of the log.
+    // Poll during an integrity check, which emits no log event.
     refetchInterval: ({ state }) => (state.data?.integrity.state === 'checking' ? 2000 : false),
   })
 }

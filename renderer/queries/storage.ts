@@ -11,7 +11,7 @@ export function useStorage() {
   return useQuery({
     queryKey: ['storage'],
     queryFn: ({ signal }) => call(store['storage.get'], {}, signal),
-    // Free space changes by what other programs do.
+    // Other programs affect free space.
     refetchOnMount: 'always',
   })
 }

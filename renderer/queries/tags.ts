@@ -10,7 +10,7 @@ export type Tag = Output<(typeof notes)['tags.add']>
 
 const keyOf = (conversation: ConversationId) => ['tags', conversation] as const
 
-/** All tags that a person gave in a conversation: to itself, its messages and units. */
+/** The user's tags on a conversation, its messages and its units. */
 export function useTags(conversation: ConversationId) {
   const { call } = useClient()
   return useQuery({
@@ -29,7 +29,7 @@ export function useTags(conversation: ConversationId) {
   })
 }
 
-/** Names of tags that are in use, the most frequent first: to choose from. */
+/** Tag suggestions, most frequent first. */
 export function useTagNames() {
   const { call } = useClient()
   return useQuery({
@@ -39,7 +39,7 @@ export function useTagNames() {
   })
 }
 
-/** Puts a tag on targets, or takes it off; shown at once. */
+/** Optimistically adds or removes a tag. */
 export function useSetTag(conversation: ConversationId) {
   const { call } = useClient()
   const queries = useQueryClient()

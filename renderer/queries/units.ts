@@ -9,14 +9,14 @@ import type { Client } from '../client.ts'
 
 export type Unit = z.output<typeof unitShape>
 export type UnitPage = Output<(typeof conversations)['conversations.units']>
-/** One way through a conversation: through the message `leaf` and on to its newest end; without it, the active one. */
+/** The branch through message `leaf` to its newest descendant. Defaults to the active branch. */
 export interface UnitPath {
   readonly conversation: ConversationId
   readonly leaf: MessageId | undefined
 }
 /** Units of one page: few enough to be parsed between two frames of scrolling. */
 export const pageSize = 40
-/** Pages that are asked for at once when all of them are wanted. */
+/** Concurrent page requests when loading a range. */
 const together = 4
 
 const input = ({ conversation, leaf }: UnitPath) => ({ conversation, ...(leaf ? { leaf } : {}) })
@@ -26,23 +26,23 @@ const pageOptions = ({ call }: Client, path: UnitPath, page: number) =>
     queryKey: keyOf(path, page),
     queryFn: ({ signal }) =>
       call(conversations['conversations.units'], { ...input(path), at: page * pageSize, limit: pageSize }, signal),
-    // The node says when something changed; scrolling over it again is no reason to ask.
+    // Change events invalidate pages, so scrolling never needs to refetch.
     staleTime: Number.POSITIVE_INFINITY,
   })
 
 export interface LoadedUnits {
-  /** Units of the whole path; undefined until the first page is there. */
+  /** Number of units in the path. Undefined until a page loads. */
   readonly total: number | undefined
-  /** The end of the path that is read. */
+  /** The path's last message. */
   readonly leaf: MessageId | null | undefined
   readonly error: unknown
-  /** The unit at an index of the path, where it is loaded. */
+  /** The unit at `index`, if loaded. */
   at(index: number): Unit | undefined
-  /** Tries again what failed. */
+  /** Retries after an error. */
   again(): void
 }
 
-/** The units of some pages of a path. What was loaded before is still answered as long as it is kept. */
+/** Loads the given pages. Previously loaded pages remain available while cached. */
 export function useUnits(path: UnitPath, pages: readonly number[]): LoadedUnits {
   const client = useClient()
   const queries = useQueryClient()
@@ -88,7 +88,7 @@ export async function loadPages(
   return await Promise.all([...pages].map((page) => queries.ensureQueryData(pageOptions(client, path, page))))
 }
 
-/** The units from one index of the path up to another, loaded where they are not. */
+/** Returns the units in [from, to), fetching as needed. */
 export async function loadUnits(
   queries: QueryClient,
   client: Client,
@@ -113,7 +113,7 @@ export async function loadUnits(
   return units
 }
 
-/** The index in the path of a unit. Error: `not-found` where the path does not lead through it. */
+/** A unit's index in the path. Error: `not-found` if it is not on the path. */
 export async function placeOf({ call }: Client, path: UnitPath, unit: UnitId, signal?: AbortSignal): Promise<number> {
   const { offset } = await call(conversations['conversations.units'], { ...input(path), start: unit, limit: 1 }, signal)
   return offset

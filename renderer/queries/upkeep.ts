@@ -3,7 +3,7 @@ import { store } from '../../node-core/contract/api/store.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
 
-/** How a long work of the node's stands. `share`: how much of the step that it is at is done, where that is known. */
+/** State of a maintenance task. `share` is the current step's progress, if known. */
 export type UpkeepState =
   | { state: 'none' }
   | { state: 'running'; share: number | undefined; stop: () => void }
@@ -12,7 +12,7 @@ export type UpkeepState =
 
 const none: UpkeepState = { state: 'none' }
 
-/** Has the node check everything, or make what is derived anew; it goes on while the person looks at other screens. */
+/** Verifies the store or rebuilds derived data. Continues across navigation. */
 export function useUpkeep(kind: 'verify' | 'rebuild'): { standing: UpkeepState; start: () => void } {
   const { listen } = useClient()
   const queries = useQueryClient()
@@ -49,7 +49,7 @@ export function useUpkeep(kind: 'verify' | 'rebuild'): { standing: UpkeepState; 
   }
 }
 
-/** Dates anew what the machine's clock had dated ahead. */
+/** Corrects future timestamps caused by a wrong system clock. */
 export function useRedate() {
   const { call } = useClient()
   const queries = useQueryClient()

@@ -6,14 +6,14 @@ import { useClient } from '../app/client-context.tsx'
 
 export type { FolderSuggestion, WatchedFolder }
 
-/** Imports that begin and end make these load again too. */
+/** Under `imports`, so import events invalidate these queries too. */
 const key = ['imports', 'watched']
 const patient = {
   retry: (failures: number, error: Error) => failures < 3 && !isVivimError(error, 'forbidden'),
   refetchOnMount: 'always',
 } as const
 
-/** The folders that are watched. They are the node's machine's, so that nothing in the log tells of them. */
+/** Watched folders. Polled, because machine-local settings emit no log events. */
 export function useWatchedFolders() {
   const { call } = useClient()
   return useQuery({

@@ -1,4 +1,4 @@
-/** Style sheets are taken in by the build; a module's class names are its own. */
+/** Types for style sheet and CSS module imports. */
 declare module '*.module.css' {
   const names: Readonly<Record<string, string>>
   export default names

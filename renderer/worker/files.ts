@@ -1,21 +1,18 @@
-/** Which requests the page's own files answer where there is no node to ask. Pure. */
+/** Decides which requests the cached UI files serve. */
 
-/** A file of the built page: its address, and the SHA-256 of its bytes in hex. */
+/** A build output: its URL path and hex SHA-256. */
 export interface BuiltFile {
   readonly path: string
   readonly digest: string
 }
 
-/** Any screen's address shows this file; the page finds its way by the address. */
+/** Served for every client-side route. */
 export const pageFile = '/index.html'
 
-/** Addresses of the node that are no screens, by their first part. */
+/** First path segments that belong to the node, not the UI. */
 const ofTheNode = ['api', 'actor', 'healthz', 'readyz', 'metrics', '.well-known', 'ws', 'pds', 'link']
 
-/**
- * The built file that answers a request, or undefined where the request is the node's. Only reading the page's own
- * origin is answered, and nothing of the node's interface ever is.
- */
+/** The file that serves a request, or undefined to use the network. Matches only same-origin GETs, never API requests. */
 export function fileFor(
   { method, url, mode }: { method: string; url: string; mode: string },
   origin: string,

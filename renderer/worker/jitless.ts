@@ -1,2 +1,2 @@
-// Zod tries `new Function` as soon as the first schema is made, which the content policy refuses: it is told before that.
+// Must run before any schema is created, or Zod tries `new Function`, which the CSP blocks.
 Reflect.set(globalThis, '__zod_globalConfig', { jitless: true })

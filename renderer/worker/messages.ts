@@ -1,6 +1,6 @@
-/** What the page and its service worker say to each other. */
+/** Messages between the UI and its service worker. */
 
-/** Take the place of the worker before: the person lets the new version in. */
+/** Activates the waiting worker after the user accepts an update. */
 export const takeOver = 'take-over'
-/** Names the sending of what waits, for the browser's background sync. */
+/** The background sync tag for sending the outbox. */
 export const outboxTag = 'outbox'

@@ -1,4 +1,4 @@
-/** Sending what waits while no page is open: the same exchange that a page does, by the device's own key. */
+/** Syncs the outbox with the device key while no tab is open. */
 import { createClient, type Fetch } from '../client.ts'
 import { type PairedDevice, sign } from '../device/key.ts'
 import { signInDevice } from '../device/sign-in.ts'
@@ -16,7 +16,7 @@ export interface Outside {
   readonly random: (length: number) => Uint8Array<ArrayBuffer>
 }
 
-/** Rejects where the node does not answer: the browser then tries again. What is revoked or signed out sends nothing. */
+/** Rejects if the node is unreachable, so the browser retries. Revoked and signed-out devices send nothing. */
 export async function sendWaiting({ fetch, now, random }: Outside): Promise<void> {
   const device = await keptInBrowser<PairedDevice>(indexedDB, 'vivim-device', 'device').load()
   if (!device || device.forked) return

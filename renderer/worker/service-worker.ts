@@ -1,9 +1,6 @@
 /**
- * Serves the built page where its node is out of reach. It holds the page's own files and nothing else: no answer of the
- * node to a page passes through it. Where the browser has background sync it also sends what waits while no page is open.
- *
- * A new build is fetched beside the old one and waits until the person lets it take over, so that nothing is taken from
- * under an open page; the files of the build before stay for pages that still run it.
+ * Serves the UI offline and runs background sync. Caches only build files, never API responses.
+ * A new build waits until the user accepts it. The previous build stays cached for tabs still running it.
  */
 import './jitless.ts'
 import { type BuiltFile, fileFor, pageFile } from './files.ts'
@@ -11,7 +8,7 @@ import { outboxTag, takeOver } from './messages.ts'
 import { sendWaiting } from './send-waiting.ts'
 
 declare const self: ServiceWorkerGlobalScope
-/** Put in by the build: every file of the page, and a name for the whole of them. */
+/** Injected at build time: the file list and build id. */
 declare const BUILT_FILES: readonly BuiltFile[]
 declare const BUILD: string
 
@@ -29,7 +26,7 @@ self.addEventListener('activate', (event) => event.waitUntil(Promise.all([forget
 self.addEventListener('message', ({ data }) => {
   if (data === takeOver) void self.skipWaiting()
 })
-// Background sync is no part of the types: a browser has it or not.
+// TypeScript has no types for background sync.
 self.addEventListener('sync' as 'push', (event) => {
   if (Reflect.get(event, 'tag') === outboxTag) event.waitUntil(sendWaiting(outside))
 })
@@ -39,12 +36,12 @@ self.addEventListener('fetch', (event) => {
   else if (isAsset(event.request)) event.respondWith(assetOfOld(event.request))
 })
 
-/** Fetches this build whole, or fails: half a page would be worse than the one before. */
+/** Caches the entire build or fails, so a partial build never activates. */
 async function fetchAll(): Promise<void> {
   const cache = await caches.open(own)
   for (const { path, digest } of BUILT_FILES) {
     if (await cache.match(path)) continue
-    // Names below assets hold the hash of what is in them: an older build's file is the same.
+    // Asset names contain a content hash, so older cached copies can be reused.
     const known = path.startsWith('/assets/') ? await caches.match(path) : undefined
     const answer = known ?? (await fetch(path, { cache: 'reload', credentials: 'omit', redirect: 'error' }))
     if (!answer.ok || (await digestOf(answer.clone())) !== digest) throw new Error(`${path} is not of this build.`)
@@ -57,7 +54,7 @@ async function digestOf(answer: Response): Promise<string> {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
 }
 
-/** The build before stays, for pages that are open on it. */
+/** Deletes old builds, except the previous one, which open tabs may use. */
 async function forgetOld(): Promise<void> {
   const others = (await caches.keys()).filter((name) => name.startsWith(prefix) && name !== own)
   for (const name of others.slice(0, -1)) await caches.delete(name)
@@ -65,7 +62,7 @@ async function forgetOld(): Promise<void> {
 
 async function fileOf(path: string, request: Request): Promise<Response> {
   const kept = await (await caches.open(own)).match(path)
-  // The browser may have taken it away: then the node has to be asked.
+  // Fall back to the network if the file was evicted.
   return kept ?? (await fetch(path === pageFile ? path : request))
 }
 

@@ -13,13 +13,13 @@ import css from './unit-content.module.css'
 
 export interface UnitContentProps {
   unit: Unit
-  /** Units of the same message, as far as they are loaded: links and footnotes may be defined in them. */
+  /** Loaded units of the same message, which may define links and footnotes. */
   around?: readonly Unit[] | undefined
-  /** How many headings of the same message it stands under. */
+  /** Number of enclosing headings in the message. */
   under?: number | undefined
 }
 
-/** What a unit looks like when it is read. Whatever it says, nothing of it runs, and nothing is loaded from outside. */
+/** Renders a unit without executing its content or loading remote resources. */
 export const UnitContent = memo(function UnitContent({ unit, around, under }: UnitContentProps) {
   return (
     <Boundary fallback={<AsItCame text={unit.text} />}>
@@ -55,7 +55,7 @@ function Shown({ unit, around, under }: UnitContentProps) {
   }
 }
 
-/** Exactly what was written; also where showing it any better has failed, which must not take the talk with it. */
+/** Raw text. Also the fallback that keeps a render error from breaking the conversation. */
 const AsItCame = ({ text }: { text: string }) => (
   <pre className={css.html} dir="auto">
     {text}

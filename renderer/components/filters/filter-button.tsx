@@ -7,15 +7,15 @@ import css from './filters.module.css'
 import { countFilters } from './filters.ts'
 
 const popover = chunk(() => import('./filter-popover.tsx'))
-/** Loads what the button opens before it is pressed. */
+/** Preloads the popover. */
 export const beginFilters = popover.begin
 
-/** Opens all filters; says how many hold. */
+/** Opens the filters and shows how many are active. */
 export function FilterButton(props: Omit<FilterPopoverProps, 'button' | 'open' | 'setOpen'>) {
   const text = useText()
   const button = useRef<HTMLButtonElement>(null)
   const [open, setOpen] = useState(false)
-  // From the first time on it stays, so that it can give the focus back when it closes.
+  // Stays mounted after first use, so it can restore focus on close.
   const [used, setUsed] = useState(false)
   const count = countFilters(props.filters, props.defaults)
   return (

@@ -8,14 +8,14 @@ import { countFilters, type Filters, facets, toggled } from './filters.ts'
 
 interface Chip {
   readonly key: string
-  /** What kind of filter it is. */
+  /** The filter's category label. */
   readonly kind: string
   readonly label: string
-  /** The filters without it. */
+  /** The filters after removing this chip. */
   readonly without: Filters
 }
 
-/** The filters that hold, each to be taken away by a click. */
+/** Active filters as removable chips. */
 export function FilterChips({ filters, change, defaults }: FilterProps & { defaults: Filters }) {
   const text = useText()
   const intl = useIntl()

@@ -18,10 +18,10 @@ interface Choice {
   readonly label: string
   readonly count?: number
 }
-/** Lists longer than this get a field of their own to find a value by. */
+/** Longer lists get a search field. */
 const longList = 8
 
-/** Every filter with its values; what is chosen holds at once. `messages`: hits are messages, which have a writer. */
+/** All filters. Changes apply immediately. `messages` adds the role filter. */
 export function FilterPanel({ filters, change, messages = false }: FilterProps & { messages?: boolean }) {
   const text = useText()
   const { data } = useFacets()
@@ -51,7 +51,7 @@ function FacetSection({ facet, facets, filters, change }: FilterProps & { facet:
   const text = useText()
   const chosen: readonly string[] = filters[facet]
   const found: readonly { value: string; count: number }[] = facets?.[`${facet}s`] ?? []
-  // What is chosen can be taken back, whether or not the library still has it.
+  // Keep selected values that no longer exist, so they can be deselected.
   const missing = chosen.filter((value) => !found.some((one) => one.value === value)).map((value) => ({ value, count: 0 }))
   const choices = [...found, ...missing].map(({ value, count }) => ({
     value,
@@ -174,13 +174,13 @@ function StateSection({ filters, change }: FilterProps) {
   )
 }
 
-/** One of a few. */
+/** A radio group. */
 export function Radios<Value extends string>(props: {
   name: string
   choices: readonly { value: Value; label: string }[]
   chosen: Value
   choose: (value: Value) => void
-  /** Whether its name is seen. */
+  /** Whether the legend is visible. */
   titled?: boolean
 }) {
   const id = useId()

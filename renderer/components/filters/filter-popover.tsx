@@ -8,10 +8,10 @@ import { countFilters, type Filters } from './filters.ts'
 
 export interface FilterPopoverProps extends FilterProps {
   readonly defaults: Filters
-  /** Whether messages are filtered, which somebody wrote. */
+  /** Whether to show the message role filter. */
   readonly messages?: boolean
   readonly label: string
-  /** What else is decided there. */
+  /** Extra controls. */
   readonly children?: ReactNode
   readonly button: RefObject<HTMLButtonElement | null>
   readonly open: boolean

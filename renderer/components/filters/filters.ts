@@ -1,8 +1,8 @@
-/** What a list of conversations or hits is narrowed by, as a person chose it. */
+/** Filters for conversation lists and search results. */
 import type { Role, Source } from '../../../node-core/contract/content.ts'
 import type { ImportId } from '../../../node-core/contract/ids.ts'
 
-/** Spans that end today; `custom` is told by two dates. */
+/** Periods ending today, or a custom date range. */
 export const periods = ['any', 'week', 'month', 'year', 'custom'] as const
 export type Period = (typeof periods)[number]
 export const archivedChoices = ['hidden', 'only', 'both'] as const
@@ -13,19 +13,19 @@ export interface Filters {
   readonly project: readonly string[]
   readonly tag: readonly string[]
   readonly period: Period
-  /** The first and the last day, `2026-03-31`, of a custom period; empty: open on that side. */
+  /** Inclusive bounds of a custom period, such as `2026-03-31`. Empty means unbounded. */
   readonly first: string
   readonly last: string
   readonly starred: boolean
   readonly archived: (typeof archivedChoices)[number]
-  /** Whether the thread was put together here; undefined: either. */
+  /** Whether the thread was reconstructed on import. Undefined matches both. */
   readonly inferred: boolean | undefined
-  /** Of messages; used where messages are looked for. */
+  /** Applies only to message search. */
   readonly role: readonly Role[]
   readonly import: ImportId | undefined
 }
 
-/** The filters that hold lists of names. */
+/** Multi-value filters. */
 export const facets = ['source', 'model', 'project', 'tag'] as const
 export type Facet = (typeof facets)[number]
 
@@ -43,28 +43,25 @@ const none: Filters = {
   role: [],
   import: undefined,
 }
-/** The library as it opens: what was archived is out of sight. */
+/** The library hides archived conversations by default. */
 export const libraryDefaults: Filters = none
-/** Search looks everywhere. */
+/** Search includes archived conversations. */
 export const searchDefaults: Filters = { ...none, archived: 'both' }
 
-/** How many filters differ from `defaults`, each value of a list by itself. */
+/** Counts filters that differ from `defaults`. Each list value counts separately. */
 export function countFilters(filters: Filters, defaults: Filters): number {
   const lists = [...facets, 'role' as const].reduce((sum, name) => sum + filters[name].length, 0)
   const single = ['period', 'starred', 'archived', 'inferred', 'import'] as const
   return lists + single.filter((name) => filters[name] !== defaults[name]).length
 }
 
-/** `filters` with a value put into a list, or taken out of it. */
+/** Toggles a value in a list filter. */
 export function toggled<Name extends Facet | 'role'>(filters: Filters, name: Name, value: Filters[Name][number]): Filters {
   const list: readonly string[] = filters[name]
   return { ...filters, [name]: list.includes(value) ? list.filter((one) => one !== value) : [...list, value] }
 }
 
-/**
- * The filters as the node's methods take them; what is not narrowed is absent. `now`: milliseconds; periods count from
- * the beginning of the person's day, so that the answer stays the same all day long.
- */
+/** Converts active filters to API input. `now` is Unix ms. Periods start at local midnight, so the result is stable all day. */
 export function filterInput(filters: Filters, now: number) {
   const { from, to } = spanOf(filters, now)
   return {
@@ -81,7 +78,7 @@ export function filterInput(filters: Filters, now: number) {
   }
 }
 
-/** Milliseconds since 1970: not before `from`, before `to`. A day that is no date counts as not given. */
+/** The range [from, to) in Unix ms. Invalid dates are ignored. */
 function spanOf({ period, first, last }: Filters, now: number): { from?: number; to?: number } {
   if (period === 'any') return {}
   const today = new Date(now)

@@ -1,4 +1,4 @@
-/** A note's text as a document that this page and others change at once; what is written here is never waited with. */
+/** A note as a collaborative Yjs document. Local edits are sent immediately. */
 import * as Y from 'yjs'
 import { liveNotes, nobody } from '../../../node-core/contract/api/live-notes.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
@@ -10,13 +10,13 @@ import { fromBase64url, toBase64url } from '../../base64url.ts'
 import type { Client } from '../../client.ts'
 
 type Letter = Output<(typeof liveNotes)['notes.follow']>
-/** Where somebody else is in the text. */
+/** Another editor's presence. */
 export type Seen = Extract<Letter, { event: 'seen' }>['data']
-/** Where one is in the text, as it is sent. */
+/** A caret position in wire format. */
 export type Caret = Seen['caret']
 
 export interface LiveState {
-  /** `away`: the node does not answer; what is written is sent once it does. `gone`: the note was deleted. */
+  /** `away`: offline, so edits are sent on reconnect. `gone`: the note was deleted. */
   readonly link: 'open' | 'away' | 'gone'
   readonly others: readonly Seen[]
 }
@@ -25,29 +25,22 @@ export interface LiveText {
   readonly state: LiveState
   subscribe(changed: () => void): () => void
   point(caret: Caret): void
-  /**
-   * Resolves once all that was written is on the node's disk, or held here for it while it does not answer; rejects with
-   * the reason why it is neither.
-   */
+  /** Resolves once all edits are on the node's disk or queued offline. Rejects otherwise. */
   save(): Promise<void>
-  /**
-   * Sends what is left, or has it held here, and lets go of the note. Where neither can be it tells so by `waits` and
-   * follows the note until the node has the words, so long as the page is there.
-   */
+  /** Sends or queues remaining edits and closes. If both fail, calls `waits` and keeps retrying while the page is open. */
   close(waits?: () => void): Promise<void>
 }
 
 const FROM_NODE = 'node'
 const pauses = { first: 500, longest: 15_000 }
-/** An update that says nothing. */
+/** Byte length of an empty Yjs update. */
 const EMPTY = 2
-/** A stream may end and another be opened while something is saved; more of that is not waited for. */
+/** Limits save retries caused by reconnects. */
 const mostTries = 4
 
 /**
- * Opens a note. Rejects where it cannot be opened: `unavailable` where the node does not answer and the note is not held here,
- * `not-found`.
- * `network` says `offline` and `online`, as a window does.
+ * Opens a note. `network` emits `offline` and `online`, like a window.
+ * Errors: `not-found`; `unavailable` if offline and the note is not cached.
  */
 export async function openLiveText(
   { call, listen }: Pick<Client, 'call' | 'listen'>,
@@ -65,7 +58,7 @@ export async function openLiveText(
   let unsent: Uint8Array[] = []
   let sending: Promise<void> | undefined
   const text = doc.getText(textName)
-  /** Whether something was written here since the node, or what holds it for the node, had all of it; and what it had. */
+  /** Whether there are undelivered edits, and the text last delivered to the node or outbox. */
   let written = false
   let given = ''
   const isOwed = (): boolean => written && text.toString() !== given
@@ -85,7 +78,7 @@ export async function openLiveText(
     given = words
     if (unsent.length === 0) written = false
   }
-  /** Sends all that is written, one request at a time: what is written meanwhile goes along in the next. */
+  /** Sends edits one request at a time, batching those made in between. */
   const send = (): Promise<void> => {
     sending ??= (async () => {
       while (unsent.length > 0 && peer !== undefined) {
@@ -100,7 +93,7 @@ export async function openLiveText(
     })
     return sending
   }
-  /** What was lost on the way is found when the stream opens again: the node says what it holds. */
+  /** On failure, reconnect. The node's state vector then reveals lost updates. */
   const sendOrReopen = (): void => void send().catch(() => stream.abort())
   doc.on('update', (update: Uint8Array, origin: unknown) => {
     if (origin === FROM_NODE) return
@@ -115,7 +108,7 @@ export async function openLiveText(
         Y.applyUpdate(doc, fromBase64url(letter.data.update), FROM_NODE)
         return
       case 'opened': {
-        // What is held here without the node: what is written on it is handed over when it is saved.
+        // Opened from the offline cache. Edits are queued on save.
         if (letter.data.peer === nobody) {
           if (isFresh) given = text.toString()
           isFresh = false
@@ -178,7 +171,7 @@ export async function openLiveText(
       }
       peer = undefined
       others.clear()
-      // Who waits for the next stream is told as well where there will be none.
+      // Wake waiters even if there will be no next stream.
       turn()
       if (stopping.signal.aborted) return
       become('away')
@@ -190,7 +183,7 @@ export async function openLiveText(
       })
     }
   }
-  // a connection that is cut says nothing for minutes
+  // A dropped connection can take minutes to time out.
   network.addEventListener('offline', () => stream.abort(), { signal: stopping.signal })
   const following = follow()
   await opened.promise.catch((error: unknown) => {
@@ -198,18 +191,18 @@ export async function openLiveText(
     throw error
   })
 
-  // What is nowhere else would go with the page. While the node answers it is on its way, and nobody is asked for that.
+  // Prompt only for unsaved offline edits. Online edits are already being sent.
   const ask = (event: Event): void => {
     if (state.link === 'away' && isOwed()) event.preventDefault()
   }
   network.addEventListener('beforeunload', ask, { signal: stopping.signal })
-  // A phone ends pages that nobody looks at, and asks nobody.
+  // Phones kill background tabs without `beforeunload`.
   const keep = (): void => {
     if (state.link === 'away' && isOwed()) void save().catch(() => {})
   }
   network.addEventListener('visibilitychange', keep, { signal: stopping.signal })
 
-  /** All of it, as what stands in for the node knows neither the stream nor what went over it. */
+  /** Sends the whole document, because the offline layer does not know what the stream delivered. */
   const handOver = async (): Promise<void> => {
     const words = text.toString()
     for (const update of cutUpdate(Y.encodeStateAsUpdate(doc)))
@@ -233,7 +226,7 @@ export async function openLiveText(
       try {
         return await saveBy(open)
       } catch (error) {
-        // The node answers and knows no such stream: it takes what another brings.
+        // The node no longer knows this stream. Reconnect and retry.
         if (!isVivimError(error, 'conflict') || tries === mostTries || stopping.signal.aborted) throw error
         if (peer !== open) continue
         const next = turned.promise

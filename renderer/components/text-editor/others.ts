@@ -1,11 +1,11 @@
-/** Where others are in a text: a line at their caret with their name, and what they have selected. */
+/** Shows other editors' carets, names and selections. */
 import { RangeSetBuilder, StateEffect, StateField } from '@codemirror/state'
 import { Decoration, type DecorationSet, EditorView, WidgetType } from '@codemirror/view'
 import * as Y from 'yjs'
 import { fromBase64url } from '../../base64url.ts'
 import type { Seen } from './live-text.ts'
 
-/** So many looks there are; see the theme. */
+/** Number of cursor colours; see the theme. */
 export const looks = 5
 
 interface Place {
@@ -15,10 +15,10 @@ interface Place {
   readonly name: string
   readonly look: number
 }
-/** Says where others are now. */
+/** Updates the remote cursors. */
 export const showOthers = StateEffect.define<readonly Place[]>()
 
-/** Places of others in a text as it is; one that is not in it is left out. */
+/** Resolves remote cursors to offsets, skipping invalid ones. */
 export function placesOf(others: readonly Seen[], text: Y.Text, unnamed: string): Place[] {
   const places: Place[] = []
   for (const { peer, name, caret } of others) {
@@ -41,7 +41,7 @@ function indexOf(place: string, text: Y.Text): number | undefined {
     const found = text.doc && Y.createAbsolutePositionFromRelativePosition(position, text.doc)
     return found?.type === text ? found.index : undefined
   } catch {
-    // another page may send what it likes
+    // Remote positions are untrusted.
     return undefined
   }
 }

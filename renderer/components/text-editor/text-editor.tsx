@@ -11,23 +11,23 @@ import { placesOf, showOthers } from './others.ts'
 import css from './text-editor.module.css'
 import { createTextView } from './view.ts'
 
-/** What stands around the editor can ask of it. */
+/** The editor's imperative handle. */
 export interface TextHandle {
   text(): string
-  /** Whether others see what is written as it is written, and `save` puts it on the disk. */
+  /** Whether edits sync live and `save` persists them. */
   isLive(): boolean
   save(): Promise<void>
-  /** Takes back what the person wrote here, and nothing of what others did. */
+  /** Undoes all local edits, keeping remote ones. */
   takeBack(): void
 }
 export interface TextEditorProps {
   readonly handle: RefObject<TextHandle | null>
-  /** A note that is there; absent: a new one. */
+  /** The existing note. Omit for a new one. */
   readonly note?: { readonly id: NoteId; readonly text: string }
-  /** How far a new one was written before. */
+  /** Draft text of a new note. */
   readonly begun?: string
   readonly label: string
-  /** Told of each change of a new one. */
+  /** Called on each edit of a new note. */
   onText?(text: string): void
   onSave(): void
   onCancel(): void
@@ -35,7 +35,7 @@ export interface TextEditorProps {
   onGone(): void
 }
 
-/** A field for a text that several devices may change at once; of a note that cannot be opened so, for its text alone. */
+/** A collaborative editor that falls back to local editing if the note cannot be opened live. */
 export default function TextEditor({ handle, note, begun = '', label, onText, onSave, onCancel, onGone }: TextEditorProps) {
   const text = useText()
   const client = useClient()
@@ -43,7 +43,7 @@ export default function TextEditor({ handle, note, begun = '', label, onText, on
   const host = useRef<HTMLDivElement>(null)
   const [source, setSource] = useState<{ text: Y.Text; live?: LiveText }>()
   const [state, setState] = useState<LiveState>()
-  // Nothing is lost so long as the page is there, but who has left the field no longer sees that.
+  // The editor has closed, so use a toast to warn that edits exist only in this tab.
   const onWaits = () => toast({ words: text('reader.note.unsent') })
   const latest = useRef({ onText, onSave, onCancel, onGone, onWaits })
   useEffect(() => {

@@ -1,8 +1,8 @@
-/** The look of the editor, in the page's own measures. */
+/** The editor theme, using the app's design tokens. */
 import { EditorView } from '@codemirror/view'
 import { looks } from './others.ts'
 
-/** Far apart from each other, and with white on them readable in both themes. */
+/** Distinct hues that keep white text readable in both themes. */
 const hues = [250, 20, 145, 305, 75] as const
 
 export const theme = EditorView.theme({
@@ -43,7 +43,7 @@ export const theme = EditorView.theme({
     textOverflow: 'ellipsis',
     pointerEvents: 'none',
     zIndex: 1,
-    // it covers words: who it is says the line below the field for as long as they are there
+    // Fade the label because it covers text. The status line still lists the names.
     animation: 'other-name-goes 300ms 3s forwards',
   },
   '@keyframes other-name-goes': { to: { opacity: '0' } },

@@ -1,4 +1,4 @@
-/** The editor of a text: CodeMirror over a Yjs text, in a shadow root, as the page's policy allows no style elements. */
+/** CodeMirror bound to Yjs text. Uses a shadow root because the CSP forbids style elements. */
 import { standardKeymap } from '@codemirror/commands'
 import { EditorState, type Extension, Prec, RangeSetBuilder } from '@codemirror/state'
 import {
@@ -18,7 +18,7 @@ import type { Caret } from './live-text.ts'
 import { others } from './others.ts'
 import { theme } from './theme.ts'
 
-/** The longest text that the node takes, in characters. */
+/** The node's text limit, in characters. */
 export const longest = 100_000
 
 export interface TextViewDeps {
@@ -28,7 +28,7 @@ export interface TextViewDeps {
   readonly label: string
   onSave(): void
   onCancel(): void
-  /** Told where the person is in the text; null when they look elsewhere. */
+  /** Called with the caret position, or null on blur. */
   onCaret?(caret: Caret): void
 }
 
@@ -43,7 +43,7 @@ export function createTextView({ parent, text, undo, label, onSave, onCancel, on
     root,
     state: EditorState.create({
       doc: text.toString(),
-      // a part of a longer text may end in empty lines
+      // Put the caret before any trailing blank lines.
       selection: { anchor: text.toString().trimEnd().length },
       extensions: [
         Prec.high(
@@ -75,12 +75,12 @@ export function createTextView({ parent, text, undo, label, onSave, onCancel, on
   })
 }
 
-/** Nobody types or pastes more than the node takes; what others wrote is shown whatever its length. */
+/** Enforces the length limit on local edits only. */
 const limit: Extension = EditorState.changeFilter.of(
   (transaction) => transaction.annotation(ySyncAnnotation) !== undefined || transaction.newDoc.length <= longest,
 )
 
-/** Each line runs as its own first letter says. */
+/** Sets text direction per line. */
 const line = Decoration.line({ attributes: { dir: 'auto' } })
 const directions = ViewPlugin.fromClass(
   class {

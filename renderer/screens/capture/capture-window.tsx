@@ -4,7 +4,7 @@ import { useText } from '../../app/language.tsx'
 import css from './capture.module.css'
 import { SnippetForm } from './snippet-form.tsx'
 
-/** The same in a small window of its own, which goes once the node has the text. */
+/** The quick-capture window, which closes after saving. */
 export default function CaptureWindow() {
   const text = useText()
   const host = useHost()

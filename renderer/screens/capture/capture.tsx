@@ -7,7 +7,7 @@ import { Page, PageHead } from '../../components/page.tsx'
 import css from './capture.module.css'
 import { SnippetForm } from './snippet-form.tsx'
 
-/** Writing or pasting something into the library. */
+/** The screen for adding a snippet. */
 export default function Capture() {
   const text = useText()
   const [last, setLast] = useState<ConversationId>()

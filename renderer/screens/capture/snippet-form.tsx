@@ -14,14 +14,14 @@ import { useToast } from '../../components/toasts.tsx'
 import { useCapture } from '../../queries/snippets.ts'
 import css from './capture.module.css'
 
-/** What is separated by commas, each once. */
+/** Parses comma-separated tags and removes duplicates. */
 const tagsIn = (words: string): string[] =>
   [...new Set(words.split(/[,،、]/).map((one) => one.trim().slice(0, longestTag)))].filter(Boolean).slice(0, mostSnippetTags)
 
-/** Of the text that is being written, and as lasting: sent again, it is the same snippet. */
+/** The draft's idempotency key. Module-level, so it lives as long as the draft. */
 let key: string | undefined
 
-/** A text of the person's own, with a title and tags if they like. What is typed stays until the node has it. */
+/** A snippet form with optional title and tags. The draft is kept until the node saves it. */
 export function SnippetForm({ kept, close }: { kept: (id: ConversationId) => void; close?: (() => void) | undefined }) {
   const text = useText()
   const intl = useIntl()
@@ -39,7 +39,7 @@ export function SnippetForm({ kept, close }: { kept: (id: ConversationId) => voi
 
   useEffect(() => area.current?.focus(), [])
 
-  /** What is written now is another snippet than the one that may be on its way. */
+  /** Editing resets the key, since the previous text may already be in flight. */
   const write = (set: (value: string) => void, value: string) => {
     key = undefined
     set(value)
@@ -50,16 +50,16 @@ export function SnippetForm({ kept, close }: { kept: (id: ConversationId) => voi
     key ??= toBase32(random(16))
     const sent = key
     const given = title.trim() === '' ? {} : { title: title.trim() }
-    // Not by the callbacks of `mutate`: they are not called once the person has gone to another screen.
+    // `mutate` callbacks do not run after unmount, so use the promise.
     capture.mutateAsync({ text: words, ...given, tags: tagsIn(tags), key }).then(
       ({ id }) => {
-        // Who has come back meanwhile may be writing another one. All this is done before the window goes, which it would hold back.
+        // Clear only if no new draft was started, and do it first: a draft blocks the window from closing.
         if (key === sent) for (const set of [setWords, setTitle, setTags]) set('')
         if (!area.current) return toast({ words: text('capture.kept'), link: { to: `/c/${id}`, words: text('capture.open') } })
         area.current.focus()
         kept(id)
       },
-      () => undefined, // the form says it
+      () => undefined, // The form shows the error.
     )
   }
   const onKeyDown = (event: KeyboardEvent) => {

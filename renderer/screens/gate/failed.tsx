@@ -3,7 +3,7 @@ import { Button } from '../../components/button.tsx'
 import { errorText } from '../../components/notice.tsx'
 import { Gate } from './gate.tsx'
 
-/** What went wrong, before there was a session. */
+/** Shows an error that occurred before sign-in. */
 export function Failed({ error, again }: { error: Error; again: () => void }) {
   const text = useText()
   return (

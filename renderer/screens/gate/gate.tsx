@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react'
 import css from './gate.module.css'
 
-/** The frame of the screens before the app: the product's name, then one thing. */
+/** Layout for the sign-in, lock and startup screens. */
 export const Gate = ({ children, busy = false }: { children: ReactNode; busy?: boolean }) => (
   <div className={css.gate}>
     <header>

@@ -5,7 +5,7 @@ import { Actions } from '../../components/parts.tsx'
 import { Problem, useAct } from '../locked/use-act.tsx'
 import { Gate } from './gate.tsx'
 
-/** The node ended again and again: what that means, and what a person can do. */
+/** Recovery options after repeated node crashes. */
 export default function GivenUp({ host, ends }: { host: Host; ends: number }) {
   const text = useText()
   const [run, pending, error] = useAct()

@@ -6,7 +6,7 @@ import { Gate } from './gate.tsx'
 
 const everySeconds = 5
 
-/** The node does not answer; asks again now and then, and when the person comes back. */
+/** Shown while the node is unreachable. Retries periodically and when the network returns. */
 export function Offline({ again }: { again: () => void }) {
   const text = useText()
   useEffect(() => {

@@ -1,7 +1,7 @@
 import { useText } from '../../app/language.tsx'
 import css from '../../components/toasts.module.css'
 
-/** Says, beside the screens that wait for the node, that it takes its time. */
+/** A notice that the node is slow to start. */
 export function Opening({ late }: { late: boolean }) {
   const text = useText()
   return (

@@ -11,11 +11,11 @@ import { Gate } from './gate.tsx'
 export function SignedOut({ why: said, pair }: { why: SignedOutWhy; pair: () => void }) {
   const text = useText()
   const [{ held }] = usePreference()
-  // Preferences may outlast the rest: it was a device that held something, and nobody signed it out.
+  // Preferences record a cache but the credentials are gone, so the browser evicted them.
   const why = said === 'no-session' && held ? 'dropped' : said
   const { figures } = useOfflineStanding()
   const waiting = (figures?.waiting ?? 0) + (figures?.refused.length ?? 0)
-  // Pairing it again is the way on: it is a device that has something to lose.
+  // This was a paired device that may have local data, so suggest pairing again.
   const again = why === 'other-node' || why === 'forked' || why === 'dropped'
   return (
     <Gate>
@@ -45,7 +45,7 @@ export function SignedOut({ why: said, pair }: { why: SignedOutWhy; pair: () => 
   )
 }
 
-/** What was written here, never reached the node, and is removed with the rest: shown once more. */
+/** Shows unsynced changes one last time after the cache is deleted. */
 function Lost() {
   const text = useText()
   const { lost } = useOfflineStanding()

@@ -13,13 +13,13 @@ import { Shortcuts } from './shortcuts.tsx'
 const topics = ['in', 'search', 'keys', 'sealed', 'where', 'browser', 'move', 'commands', 'wrong'] as const
 type Topic = (typeof topics)[number]
 
-/** How things are done here, in short answers. */
+/** The help screen. */
 export default function Help() {
   const text = useText()
   const { commandLine } = useHost()
   const shown = topics.filter((topic) => topic !== 'commands' || commandLine)
   const narrow = useMedia('(max-width: 44rem)')
-  // The screen comes after its address: the browser looked for the topic too early.
+  // This screen loads lazily, after the browser has tried to scroll to the fragment.
   useEffect(() => document.getElementById(location.hash.slice(1))?.scrollIntoView(), [])
   const answers: Readonly<Record<Topic, ReactNode>> = {
     in: <GettingIn />,

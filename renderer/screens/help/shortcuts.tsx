@@ -6,14 +6,14 @@ import { useText } from '../../app/language.tsx'
 import { isMac } from '../../app/shell.tsx'
 import css from './help.module.css'
 
-/** Keys that the app's menus have beside those of the page. */
+/** Shortcuts from the desktop menus. */
 const appShortcuts = [...commands, ...appCommands].flatMap(({ id, name }) => {
   const row = commandTable.find((one) => one.id === id)
   const keys = row && keysOf(row.id, isMac)
   return keys && id !== 'palette' ? [{ name, keys: [keys.map((key) => (key === 'Plus' ? '+' : key))] }] : []
 })
 
-/** Every key that does something, by where it does. */
+/** All keyboard shortcuts, grouped by scope. */
 export function Shortcuts() {
   const text = useText()
   const host = useHost()
@@ -51,7 +51,7 @@ export function Shortcuts() {
   )
 }
 
-/** One way to press it, or another. */
+/** Alternative key combinations. */
 const Ways = ({ keys }: { keys: readonly (readonly string[])[] }) => (
   <span className={css.ways} dir="ltr">
     {keys.map((together) => (

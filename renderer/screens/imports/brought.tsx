@@ -8,7 +8,7 @@ import { useImportedConversations } from '../../queries/imports.ts'
 import { presetLibrary } from '../library/library-state.ts'
 import css from './report.module.css'
 
-/** The conversations that an import brought or changed. */
+/** Conversations that an import added or changed. */
 export function Brought({ import: id }: { import: ImportId }) {
   const text = useText()
   const intl = useIntl()

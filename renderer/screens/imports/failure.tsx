@@ -9,7 +9,7 @@ import type { ImportRun } from '../../queries/imports.ts'
 import css from './report.module.css'
 import { useReason } from './use-reason.ts'
 
-/** What to do about an import that failed; any other failure is none of the file's. */
+/** Advice by error code. Other errors are not caused by the file. */
 const remedies: Partial<Record<ErrorCode, MessageId>> = {
   'import-empty': 'imports.remedy.damaged',
   'import-unknown-format': 'imports.remedy.unknown',
@@ -23,7 +23,7 @@ const remedies: Partial<Record<ErrorCode, MessageId>> = {
 }
 const isCode = (code: string): code is ErrorCode => Object.hasOwn(catalogue, code)
 
-/** Why nothing came in: what was wrong, where, and what to do. */
+/** A failed import's cause, location and remedy. */
 export function Failure({ run: { error } }: { run: ImportRun }) {
   const text = useText()
   const intl = useIntl()
@@ -34,7 +34,7 @@ export function Failure({ run: { error } }: { run: ImportRun }) {
       <p className={css.summary}>{text('imports.summary.failed')}</p>
       <Notice kind="danger">
         <p>{text(`error.${code}`)}</p>
-        {/* Of a format that nobody knows the services below say more. */}
+        {/* For an unknown format, the list of services below is more useful. */}
         {error && code !== 'import-unknown-format' && <Where error={error} />}
       </Notice>
       <p>{text(remedies[code] ?? 'imports.remedy.internal', { services })}</p>
@@ -43,7 +43,7 @@ export function Failure({ run: { error } }: { run: ImportRun }) {
   )
 }
 
-/** The place, and what is wrong there. */
+/** The error's location and reason. */
 function Where({ error: { finding, detail } }: { error: NonNullable<ImportRun['error']> }) {
   const said = useReason()(finding ?? { ref: '', reason: detail ?? '' })
   if (said.words === '') return null

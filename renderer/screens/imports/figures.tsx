@@ -9,7 +9,7 @@ import { useReason } from './use-reason.ts'
 
 type Row = readonly [name: MessageId, value: number | string, what?: MessageId]
 
-/** What of a stopped import is counted: the rest is known only at the end of what it reads. */
+/** Statistics available for a stopped import. The rest require a complete run. */
 const countedWhenStopped: ReadonlySet<MessageId> = new Set([
   'imports.figures.new',
   'imports.figures.updated',
@@ -19,7 +19,7 @@ const countedWhenStopped: ReadonlySet<MessageId> = new Set([
   'imports.figures.time',
 ])
 
-/** Every number of the report, and the warnings. */
+/** The report's statistics and warnings. */
 export function Figures({ report }: { report: ImportReport }) {
   const text = useText()
   const intl = useIntl()
@@ -72,7 +72,7 @@ export function Figures({ report }: { report: ImportReport }) {
           <h3>{text('imports.warnings')}</h3>
           <ul>
             {warnings.map((warning, index) => (
-              // biome-ignore lint/suspicious/noArrayIndexKey: they neither move nor change
+              // biome-ignore lint/suspicious/noArrayIndexKey: the list is static
               <Warning key={index} finding={warning} />
             ))}
           </ul>

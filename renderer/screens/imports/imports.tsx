@@ -1,4 +1,4 @@
-/** Bringing exports in, and what came of it. */
+/** The import screen. */
 import { useText } from '../../app/language.tsx'
 import { Deferred } from '../../components/deferred.tsx'
 import { DropArea } from '../../components/drop-area.tsx'

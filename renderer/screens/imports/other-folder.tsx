@@ -6,7 +6,7 @@ import { FolderField } from '../../components/folder-field.tsx'
 import type { useWatch } from '../../queries/watching.ts'
 import css from './watched-folders.module.css'
 
-/** A folder of the node's machine that nobody thought of, by its path. */
+/** A form for watching a custom folder on the node's machine. */
 export function OtherFolder({ watch }: { watch: ReturnType<typeof useWatch> }) {
   const text = useText()
   const what = useId()

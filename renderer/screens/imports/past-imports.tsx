@@ -8,7 +8,7 @@ import { type ImportRun, isUnderWay, useImports } from '../../queries/imports.ts
 import { formatName } from './format-name.ts'
 import css from './past-imports.module.css'
 
-/** Imports that have ended, newest first, each with its report a click away. */
+/** Finished imports, newest first, linked to their reports. */
 export function PastImports() {
   const text = useText()
   const { runs, error, refetch, hasNextPage, fetchNextPage, isFetchingNextPage } = useImports()
@@ -38,7 +38,7 @@ function PastImport({ run: { id, name, state, format, started, conversations, wa
   const facts = [
     formatName(format),
     intl.formatDate(started, { dateStyle: 'medium' }),
-    // Of what failed nothing is kept.
+    // Failed imports store nothing.
     state !== 'failed' && text('imports.count', { conversations }),
     watched && text('imports.watched'),
   ]

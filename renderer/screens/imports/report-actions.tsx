@@ -8,7 +8,7 @@ import { offer } from '../../components/save-file.ts'
 import { type ImportReport, type ImportRun, useResumeImport, useUndoImport } from '../../queries/imports.ts'
 import css from './report.module.css'
 
-/** What can be done with an import that has ended. */
+/** Actions for a finished import. */
 export function ReportActions({ run, report }: { run: ImportRun; report: ImportReport | undefined }) {
   const text = useText()
   const resume = useResumeImport()

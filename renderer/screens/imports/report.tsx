@@ -1,4 +1,4 @@
-/** What an import brought: in words first, then the figures, then everything that could not be read. */
+/** An import report: summary, unreadable items and statistics. */
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { importId } from '../../../node-core/contract/api/fields.ts'
@@ -27,7 +27,7 @@ export default function ImportReport({ run }: { run: string }) {
   return id.success ? <Report key={id.data} id={id.data} /> : <None />
 }
 
-/** The address names no import. */
+/** Shown for an unknown import id. */
 function None() {
   const text = useText()
   return (

@@ -3,7 +3,7 @@ import { Notice } from '../../components/notice.tsx'
 import type { ImportReport, ImportState } from '../../queries/imports.ts'
 import css from './report.module.css'
 
-/** The import in words. */
+/** A prose summary of an import. */
 export function Summary({ report, state }: { report: ImportReport; state: ImportState }) {
   const text = useText()
   const gone = state === 'undone' || state === 'erased'
@@ -19,7 +19,7 @@ export function Summary({ report, state }: { report: ImportReport; state: Import
   )
 }
 
-/** Whole sentences, each true on its own: what is new first, then what was here, then what is missing. */
+/** Independent sentences covering new, existing and missing items. */
 function sentences({ conversations, messages, attachments, complete }: ImportReport, text: Text): string[] {
   const { imported, updated, unchanged, unreadableTotal } = conversations
   const nothing = !complete
@@ -34,7 +34,7 @@ function sentences({ conversations, messages, attachments, complete }: ImportRep
     imported + updated > 0 && unchanged > 0 && text('imports.summary.unchanged', { conversations: unchanged }),
     messages.added > 0 && text('imports.summary.added', { messages: messages.added }),
     imported + updated + unchanged === 0 && text(nothing),
-    // Of one that was stopped nobody knows what the rest would have been.
+    // A stopped import cannot claim that everything was readable.
     (complete || unreadableTotal > 0) && text('imports.summary.unreadable', { conversations: unreadableTotal }),
     attachments.missing > 0 && text('imports.summary.missing', { files: attachments.missing }),
   ]

@@ -1,4 +1,4 @@
-/** Imports on their way in: what is being sent from here, and what the node is at. */
+/** Progress of uploads and running imports. */
 import { useIntl } from 'react-intl'
 import { type Text, useText } from '../../app/language.tsx'
 import { type Upload, unreadable } from '../../app/uploads.ts'
@@ -12,7 +12,7 @@ import { type ImportProgress, useImportProgress } from '../../queries/import-pro
 import { type ImportRun, isUnderWay, useCancelImport, useImports } from '../../queries/imports.ts'
 import css from './under-way.module.css'
 
-/** Everything that is under way; nothing at all where nothing is. */
+/** Renders nothing when idle. */
 export function UnderWay() {
   const text = useText()
   const [uploads] = useUploads()
@@ -31,10 +31,10 @@ export function UnderWay() {
   )
 }
 
-/** Each that is followed takes one of the few connections that a browser opens to a node; of the rest nothing is to be told. */
+/** Each progress stream uses one of the browser's few connections. Queued imports have no progress to show. */
 const mostFollowed = 2
 
-/** The one that the node is at first, then those that wait, in the order in which their turn comes. */
+/** Sorts the running import first, then the queue in order. */
 const inTurn = (runs: readonly ImportRun[]): ImportRun[] =>
   runs.toSorted((a, b) => Number(a.state === 'waiting') - Number(b.state === 'waiting') || a.started - b.started)
 
@@ -79,7 +79,7 @@ function SentUpload({ upload }: { upload: Upload }) {
   )
 }
 
-/** An import that the node is at, or that waits for its turn. */
+/** A running or queued import. */
 export function RunningImport({ run, followed = true }: { run: ImportRun; followed?: boolean }) {
   const text = useText()
   const cancel = useCancelImport()
@@ -123,7 +123,7 @@ function leftText(seconds: number | null, text: Text): Fact {
   return text(`imports.left.${unit}`, { count })
 }
 
-/** What is read out: the phase, and every quarter. */
+/** Screen-reader text: the phase, and progress in steps of 25%. */
 function milestone(phase: ImportRun['state'], part: number | undefined, text: Text): string {
   if (phase !== 'importing') return text(`imports.phase.${phaseOf(phase)}`)
   return text('imports.milestone', { percent: Math.floor((part ?? 0) * 4) * 25 })

@@ -4,10 +4,10 @@ import type { ImportReport } from '../../queries/imports.ts'
 import css from './report.module.css'
 import { useReason } from './use-reason.ts'
 
-/** From so many on there is a field to search them. */
+/** Longer lists get a search field. */
 const many = 8
 
-/** Everything that could not be read, with the place and the reason. */
+/** Unreadable items, with location and reason. */
 export function Unreadable({ report: { conversations } }: { report: ImportReport }) {
   const text = useText()
   const say = useReason()
@@ -39,7 +39,7 @@ export function Unreadable({ report: { conversations } }: { report: ImportReport
       </p>
       <ul className={css.unreadable}>
         {found.map(({ ref, said }, index) => (
-          // biome-ignore lint/suspicious/noArrayIndexKey: one place may be named twice
+          // biome-ignore lint/suspicious/noArrayIndexKey: refs are not unique
           <li key={`${index} ${ref}`}>
             <span dir="auto">{ref}</span>
             <span lang={said.lang} dir="auto">

@@ -4,11 +4,11 @@ import type { ImportFinding } from '../../queries/imports.ts'
 
 export interface Said {
   readonly words: string
-  /** The language of the words, where it is not the page’s. */
+  /** Set if the text is not in the UI language. */
   readonly lang: 'en' | undefined
 }
 
-/** What is wrong with something, in the person’s language; reports of earlier versions have English words only. */
+/** Localizes a finding. Older reports contain only English text. */
 export function useReason(): (finding: ImportFinding) => Said {
   const text = useText()
   return (finding) => {
@@ -19,5 +19,5 @@ export function useReason(): (finding: ImportFinding) => Said {
   }
 }
 
-/** A word of an export keeps its own direction, and leaves the sentence its own. */
+/** Wraps text in bidi isolates. */
 const apart = (word: string): string => `\u2068${word}\u2069`

@@ -19,7 +19,7 @@ import css from './watched-folders.module.css'
 
 const programs = { 'claude-code': 'Claude Code', 'codex': 'Codex' } as const
 
-/** Folders that the node imports from by itself, and those that it could. Not there for who has no say in it. */
+/** Auto-import folders and suggestions. Hidden without permission. */
 export function WatchedFolders() {
   const text = useText()
   const heading = useId()
@@ -27,7 +27,7 @@ export function WatchedFolders() {
   const { data: suggestions } = useFolderSuggestions()
   const watch = useWatch()
   const unwatch = useUnwatch()
-  // who may not know of them, and who asks while the node is away
+  // No data without permission or while offline.
   if (!folders || !suggestions) return null
   const nameOf = ({ path }: { path: string }): string => {
     const known = suggestions.find((one) => one.path === path)

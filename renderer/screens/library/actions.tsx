@@ -11,24 +11,24 @@ import type { Entry } from './entries.ts'
 import { forgetOpened } from './recent.ts'
 
 const menu = chunk(() => import('./row-menu.tsx'))
-/** Loads the menu before it is asked for. */
+/** Preloads the menu. */
 export const beginMenu = menu.begin
 
-/** Something that was just done, in words, and how to take it back. */
+/** A status message with optional undo. */
 export interface Told {
   readonly words: string
   readonly undo?: () => void
 }
 
 export interface Actions {
-  /** Does what a key means for the entry; false where it means nothing. */
+  /** Handles a shortcut for the entry. Returns false for other keys. */
   press(key: string, entry: Entry): boolean
   openMenu(entry: Entry, button: HTMLElement): void
-  /** The menu and the question, where one is open. */
+  /** The menu and confirmation dialog. */
   readonly element: ReactNode
 }
 
-/** What can be done with a conversation of the list. `gone`: one may have left the list by it. */
+/** Row actions. `gone` is called when an action may remove a row. */
 export function useActions(parts: { open: ConversationId | undefined; tell: (told: Told) => void; gone: () => void }): Actions {
   const { open, tell, gone } = parts
   const text = useText()
@@ -37,7 +37,7 @@ export function useActions(parts: { open: ConversationId | undefined; tell: (tol
   const { mutate: mark } = useMark()
   const remove = useDelete()
   const [over, setOver] = useState<{ entry: Entry; button: HTMLElement }>()
-  // From the first time on it stays, so that it can give the focus back when it closes.
+  // Stays mounted after first use, so it can restore focus on close.
   const [used, setUsed] = useState(false)
   const [asked, setAsked] = useState<Entry>()
   const stateOf = useCallback((entry: Entry) => summaryIn(queries, entry.id) ?? entry.summary, [queries])

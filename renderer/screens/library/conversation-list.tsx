@@ -12,23 +12,23 @@ import css from './library.module.css'
 import { ConversationRow } from './row.tsx'
 import { useSpanName } from './span-name.ts'
 
-/** Where lists were scrolled to, by their name; forgotten with the page. */
+/** In-memory scroll positions by list name. */
 const places = recentMap<{ offset: number; cache: CacheSnapshot; rows: number }>(20)
-/** Pages are asked for when so many rows are left below. */
+/** Load more when this many rows remain. */
 const ahead = 60
 
 export interface ListHandle {
-  /** Moves the keys into the list. */
+  /** Moves focus into the list. */
   enter(): void
-  /** The index of the first entry in sight. */
+  /** The index of the first visible entry. */
   visible(): number
 }
 
 interface ListProps {
   readonly entries: readonly Entry[]
-  /** Names the list among others: another one starts at its top. */
+  /** Identifies the list for scroll restoration. */
   readonly name: string
-  /** Whether entries stand under headings of time. */
+  /** Whether to group entries by date. */
   readonly grouped: boolean
   readonly heading: 'h2' | 'h3'
   readonly now: number
@@ -36,16 +36,16 @@ interface ListProps {
   readonly active: ConversationId | undefined
   readonly setActive: (id: ConversationId) => void
   readonly loadMore: () => Promise<boolean>
-  /** A key that means something to do with the entry. Answers whether it did. */
+  /** Handles a row shortcut and returns whether it did. */
   readonly press: (key: string, entry: Entry) => boolean
   readonly onMenu: (entry: Entry, button: HTMLElement) => void
-  /** Upwards, beyond the first. */
+  /** Called on moving up from the first row. */
   readonly leave: () => void
   readonly handle: RefObject<ListHandle | null>
   readonly foot: ReactNode
 }
 
-/** The list itself: rows under headings of time, of any length, gone through by keys. */
+/** A virtualized conversation list with date headings and keyboard navigation. */
 export function ConversationList(props: ListProps) {
   const { entries, name, grouped, now, active, setActive, loadMore, heading: Heading } = props
   const { locale } = useIntl()
@@ -60,7 +60,7 @@ export function ConversationList(props: ListProps) {
     [entries, grouped, now, locale],
   )
   const rowOf = useMemo(() => new Map(rows.flatMap((row, at) => (row.kind === 'item' ? [[row.item.id, at]] : []))), [rows])
-  // Where the one with the keys is gone, its neighbour has them.
+  // If the active row is removed, its neighbour becomes active.
   const lastAt = useRef(0)
   const current = active !== undefined && rowOf.has(active) ? active : entries[Math.min(lastAt.current, entries.length - 1)]?.id
   const activeRow = current === undefined ? -1 : (rowOf.get(current) ?? -1)
@@ -69,12 +69,12 @@ export function ConversationList(props: ListProps) {
     if (row?.kind === 'item' && row.item.id === active) lastAt.current = row.at
   }, [rows, activeRow, active])
 
-  // As it was left, or from its top where it is another list.
+  // Restore the scroll position, or start a different list at the top.
   const shownName = useRef<string>(undefined)
   useEffect(() => {
     if (shownName.current === name) return
     const offset = places.get(name)?.offset ?? 0
-    // A list that was just made stands at its top already.
+    // A newly mounted list is already at the top.
     if (offset > 0 || shownName.current !== undefined) virtual.current?.scrollTo(offset)
     shownName.current = name
   }, [name])
@@ -90,11 +90,11 @@ export function ConversationList(props: ListProps) {
   const { room, fill } = useDeferredRows()
   const goTo = (entry: Entry | undefined) => {
     if (!entry) return
-    // The next key may be for its row.
+    // Render now, since the next key may target this row.
     fill()
     setActive(entry.id)
     const at = rowOf.get(entry.id)
-    // The first of all comes with its heading.
+    // Keep the first row's heading visible.
     if (at !== undefined) virtual.current?.scrollToIndex(at <= 1 ? 0 : at, { align: 'nearest' })
     moveTo(`[data-conversation="${entry.id}"]`)
   }
@@ -113,9 +113,9 @@ export function ConversationList(props: ListProps) {
     while (run === toEnd.current && (await loadMore()));
     if (run === toEnd.current) setEnd((count) => count + 1)
   }
-  // The last page is rendered before the keys go to its end.
+  // Render the last page before focusing its last row.
   const [end, setEnd] = useState(0)
-  // biome-ignore lint/correctness/useExhaustiveDependencies: once for each time that the end was reached.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: runs once per jump to the end.
   useEffect(() => {
     if (end > 0) goTo(entries.at(-1))
   }, [end])
@@ -145,7 +145,7 @@ export function ConversationList(props: ListProps) {
           {spanName(head.span)}
         </div>
       )}
-      {/* biome-ignore lint/a11y/noStaticElementInteractions: the keys are those of the links inside. */}
+      {/* biome-ignore lint/a11y/noStaticElementInteractions: handles key events from child links. */}
       <div className={css.scroll} ref={scroller} tabIndex={-1} onKeyDown={onKeyDown}>
         <Virtualizer
           ref={virtual}
@@ -188,7 +188,7 @@ export function ConversationList(props: ListProps) {
   )
 }
 
-/** Rows of one sight. */
+/** Rows per viewport. */
 const pageOf = (virtual: VirtualizerHandle | null): number => Math.max(1, Math.floor((virtual?.viewportSize ?? 600) / 62) - 1)
 
 const List = ({ ref, ...rest }: React.ComponentProps<'div'>) => (

@@ -1,4 +1,4 @@
-/** What the list shows: conversations of a listing, or titles that were found. */
+/** List entries, built from conversations or title search hits. */
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import type { Summary } from '../../queries/conversations.ts'
 import type { Hit } from '../../queries/search.ts'
@@ -8,9 +8,9 @@ export interface Entry extends Dated {
   readonly id: ConversationId
   readonly title: string | null
   readonly source: Summary['source']
-  /** Where the words stand in the title. */
+  /** Match ranges in the title. */
   readonly marks: readonly (readonly [number, number])[]
-  /** Undefined for a title that was found until the conversation is known. */
+  /** Undefined for a search hit until its conversation loads. */
   readonly summary: Summary | undefined
 }
 
@@ -23,9 +23,9 @@ export const entryOf = (summary: Summary, order: 'updated' | 'created'): Entry =
   summary,
 })
 
-/** A found title; undefined where the hit is none. */
+/** Converts a title hit. Returns undefined for other hits. */
 export function entryOfHit({ conversation, snippet, time, kind }: Hit): Entry | undefined {
   if (!conversation || kind !== 'title') return undefined
-  // A long title comes cut; marks are of what came.
+  // Long titles are truncated, and the ranges refer to the truncated text.
   return { ...conversation, title: snippet.text, time, marks: snippet.marks, summary: undefined }
 }

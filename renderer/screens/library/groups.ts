@@ -1,7 +1,7 @@
-/** Conversations under headings of time, as one flat list of rows. Pure. */
+/** Flattens conversations and date headings into rows. */
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 
-/** A span of time to head rows with; `month`: the first day of it. */
+/** A date group. `month` is the timestamp of its first day. */
 export type Span = { of: 'today' | 'yesterday' | 'week' | 'unknown' } | { of: 'month'; month: number }
 
 export interface Dated {
@@ -10,9 +10,7 @@ export interface Dated {
 }
 export type Row<Item extends Dated> = { kind: 'heading'; span: Span } | { kind: 'item'; item: Item; at: number }
 
-/**
- * Rows of `items`, which are newest first, in the person's own days. `firstDay`: the week's first, 1 Monday … 7 Sunday.
- */
+/** Groups newest-first `items` by local date. `firstDay` starts the week: 1 is Monday, 7 is Sunday. */
 export function rowsOf<Item extends Dated>(items: readonly Item[], now: number, firstDay: number): Row<Item>[] {
   const spanOf = spansBefore(now, firstDay)
   const rows: Row<Item>[] = []
@@ -35,7 +33,7 @@ function spansBefore(now: number, firstDay: number): (time: number | null) => Sp
   let month = { start: Number.POSITIVE_INFINITY, end: Number.POSITIVE_INFINITY }
   return (time) => {
     if (time === null) return { of: 'unknown' }
-    // A clock that was wrong, or a service's: what is said to come later stands under its month.
+    // Far-future timestamps from a wrong clock are grouped by month.
     if (time >= starts.today && time < starts.ahead) return { of: 'today' }
     if (time >= starts.yesterday && time < starts.today) return { of: 'yesterday' }
     if (time >= starts.week && time < starts.today) return { of: 'week' }
@@ -50,9 +48,9 @@ function spansBefore(now: number, firstDay: number): (time: number | null) => Sp
   }
 }
 
-/** The week's first day where the person lives; Monday where the browser does not know. */
+/** The locale's first day of the week, defaulting to Monday. */
 export function firstDayOf(locale: string): number {
-  // Newer than the types of the language; some browsers have the one form, some the other.
+  // Missing from TypeScript's types. Browsers have either the method or the property.
   type Week = { getWeekInfo?: () => { firstDay: number }; weekInfo?: { firstDay: number } }
   const known: Intl.Locale & Week = new Intl.Locale(locale)
   return known.getWeekInfo?.().firstDay ?? known.weekInfo?.firstDay ?? 1

@@ -18,13 +18,13 @@ import { useRecentlyOpened } from './recent.ts'
 
 const minute = 60_000
 const mostImports = 3
-/** States of imports of which nothing is here. */
+/** Import states that leave no data. */
 const gone: ReadonlySet<ImportState> = new Set(['failed', 'undone', 'erased'])
-/** Services that are named; the rest are counted with them. */
+/** Maximum number of services to name. */
 const mostSources = 4
 const hints = ['commands.key.palette', 'commands.key.move', 'commands.key.open', 'commands.key.star', 'commands.key.filter']
 
-/** Beside the list while nothing is read: what the library holds, and where to go on. */
+/** The library overview, shown when no conversation is open. */
 export function Home() {
   const text = useText()
   const { data: status } = useStatus()
@@ -37,7 +37,7 @@ export function Home() {
   return (
     <div className={css.home}>
       <p className={css.holds}>{text('library.home.holds', { conversations, messages })}</p>
-      {/* Its line is there before they are known: nothing below moves when they are. */}
+      {/* Reserve the line while loading to avoid layout shift. */}
       {(names.length > 0 || !facets) && (
         <p className={css.from}>
           {facets ? (

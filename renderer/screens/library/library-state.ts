@@ -1,6 +1,6 @@
 /**
- * How the library stands: filters, order, words, and which conversation the keys are at. In memory alone, for each
- * entry of the history; a new entry goes on from the last one, so that a list stays as it is while one reads in it.
+ * Library filters, order, query and active row, in memory per history entry. New entries inherit the latest state, so
+ * opening a conversation preserves the list.
  */
 import { useCallback, useEffect, useSyncExternalStore } from 'react'
 import { useLocation } from 'wouter'
@@ -13,7 +13,7 @@ import type { Order } from '../../queries/conversations.ts'
 export interface LibraryState {
   readonly filters: Filters
   readonly order: Order
-  /** Looked for in titles. */
+  /** The title search query. */
   readonly words: string
   readonly active: ConversationId | undefined
 }
@@ -33,17 +33,17 @@ const subscribe = (changed: () => void) => {
   return () => listeners.delete(changed)
 }
 
-/** The library's next entry shows what these filters leave: for links of other screens to “/”. */
+/** Sets the filters for the next visit to the library. */
 export function presetLibrary(filters: Partial<Filters>): void {
   latest = { ...initial, filters: { ...libraryDefaults, ...filters } }
-  // Where a browser does not name its entries, addresses stand for them.
+  // Without the Navigation API, entries are keyed by path.
   kept.delete('/')
 }
 
 export function useLibraryState(): [LibraryState, (some: Partial<LibraryState>) => void] {
   const [path] = useLocation()
   const state = useSyncExternalStore(subscribe, () => kept.get(entryKey()) ?? latest)
-  // biome-ignore lint/correctness/useExhaustiveDependencies: the entry changes with the address.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the history entry changes with the path.
   useEffect(() => {
     keep(entryKey(), kept.get(entryKey()) ?? latest)
   }, [path])

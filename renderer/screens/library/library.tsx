@@ -22,7 +22,7 @@ import { ListPane } from './list-pane.tsx'
 import { NothingAtAll } from './nothing.tsx'
 import { rememberOpened } from './recent.ts'
 
-/** Milliseconds after which the page has time. */
+/** Idle time before preloading, in milliseconds. */
 const settled = 150
 const reader = chunk(() => import('../reader/reader.tsx'))
 const beginParts = async () => {
@@ -30,7 +30,7 @@ const beginParts = async () => {
   await Promise.all([beginFilters(), beginMenu(), beginConfirm()])
 }
 
-/** The library: the list of conversations and, beside it, the one that is read. On a phone one of the two. */
+/** The conversation list beside the reader. Phones show one at a time. */
 export function Library({ conversation }: { conversation?: string | undefined }) {
   const text = useText()
   const [{ welcomed }, prefer] = usePreference()
@@ -42,13 +42,13 @@ export function Library({ conversation }: { conversation?: string | undefined })
     if (open) rememberOpened(open)
   }, [open])
   useAhead(beginParts, settled)
-  // Who has conversations is not new, and is not asked for again: the list need not wait for that the next time.
+  // A user with conversations needs no onboarding. Record that to skip the check next time.
   const has = status !== undefined && status.account.conversations > 0
   useEffect(() => {
     if (has && !welcomed) prefer({ welcomed: true })
   }, [has, welcomed, prefer])
 
-  // Whether somebody is new is known before the list is shown to them.
+  // Decide on onboarding before showing the list.
   if (!welcomed && conversation === undefined && (statusPending || importsPending)) return <Loading />
   const empty = status?.account.conversations === 0 && conversation === undefined
   if (empty && imports?.length === 0) {

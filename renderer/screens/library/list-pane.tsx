@@ -24,14 +24,14 @@ import { useLibraryState } from './library-state.ts'
 import { Nothing } from './nothing.tsx'
 
 const minute = 60_000
-/** Typing asks the node at this pace, in milliseconds. */
+/** Search throttle in milliseconds. */
 const pace = 50
 
-/** So long what was done is told, and can be undone here, in milliseconds. */
+/** Milliseconds to show a status message, without and with undo. */
 const toldTime = 5000
 const undoTime = 15_000
 
-/** The library's list with its filters. `beside`: something else is the page's matter, such as the conversation that is read. */
+/** The list and its filters. `beside` means another pane has the main content. */
 export function ListPane(props: { open: ConversationId | undefined; beside: boolean; held: boolean }) {
   const { open, beside, held } = props
   const text = useText()
@@ -40,7 +40,7 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
   const asked = usePaced(words.trim(), pace)
   const handle = useRef<ListHandle>(null)
   const field = useRef<HTMLInputElement>(null)
-  // The day's beginning is what periods count from: within a day the question stays the same.
+  // Periods start at midnight, so the query is stable all day.
   const input = useMemo(() => filterInput(filters, now), [filters, now])
   const list = useConversations(input, order, () => handle.current?.visible() ?? 0)
   const byTitle = asked !== ''
@@ -75,7 +75,7 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
     if (!byTitle) return await loadList()
     return hasNextPage ? (await fetchNextPage()).isSuccess : false
   }, [byTitle, loadList, hasNextPage, fetchNextPage])
-  // On a phone the list has the keys again when its conversation is left.
+  // On phones, refocus the list when the conversation closes.
   const before = useRef(open)
   useEffect(() => {
     if (before.current && !open && document.activeElement === document.body) handle.current?.enter()
@@ -85,7 +85,7 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
   const toField = useCallback(() => field.current?.focus(), [])
   useWindowKey('f', toField)
 
-  // Who was at a conversation that left the list goes on at its neighbour.
+  // When the focused row is removed, focus its neighbour.
   // biome-ignore lint/correctness/useExhaustiveDependencies: after each change of the list.
   useEffect(() => {
     if (!left.current || document.activeElement !== document.body) return

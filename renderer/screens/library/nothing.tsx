@@ -6,12 +6,12 @@ import { Empty } from '../../components/empty.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
 import css from './library.module.css'
 
-/** The list has nothing to show: why, and what to do next. */
+/** The list's empty state. */
 export function Nothing(props: {
-  /** Whether the library holds anything at all. */
+  /** Whether the library has any conversations. */
   held: boolean
   words: string
-  /** How many filters hold. */
+  /** Number of active filters. */
   filters: number
   clear: () => void
   showArchived: (() => void) | undefined
@@ -45,7 +45,7 @@ export function Nothing(props: {
   )
 }
 
-/** An empty library: how to fill it. `alone`: there is no list, whose head leads to the notes. */
+/** The empty library. `alone` adds the notes link that the list header normally provides. */
 export function NothingAtAll({ alone = false }: { alone?: boolean }) {
   const text = useText()
   return (

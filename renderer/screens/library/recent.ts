@@ -1,4 +1,4 @@
-/** What was opened since the page was, the last first. Forgotten with the page. */
+/** Recently opened conversations, newest first. In memory only. */
 import { useSyncExternalStore } from 'react'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 

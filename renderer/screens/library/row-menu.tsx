@@ -5,16 +5,16 @@ import menu from '../../components/menu.module.css'
 import { PopupMenu } from '../../components/popup-menu.tsx'
 
 interface RowMenuProps {
-  /** The button of the row that it is open for. */
+  /** The anchor button. Undefined while closed. */
   readonly at: HTMLElement | undefined
   readonly starred: boolean
   readonly archived: boolean
-  /** Does what the key beside an entry means. */
+  /** Runs the action with this shortcut key. */
   readonly act: (key: 's' | 'e' | 'Delete') => void
   readonly close: () => void
 }
 
-/** What can be done with a conversation of the list, beside its row. */
+/** A row's action menu. */
 export default function RowMenu({ at, starred, archived, act, close }: RowMenuProps) {
   const text = useText()
   return (

@@ -15,11 +15,11 @@ import css from './library.module.css'
 export interface RowProps {
   readonly entry: Entry
   readonly now: number
-  /** Whether a heading tells the year. */
+  /** Whether a date heading already shows the year. */
   readonly grouped: boolean
-  /** Whether it is the one that is read. */
+  /** Whether this conversation is open in the reader. */
   readonly open: boolean
-  /** Whether the Tab key comes here. */
+  /** Whether this row is the tab stop. */
   readonly active: boolean
   readonly onActive: (id: ConversationId) => void
   readonly onMenu: (entry: Entry, button: HTMLElement) => void
@@ -27,11 +27,11 @@ export interface RowProps {
 
 /** One conversation in the list. */
 export const ConversationRow = memo(function ConversationRow(props: RowProps) {
-  // A query costs as much as the rest of a row, also where it asks nothing: only those have one that lack something.
+  // Even a disabled query doubles a row's cost, so only rows without a summary use one.
   return props.entry.summary ? <Row {...props} /> : <FoundRow {...props} />
 })
 
-/** Of a title that was found, the rest is asked for. */
+/** Fetches the summary for a search hit. */
 function FoundRow(props: RowProps) {
   const { data: summary } = useSummary(props.entry.id)
   return <Row {...props} entry={{ ...props.entry, summary }} />
@@ -64,7 +64,7 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu }: RowProps) 
         <span className={css.facts}>
           <span>{sourceNames[entry.source]}</span>
           {summary && <span>{text('library.messages', { count: summary.messages })}</span>}
-          {/* The dots between them stand in the page's direction, whatever theirs is. */}
+          {/* Isolate user text so separators follow the page direction. */}
           {summary?.project && (
             <span>
               <bdi>{summary.project}</bdi>

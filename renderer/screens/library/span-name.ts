@@ -2,7 +2,7 @@ import { useIntl } from 'react-intl'
 import { useText } from '../../app/language.tsx'
 import type { Span } from './groups.ts'
 
-/** A heading’s words: “Today”, “March”, “March 2025”. */
+/** Formats a date heading: “Today”, “March”, “March 2025”. */
 export function useSpanName(now: number): (span: Span) => string {
   const text = useText()
   const intl = useIntl()

@@ -11,7 +11,7 @@ import { isUsable, NewPassphrase, noSecret } from './passphrase-form.tsx'
 import { Trouble } from './trouble.tsx'
 import { Problem, useAct } from './use-act.tsx'
 
-/** The first start where there is no keychain: what protects the keys, before any is made. */
+/** First run without a keychain: asks how to protect the keys before generating them. */
 export function Choose({ trouble, host }: { trouble: KeychainTrouble; host: Host }) {
   const text = useText()
   const [secret, setSecret] = useState(noSecret)

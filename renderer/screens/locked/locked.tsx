@@ -1,4 +1,4 @@
-/** What a desktop window shows instead of the library: which lock is closed, or what the keys wait for. */
+/** Desktop screens for when the app is locked or its keys are unavailable. */
 
 import { Disclosure, DisclosureContent, DisclosureProvider } from '@ariakit/react'
 import { errorOf } from '../../../node-core/contract/errors.ts'

@@ -7,15 +7,15 @@ import { Actions } from '../../components/parts.tsx'
 import css from './locked.module.css'
 import { Problem, useAct } from './use-act.tsx'
 
-/** As short as a new passphrase may be, in characters. */
+/** Minimum passphrase length in characters. */
 const shortest = 8
 
-/** Asks for the passphrase that there is. What is typed leaves the page once it was given. */
+/** Asks for the current passphrase and clears it on submit. */
 export function PassphraseForm(props: {
   label: string
   wrong: boolean
   give: (passphrase: string) => Promise<unknown>
-  /** Where there is something else to do. */
+  /** Shows a cancel button if set. */
   cancel?: () => void
 }) {
   const text = useText()
@@ -77,7 +77,7 @@ export interface NewSecret {
 export const noSecret: NewSecret = { next: '', again: '' }
 export const isUsable = ({ next, again }: NewSecret): boolean => [...next].length >= shortest && next === again
 
-/** A field whose words nobody sees. */
+/** A password input. */
 export function Secret(props: {
   id: string
   value: string
@@ -100,5 +100,5 @@ export function Secret(props: {
   )
 }
 
-/** It is all that there is to do on its screen. */
+/** Autofocus, since this is the screen's only task. */
 const focus = (field: HTMLInputElement | null) => field?.focus()

@@ -3,7 +3,7 @@ import { useText } from '../../app/language.tsx'
 import fields from '../../components/fields.module.css'
 import css from './locked.module.css'
 
-/** Where the 24 words are typed. */
+/** The recovery phrase input. */
 export function PhraseField(props: { value: string; change: (typed: string) => void; focus?: boolean }) {
   const text = useText()
   const [field, count] = [useId(), useId()]
@@ -31,10 +31,10 @@ export function PhraseField(props: { value: string; change: (typed: string) => v
   )
 }
 
-/** The person has just said that they want to type. */
+/** Autofocus, since the user just chose to enter the phrase. */
 const focus = (field: HTMLTextAreaElement | null) => field?.focus()
 
-/** The words alone, as the node takes them, of what was typed: in any case, by any keyboard, numbered or not; undefined where they are not 24. */
+/** Normalizes a typed phrase, ignoring case, character width and numbering. Undefined unless it has 24 words. */
 export function phraseIn(typed: string): string | undefined {
   const words = wordsIn(typed)
   return words.length === 24 ? words.join(' ') : undefined

@@ -7,7 +7,7 @@ import css from './locked.module.css'
 import { PhraseField, phraseIn } from './phrase-field.tsx'
 import { Problem, useAct } from './use-act.tsx'
 
-/** Takes the 24 words from the person's paper, after they said that they want to type them; a slip can be put right. */
+/** A recovery phrase form. Keeps the input on error so typos can be fixed. */
 export function PhraseForm(props: { action: string; give: (phrase: string) => Promise<unknown>; close: () => void }) {
   const text = useText()
   const [typed, setTyped] = useState('')

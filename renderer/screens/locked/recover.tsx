@@ -11,7 +11,7 @@ import { isUsable, NewPassphrase, noSecret } from './passphrase-form.tsx'
 import { PhraseField, phraseIn } from './phrase-field.tsx'
 import { Problem, useAct } from './use-act.tsx'
 
-/** The way back by the 24 words; `passphrase`: for a new key file, where there may be no keychain. */
+/** Recovers keys from the recovery phrase. `passphrase` also asks for a new key file passphrase. */
 export function Recover(props: { host: Host; title: MessageId; passphrase?: boolean; open?: boolean }) {
   const text = useText()
   return (

@@ -15,7 +15,7 @@ import { Problem, useAct } from './use-act.tsx'
 
 type From = ShellInput<'restore.begin'>['from']
 
-/** Takes the 24 words and has the app bring a library back. Once that has begun, what the app says of it stands in its place. */
+/** Starts a restore with the recovery phrase. The progress screen then replaces this form. */
 export function RestoreForm({ host, lead }: { host: Host; lead?: string }) {
   const text = useText()
   const [besides, setBesides] = useState<'backup' | 'words'>('backup')
@@ -28,7 +28,7 @@ export function RestoreForm({ host, lead }: { host: Host; lead?: string }) {
       try {
         await host.call('restore.begin', { phrase, from })
       } catch (error) {
-        // Who cancelled knows that.
+        // Cancelling is not an error.
         if (!isVivimError(error, 'cancelled')) throw error
       }
     })

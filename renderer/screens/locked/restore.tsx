@@ -1,4 +1,4 @@
-/** What stands in the library's place while another one comes back, and how that went. */
+/** Restore progress and result screens. */
 import { useIntl } from 'react-intl'
 import { useLocation } from 'wouter'
 import { errorOf } from '../../../node-core/contract/errors.ts'
@@ -27,14 +27,14 @@ export function Restore({ state, host }: { state: RestoreState; host: Host }) {
   const [, change] = usePreference()
   const seen = () => run(() => host.call('restore.seen', undefined))
   const open = (address: string, devices: readonly Did[]) => () => {
-    // They are the person's own, the lost machine too: none of them was let in just now.
+    // The restored account's devices are not new, so do not warn about them.
     change({ devicesKnown: onlyKnown(devices) })
     go(address, { replace: true })
     seen()
   }
   switch (state.is) {
     case 'restoring': {
-      // Without a size all of it is here, and the node opens it.
+      // A zero total means the data is copied and the node is opening it.
       const { done, total } = state
       return (
         <Gate>

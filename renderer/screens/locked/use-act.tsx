@@ -1,7 +1,7 @@
 import { useCallback, useState } from 'react'
 import { ErrorNotice } from '../../components/notice.tsx'
 
-/** Runs what was asked for: whether it still runs, and what went wrong with it. */
+/** Runs an async action and tracks its pending and error state. */
 export function useAct(): [run: (act: () => Promise<unknown>) => void, pending: boolean, error: unknown] {
   const [pending, setPending] = useState(false)
   const [error, setError] = useState<unknown>()

@@ -5,17 +5,17 @@ import { Button } from '../../components/button.tsx'
 import { errorText } from '../../components/notice.tsx'
 import css from './note-form.module.css'
 
-/** The longest note that the node takes, in characters. */
+/** The node's note limit, in characters. */
 const longest = 100_000
 
 interface NoteFormProps {
   readonly busy: boolean
   readonly error: Error | null
-  /** With the text of the new note, which stays in the field until `kept` is called. Called with some text alone. */
+  /** Called with non-empty text. The field keeps it until `kept` is called. */
   readonly save: (text: string, kept: () => void) => void
 }
 
-/** A field for a new note, kept by its button or ⌘ or Ctrl with Enter. */
+/** A new-note form. Ctrl/⌘ Enter saves. */
 export function NoteForm({ busy, error, save }: NoteFormProps): ReactNode {
   const text = useText()
   const drafts = useDrafts()

@@ -18,7 +18,7 @@ import css from './notes.module.css'
 
 const hour = 3_600_000
 
-/** One note: its words, what it is about, and what can be done with it. */
+/** A note with its target and actions. */
 export function NoteItem({ note }: { note: Note }) {
   const text = useText()
   const intl = useIntl()
@@ -30,7 +30,7 @@ export function NoteItem({ note }: { note: Note }) {
   const edit = useRef<HTMLButtonElement>(null)
   const close = (returns = true) => {
     setEditing(false)
-    // The button is there again a frame later.
+    // The button remounts on the next frame.
     if (returns) requestAnimationFrame(() => edit.current?.focus())
   }
   return (
@@ -75,7 +75,7 @@ export function NoteItem({ note }: { note: Note }) {
   )
 }
 
-/** Leads to where the note stands. */
+/** Links to the note's target. */
 function About({ target }: { target: Target }) {
   const conversation = target.split('-')[0] as ConversationId
   const { data } = useSummary(conversation)

@@ -9,7 +9,7 @@ import { NoteForm } from './note-form.tsx'
 import { NoteItem } from './note-item.tsx'
 import css from './notes.module.css'
 
-/** Everything that the person wrote down, on conversations and on its own, and a field for more. */
+/** Lists all notes, with a form for adding one. */
 export default function Notes() {
   const text = useText()
   const { items, error, refetch, hasNextPage, fetchNextPage, isFetchingNextPage } = useAllNotes()
@@ -20,7 +20,7 @@ export default function Notes() {
       <NoteForm
         busy={write.isPending}
         error={write.error}
-        // Also where the person has gone to another screen by then. What went wrong is in `error`.
+        // The promise settles even after unmount. Failures are shown through `error`.
         save={(words, kept) => void write.mutateAsync({ text: words }).then(kept, () => undefined)}
       />
       {error && <ErrorNotice error={error} again={() => void refetch()} />}

@@ -15,7 +15,7 @@ import css from './pair.module.css'
 
 const isPhone = /Android|iPhone|iPad|Mobile/.test(navigator.userAgent)
 
-/** The device says its name, and the code where no link brought a secret; one that was let in before comes as what it is. */
+/** Asks for a device name, and a code if there is no link secret. A previously paired device keeps its identity. */
 export function Introduce(props: {
   secret: string | undefined
   kept: PairedDevice | undefined
@@ -31,7 +31,7 @@ export function Introduce(props: {
   const [busy, setBusy] = useState(false)
   const ids = { code: useId(), fault: useId() }
   const field = useRef<HTMLInputElement>(null)
-  // It is what is asked for; and where it was wrong, what is put right.
+  // Focus the code field initially and after an invalid code.
   useEffect(() => {
     if (fault === undefined || fault === 'devices.pair.code.wrong') field.current?.focus()
   }, [fault])
@@ -88,7 +88,7 @@ export function Introduce(props: {
   )
 }
 
-/** Forgetting the device that this browser was: what waits here to be sent goes with it, so it is asked first. */
+/** Discards the device identity. Confirms first, because unsynced changes are lost too. */
 function Afresh({ forget }: { forget: () => void }) {
   const text = useText()
   const { figures } = useOfflineStanding()

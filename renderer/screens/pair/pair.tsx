@@ -14,14 +14,14 @@ import css from './pair.module.css'
 type Claimed = PendingPairing & Required<Pick<PendingPairing, 'claimed'>>
 const isClaimed = (pairing: PendingPairing): pairing is Claimed => pairing.claimed !== undefined
 
-/** Where this browser becomes a device: by a link's secret, else by a code that the person types; or goes on with what it began. */
+/** Pairs this browser by link secret or code, or resumes a pairing. */
 export default function Pair({ session, secret }: { session: Session; secret: string | undefined }) {
   const text = useText()
   const { pairing: parts } = session
   const [begun, setBegun] = useState<PendingPairing | 'none'>()
   const [kept, setKept] = useState<PairedDevice>()
   const [failed, setFailed] = useState<unknown>()
-  /** Where the node says that this device's key was in use twice, it comes with a new one. */
+  /** Retries with a new key if the node reports this one as forked. */
   const claimAsNew = async (pairing: PendingPairing): Promise<PendingPairing> => {
     try {
       return await claim(parts, pairing)
@@ -40,7 +40,7 @@ export default function Pair({ session, secret }: { session: Session; secret: st
     })
   }
   useEffect(() => {
-    // A link that was opened anew outdoes what was begun before; the same one goes on with it.
+    // A different link replaces the pending pairing. The same link resumes it.
     const restore = async () => {
       setKept(await parts.device.load())
       const kept = await parts.pending.load()
@@ -48,7 +48,7 @@ export default function Pair({ session, secret }: { session: Session; secret: st
     }
     restore().then(setBegun, () => setBegun('none'))
   }, [parts, secret])
-  // biome-ignore lint/correctness/useExhaustiveDependencies: asked once for what was begun and has no answer
+  // biome-ignore lint/correctness/useExhaustiveDependencies: claims a pending pairing only once
   useEffect(() => {
     if (begun !== undefined && begun !== 'none' && !isClaimed(begun) && failed === undefined) ask(begun)
   }, [begun])
@@ -69,7 +69,7 @@ export default function Pair({ session, secret }: { session: Session; secret: st
       </p>
       {failed !== undefined && <ErrorNotice error={failed} />}
       {begun === 'none' ? (
-        // What a used link brought is worth nothing: the code is asked for instead.
+        // After a link fails, ask for the code instead.
         <Introduce
           secret={failed === undefined ? secret : undefined}
           kept={kept}
@@ -86,7 +86,7 @@ export default function Pair({ session, secret }: { session: Session; secret: st
   )
 }
 
-/** The device's number, until somebody says on the other screen that it is the same there. */
+/** Shows the fingerprint until it is confirmed on the other device. */
 function Waiting({ session, pairing, leave }: { session: Session; pairing: Claimed; leave: () => Promise<void> }) {
   const text = useText()
   const [answers, setAnswers] = useState(true)

@@ -1,4 +1,4 @@
-/** What a row of the talk can ask for; one object for as long as the reader is open, so that rows need not be drawn again. */
+/** Actions available to reader rows. The object is stable, so rows do not re-render. */
 import { createContext, useContext } from 'react'
 import type { MessageId } from '../../../node-core/contract/ids.ts'
 import type { Note, Target } from '../../queries/notes.ts'
@@ -7,18 +7,18 @@ import type { Fold } from './rows.ts'
 
 export interface RowActions {
   toggleFold(fold: Fold): void
-  /** Chooses a unit or lets go of it; with `range`, everything from the last one that was chosen. */
+  /** Toggles a unit's selection. `range` extends from the last selected unit. */
   choose(index: number, range: boolean): void
-  /** Chooses or leaves the whole message whose first unit is at `index`. */
+  /** Toggles selection of the message starting at `index`. */
   chooseMessage(index: number): void
   focused(index: number): void
   switchTo(index: number, message: MessageId): void
   write(target: Target, note?: Note): void
-  /** Begins, or goes on with, the person's own version of a unit's text. */
+  /** Starts or resumes editing a unit. */
   edit(unit: Unit): void
   tag(target: Target): void
   untag(target: Target, tag: string): void
-  /** `returns`: whether the focus goes back to the unit, as it does unless told otherwise. */
+  /** `returns`: whether to refocus the unit. Defaults to true. */
   closeEditor(returns?: boolean): void
   copyMessage(index: number): void
   copyLink(unit: string): void
@@ -34,7 +34,7 @@ export function useRowActions(): RowActions {
   return actions
 }
 
-/** What is being written, and on what. */
+/** The open editor and its target. */
 export type Editor =
   | { readonly kind: 'note'; readonly target: Target; readonly note?: Note }
   | { readonly kind: 'edit'; readonly target: Target; readonly note: Note }

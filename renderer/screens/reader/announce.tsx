@@ -2,10 +2,10 @@ import { createContext, type ReactNode, useCallback, useContext, useEffect, useS
 import css from './announce.module.css'
 
 const Context = createContext<(words: string) => void>(() => {})
-/** Says shortly that something was done, to eyes and ears. */
+/** Shows a brief status message, also announced to screen readers. */
 export const useAnnounce = () => useContext(Context)
 
-/** How long something stays to be read, in milliseconds: a while, and longer the more words it has. */
+/** Display time in milliseconds, scaled by message length. */
 const stays = ({ length }: string): number => Math.max(2600, length * 75)
 
 export function Announcer({ children }: { children: ReactNode }) {

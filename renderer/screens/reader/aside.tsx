@@ -13,7 +13,7 @@ import { useReaderConversation } from './conversation-context.ts'
 import { NoteField } from './note-field.tsx'
 import { TagField } from './tag-field.tsx'
 
-/** What the person said of a unit and, at its first, of its message: in the margin, or below where there is none. */
+/** A unit's notes and tags, in the margin or below it. A message's first unit also shows the message's. */
 export function Aside(props: {
   unit: Unit
   notes: readonly Note[]
@@ -39,7 +39,7 @@ export function Aside(props: {
   )
 }
 
-/** Tags of one target, each with a way to take it off; `imported` came with the conversation and stay. */
+/** A target's tags. `imported` tags cannot be removed. */
 export function Tags({ tags, target, imported = [] }: { tags: readonly string[]; target: Target; imported?: readonly string[] }) {
   const text = useText()
   const { untag } = useRowActions()
@@ -63,7 +63,7 @@ export function Tags({ tags, target, imported = [] }: { tags: readonly string[];
   )
 }
 
-/** A note, to be read, changed in its place, or deleted. */
+/** A note with inline editing and deletion. */
 export function NoteCard({ note, editing }: { note: Note; editing: boolean }) {
   const text = useText()
   const intl = useIntl()

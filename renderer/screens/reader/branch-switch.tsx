@@ -4,12 +4,12 @@ import { useText } from '../../app/language.tsx'
 import type { Unit } from '../../queries/units.ts'
 import css from './branch-switch.module.css'
 
-/** ‹ 2 / 3 ›: the other things that were said in this place. */
+/** The ‹ 2 / 3 › control for switching between sibling messages. */
 export function BranchSwitch({ siblings, to }: { siblings: NonNullable<Unit['siblings']>; to: (message: MessageId) => void }) {
   const text = useText()
   const { index, count, previous, next } = siblings
   return (
-    // biome-ignore lint/a11y/useSemanticElements: a fieldset is for fields
+    // biome-ignore lint/a11y/useSemanticElements: this group is not a form fieldset
     <span className={css.branches} role="group" aria-label={text('reader.branches')}>
       <button
         type="button"

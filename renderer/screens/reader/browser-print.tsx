@@ -7,12 +7,12 @@ import { Paper } from './paper.tsx'
 import css from './print-view.module.css'
 import type { Said } from './use-said.ts'
 
-/** More than these are not laid out while the browser waits. */
+/** Maximum units to render synchronously. */
 const most = 400
 
 /**
- * For the browser's own print command, which waits for nothing to be loaded: a conversation that is here whole is laid
- * out at once; of another the screen is printed, with a word on how to have all of it.
+ * Handles the browser's print command, which cannot wait for data. Prints a fully loaded conversation, or else the screen
+ * with a hint on printing everything.
  */
 export function BrowserPrint(props: { conversation: Conversation; units: LoadedUnits; said: Said; showHidden: boolean }) {
   const text = useText()
@@ -21,7 +21,7 @@ export function BrowserPrint(props: { conversation: Conversation; units: LoadedU
   latest.current = props.units
   useEffect(() => {
     const before = () => {
-      // The command of our own has laid it out already.
+      // The app's own print view is already rendered.
       if (document.querySelector('[data-print]')) return
       flushSync(() => setPrinted(wholeOf(latest.current) ?? 'partly'))
     }

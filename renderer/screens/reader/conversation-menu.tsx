@@ -33,7 +33,7 @@ import { Details } from './details.tsx'
 import { fileName } from './file-name.ts'
 import { ActionMenu } from './menu.tsx'
 
-/** Everything that can be done with the whole conversation. */
+/** The conversation's action menu. */
 export function ConversationMenu(props: {
   conversation: Conversation
   leaf: MessageId | null | undefined
@@ -42,7 +42,7 @@ export function ConversationMenu(props: {
   setLeaf: (leaf: MessageId) => void
   rename: () => void
   print: () => void
-  /** Where there is something that makes one. */
+  /** Undefined if the host cannot create PDFs. */
   pdf: (() => void) | undefined
 }) {
   const { conversation, leaf, showHidden, setShowHidden, setLeaf, rename, print, pdf } = props

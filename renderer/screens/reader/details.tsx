@@ -12,7 +12,7 @@ import type { Conversation } from '../../queries/conversation.ts'
 import { useImport } from '../../queries/imports.ts'
 import css from './details.module.css'
 
-/** What is known of a conversation beside its words: where it comes from, what it holds, where its branches end. */
+/** A dialog with the conversation's source, metadata and branches. */
 export function Details(props: {
   conversation: Conversation
   leaf: MessageId | null | undefined

@@ -10,7 +10,7 @@ import css from './edited-unit.module.css'
 import { drawnOf, versionOf } from './edits.ts'
 import { NoteField } from './note-field.tsx'
 
-/** A unit's text, or what the person made of it, with the original one click away; `draw` shows one of them. */
+/** Renders a unit through `draw`, with a toggle between the user's edit and the original. */
 export function EditedUnit(props: {
   unit: Unit
   edits: readonly Note[]

@@ -13,12 +13,12 @@ import { useText } from '../../app/language.tsx'
 import { useDeferredRows } from '../../components/deferred.tsx'
 import css from './reader.module.css'
 
-/** Pixels of a unit that was not measured yet. Left to itself the list guesses 40, and draws two screens of them at first. */
+/** Estimated row height in pixels. The default of 40 would render two screenfuls initially. */
 const usualHeight = 96
 
 const Busy = createContext(false)
 
-/** The units are a feed: a list that grows while it is read. */
+/** An ARIA feed, since units load during scrolling. */
 function FeedBox({ children, style, ref }: CustomContainerComponentProps & { ref?: ComponentProps<'div'>['ref'] }) {
   const text = useText()
   const busy = useContext(Busy)
@@ -29,7 +29,7 @@ function FeedBox({ children, style, ref }: CustomContainerComponentProps & { ref
   )
 }
 
-/** Everything of the conversation that scrolls; of its units only those around the screen are in the document. */
+/** The conversation's virtualized scroll area. */
 export function Feed(props: {
   virtual: RefObject<VirtualizerHandle | null>
   scroller: RefObject<HTMLDivElement | null>
@@ -38,7 +38,7 @@ export function Feed(props: {
   busy: boolean
   cache: CacheSnapshot | undefined
   keep: readonly number[]
-  /** The index of the unit that it opens at; -1 at its head. */
+  /** The initial unit index, or -1 for the header. */
   opensAt: number
   onScroll: (offset: number) => void
   onKeyDown: ComponentProps<'div'>['onKeyDown']
@@ -49,7 +49,7 @@ export function Feed(props: {
   const above = useRef<HTMLDivElement>(null)
   const [margin, setMargin] = useState(0)
   const { room } = useDeferredRows()
-  // What stands below the place that it opens at cannot move that by coming later, unless there is too little of it to scroll.
+  // Deferring rows below the initial position cannot shift it, except near the end of the list.
   const nearEnd = opensAt >= 0 && (total - opensAt) * usualHeight < innerHeight
   const canWait = (index: number) => !nearEnd && index > opensAt && !keep.includes(index)
   useLayoutEffect(() => {
@@ -62,11 +62,11 @@ export function Feed(props: {
     return () => watch.disconnect()
   }, [])
   return (
-    // biome-ignore lint/a11y/useSemanticElements: a fieldset is for fields
+    // biome-ignore lint/a11y/useSemanticElements: this group is not a form fieldset
     <div
       ref={scroller}
       className={css.scroll}
-      // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reached by keys
+      // biome-ignore lint/a11y/noNoninteractiveTabindex: scrollable regions must be focusable
       tabIndex={0}
       role="group"
       aria-label={text('reader.feed')}

@@ -1,7 +1,7 @@
-/** The longest name, in characters, before its ending. */
+/** Maximum name length, excluding the extension. */
 const longest = 80
 
-/** A title as the name of a file that every system takes. */
+/** Converts a title to a portable file name. */
 export function fileName(title: string, ending: string): string {
   const name = title
     .replace(/[\p{Cc}\p{Cf}<>:"/\\|?*]+/gu, ' ')

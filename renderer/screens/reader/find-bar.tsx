@@ -5,7 +5,7 @@ import { IconButton } from '../../components/button.tsx'
 import css from './find-bar.module.css'
 import type { Finding } from './use-find.ts'
 
-/** Finds words in the whole conversation, not only in what the browser has on the screen. */
+/** Searches the whole conversation, including rows that are not rendered. */
 export function FindBar({ finding, close }: { finding: Finding; close: () => void }) {
   const text = useText()
   const field = useRef<HTMLInputElement>(null)

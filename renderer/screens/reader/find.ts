@@ -1,13 +1,13 @@
-/** Finding words in what is read: without regard to case, accents and the width of spaces. Pure. */
+/** Find in conversation, ignoring case, accents and whitespace differences. */
 import type { Unit } from '../../queries/units.ts'
 
-/** One occurrence: the unit's index in the path, and which in that unit, from 0. */
+/** A match: the unit's index and the zero-based occurrence within it. */
 export interface Match {
   readonly index: number
   readonly nth: number
 }
 
-/** Case and accents aside, every run of white space one space. */
+/** Normalizes case, accents and whitespace. */
 export const folded = (text: string): string =>
   text
     .normalize('NFD')
@@ -16,7 +16,7 @@ export const folded = (text: string): string =>
     .replace(/\s+/g, ' ')
 
 const kept = new WeakMap<Unit, string>()
-/** What a person sees of a unit, folded; Markdown's marks and the addresses of links are left out. */
+/** A unit's normalized text, without Markdown syntax or link URLs. */
 export function visibleText(unit: Unit): string {
   const known = kept.get(unit)
   if (known !== undefined) return known
@@ -31,7 +31,7 @@ const plain = (text: string): string =>
     .replace(/(\*\*|~~|`|\*)(?=\S)([^*~`]+)\1/g, '$2')
     .replace(/^\s{0,3}(?:#{1,6}\s+|>\s?)/gm, '')
 
-/** How often a folded query stands in a folded text, not overlapping. */
+/** Counts non-overlapping matches. Both arguments must be normalized. */
 export function countIn(text: string, query: string): number {
   if (query === '') return 0
   let count = 0
@@ -39,7 +39,7 @@ export function countIn(text: string, query: string): number {
   return count
 }
 
-/** Every occurrence in units that follow each other from index 0 on; what is hidden counts only where it is shown. */
+/** Finds all matches in `units`, which must start at index 0. Skips hidden messages unless shown. */
 export function matchesIn(units: readonly Unit[], query: string, showHidden: boolean): Match[] {
   const wanted = folded(query)
   const found: Match[] = []
@@ -52,7 +52,7 @@ export function matchesIn(units: readonly Unit[], query: string, showHidden: boo
   return found
 }
 
-/** A text with, for each character of its folded form, where it stands; for marking it where it is shown. */
+/** Normalizes text and maps each character to its original offset. */
 export function foldedWithPlaces(text: string): { text: string; places: number[] } {
   let out = ''
   const places: number[] = []
@@ -67,7 +67,7 @@ export function foldedWithPlaces(text: string): { text: string; places: number[]
   return { text: out, places }
 }
 
-/** [from, to) of every occurrence, in UTF-16 code units of the text as it is. */
+/** Match ranges [from, to) in UTF-16 code units of the original text. */
 export function placesIn(text: string, query: string): [number, number][] {
   const wanted = folded(query)
   if (wanted === '') return []

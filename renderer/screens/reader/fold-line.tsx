@@ -5,10 +5,10 @@ import { useRowActions } from './actions.ts'
 import css from './fold-line.module.css'
 import type { Fold } from './rows.ts'
 
-/** So many tools are named. */
+/** Maximum number of tool names shown. */
 const most = 3
 
-/** One quiet line for what stands beside the talk: instructions to the model, calls of tools and what they answered. */
+/** A collapsible row for system prompts, tool calls and tool results. */
 export function FoldLine({ fold, index, total }: { fold: Fold; index: number; total: number }) {
   const text = useText()
   const intl = useIntl()

@@ -8,12 +8,12 @@ import { NoteField } from './note-field.tsx'
 import { TagField } from './tag-field.tsx'
 import type { Said } from './use-said.ts'
 
-/** What the person said of the whole conversation, and the tags that came with it. */
+/** Conversation-level notes and tags, including imported tags. */
 export function HeadSaid(props: {
   conversation: Conversation
   said: Said
   editor: Editor | undefined
-  /** Has the keys once what had them here is gone. */
+  /** Receives focus when the focused element is removed. */
   title: RefObject<HTMLElement | null>
 }) {
   const { conversation, said, editor, title } = props

@@ -7,7 +7,7 @@ import type { Conversation } from '../../queries/conversation.ts'
 import css from './head.module.css'
 import { Title } from './title.tsx'
 
-/** What stands above the talk: its title, where it comes from, when it was, and what the person said of it. */
+/** The conversation header: title, source, dates and annotations. */
 export function Head(props: {
   conversation: Conversation
   editing: boolean
@@ -48,7 +48,7 @@ export function Head(props: {
   )
 }
 
-/** So many models are named; the others are counted. */
+/** Models to name before summarizing the rest as a count. */
 const named = 2
 
 function Models({ models }: { models: readonly string[] }) {
@@ -67,7 +67,7 @@ function Models({ models }: { models: readonly string[] }) {
   )
 }
 
-/** The days of a conversation; one where it began and ended on the same. */
+/** The conversation's date range, or a single date. */
 export const Span = ({ from, to }: { from: number; to: number }) => (
   <FormattedDateTimeRange from={new Date(from)} to={new Date(Math.max(from, to))} dateStyle="medium" />
 )

@@ -1,11 +1,11 @@
-/** Marks found words where they are shown, without touching the document. */
+/** Highlights matches with the CSS Highlight API, without changing the DOM. */
 import { placesIn } from './find.ts'
 
 const all = 'found'
 const current = 'found-now'
 const blocks = 'p, li, td, th, h1, h2, h3, h4, h5, h6, pre, blockquote, dt, dd, div, summary, figcaption'
 
-/** The text of an element with the node that each stretch of it comes from; blocks are a line apart. */
+/** An element's text and each text node's offset. Newlines separate blocks. */
 function textNodesOf(element: Element): { text: string; nodes: { node: Text; start: number }[] } {
   const walker = element.ownerDocument.createTreeWalker(element, NodeFilter.SHOW_TEXT)
   const nodes: { node: Text; start: number }[] = []
@@ -40,7 +40,7 @@ export function rangesIn(element: Element, query: string): Range[] {
   })
 }
 
-/** Shows ranges as found, one of them as the present one. */
+/** Highlights `ranges`, with `now` as the current match. */
 export function showMarks(ranges: readonly Range[], now: Range | undefined): void {
   if (!('highlights' in CSS)) return
   CSS.highlights.set(all, new Highlight(...ranges.filter((range) => range !== now)))

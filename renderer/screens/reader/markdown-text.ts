@@ -1,14 +1,14 @@
-/** Units as Markdown: exactly the text that the message has, wherever it has one. Pure. */
+/** Converts units to Markdown, preserving the original source where it exists. */
 import type { Unit } from '../../queries/units.ts'
 import { numberOf } from './rows.ts'
 
 export interface Chosen {
   readonly unit: Unit
-  /** Its place in the path. */
+  /** Index in the path. */
   readonly index: number
 }
 
-/** The source of some units, in their order: neighbours of one part as they stand, others a blank line apart. */
+/** Joins units in order. Adjacent units of one part are concatenated; others get a blank line between them. */
 export function markdownOf(chosen: readonly Chosen[]): string {
   let out = ''
   let before: Chosen | undefined
@@ -20,7 +20,7 @@ export function markdownOf(chosen: readonly Chosen[]): string {
   return `${trimEnd(out)}\n`
 }
 
-/** A file of its own: a title, and before each message who said it. */
+/** A standalone document with a title and speaker labels. */
 export function documentOf(title: string, chosen: readonly Chosen[], speaker: (unit: Unit) => string): string {
   const sorted = [...chosen].sort((a, b) => a.index - b.index)
   const parts = [`# ${title.replace(/\s+/g, ' ')}`]
@@ -38,7 +38,7 @@ const trimEnd = (text: string): string => text.replace(/[\r\n]+$/, '')
 const continues = (one: Chosen, next: Chosen): boolean =>
   one.unit.message === next.unit.message && one.unit.part === next.unit.part && numberOf(next.unit) === numberOf(one.unit) + 1
 
-/** A unit's slice of its message; what has no text is named or shown as data. */
+/** A unit's source. Units without text become a name or JSON. */
 function textOf(unit: Unit): string {
   if (unit.kind === 'code' && unit.text === unit.code) return fenced(unit.text, unit.language)
   if (unit.kind === 'tool-call' || unit.kind === 'unknown') return fenced(JSON.stringify(unit.data, null, 2) ?? '', 'json')
@@ -48,7 +48,7 @@ function textOf(unit: Unit): string {
   return unit.name ? `[${unit.name}]` : ''
 }
 
-/** Between fences that are longer than any in the text. */
+/** Wraps text in a fence longer than any it contains. */
 function fenced(text: string, language = ''): string {
   const longest = Math.max(2, ...[...text.matchAll(/`{3,}/g)].map(([run]) => run.length))
   const fence = '`'.repeat(longest + 1)

@@ -9,13 +9,13 @@ export interface Action {
   readonly name: string
   readonly icon?: LucideIcon
   readonly danger?: boolean
-  /** Of something that is on or off. */
+  /** Makes the item a checkbox. */
   readonly checked?: boolean
   readonly keys?: string
   readonly act: () => void
 }
 
-/** A button with “…” and what hides behind it; `groups` are set apart. */
+/** An overflow menu with separators between `groups`. */
 export function ActionMenu(props: {
   label: string
   groups: readonly (readonly Action[])[]

@@ -9,7 +9,7 @@ import { BranchSwitch } from './branch-switch.tsx'
 import { ActionMenu } from './menu.tsx'
 import css from './message-head.module.css'
 
-/** Who speaks, since when, and which of the things that were said in this place. */
+/** A message's speaker, time, branch switcher and menu. */
 export function MessageHead({
   head,
   name,

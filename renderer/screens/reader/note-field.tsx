@@ -4,7 +4,7 @@ import { useRowActions } from './actions.ts'
 import { useAnnounce } from './announce.tsx'
 import { useReaderConversation } from './conversation-context.ts'
 
-/** The editor of a note in the conversation that is read. */
+/** A note editor bound to the open conversation. */
 export function NoteField(props: { target: Target; note?: Note; label?: string }) {
   const { closeEditor } = useRowActions()
   return <NoteEditor {...props} conversation={useReaderConversation()} close={closeEditor} announce={useAnnounce()} />

@@ -5,7 +5,7 @@ import { type Note, type Target, useNotes } from '../../queries/notes.ts'
 import { useReaderConversation } from './conversation-context.ts'
 import css from './note-list.module.css'
 
-/** Every note of the conversation, the last changed first; each leads to where it stands. */
+/** The conversation's notes, most recently changed first, linked to their targets. */
 export function NoteList({ go }: { go: (target: Target) => void }) {
   const text = useText()
   const conversation = useReaderConversation()

@@ -8,7 +8,7 @@ import { type OutlineEntry, useOutline } from '../../queries/conversation.ts'
 import css from './outline.module.css'
 import { type Top, useTop } from './top.ts'
 
-/** The questions and headings of what is read; the one that is on the screen is marked. */
+/** An outline of questions and headings that marks the current position. */
 export function Outline(props: {
   conversation: ConversationId
   leaf: MessageId | undefined

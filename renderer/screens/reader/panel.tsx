@@ -12,12 +12,12 @@ import css from './panel.module.css'
 import type { Top } from './top.ts'
 import { useWidth } from './use-width.ts'
 
-/** The pane is as wide as that, in rem, where the panel stands beside the talk. */
+/** Minimum pane width for a side panel, in rem. */
 const room = 50
 let lastTab = 'outline'
 let lastOpen = false
 
-/** Whether the panel is open: beside the talk for this conversation and the next, over it until something was chosen. */
+/** Panel state. The side panel stays open across conversations; the overlay closes on selection. */
 export function usePanel(frame: RefObject<HTMLElement | null>) {
   const beside = useWidth(frame) >= room
   const [open, setOpen] = useState(lastOpen)
@@ -30,7 +30,7 @@ export function usePanel(frame: RefObject<HTMLElement | null>) {
   return { open: beside ? open : over, beside, toggle }
 }
 
-/** Outline and notes: beside the talk where there is room, else in a sheet over it. */
+/** Outline and notes, as a side panel or an overlay. */
 export function Panel(props: {
   panel: ReturnType<typeof usePanel>
   path: UnitPath

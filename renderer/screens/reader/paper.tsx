@@ -15,18 +15,18 @@ import type { Said } from './use-said.ts'
 
 interface PaperProps {
   readonly conversation: Conversation
-  /** Undefined while they are loaded. */
+  /** Undefined while loading. */
   readonly units: readonly Unit[] | undefined
-  /** With the person's own versions of units, which are printed in place of the original. */
+  /** Includes user edits, which are printed instead of the originals. */
   readonly said: Said
-  /** How many of them are laid out by now. */
+  /** Number of units to render so far. */
   readonly shown: number
   readonly showHidden: boolean
-  /** Where not all of it is printed: how many units are, of how many. */
+  /** Printed and total unit counts, if truncated. */
   readonly left?: { readonly count: number; readonly total: number } | undefined
 }
 
-/** A conversation as it is printed; what is on the screen is not, while this is there. */
+/** The print layout. While mounted, it replaces the screen in printouts. */
 export function Paper({ conversation, units, said, shown, showHidden, left }: PaperProps) {
   const text = useText()
   const intl = useIntl()
@@ -60,7 +60,7 @@ function Printed({
   const intl = useIntl()
   const speaker = useSpeaker(source)
   const drawn = useMemo(() => units.map((unit) => drawnOf(unit, said.editsOf(unit.id))), [units, said])
-  // On paper nothing can be opened: what stands beside the talk is left out, as it is on the screen until one asks.
+  // Omit collapsed system and tool messages.
   const rows = useMemo(
     () => rowsOf({ total: drawn.length, at: (index) => drawn[index] }, { opened: new Set(), showHidden }),
     [drawn, showHidden],
@@ -90,7 +90,7 @@ function Printed({
   })
 }
 
-/** What the numbers in a text stand for, which on the screen opens from them; sources of the whole text stand there already. */
+/** Lists inline citations, which are popovers on screen. Whole-text sources are already listed. */
 function Cited({ unit: { citations = [] } }: { unit: Unit }) {
   const placed = citations.filter(({ end }) => end !== undefined)
   const sources = [...new Map(placed.map((citation) => [citation.number, citation])).values()]

@@ -14,19 +14,19 @@ import { Paper } from './paper.tsx'
 import css from './print-view.module.css'
 import type { Said } from './use-said.ts'
 
-/** So many units are printed: some thousand pages of paper. */
+/** Maximum units to print, roughly a thousand pages. */
 const most = 5000
-/** Units that are laid out between two frames, so that the page can still be stopped. */
+/** Units rendered per frame, so Cancel stays responsive. */
 const atOnce = 100
 
-/** The whole path on paper: loads it, lays it out beside the screen, has it printed or saved, and goes. */
+/** Loads and renders the whole path, prints or saves it, then calls `done`. */
 export function PrintView(props: {
   conversation: Conversation
   path: UnitPath
   total: number
   said: Said
   showHidden: boolean
-  /** By the browser’s print dialogue, or as a PDF by what the page runs in. */
+  /** The browser's print dialog, or PDF export by the host. */
   how: 'print' | 'pdf'
   done: () => void
 }) {
@@ -56,7 +56,7 @@ export function PrintView(props: {
     return () => abort.abort()
   }, [queries, client, path, wanted])
 
-  // What the person made of it is what is printed.
+  // Wait for the user's edits to load.
   const ready = units !== undefined && shown >= units.length && !said.pending
   useEffect(() => {
     if (!units) return

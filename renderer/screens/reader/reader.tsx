@@ -18,10 +18,10 @@ import { Talk } from './talk.tsx'
 import { useAddress } from './use-address.ts'
 import { useStart } from './use-start.ts'
 
-// This code is loaded ahead, while the library rests.
+// This module is preloaded while the library is idle.
 setTimeout(warmUpParser)
 
-/** One conversation, to be read. `leading` stands at the beginning of its tools: a way back, where there is one. */
+/** The conversation reader. `leading` starts the toolbar, usually with a back link. */
 export default function Reader({ conversation, leading }: { conversation: ConversationId; leading?: ReactNode }) {
   return (
     <ReaderConversationProvider key={conversation} value={conversation}>
@@ -37,7 +37,7 @@ function Opened({ conversation, leading }: { conversation: ConversationId; leadi
   const { data, error, refetch } = useConversation(conversation)
   const { leaf, unit, setLeaf } = useAddress(conversation)
   const path = { conversation, leaf }
-  // An entry of the history that was left is shown as it was left, whatever its address says.
+  // A history entry's saved position takes precedence over the URL.
   const [entry] = useState(() => presentEntry(path))
   const [left] = useState(() => positionOfEntry(entry))
   const start = useStart(path, unit)
@@ -96,7 +96,7 @@ function Opened({ conversation, leading }: { conversation: ConversationId; leadi
   )
 }
 
-/** A place for what is shown instead of a conversation. */
+/** Layout for error and not-found states. */
 function Frame({ leading, children }: { leading: ReactNode; children: ReactNode }) {
   const text = useText()
   return (

@@ -1,4 +1,4 @@
-/** What each unit of a path becomes on the screen: itself, a part of a closed fold, nothing, or a place held for it. Pure. */
+/** Maps each unit to a row: content, a collapsed group, nothing or a placeholder. */
 import type { MessageId } from '../../../node-core/contract/ids.ts'
 import type { Unit } from '../../queries/units.ts'
 
@@ -11,12 +11,12 @@ export interface RowChoices {
   readonly opened: ReadonlySet<MessageId>
   readonly showHidden: boolean
 }
-/** Messages beside the talk that stand in a row: instructions, calls of tools and what came back. */
+/** A collapsible run of system prompts, tool calls and tool results. */
 export interface Fold {
   /** Index of its first unit. */
   readonly start: number
   readonly messages: readonly MessageId[]
-  /** Names of tools and the like, each once. */
+  /** Unique tool and author names. */
   readonly names: readonly string[]
   readonly system: boolean
   readonly open: boolean
@@ -28,46 +28,46 @@ export type Row =
   | {
       readonly kind: 'unit'
       readonly unit: Unit
-      /** The first unit of its message, which holds what is said of the whole. */
+      /** The message's first unit, which carries its metadata. */
       readonly head: Unit
-      /** The last of its message. */
+      /** Whether this is the message's last unit. */
       readonly last: boolean
-      /** Speaker and time: in full, or left out where the same one goes on. */
+      /** Whether to show speaker and time. False when the same speaker continues. */
       readonly named: boolean
-      /** The time of the message before, to say the day only where it changes. */
+      /** The previous message's time, used to show the date only when it changes. */
       readonly before: number | undefined
       /** The open fold that begins here. */
       readonly fold: Fold | undefined
-      /** Whether it is inside one. */
+      /** Whether the unit is inside a fold. */
       readonly folded: boolean
-      /** Units of its message that say where its links and footnotes lead. */
+      /** Units of the message that define links and footnotes. */
       readonly around: readonly Unit[] | undefined
-      /** Of a heading: how many headings of its message it stands under. */
+      /** For a heading, the number of enclosing headings in its message. */
       readonly under: number
     }
 
 export interface Rows {
   at(index: number): Row
-  /** The nearest row that shows something, from `index` on in a direction; undefined at the end. */
+  /** The nearest visible row from `index` in direction `step`, if any. */
   shown(index: number, step: 1 | -1): number | undefined
 }
 
 /** A unit's number in its message, which is the end of its id. */
 export const numberOf = (unit: Unit): number => Number(unit.id.slice(unit.id.lastIndexOf('-') + 1))
 
-/** The first unit of the message that the unit at `index` is of, where it is loaded. */
+/** The first unit of the message at `index`, if loaded. */
 export function headAt(source: RowSource, index: number): Unit | undefined {
   const unit = source.at(index)
   return !unit || unit.first ? unit : source.at(index - numberOf(unit))
 }
 
-/** What may lead to a definition elsewhere in the message, and what defines. */
+/** Patterns for Markdown references and definitions. */
 const refers = /\[[^\]]+\](?!\()/
 const defines = /^ {0,3}\[[^\]]+\]:/m
 
-/** A heading is looked for among so many units above. */
+/** Maximum units to scan backwards for enclosing headings. */
 const mostUnder = 500
-/** Of a heading 1 to 6, else 0: `##`, or a line below it. */
+/** The level of an ATX or setext heading, or 0 for other units. */
 const depthOf = (unit: Unit | undefined): number =>
   unit?.kind !== 'heading' ? 0 : (/^ {0,3}(#{1,6})/.exec(unit.text)?.[1]?.length ?? (/^ {0,3}=+\s*$/m.test(unit.text) ? 1 : 2))
 

@@ -7,12 +7,12 @@ import type { Target } from '../../queries/notes.ts'
 import css from './selection-bar.module.css'
 import { TagField } from './tag-field.tsx'
 
-/** What can be done with the units that are chosen. */
+/** Actions for the selected units. */
 export function SelectionBar(props: {
   units: readonly Target[]
   copy: () => void
   note: () => void
-  /** Absent where what is chosen cannot be edited. */
+  /** Undefined if the selection is not editable. */
   edit: (() => void) | undefined
   save: () => void
   clear: () => void

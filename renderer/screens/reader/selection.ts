@@ -1,4 +1,4 @@
-/** Which units are chosen. Pure. */
+/** Unit selection state. */
 import type { UnitId } from '../../../node-core/contract/ids.ts'
 import type { Target } from '../../queries/notes.ts'
 import type { Chosen } from './markdown-text.ts'
@@ -6,7 +6,7 @@ import type { Chosen } from './markdown-text.ts'
 export type Selection = ReadonlyMap<UnitId, Chosen>
 export const nothingChosen: Selection = new Map()
 
-/** With the unit added, or taken out where it was in. */
+/** Toggles a unit in the selection. */
 export function toggled(selection: Selection, one: Chosen): Selection {
   const next = new Map(selection)
   if (!next.delete(one.unit.id)) next.set(one.unit.id, one)
@@ -16,7 +16,7 @@ export function toggled(selection: Selection, one: Chosen): Selection {
 export const withAll = (selection: Selection, more: readonly Chosen[]): Selection =>
   new Map([...selection, ...more.map((one) => [one.unit.id, one] as const)])
 
-/** What a note on the chosen hangs on: the unit; of several, the message of the first. */
+/** The target for a note: the selected unit, or the first one's message if there are several. */
 export function targetOf(selection: Selection): Target | undefined {
   const [first, second] = [...selection.values()].sort((a, b) => a.index - b.index)
   return second ? first?.unit.message : first?.unit.id

@@ -3,7 +3,7 @@ import { useText } from '../../app/language.tsx'
 import css from './reader.module.css'
 import { Lines } from './unit-row.tsx'
 
-/** What a conversation looks like before it is there, at the same places. */
+/** A loading placeholder that matches the reader's layout. */
 export function Skeleton({ leading, title }: { leading: ReactNode; title: string | undefined }) {
   const text = useText()
   return (

@@ -3,7 +3,7 @@ import { useText } from '../../app/language.tsx'
 import { sourceNames } from '../../components/source-name.ts'
 import type { Unit } from '../../queries/units.ts'
 
-/** Who said a message, in a word: “You”, the model’s or tool’s name, else the service’s. */
+/** The speaker label: “You”, or the name of the model, tool or service. */
 export function useSpeaker(source: Source): (head: Unit) => string {
   const text = useText()
   return ({ role, author, model }) => {

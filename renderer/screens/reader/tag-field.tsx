@@ -10,10 +10,10 @@ import { useAnnounce } from './announce.tsx'
 import { useReaderConversation } from './conversation-context.ts'
 import css from './tag-field.module.css'
 
-/** So many names are offered. */
+/** Maximum number of suggestions. */
 const offered = 8
 
-/** A field that puts a tag on targets; names that are in use are offered. */
+/** A tag input that suggests existing tags. */
 export function TagField({ targets, done }: { targets: readonly Target[]; done?: () => void }) {
   const text = useText()
   const announce = useAnnounce()
@@ -27,7 +27,7 @@ export function TagField({ targets, done }: { targets: readonly Target[]; done?:
   const add = (name: string) => {
     const tag = name.trim()
     if (!tag) return close()
-    // The field is gone by the time that the node answers: what it says must not hang on it.
+    // The field unmounts before the response, so use the promise instead of callbacks.
     set.mutateAsync({ targets, tag, on: true }).then(
       () => announce(text('reader.tagged', { count: targets.length })),
       (error: unknown) => announce(errorText(error, text)),

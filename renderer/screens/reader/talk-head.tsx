@@ -10,17 +10,17 @@ import { HeadSaid } from './head-said.tsx'
 import { Lines } from './unit-row.tsx'
 import type { Said } from './use-said.ts'
 
-/** What stands above the units, and in their place while there are none. */
+/** The header, plus loading, empty and error states. */
 export function TalkHead(props: {
   conversation: Conversation
   units: LoadedUnits
-  /** Undefined until it was known once: while other pages load, nothing of the head changes. */
+  /** Undefined only before the first load, so later loads do not change the header. */
   total: number | undefined
   said: Said
   editor: Editor | undefined
   editing: boolean
   edit: (editing: boolean) => void
-  /** Whether the address names a unit that is not there. */
+  /** Whether the URL names a missing unit. */
   goneUnit: boolean
 }) {
   const { conversation, units, total, said, editor, editing, edit, goneUnit } = props
@@ -34,7 +34,7 @@ export function TalkHead(props: {
         editing={editing}
         edit={(next) => {
           edit(next)
-          // Where the field was, the title is again, a frame later.
+          // The title remounts on the next frame.
           if (!next) requestAnimationFrame(() => title.current?.focus({ preventScroll: true }))
         }}
         titleRef={title}

@@ -6,7 +6,7 @@ import type { Choosing } from './use-choosing.ts'
 import type { useGo } from './use-go.ts'
 import type { TalkKeys } from './use-keys.ts'
 
-/** What the keys of the talk do. `top`: the unit at the top of the screen. */
+/** Builds the keyboard handlers. `top` returns the first visible unit's index. */
 export function talkKeys(options: {
   units: LoadedUnits
   rows: Rows

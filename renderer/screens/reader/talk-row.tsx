@@ -10,7 +10,7 @@ import type { Said } from './use-said.ts'
 
 const nothing: readonly never[] = []
 
-/** What stands at one index of the path. */
+/** Renders the row at one index. */
 export function TalkRow(props: {
   index: number
   row: Row
@@ -28,7 +28,7 @@ export function TalkRow(props: {
   const { again } = useRowActions()
   if (row.kind === 'none') return null
   if (row.kind === 'missing') return <MissingRow index={index} error={failed} again={again} />
-  // The line keeps its place, and with it the focus, when it is opened.
+  // Keep the same tree position so the toggle retains focus when expanded.
   const line = row.fold && <FoldLine fold={row.fold} index={index} total={total} />
   if (row.kind === 'fold') return <>{line}</>
   const { unit } = row

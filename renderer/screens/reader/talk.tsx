@@ -37,7 +37,7 @@ import type { Start } from './use-start.ts'
 
 const noMessages: ReadonlySet<MessageId> = new Set()
 
-/** A conversation that is there, as it is read. `position`: where it was left; `goal`: the unit to go to. */
+/** A loaded conversation. `position` is the saved scroll position, and `goal` a unit to jump to. */
 export function Talk(props: {
   conversation: Conversation
   leaf: MessageId | undefined
@@ -118,7 +118,7 @@ export function Talk(props: {
   useEffect(() => {
     if (!ready || returned.current) return
     returned.current = true
-    // Who is led to a unit comes for that.
+    // Do not reopen a draft when following a link to a unit.
     if (goalUnit === undefined) goOn()
   })
 
@@ -200,7 +200,7 @@ export function Talk(props: {
             save={chosen.saveChosen}
             clear={() => {
               choosing.clear()
-              // The bar goes, and the keys go back to where they choose from.
+              // The bar unmounts, so return focus to the current unit.
               jump.focus(current ?? topNow())
             }}
           />

@@ -6,10 +6,10 @@ import { type Conversation, useEditConversation } from '../../queries/conversati
 import { useTitle } from '../../queries/first-words.ts'
 import css from './title.module.css'
 
-/** The longest title that the node takes, in characters. */
+/** The node's title limit, in characters. */
 const longest = 1000
 
-/** The conversation's title; edited in its place. */
+/** The conversation title, editable inline. */
 export function Title(props: {
   conversation: Conversation
   editing: boolean

@@ -6,10 +6,10 @@ import { type Conversation, useEditConversation } from '../../queries/conversati
 import { useTitle } from '../../queries/first-words.ts'
 import css from './toolbar.module.css'
 
-/** What can be done with the conversation, above everything that scrolls. */
+/** The reader's fixed toolbar. */
 export function Toolbar(props: {
   conversation: Conversation
-  /** Whether the title itself is out of sight. */
+  /** Whether the main title has scrolled out of view. */
   titled: boolean
   panel: boolean
   togglePanel: () => void

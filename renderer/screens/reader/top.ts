@@ -1,4 +1,4 @@
-/** Which unit is at the top of the screen: told to those who show it, without drawing the talk again. */
+/** A store for the first visible unit's index, so scrolling re-renders only subscribers. */
 import { useSyncExternalStore } from 'react'
 
 export interface Top {
@@ -26,6 +26,6 @@ export function createTop(): Top {
   }
 }
 
-/** What `choose` makes of the index; drawn again only where that changes. */
+/** Selects a value from the index and re-renders only when it changes. */
 export const useTop = <T>(top: Top, choose: (index: number) => T): T =>
   useSyncExternalStore(top.subscribe, () => choose(top.index))

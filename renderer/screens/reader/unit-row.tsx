@@ -18,7 +18,7 @@ export interface UnitRowProps {
   name: string
   chosen: boolean
   choosing: boolean
-  /** Whether keys move from here. */
+  /** Whether this row has the keyboard cursor. */
   current: boolean
   /** Whether it was just jumped to. */
   marked: boolean
@@ -30,7 +30,7 @@ export interface UnitRowProps {
   editor: Editor | undefined
 }
 
-/** One unit, with the margin that it is chosen from and what the person said of it beside it. */
+/** A unit with its selection checkbox and annotations. */
 export const UnitRow = memo(function UnitRow(props: UnitRowProps) {
   const { row, index, total, name, chosen, choosing, current, marked, edits, editor } = props
   const { unit, head, last, named, folded, around } = row
@@ -60,7 +60,7 @@ export const UnitRow = memo(function UnitRow(props: UnitRowProps) {
       }}
       onBlur={kept.onBlur}
     >
-      {/* biome-ignore lint/a11y/useSemanticElements: a box that is the margin itself, with shift-click for a range */}
+      {/* biome-ignore lint/a11y/useSemanticElements: the whole margin is the checkbox and supports shift-click */}
       <button
         type="button"
         role="checkbox"
@@ -90,7 +90,7 @@ export const UnitRow = memo(function UnitRow(props: UnitRowProps) {
   )
 }, same)
 
-/** Rows are made anew with every page that comes; what they say seldom changes. */
+/** Compares by value, because row objects are rebuilt on every page load. */
 function same(one: UnitRowProps, other: UnitRowProps): boolean {
   const { row, ...rest } = one
   const { row: otherRow, ...otherRest } = other
@@ -103,7 +103,7 @@ const none: readonly never[] = []
 const sameFields = <T extends object>(one: T, other: T): boolean =>
   (Object.keys(one) as (keyof T)[]).every((key) => Object.is(one[key], other[key]))
 
-/** The place of a unit that is on its way, about as high as units are. */
+/** A placeholder of typical height for a unit that is loading. */
 export function MissingRow({ index, error, again }: { index: number; error: boolean; again: () => void }) {
   const text = useText()
   return (
@@ -121,11 +121,11 @@ export function MissingRow({ index, error, again }: { index: number; error: bool
   )
 }
 
-/** Grey lines where words will be. */
+/** Skeleton text lines. */
 export const Lines = ({ seed }: { seed: number }): ReactNode => (
   <div className={css.lines} aria-hidden>
     {Array.from({ length: 2 + (seed % 3) }, (_, line) => (
-      // biome-ignore lint/suspicious/noArrayIndexKey: lines without meaning that never change places
+      // biome-ignore lint/suspicious/noArrayIndexKey: static placeholders
       <span key={line} style={{ inlineSize: `${60 + ((seed * 31 + line * 17) % 40)}%` }} />
     ))}
   </div>

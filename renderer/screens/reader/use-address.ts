@@ -2,7 +2,7 @@ import { useCallback } from 'react'
 import { useLocation, useSearchParams } from 'wouter'
 import { type ConversationId, type MessageId, messagePattern, type UnitId, unitPattern } from '../../../node-core/contract/ids.ts'
 
-/** What the address says beside the conversation: which branch, and which unit to open at. Anything else in it is left out. */
+/** Reads the branch and target unit from the URL, ignoring invalid values. */
 export function useAddress(conversation: ConversationId) {
   const [, navigate] = useLocation()
   const [search] = useSearchParams()
@@ -10,7 +10,7 @@ export function useAddress(conversation: ConversationId) {
   const wantedUnit = search.get('unit') ?? ''
   const leaf = isMessage(wantedLeaf) && wantedLeaf.startsWith(conversation) ? wantedLeaf : undefined
   const unit = isUnit(wantedUnit) && wantedUnit.startsWith(conversation) ? wantedUnit : undefined
-  /** Shows another branch in the same entry of the history. */
+  /** Switches branch without adding a history entry. */
   const setLeaf = useCallback(
     (message: MessageId | undefined, at?: UnitId) =>
       navigate(addressOf(conversation, { ...(at ? { unit: at } : {}), ...(message ? { leaf: message } : {}) }), {

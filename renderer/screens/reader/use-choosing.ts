@@ -9,13 +9,13 @@ import { nothingChosen, type Selection, toggled, withAll } from './selection.ts'
 export interface Choosing {
   readonly chosen: Selection
   has(unit: UnitId): boolean
-  /** Chooses or leaves one; with `range` everything from the last one that was chosen. */
+  /** Toggles a unit. `range` extends from the last selected unit. */
   choose(one: Chosen, range: boolean): void
   chooseAll(some: readonly Chosen[]): void
   clear(): void
 }
 
-/** Which units are chosen. `visible` says whether a row can be: what is hidden or folded away is left out of a range. */
+/** Unit selection. Ranges skip rows that are not `visible`. */
 export function useChoosing(path: UnitPath, visible: (index: number) => boolean): Choosing {
   const client = useClient()
   const queries = useQueryClient()

@@ -14,14 +14,14 @@ import { targetOf } from './selection.ts'
 import { useSpeaker } from './speaker.ts'
 import type { Choosing } from './use-choosing.ts'
 
-/** What can be done with the units that are chosen. `here`: the one that keys move from. */
+/** Actions on the selection. `here` is the unit with the keyboard cursor. */
 export function useChosen(options: {
   conversation: Conversation
   choosing: Choosing
   actions: RowActions
   here: { unit: Unit; index: number } | undefined
   copy: (words: string, said: string) => Promise<void>
-  /** As the person reads it. */
+  /** Applies the user's edits. */
   shown: (one: Chosen) => Chosen
 }) {
   const { conversation, choosing, actions, here, copy, shown } = options
@@ -47,7 +47,7 @@ export function useChosen(options: {
     saveChosen: () => {
       offer(new Blob([documentOf(title, chosen.map(shown), speaker)], { type: 'text/markdown' }), fileName(title, 'md'))
     },
-    /** Copying without words marked copies the units that are chosen, else the one with the focus. */
+    /** With no text selected, copies the selected units or the focused one. */
     copied: (event: ClipboardEvent) => {
       if (isTyping(event.target) || document.getSelection()?.isCollapsed === false) return
       const some = chosen.length > 0 ? chosen : here ? [here] : []

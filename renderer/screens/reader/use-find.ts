@@ -4,27 +4,24 @@ import { useClient } from '../../app/client-context.tsx'
 import { loadUnits, type Unit, type UnitPath } from '../../queries/units.ts'
 import { type Match, matchesIn } from './find.ts'
 
-/** So many units are looked through: more than any conversation that anybody has had. */
+/** Maximum units to search, far above real conversation sizes. */
 const most = 50_000
 
 export interface Finding {
   readonly query: string
   setQuery(query: string): void
-  /** How many there are, as far as was looked. */
+  /** Matches found so far. */
   readonly matches: number
-  /** Which of them is shown, from 0. */
+  /** Zero-based index of the current match. */
   readonly current: number
   readonly match: Match | undefined
   readonly searching: boolean
-  /** True where the conversation goes on behind what is looked through. */
+  /** Whether the conversation exceeds the search limit. */
   readonly partial: boolean
   move(step: 1 | -1): void
 }
 
-/**
- * Looks through all units of a path, which are loaded for it. `top`: where the person is; the first match shown is the
- * next from there. `show` brings a match onto the screen.
- */
+/** Loads and searches all units of a path, starting with the first match from `top`. `show` scrolls to a match. */
 export function useFind(
   path: UnitPath,
   options: { open: boolean; total: number; showHidden: boolean; top: () => number; show: (match: Match) => void },
@@ -47,13 +44,13 @@ export function useFind(
     let shown = 0
     const loaded = (some: readonly Unit[]) => {
       all.push(...some)
-      // Few steps, the first one soon.
+      // Update each time the count doubles: early first results and few renders.
       if (all.length < wanted && all.length < shown * 2) return
       shown = all.length
       setUnits([...all])
     }
     loadUnits(queries, client, { conversation, leaf }, 0, wanted, { signal: abort.signal, loaded }).catch(() => {
-      // What is there is looked through; the talk itself says what could not be loaded.
+      // Search what did load. The rows show their own errors.
     })
     return () => abort.abort()
   }, [open, wanted, queries, client, conversation, leaf])
@@ -67,7 +64,7 @@ export function useFind(
     setAt({ query: of, match })
     latest.current.show(match)
   }, [])
-  // A new query shows the next match from where the person is, as soon as there is one.
+  // For a new query, jump to the first match from the current position.
   useEffect(() => {
     if (!open || current !== -1 || matches.length === 0) return
     const top = latest.current.top()

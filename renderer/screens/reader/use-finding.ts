@@ -7,7 +7,7 @@ import { useFind } from './use-find.ts'
 import type { useGo } from './use-go.ts'
 import { useMarks } from './use-marks.ts'
 
-/** The find bar: whether it is open, what it found, and how that is shown in the talk. */
+/** Find bar state and match highlighting. */
 export function useFinding(options: {
   path: UnitPath
   total: number
@@ -37,7 +37,7 @@ export function useFinding(options: {
   return {
     open,
     find,
-    /** Opens the bar, or goes back into it; false where the person is in it already and means the browser’s own. */
+    /** Opens or focuses the bar. Returns false if already focused, to allow the browser's own find. */
     show: () => {
       const field = document.querySelector<HTMLInputElement>('[data-find]')
       if (field && document.activeElement === field) return false

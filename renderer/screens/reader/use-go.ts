@@ -7,22 +7,22 @@ import { loadPages, type UnitPath } from '../../queries/units.ts'
 import { pagesAround } from './use-place.ts'
 
 export interface GoOptions {
-  /** Lets keys go on from there. */
+  /** Moves focus to the unit. */
   readonly focus?: boolean
-  /** Shows for a moment where it is. */
+  /** Highlights the unit briefly. */
   readonly mark?: boolean
-  /** `start`: at the top; `nearest`: not at all where it is on the screen already. */
+  /** `start` scrolls it to the top. `nearest` scrolls only if needed. */
   readonly align?: 'start' | 'nearest'
 }
 
-/** How long a mark stays, in milliseconds; as long as its animation. */
+/** Highlight duration in milliseconds, matching the animation. */
 const marked = 2400
-/** Frames that a row may take to be laid out before it takes the focus. */
+/** Frames to wait for a row to become focusable. */
 const patience = 30
-/** So much stays free above what is jumped to, in pixels. */
+/** Space above the target, in pixels. */
 const margin = 16
 
-/** Jumps to units; knows which one keys move from, and which one is marked. */
+/** Jumps to units and tracks the keyboard cursor and highlight. */
 export function useGo(options: {
   path: UnitPath
   total: number | undefined
@@ -41,7 +41,7 @@ export function useGo(options: {
     return () => clearTimeout(timer)
   }, [mark])
 
-  // The unit that keys are on their way to. Of several the last counts.
+  // The pending focus target. The latest request wins.
   const goal = useRef<{ readonly index: number }>(undefined)
   const aim = useCallback((index: number) => {
     const mine = { index }
@@ -49,8 +49,8 @@ export function useGo(options: {
     setCurrent(index)
     return mine
   }, [])
-  // The one that had the keys may be gone from the document before the other is there; the talk itself has them then.
-  // biome-ignore lint/correctness/useExhaustiveDependencies: whenever another one is aimed at.
+  // The old row may unmount before the new one renders. Focus the scroller in between.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: runs when the focus target changes.
   useLayoutEffect(() => {
     if (goal.current && isNowhere()) latest.current.scroller.current?.focus({ preventScroll: true })
   }, [current])
@@ -79,9 +79,9 @@ export function useGo(options: {
       const { path, total } = latest.current
       const from = document.activeElement
       const mine = focus ? aim(index) : undefined
-      // What could not be loaded says so in its place.
+      // Rows show their own load errors.
       await loadPages(queries, client, path, pagesAround(index, index, total)).catch(() => {})
-      // The keys went on to another one meanwhile.
+      // Superseded by a later jump.
       if (mine && goal.current !== mine) return
       if (mark) setMark({ index })
       const { virtual } = latest.current
@@ -92,21 +92,21 @@ export function useGo(options: {
     },
     [queries, client, aim, focusRow],
   )
-  /** Puts the focus on a unit without scrolling; not where it has gone into a field or a dialogue since it was at `from`. */
+  /** Focuses a unit without scrolling, unless focus has since left `from` for a field or dialog. */
   const focus = useCallback((index: number, from = document.activeElement) => focusRow(aim(index), from), [aim, focusRow])
-  /** Takes the keys to a unit that has the focus already. */
+  /** Moves the keyboard cursor to an already focused unit. */
   const focused = useCallback((index: number) => {
     goal.current = undefined
     setCurrent(index)
   }, [])
-  /** Whether the talk itself holds the focus for a unit that is not there yet. */
+  /** Whether the scroller has focus while the target row renders. */
   const underWay = () => goal.current !== undefined && document.activeElement === latest.current.scroller.current
   return { go, focus, focused, underWay, current, marked: mark?.index }
 }
 
 const isNowhere = () => document.activeElement === document.body || document.activeElement === null
 
-/** Whether the focus is where a person is busy with something else, and was not at first. */
+/** Whether focus has moved to a field, dialog or menu. */
 function isElsewhere(from: Element | null): boolean {
   const at = document.activeElement
   return at !== from && (isTyping(at) || at?.closest('[role="dialog"], [role="alertdialog"], [role="menu"]') != null)

@@ -2,20 +2,20 @@ import { type KeyboardEvent, useEffect, useRef } from 'react'
 import { isTyping } from '../../app/shortcuts.ts'
 
 export interface TalkKeys {
-  /** Whether the talk itself holds the focus for the present unit, which is not there yet. */
+  /** Whether the scroller has focus while the current row renders. */
   underWay(): boolean
-  /** Moves from the present unit to the next that shows something, or to an end. */
+  /** Moves to the adjacent visible row, or to either end. */
   move(step: 1 | -1 | 'first' | 'last', extend: boolean): void
   choose(): void
   branch(step: 1 | -1): boolean
   note(): void
   tag(): void
   edit(): void
-  /** True where there was something to let go of. */
+  /** Clears the selection and returns whether there was one. */
   clear(): boolean
 }
 
-/** Keys that work on the units: where one of them, or the talk itself, has the focus. */
+/** Handles keys when a unit or the scroller has focus. */
 export function onTalkKey(event: KeyboardEvent<HTMLElement>, keys: TalkKeys): void {
   if (event.defaultPrevented || isTyping(event.target)) return
   const target = event.target as HTMLElement
@@ -48,13 +48,13 @@ export function onTalkKey(event: KeyboardEvent<HTMLElement>, keys: TalkKeys): vo
   done()
 }
 
-/** Keys of the reader that work wherever the focus is, as long as no dialogue is open. */
+/** Reader-wide shortcuts, disabled while a dialog is open. */
 export function useReaderKeys(keys: { find: () => boolean; print: () => void; rename: () => void }): void {
   const latest = useRef(keys)
   latest.current = keys
   useEffect(() => {
     const press = (event: globalThis.KeyboardEvent) => {
-      // A closed one may stay in the document: that of a footnote does.
+      // Closed dialogs, such as footnote popovers, may remain in the DOM.
       if (event.defaultPrevented || document.querySelector('[role="dialog"]:not([hidden]), [role="alertdialog"]')) return
       const chord = (event.ctrlKey || event.metaKey) && !event.altKey && !event.shiftKey
       const key = event.key.toLowerCase()

@@ -2,7 +2,7 @@ import { type RefObject, useEffect, useRef } from 'react'
 import type { Match } from './find.ts'
 import { clearMarks, rangesIn, showMarks } from './highlight.ts'
 
-/** Marks what was found in the rows that are on the screen, and brings the present match into sight. */
+/** Highlights matches in rendered rows and scrolls to the current one. */
 export function useMarks(
   scroller: RefObject<HTMLElement | null>,
   { query, match }: { query: string; match: Match | undefined },
@@ -30,7 +30,7 @@ export function useMarks(
       if (!unseen || !now) return
       const place = now.getBoundingClientRect()
       const frameOf = box.getBoundingClientRect()
-      // Inside something folded it has no place.
+      // A match in collapsed content has no layout.
       if (place.height === 0) return
       unseen = false
       if (place.top < frameOf.top || place.bottom > frameOf.bottom) latest.current(place.top - frameOf.top - frameOf.height / 3)

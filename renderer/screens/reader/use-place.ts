@@ -4,29 +4,29 @@ import { pageSize, type UnitPath } from '../../queries/units.ts'
 import { keepPosition, type Position, placeIn, presentEntry } from './positions.ts'
 import type { Top } from './top.ts'
 
-/** Units before and behind the screen that are loaded too. */
+/** Units to prefetch on each side of the viewport. */
 const ahead = 16
-/** A leap of more than so many screens waits a moment: a scroll bar that is dragged passes by what nobody reads. */
+/** Debounce loading after jumps of more than this many screens, as when dragging the scrollbar. */
 const leap = 1.5
 const moment = 80
-/** What stands so far below the edge of the screen counts as its top, in pixels. */
+/** Pixel offset used to determine the top unit. */
 const edge = 72
 
-/** The pages that hold the units from one index up to and with another, and some around. */
+/** Pages covering `first` to `last` inclusive, plus the prefetch margin. */
 export function pagesAround(first: number, last: number, total = Number.POSITIVE_INFINITY): number[] {
   const from = Math.floor(Math.max(0, first - ahead) / pageSize)
   const to = Math.floor(Math.max(0, Math.min(total - 1, last + ahead)) / pageSize)
   return Array.from({ length: Math.max(to - from, 0) + 1 }, (_, n) => from + n)
 }
 
-/** Follows where the person is: which pages that takes, which unit is at the top, and where to come back to. */
+/** Tracks scrolling to load pages, update the top unit and save the position. */
 export function usePlace(options: {
   path: UnitPath
   total: number | undefined
   virtual: RefObject<VirtualizerHandle | null>
   scroller: RefObject<HTMLElement | null>
   top: Top
-  /** Where it was left before; where to go on. */
+  /** The saved position to restore. */
   position: Position | undefined
   start: number
 }) {
@@ -66,7 +66,7 @@ export function usePlace(options: {
     else if (position) scroller.current?.scrollTo({ top: position.above })
   }, [ready, position, virtual, scroller])
 
-  // What is loaded has other heights than were guessed: what is on the screen may need another page.
+  // Real heights differ from estimates, so the viewport may need another page.
   useEffect(look)
 
   const { conversation, leaf } = path
@@ -80,7 +80,7 @@ export function usePlace(options: {
       const place = placeIn(handle, box, marginOf(box), total ?? 0)
       keepPosition({ conversation, leaf }, entry, { ...place, cache: handle.cache, total: total ?? 0 })
     }
-    // Of a page that is loaded again, or that the system ends while nobody looks, nothing is taken apart.
+    // Effect cleanup does not run on reload or when a background tab is killed.
     const hidden = () => {
       if (document.visibilityState === 'hidden') keep()
     }
@@ -96,5 +96,5 @@ export function usePlace(options: {
   return { pages, setPages, onScroll, look }
 }
 
-/** The height of what stands above the first unit. */
+/** The header's height. */
 const marginOf = (box: HTMLElement): number => box.querySelector<HTMLElement>('[data-head]')?.offsetHeight ?? 0

@@ -23,7 +23,7 @@ import type { useGo } from './use-go.ts'
 
 export interface RowActionDeps {
   conversation: Conversation
-  /** As the person reads it. */
+  /** Applies the user's edits. */
   shown: (one: Chosen) => Chosen
   path: UnitPath
   units: LoadedUnits
@@ -37,7 +37,7 @@ export interface RowActionDeps {
   setOpened: Dispatch<SetStateAction<ReadonlySet<MessageId>>>
 }
 
-/** What the rows of the talk can ask for, and what is being written. */
+/** Implements row actions and tracks the open editor. */
 export function useRowActionsOf(parts: RowActionDeps) {
   const { conversation, shown, path, units, total, pages, choosing, jump, scrollTop, setLeaf, setOpened } = parts
   const text = useText()
@@ -48,12 +48,12 @@ export function useRowActionsOf(parts: RowActionDeps) {
   const setTag = useSetTag(conversation.id)
   const begin = useBeginEdit(conversation.id)
   const [editor, setEditor] = useState<{ editor: Editor; index: number | undefined }>()
-  /** For messages whose branch was left, where it was read to: that is what one comes back to. */
+  /** The last leaf viewed under each message, restored on switching back. */
   const left = useRef(new Map<MessageId, MessageId>())
   const refused = (error: unknown) => announce(errorText(error, text))
   const copy = async (words: string, said: string) => announce((await copyText(words)) ? said : text('app.copy.refused'))
 
-  /** The whole message that the unit at an index is of. */
+  /** Loads all units of the message at `index`. */
   const messageAt = async (index: number): Promise<Chosen[]> => {
     const unit = units.at(index)
     const all: Chosen[] = []
@@ -78,12 +78,12 @@ export function useRowActionsOf(parts: RowActionDeps) {
     }, failed)
   }
   const drafts = useDrafts()
-  /** Opens the new note again that was begun here and not kept; in another branch it waits until that is read. */
+  /** Reopens an unsaved note draft if its target is on this branch. */
   const goOn = () => {
     const target = drafts.find(noteDraft(conversation.id))
     if (target) edit({ kind: 'note', target: target as Target }, () => undefined)
   }
-  /** Goes to what a note is about, in whatever branch it is. */
+  /** Jumps to a note's target, switching branch if needed. */
   const goTo = (target: Target) => {
     if (target === conversation.id) return scrollTop()
     const unit = unitOf(target)
@@ -109,7 +109,7 @@ export function useRowActionsOf(parts: RowActionDeps) {
     },
     chooseMessage: (index) => void messageAt(index).then(choosing.chooseAll, refused),
     focused: jump.focused,
-    // Everything on the screen is there before the path changes: what stands above stays where it is.
+    // Load the visible pages before switching, so the content above does not move.
     switchTo: (index, message) => {
       const from = document.activeElement
       const before = units.at(index)?.message
@@ -151,10 +151,10 @@ export function useRowActionsOf(parts: RowActionDeps) {
   return { actions: stable, editor, goTo, goOn, copy }
 }
 
-/** The unit at which something is shown that is about a message or a unit. */
+/** The target unit, or a target message's first unit. */
 const unitOf = (target: Target): UnitId => (isUnit(target) ? target : (`${target}-0` as UnitId))
 
-/** The same object for as long as the reader is open, which does what is meant at the moment. */
+/** A stable object that delegates to the latest actions. */
 const lasting = (latest: { readonly current: RowActions }): RowActions => ({
   toggleFold: (fold) => latest.current.toggleFold(fold),
   choose: (index, range) => latest.current.choose(index, range),

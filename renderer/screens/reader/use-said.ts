@@ -5,24 +5,24 @@ import { useTags } from '../../queries/tags.ts'
 
 export interface Said {
   notesOn(target: Target): readonly Note[]
-  /** The person's own versions of a unit. */
+  /** The user's edits of a unit. */
   editsOf(unit: Target): readonly Note[]
   tagsOn(target: Target): readonly string[]
-  /** Whether the notes are still on their way. */
+  /** Whether notes are still loading. */
   readonly pending: boolean
-  /** Of the conversation and everything in it. */
+  /** Total number of notes in the conversation. */
   readonly notes: number
 }
 const nothing: readonly never[] = []
 
-/** What the person said of a conversation and of what is in it, by what it is about. */
+/** A conversation's notes, edits and tags, indexed by target. */
 export function useSaid(conversation: ConversationId): Said {
   const { data: notes, isPending: pending } = useNotes(conversation)
   const { data: tags } = useTags(conversation)
   return useMemo(() => {
     const notesOn = new Map<Target | null, Note[]>()
     const editsOf = new Map<Target | null, Note[]>()
-    // The oldest first: as they were written.
+    // Oldest first.
     for (const note of [...(notes ?? [])].sort((a, b) => a.created - b.created)) {
       const where = note.edits ? editsOf : notesOn
       where.set(note.target, [...(where.get(note.target) ?? []), note])

@@ -6,13 +6,13 @@ import { placeOf, type UnitPath } from '../../queries/units.ts'
 
 export interface Start {
   readonly unit: UnitId
-  /** Its place in the path; undefined where the conversation does not hold it any more. */
+  /** Index in the path. Undefined if the unit no longer exists. */
   readonly index: number | undefined
-  /** The branch that it is in, where the path asked for does not lead there. */
+  /** The unit's branch, if different from the requested one. */
   readonly leaf?: MessageId
 }
 
-/** Finds the unit that an address names, in another branch where need be. */
+/** Locates the unit named in the URL, checking other branches if needed. */
 export function useStart(path: UnitPath, unit: UnitId | undefined) {
   const client = useClient()
   return useQuery({

@@ -5,7 +5,7 @@ import { Page, PageHead } from '../../components/page.tsx'
 import { RestoreForm } from '../locked/restore-form.tsx'
 import { Typed } from '../welcome/typed.tsx'
 
-/** Getting everything back from another machine: by the app where one can do it, else by what is typed. */
+/** The restore screen: a form on desktop, CLI instructions in a browser. */
 export default function Restore() {
   const text = useText()
   const host = useHost()

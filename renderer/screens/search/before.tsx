@@ -5,7 +5,7 @@ import css from './search.module.css'
 
 const examples = ['words', 'phrase', 'begun', 'without'] as const
 
-/** Before anything is typed: what was searched lately, and how words are understood. */
+/** Recent searches and syntax help, shown while the query is empty. */
 export function Before({ choose }: { choose: (words: string) => void }) {
   const text = useText()
   const recent = recentSearches()

@@ -1,16 +1,16 @@
-/** Hits brought together by conversation, in the order in which each conversation was found first. Pure. */
+/** Groups hits by conversation, in order of first appearance. */
 import type { Hit } from '../../queries/search.ts'
 
 type Marks = Hit['snippet']['marks']
 export interface Found {
   readonly key: string
-  /** Null: a note that stands on its own. */
+  /** Null for a standalone note. */
   readonly conversation: Hit['conversation']
-  /** Where the words stand in `title`, where the title was found. */
+  /** The title and its match ranges, if it matched. */
   readonly title: { readonly text: string; readonly marks: Marks } | undefined
-  /** Messages and notes, the best first; empty where the title alone was found. */
+  /** Message and note hits, best first. Empty if only the title matched. */
   readonly hits: readonly Hit[]
-  /** When what was found first was written. */
+  /** Timestamp of the first hit. */
   readonly time: number | null
 }
 
@@ -30,25 +30,25 @@ export function foundOf(hits: readonly Hit[]): Found[] {
   return [...found.values()]
 }
 
-/** Tells hits apart that are no titles. */
+/** The key of a non-title hit. */
 export const keyOf = ({ message, note, unit }: Hit): string => unit ?? message ?? note ?? ''
 
-/** Where a hit opens; undefined for a note on its own, which has no place but the list. */
+/** A hit's URL. Undefined for standalone notes, which have no page. */
 export function addressOf(conversation: Hit['conversation'], hit: Hit | undefined): string | undefined {
   if (!conversation) return undefined
   return hit?.unit ? `/c/${conversation.id}?unit=${encodeURIComponent(hit.unit)}` : `/c/${conversation.id}`
 }
 
-/** A line of the list: what was found in a conversation, or one more hit of it. */
+/** A result row: a conversation's first hit or an additional one. */
 export interface Line {
   readonly key: string
   readonly found: Found
   readonly hit: Hit | undefined
-  /** The first of its conversation; says how many more there are. */
+  /** Whether this is the group's first row, which shows the remaining count. */
   readonly first: boolean
 }
 
-/** The lines of what was found; of conversations that are not `expanded` the first hit alone. */
+/** Flattens groups into rows. Collapsed groups show only their first hit. */
 export function linesOf(found: readonly Found[], expanded: readonly string[]): Line[] {
   return found.flatMap((one) => {
     const [first, ...rest] = one.hits

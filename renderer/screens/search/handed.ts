@@ -1,4 +1,4 @@
-/** Words that another part of the page hands to the search screen; never by the address. */
+/** Passes a query to the search screen without putting it in the URL. */
 let words: string | undefined
 const listeners = new Set<() => void>()
 
@@ -7,14 +7,14 @@ export function handWords(next: string): void {
   for (const listener of listeners) listener()
 }
 
-/** The words that were handed, once. */
+/** Returns and clears the pending query. */
 export function takeWords(): string | undefined {
   const taken = words
   words = undefined
   return taken
 }
 
-/** Calls `handed` whenever there are words to take; answers how to stop that. */
+/** Subscribes to pending queries and returns an unsubscribe function. */
 export function onWords(handed: () => void): () => void {
   listeners.add(handed)
   return () => void listeners.delete(handed)

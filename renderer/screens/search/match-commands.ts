@@ -1,11 +1,11 @@
-/** Which commands are meant by what was typed. Pure. */
+/** Matches commands against palette input. */
 import type { Command } from '../../app/commands.ts'
 import type { Text } from '../../app/language.tsx'
 
 const mostNamed = 3
 const mostOthers = 6
 
-/** `named`: those whose name has words that begin so; `others`: by their further words, or to begin with. */
+/** `named`: word-prefix matches on the name. `others`: keyword matches, or defaults for empty input. */
 export function matchCommands(all: readonly Command[], typed: string, text: Text): { named: Command[]; others: Command[] } {
   if (typed === '') return { named: [], others: all.filter(({ first }) => first) }
   const wanted = wordsOf(typed)

@@ -3,7 +3,7 @@ import { Button } from '../../components/button.tsx'
 import { useHitCount } from '../../queries/search.ts'
 import css from './search.module.css'
 
-/** Nothing was found: why that may be, and what would be found without the filters. */
+/** The no-results state, with tips and the unfiltered match count. */
 export function NoHits(props: { words: string; stale: boolean; filters: number; clear: () => void }) {
   const text = useText()
   const { data: others } = useHitCount({ q: props.words }, props.filters > 0 && !props.stale)

@@ -42,17 +42,17 @@ import { matchCommands } from './match-commands.ts'
 import css from './palette.module.css'
 import { rememberSearch } from './recent.ts'
 
-/** Typing asks the node at this pace, in milliseconds. */
+/** Search throttle in milliseconds. */
 const pace = 50
 const mostFound = 7
 
-/** Search and commands from anywhere. */
+/** The search and command palette. */
 export default function Palette({ close }: { close: () => void }) {
   const text = useText()
   const host = useHost()
   const [, go] = useLocation()
   const [, change] = usePreference()
-  // Gone only when it is hidden, and the focus back where it was.
+  // Unmount only after hiding, once focus is restored.
   const store = useDialogStore({ defaultOpen: true, setMounted: (mounted) => !mounted && close() })
   const [words, setWords] = useState('')
   const asked = usePaced(words.trim(), pace)
@@ -86,7 +86,7 @@ export default function Palette({ close }: { close: () => void }) {
     leaveTo(addressOf(conversation, hit) ?? '/')
   }
 
-  // Enter is for the first answer to what was typed, and waits where what stands there answers earlier words.
+  // Enter opens the first result, so defer it while the results are stale.
   const awaited = typed !== '' && (asked !== typed || hits.isPlaceholderData || hits.isLoading)
   const owed = useRef(false)
   const chosen = useRef(false)
@@ -109,7 +109,7 @@ export default function Palette({ close }: { close: () => void }) {
     type(held.words.slice(0, longestQuery))
     owed.current = held.enter
   }
-  // biome-ignore lint/correctness/useExhaustiveDependencies: when the answer has come.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: runs when results arrive.
   useEffect(() => {
     if (awaited || !owed.current) return
     owed.current = false

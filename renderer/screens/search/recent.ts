@@ -1,4 +1,4 @@
-/** What was searched since the page was opened, the last first. Forgotten with the page: it rests nowhere. */
+/** Recent searches, newest first. Never persisted. */
 const most = 10
 let searched: readonly string[] = []
 

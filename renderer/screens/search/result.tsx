@@ -19,7 +19,7 @@ interface ResultProps {
   readonly opened: () => void
 }
 
-/** One hit: whose title, where it stands, and the words in their sentence. */
+/** A search result with title, metadata and snippet. */
 export function Result({ line, at, now, active, expanded, expand, onFocus, opened }: ResultProps) {
   const text = useText()
   const { found, hit, first } = line
@@ -53,7 +53,7 @@ export function Result({ line, at, now, active, expanded, expand, onFocus, opene
           {body}
         </Link>
       ) : (
-        // A note on its own has no page to open: it is read here.
+        // Standalone notes have no page to link to.
         <div className={css.hit} {...focus}>
           {body}
         </div>

@@ -11,28 +11,28 @@ import { Result } from './result.tsx'
 import css from './search.module.css'
 
 export interface ResultsHandle {
-  /** Moves the keys into the results: to the one that they were at, else the first. */
+  /** Focuses the last active result, or the first. */
   enter(): void
 }
 
 interface ResultsProps {
   readonly found: readonly Found[]
-  /** Names the question: the results of another one begin at their top. */
+  /** Identifies the query. A new one starts at the top. */
   readonly name: string
-  /** Asks for the next page; undefined where there is none. */
+  /** Loads the next page, if there is one. */
   readonly more: (() => void) | undefined
   readonly loading: boolean
-  /** Whether there is more that scrolling alone would not bring. */
+  /** Whether to offer a button because the list may be too short to scroll for more. */
   readonly rest: boolean
   readonly opened: () => void
   readonly leave: () => void
   readonly ref: Ref<ResultsHandle>
 }
 
-/** So many lines before the end the next page is asked for. */
+/** Load more when this many rows remain. */
 const ahead = 15
 const minute = 60_000
-/** Where results were scrolled to, by entry of the history and question: scrolling renders nothing anew. */
+/** Scroll offsets by history entry and query. Outside React state to avoid re-rendering. */
 const offsets = recentMap<number>(200)
 interface Place {
   readonly name: string
@@ -40,7 +40,7 @@ interface Place {
   readonly expanded: readonly string[]
 }
 
-/** The results, gone through by keys; found again as they were left when one comes back. */
+/** Keyboard-navigable results, restored on Back. */
 export function Results({ found, name, more, loading, rest, opened, leave, ref }: ResultsProps) {
   const text = useText()
   const now = useNow(minute)
@@ -54,16 +54,16 @@ export function Results({ found, name, more, loading, rest, opened, leave, ref }
     0,
     lines.findIndex(({ key }) => key === place.active),
   )
-  // Steps beyond the last line, taken as soon as there are lines for them.
+  // Moves past the last row, applied when more rows load.
   const owed = useRef(0)
   const { moveTo, openEarly } = useMovingFocus(scroller)
 
-  // Where it was left on coming back; a new question begins at its top.
-  // biome-ignore lint/correctness/useExhaustiveDependencies: on arrival alone.
+  // Restore focus on returning to this screen.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: runs only on mount.
   useEffect(() => {
     if (place.active !== undefined && document.activeElement === document.body) moveTo(`[data-line="${at}"]`)
   }, [])
-  // biome-ignore lint/correctness/useExhaustiveDependencies: for each question, not for each line.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: runs only when the query changes.
   useEffect(() => {
     owed.current = 0
     virtual.current?.scrollTo(offsets.get(`${entry} ${name}`) ?? 0)
@@ -79,7 +79,7 @@ export function Results({ found, name, more, loading, rest, opened, leave, ref }
   }
   useImperativeHandle(ref, () => ({ enter: () => focusAt(at) }))
 
-  /** Goes so many lines on, those included that it still owes; what is left over waits for the next page. */
+  /** Moves by `steps` plus pending moves. Any excess waits for the next page. */
   const goBy = (steps: number) => {
     const to = at + owed.current + steps
     const last = lines.length - 1
@@ -89,8 +89,8 @@ export function Results({ found, name, more, loading, rest, opened, leave, ref }
       more()
     }
   }
-  // Before any further key: what an effect after the painting says would be said too late for it.
-  // biome-ignore lint/correctness/useExhaustiveDependencies: whenever lines have come.
+  // A layout effect, so pending moves apply before the next key press.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: runs when rows load.
   useLayoutEffect(() => {
     if (owed.current === 0) return
     const focused = document.activeElement
@@ -116,7 +116,7 @@ export function Results({ found, name, more, loading, rest, opened, leave, ref }
     })
 
   return (
-    // biome-ignore lint/a11y/noStaticElementInteractions: the keys are those of the links inside.
+    // biome-ignore lint/a11y/noStaticElementInteractions: handles key events from child links.
     <div className={css.results} ref={scroller} tabIndex={-1} onKeyDown={onKeyDown}>
       <div className={css.column}>
         <Virtualizer

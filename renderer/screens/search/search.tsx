@@ -18,18 +18,18 @@ import { rememberSearch } from './recent.ts'
 import { Results, type ResultsHandle } from './results.tsx'
 import css from './search.module.css'
 
-/** Typing asks the node at this pace, in milliseconds. */
+/** Search throttle in milliseconds. */
 const pace = 50
 const pageSize = 30
-/** Above this a number of hits is told as the estimate that it may be. */
+/** Larger totals are shown as estimates. */
 const told = 200
-/** Where the hits of a page are of fewer conversations than these, the next ones are looked for too … */
+/** Keep loading pages until the results cover this many conversations. */
 const fewConversations = 8
-/** … but not further than so many pages: all of them may be of one. */
+/** Limit on automatic loading, since all hits may be in one conversation. */
 const mostPages = 10
 const hour = 3_600_000
 
-/** Everything that was found, with filters. */
+/** The search screen. */
 export default function Search() {
   const text = useText()
   const intl = useIntl()
@@ -48,8 +48,8 @@ export default function Search() {
     take()
     return onWords(take)
   }, [setWords])
-  // Typing can begin at once; who came back goes on where they were.
-  // biome-ignore lint/correctness/useExhaustiveDependencies: on arrival alone.
+  // Focus the input, unless returning to an earlier search.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: runs only on mount.
   useEffect(() => {
     if (words === '') field.current?.focus({ preventScroll: true })
     return () => rememberSearch(latest.current)
@@ -78,7 +78,7 @@ export default function Search() {
   }, [few, pages, more])
 
   return (
-    // Says what the results on the screen are of: while the next are looked for, those of the last words stay.
+    // Names the query that the visible results belong to. Unset while they are stale.
     <div className={css.search} data-results-for={asking && hits.data && !hits.isPlaceholderData ? asked : undefined}>
       <header className={css.head}>
         <h1 className="visually-hidden">{text('app.search')}</h1>

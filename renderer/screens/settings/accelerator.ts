@@ -1,7 +1,7 @@
-/** Keys that are pressed together, as the app writes a shortcut. Pure. */
+/** Converts key presses to Electron accelerators. */
 import { accelerator } from '../../../node-core/contract/shell-capture.ts'
 
-/** What a press of keys says. `code`: the place on the keyboard, whatever the layout. */
+/** A key press. `code` is the physical key, independent of layout. */
 export interface Press {
   readonly code: string
   readonly ctrlKey: boolean
@@ -18,7 +18,7 @@ const named: Readonly<Record<string, string>> = {
   ArrowRight: 'Right',
 }
 
-/** Undefined where it is no shortcut: a key alone, or with Shift only, which is how people type. */
+/** Returns undefined for ordinary typing: a key alone or with only Shift. */
 export function acceleratorOf({ code, ctrlKey, altKey, shiftKey, metaKey }: Press, mac: boolean): string | undefined {
   const key = named[code] ?? /^(?:Key([A-Z])|Digit([0-9])|(F[0-9]{1,2}))$/.exec(code)?.slice(1).find(Boolean)
   if (key === undefined || !(ctrlKey || altKey || metaKey)) return undefined

@@ -21,7 +21,7 @@ const titles = {
   done: 'nodes.add.done.title',
 } as const satisfies Record<Adding['step'], string>
 
-/** Adds another node of the person’s: where it is, whose certificate that is, and a confirmation over there. */
+/** Adds another of the user's nodes: address, certificate check, then confirmation on that node. */
 export function AddNode({ begin, close }: { begin: HandedNode; close: () => void }) {
   const text = useText()
   const { adding, ask } = useAddNode()
@@ -38,7 +38,7 @@ export function AddNode({ begin, close }: { begin: HandedNode; close: () => void
         <Fields {...{ url, setUrl, code, setCode }} error={adding.error} send={ask} close={close} />
       ) : (
         <>
-          {/* One element for every step, so that each is read aloud as it comes. */}
+          {/* All steps share one live region, so each is announced. */}
           <div role="status" className={css.claim}>
             {adding.step === 'asking' && <p>{text('nodes.add.asking')}</p>}
             {adding.step === 'compare' && (
@@ -67,7 +67,7 @@ export function AddNode({ begin, close }: { begin: HandedNode; close: () => void
                 {text('nodes.add.compare.agree')}
               </Button>
             )}
-            {/* Only the person knows the answer: neither is the one that stands out. */}
+            {/* Neither button is primary, because only the user knows the answer. */}
             {adding.step === 'revoked' && (
               <>
                 <Button onClick={() => ask({ ...adding.request, changes: 'leave' })}>{text('nodes.add.revoked.leave')}</Button>
@@ -130,7 +130,7 @@ interface ExactProps extends Pick<ComponentProps<'input'>, 'inputMode' | 'autoCa
   readonly change: (value: string) => void
   readonly most: number
 }
-/** What is typed or pasted as it stands elsewhere, letter by letter. */
+/** An input for literal values, without autocorrection. */
 function ExactField({ label, change, most, ...rest }: ExactProps) {
   const id = useId()
   return (
@@ -152,7 +152,7 @@ function ExactField({ label, change, most, ...rest }: ExactProps) {
   )
 }
 
-/** Codes that say something else here than where this node alone is asked. */
+/** Messages for errors that refer to the remote node here. */
 const words = {
   'unavailable': 'nodes.add.unavailable',
   'forbidden': 'nodes.add.refused',

@@ -17,7 +17,7 @@ const doors = [
   ['/healthz', 'settings.advanced.health'],
 ] as const
 
-/** For those who look under the hood. */
+/** Advanced and developer settings. */
 export function AdvancedSection() {
   const text = useText()
   const { commandLine } = useHost()

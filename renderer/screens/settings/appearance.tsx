@@ -8,7 +8,7 @@ const themes = ['system', 'light', 'dark'] as const
 const sizes = ['usual', 'large', 'larger'] as const
 const fonts = ['sans', 'serif'] as const
 
-/** How the page looks in this browser; everything shows at once. */
+/** Appearance settings for this browser, applied immediately. */
 export function AppearanceSection() {
   const text = useText()
   const [{ theme, textSize, readingFont }, change] = usePreference()

@@ -11,7 +11,7 @@ import { MakeBackup } from './make-backup.tsx'
 import { OwnBackupsPart } from './own-backups.tsx'
 import { PhraseSteps } from './phrase-steps.tsx'
 
-/** What a backup is, how to make one, bring it back, and know that it is good. */
+/** Creating, verifying and restoring backups. */
 export function BackupSection() {
   const text = useText()
   const host = useHost()

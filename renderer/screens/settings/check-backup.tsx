@@ -8,7 +8,7 @@ import { Actions } from '../../components/parts.tsx'
 import { PhraseForm } from '../locked/phrase-form.tsx'
 import css from './saving.module.css'
 
-/** Has a backup that the person chooses read to its end, which takes their 24 words. */
+/** Verifies a backup by reading all of it. Requires the recovery phrase. */
 export function CheckBackup() {
   const text = useText()
   const intl = useIntl()
@@ -24,7 +24,7 @@ export function CheckBackup() {
       setTyping(false)
     } catch (error) {
       setSaid('')
-      // Who cancelled knows that.
+      // Cancelling is not an error.
       if (!isVivimError(error, 'cancelled')) throw error
     }
   }

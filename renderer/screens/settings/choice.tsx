@@ -5,14 +5,14 @@ export interface Option<T extends string> {
   readonly value: T
   readonly label: string
   readonly more?: string
-  /** Where the label is in another language than the page. */
+  /** The label's language, if it differs from the UI's. */
   readonly lang?: string
 }
 
-/** One of a few, all of them to be seen. */
+/** A radio group. */
 export function Choice<T extends string>(props: {
   name: string
-  /** The heading above says the name already. */
+  /** Hides the legend when a heading already names the group. */
   quiet?: boolean
   value: T
   change: (value: T) => void

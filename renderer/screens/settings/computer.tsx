@@ -9,7 +9,7 @@ import { Problem, useAct } from '../locked/use-act.tsx'
 import { Choice } from './choice.tsx'
 import { CrashReports } from './crash-reports.tsx'
 
-/** How the app lives on this computer: from sign-in to the last window, and what it does on battery and costly networks. */
+/** Desktop settings: start at login, close behaviour, tray and metered networks. */
 export function ComputerSection() {
   const text = useText()
   const host = useHost()
@@ -38,7 +38,7 @@ function Choices() {
   const { choices, facts } = computer
   const change = (next: Partial<ComputerChoices>) =>
     run(async () => {
-      // What was chosen shows at once; of several answers the last one counts, and what was refused shows as it is.
+      // Update optimistically. The latest response wins, and a failure reloads the real state.
       const turn = ++asked.current
       setComputer({ choices: { ...choices, ...next }, facts })
       const answer = await host.call('computer.set', next).catch(async (failed: unknown) => {
@@ -47,7 +47,7 @@ function Choices() {
       })
       if (turn === asked.current) setComputer(answer)
     })
-  /** Yes or no, both to be seen. */
+  /** A yes/no radio group. */
   const either = (name: 'startAtLogin' | 'trayTitles' | 'anyNetwork' | 'meteredHere') => (
     <Choice
       quiet

@@ -7,7 +7,7 @@ import { Button } from '../../components/button.tsx'
 import { Actions, Entries, Entry, EntryFact, Part, Soft } from '../../components/parts.tsx'
 import { Problem, useAct } from '../locked/use-act.tsx'
 
-/** What is kept of crashes: on this computer alone, to be looked at, passed on by the person, or deleted. */
+/** Lists crash reports. They stay on this computer unless the user shares them. */
 export function CrashReports() {
   const text = useText()
   const intl = useIntl()

@@ -5,7 +5,7 @@ import { Command } from '../../components/command.tsx'
 import { Actions } from '../../components/parts.tsx'
 import { Problem, useAct } from '../locked/use-act.tsx'
 
-/** Where the node's data is: the app opens the folder, elsewhere a command says it. */
+/** Opens the data folder on desktop, or shows the command that prints its path. */
 export function DataFolder() {
   const text = useText()
   const host = useHost()

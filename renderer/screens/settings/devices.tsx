@@ -20,7 +20,7 @@ import { OtherNodesPart } from './other-nodes.tsx'
 import { OwnNetwork } from './own-network.tsx'
 import { PairDevice } from './pair-device.tsx'
 
-/** The machines and browsers that sign what they add to the account: letting them in, naming them, throwing them out. */
+/** Pairing, renaming and revoking devices. */
 export function DevicesSection() {
   const text = useText()
   const session = useSession()
@@ -54,7 +54,7 @@ export function DevicesSection() {
   )
 }
 
-/** Begins a pairing, or goes on with one that a device has claimed meanwhile. */
+/** Starts a pairing, or resumes one that a device has claimed. */
 function LetIn() {
   const text = useText()
   const { data } = usePairings(true, false)
@@ -62,7 +62,7 @@ function LetIn() {
   const [{ devicesKnown }, change] = usePreference()
   const [shown, setShown] = useState<'new' | Pairing>()
   const waiting = data?.items.filter(({ device }) => device !== null) ?? []
-  // An open one is gone on with: the code may stand on a screen somewhere.
+  // Reuse an open pairing, since its code may be displayed elsewhere.
   const open = data?.items.find(({ link }) => link !== null)
   return (
     <>

@@ -15,7 +15,7 @@ interface Offered<T extends string> {
 
 const isSource = (text: string): text is Source => sources.some((source) => source === text)
 
-/** Which conversations go into the file. Nothing chosen of a kind: all of it. */
+/** Export filters. An empty filter matches everything. */
 export function ExportChoices({ choice, change }: { choice: ExportChoice; change: (next: ExportChoice) => void }) {
   const text = useText()
   const { data: facets } = useFacets()
@@ -49,7 +49,7 @@ export function ExportChoices({ choice, change }: { choice: ExportChoice; change
         change={(values) => change({ ...choice, model: values })}
       />
       <Day name={text('settings.export.from')} time={from} change={(time) => change({ ...choice, from: time })} />
-      {/* The last day counts: what is asked for ends with the next one. */}
+      {/* The UI's end date is inclusive, but the API's is exclusive. */}
       <Day
         name={text('settings.export.to')}
         time={to === undefined ? undefined : dayAfter(to, -1)}
@@ -59,7 +59,7 @@ export function ExportChoices({ choice, change }: { choice: ExportChoice; change
   )
 }
 
-/** More than the node takes in one question is not offered. */
+/** The API's limit on values per filter. */
 const most = 20
 
 function Choices<T extends string>(props: {
@@ -109,7 +109,7 @@ function Day({ name, time, change }: { name: string; time: number | undefined; c
   )
 }
 
-/** Days are the person's own: they begin at midnight where the browser is. */
+/** Formats a date in the local time zone. */
 function dayOf(time: number): string {
   const date = new Date(time)
   const two = (number: number) => String(number).padStart(2, '0')

@@ -7,7 +7,7 @@ import { type ExportChoice, useExport } from '../../queries/export.ts'
 import { ExportChoices } from './export-choices.tsx'
 import { Saving } from './saving.tsx'
 
-/** Taking everything out, or what is chosen, as one readable file. */
+/** Exports all or part of the library as an unencrypted file. */
 export function ExportPart() {
   const text = useText()
   const now = useClock()

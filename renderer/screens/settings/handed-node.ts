@@ -1,4 +1,4 @@
-/** Another node that a link from outside names: the form to pair with it begins with these. Never by the address. */
+/** Passes a deep link's pairing details to the add-node form without putting them in the URL. */
 export interface HandedNode {
   readonly url: string
   readonly code: string
@@ -12,14 +12,14 @@ export function handNode(next: HandedNode): void {
   for (const listener of [...listeners]) listener()
 }
 
-/** The node that was handed, once. */
+/** Returns and clears the pending node. */
 export function takeNode(): HandedNode | undefined {
   const taken = node
   node = undefined
   return taken
 }
 
-/** Calls `handed` whenever there is a node to take; answers how to stop that. */
+/** Subscribes to pending nodes and returns an unsubscribe function. */
 export function onNode(handed: () => void): () => void {
   listeners.add(handed)
   return () => void listeners.delete(handed)

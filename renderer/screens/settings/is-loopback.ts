@@ -1,2 +1,2 @@
-/** Whether only this very machine can open an address. */
+/** Whether a URL has a loopback host. */
 export const isLoopback = (address: string): boolean => /^https?:\/\/(localhost|127\.\d+\.\d+\.\d+|\[::1\])(:|\/|$)/.test(address)

@@ -12,7 +12,7 @@ import css from './keys.module.css'
 
 type Task = 'passphrase' | 'os' | 'file'
 
-/** In the desktop app: where the keys rest, and how they come to another place. */
+/** Shows and changes where the desktop app stores keys. */
 export function KeyPlace() {
   const text = useText()
   const { data: about, error } = useKeysAbout()
@@ -40,7 +40,7 @@ export function KeyPlace() {
   )
 }
 
-/** One of the ways; where the passphrase was made for the person, they are not asked for it. */
+/** The form for one change. Does not ask for a generated passphrase. */
 function TaskForm({ task, about, close }: { task: Task; about: KeysAbout; close: () => void }) {
   const text = useText()
   const field = useId()

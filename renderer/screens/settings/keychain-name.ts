@@ -1,6 +1,6 @@
 import { useText } from '../../app/language.tsx'
 
-/** Where the keys rest, in the person's words: keychains have names of their own, our key file has not. */
+/** The key store's display name. Only the key file's label is translated. */
 export function useKeychainName(keychain: string): string {
   const text = useText()
   return keychain === 'passphrase file' ? text('settings.keychain.file') : keychain

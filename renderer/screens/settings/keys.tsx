@@ -15,7 +15,7 @@ import css from './keys.module.css'
 import { Locks } from './locks.tsx'
 import { PhraseSteps } from './phrase-steps.tsx'
 
-/** What each key is for, where it rests, and what its loss would mean. */
+/** Explains each key's purpose, location and the effect of losing it. */
 export function KeysSection() {
   const text = useText()
   const intl = useIntl()

@@ -5,7 +5,7 @@ import { Page, Soft } from '../../components/parts.tsx'
 import { Choice } from './choice.tsx'
 import { SpellingPart } from './spelling.tsx'
 
-/** What language the page speaks; the person's own texts stay as they are. */
+/** UI language and spellcheck settings. */
 export function LanguageSection() {
   const text = useText()
   const [{ language }, change] = usePreference()

@@ -12,7 +12,7 @@ import css from './keys.module.css'
 /** Minutes; 0: never. */
 const waits = [0, 1, 5, 15, 30, 60]
 
-/** In the desktop app: the two locks, and when the windows lock by themselves. */
+/** Desktop lock actions and auto-lock settings. */
 export function Locks() {
   const text = useText()
   const host = useHost()

@@ -4,7 +4,7 @@ import { Button } from '../../components/button.tsx'
 import { useBackup } from '../../queries/backup.ts'
 import { Saving } from './saving.tsx'
 
-/** Makes a backup and saves it as a file, which the browser or the app has the person place. */
+/** Creates a backup and saves it to a location that the user picks. */
 export function MakeBackup() {
   const text = useText()
   const now = useClock()

@@ -8,7 +8,7 @@ import { useToast } from '../../components/toasts.tsx'
 import { useKeepRoot } from '../../queries/locks.ts'
 import { PhraseForm } from '../locked/phrase-form.tsx'
 
-/** This node’s own device was not given the right to let others in: the 24 words give it that. */
+/** Shown when this node cannot authorize devices. The recovery phrase grants that permission. */
 export function MayNot() {
   const text = useText()
   const toast = useToast()

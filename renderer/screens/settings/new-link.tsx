@@ -55,7 +55,7 @@ export function NewLink({ own, close }: { own: readonly Capability[]; close: () 
   )
 }
 
-/** What was asked for a moment ago has the focus, ready to be copied. */
+/** Selects the new link for copying. */
 const select = (field: HTMLInputElement | null) => field?.select()
 
 function MadeLink({ behind, expires }: { behind: string; expires: number }) {
@@ -65,7 +65,7 @@ function MadeLink({ behind, expires }: { behind: string; expires: number }) {
   const { data: status } = useStatus()
   const inBrowser = useSession() !== undefined
   const left = Math.max(0, Math.ceil((expires - useNow(1000)) / 1000))
-  // A browser knows by which name it came here; the desktop window came by none.
+  // The desktop window has no usable origin, so it uses the node's address.
   const link = `${inBrowser ? location.origin : (status?.address ?? '')}${behind}`
   const two = { minimumIntegerDigits: 2 }
   return (

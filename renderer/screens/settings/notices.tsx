@@ -12,7 +12,7 @@ const settingsOf = {
   none: { quiet: true, details: false },
 }
 
-/** Whether the system's notifications are used, and what they say; nothing where the page runs in a browser. */
+/** System notification settings. Desktop only. */
 export function NoticesPart() {
   const host = useHost()
   return host.offers('notifications.get') ? <Notices /> : null

@@ -12,7 +12,7 @@ import type { Figures, Offline, Refused } from '../../offline/offline.ts'
 import { Choice } from './choice.tsx'
 import css from './offline.module.css'
 
-/** What this browser holds for when the node is out of reach, what waits to be sent, and what was not taken. */
+/** Offline cache settings, with pending and rejected changes. */
 export function OfflineSection() {
   const text = useText()
   const held = useHeld()
@@ -25,7 +25,7 @@ export function OfflineSection() {
     </Page>
   )
   if (!held) return page(<p>{text('settings.offline.window')}</p>)
-  // Where the person has turned it off, it can be turned on again.
+  // Keep the controls visible if the user turned caching off.
   if (state !== 'on' && holds && !turned) return page(<p>{text('settings.offline.browser')}</p>)
   const choose = (on: boolean) => {
     setTurned(true)
@@ -93,7 +93,7 @@ function Figured({ figures, offline }: { figures: Figures; offline: Offline }) {
   )
 }
 
-/** A change with the reason why it was not taken; it stays until the person decides. */
+/** A rejected change and the reason. It stays until retried or discarded. */
 function RefusedChange({ refused, offline }: { refused: Refused; offline: Offline }) {
   const text = useText()
   const { code, shown } = refused

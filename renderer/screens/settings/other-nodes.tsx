@@ -12,7 +12,7 @@ import { type OtherNode, useChangeNode, useOtherNodes } from '../../queries/node
 import { AddNode } from './add-node.tsx'
 import { type HandedNode, onNode, takeNode } from './handed-node.ts'
 
-/** The person’s other nodes that this one follows: how that goes, a further one, and following one no longer. */
+/** Lists, adds and removes the nodes that this one syncs with. */
 export function OtherNodesPart({ may }: { may: boolean }) {
   const text = useText()
   const { data, error, refetch } = useOtherNodes()
@@ -130,7 +130,7 @@ function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
 
 const isCode = (code: string): code is ErrorCode => Object.hasOwn(catalogue, code)
 
-/** Why two nodes are not in step. The general words for an error are about this node, and these about the other. */
+/** Explains a sync error. The generic messages would wrongly refer to the local node. */
 function troubleText(code: string, text: Text): string {
   if (code === 'unavailable') return text('nodes.trouble.unavailable')
   if (code === 'forbidden') return text('nodes.trouble.elsewhere')

@@ -14,18 +14,18 @@ import { type OwnBackups, useOwnBackups, useSetOwnBackups } from '../../queries/
 import { Choice } from './choice.tsx'
 import css from './own-backups.module.css'
 
-/** Hours between two, as people say it. */
+/** Interval presets in hours. */
 const rhythms = { 'twice-a-day': 12, 'daily': 24, 'weekly': 168 } as const
 type Rhythm = keyof typeof rhythms
 const names: readonly Rhythm[] = ['twice-a-day', 'daily', 'weekly']
-/** The one that comes nearest to what was set elsewhere. */
+/** Maps a custom interval to a preset. */
 const rhythmOf = (hours: number): Rhythm => names.find((one) => hours <= rhythms[one]) ?? 'weekly'
 
-/** The backups that the node makes by itself: where to, how often, and how the last one went. */
+/** Scheduled backup settings and status. */
 export function OwnBackupsPart() {
   const text = useText()
   const { data: own, error, refetch } = useOwnBackups()
-  // who may only read has no say in it, nor who shares the node with other accounts
+  // Unavailable to read-only sessions and on multi-account nodes.
   if (isVivimError(error, 'forbidden')) return null
   return (
     <Part title={text('settings.backup.own')}>
@@ -44,7 +44,7 @@ function Plan({ own }: { own: OwnBackups }) {
   const [keep, setKeep] = useState(String(own.keep))
   const whole = Number(keep)
   const good = folder.trim() !== '' && Number.isInteger(whole) && whole >= 1 && whole <= 100
-  // hours that were set elsewhere stay unless another rhythm is chosen
+  // Keep a custom interval unless a different preset is selected.
   const every = rhythm === rhythmOf(own.every) ? own.every : rhythms[rhythm]
   const save = (event: FormEvent) => {
     event.preventDefault()

@@ -7,7 +7,7 @@ import { useChangeNetwork } from '../../queries/network.ts'
 import css from './choice.module.css'
 import { isLoopback } from './is-loopback.ts'
 
-/** Whether the devices in the person's network reach this computer, where the app can change that. */
+/** The LAN access setting. Desktop only. */
 export function OwnNetwork() {
   const text = useText()
   const host = useHost()
@@ -15,7 +15,7 @@ export function OwnNetwork() {
   const { mutate, isPending, variables, error } = useChangeNetwork()
   if (!host.offers('network.set') || !data) return null
   const open = data.certificate !== null
-  // Others come by an address that was set by hand.
+  // An external address was configured manually.
   if (!open && !data.addresses.every(isLoopback)) return null
   return (
     <Part title={text('devices.network')}>
@@ -26,7 +26,7 @@ export function OwnNetwork() {
   )
 }
 
-/** Why no phone finds the node, and what there is to do about it: `open` does it, where the app can. */
+/** Explains that other devices cannot reach the node. On desktop, `open` enables LAN access. */
 export function Unreachable({ open, pending }: { open: () => void; pending: boolean }) {
   const text = useText()
   const host = useHost()
@@ -44,7 +44,7 @@ export function Unreachable({ open, pending }: { open: () => void; pending: bool
   )
 }
 
-/** The app asks before anything is opened, and says what that means. */
+/** The desktop app asks for confirmation before enabling access. */
 function Switch({ open, pending, change }: { open: boolean; pending: boolean; change: (open: boolean) => void }) {
   const text = useText()
   return (

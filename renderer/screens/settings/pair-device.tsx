@@ -13,8 +13,8 @@ import css from './pair-device.module.css'
 import { PairingWays } from './pairing-ways.tsx'
 
 /**
- * Lets a device in: shows how it comes here, then what it says of itself, and asks. `begun`: a pairing that is open already.
- * `paired` is told the device that was let in.
+ * The pairing dialog: shows the link and code, then asks to confirm the device. `begun` resumes an open pairing. `paired`
+ * receives the new device.
  */
 export function PairDevice(props: { begun: Pairing | undefined; paired: (device: Device) => void; close: () => void }) {
   const text = useText()
@@ -29,7 +29,7 @@ export function PairDevice(props: { begun: Pairing | undefined; paired: (device:
   const network = useChangeNetwork()
   const openNetwork = () =>
     network.mutate(true, {
-      // The node that was started again knows no pairing of before: another is opened.
+      // The restart discarded the pairing, so create another.
       onSuccess(done) {
         if (!done) return
         setSeen(false)
@@ -38,12 +38,12 @@ export function PairDevice(props: { begun: Pairing | undefined; paired: (device:
     })
 
   const pairing = data?.items.find(({ pairing }) => pairing === id)
-  // The list may be older than the pairing: it is over when it was there once.
+  // The list may predate the pairing. It has ended only if it appeared and then vanished.
   const [seen, setSeen] = useState(props.begun !== undefined)
   if (pairing && !seen) setSeen(true)
   const over = seen && data !== undefined && !pairing && !confirm.isSuccess && !confirm.isPending && !network.isPending
   const close = () => {
-    // What nobody claimed is closed with its dialog; a device that waits is not turned away by accident.
+    // Cancel only unclaimed pairings, so closing never rejects a waiting device.
     if (pairing && !pairing.device && !confirm.isSuccess) cancel.mutate(pairing.pairing)
     props.close()
   }
@@ -98,10 +98,10 @@ export function PairDevice(props: { begun: Pairing | undefined; paired: (device:
   )
 }
 
-/** Whether a node may let devices in by itself, too. */
+/** Whether the new node may authorize other devices. */
 type Full = 'no' | 'yes'
 
-/** What a device that claimed the pairing says of itself, and the number that only it can show too. */
+/** The claiming device's self-reported name and its fingerprint. */
 function Claim(props: { device: NonNullable<Pairing['device']>; full: Full; setFull: (full: Full) => void }) {
   const { device, full, setFull } = props
   const text = useText()

@@ -18,7 +18,7 @@ export function PairingWays(props: {
   pairing: Pairing
   link: string
   addresses: readonly string[]
-  /** Where a phone gets the root of the node's own authority. */
+  /** Download page and fingerprint of the node's root certificate. */
   certificate: { page: string; fingerprint: string } | null
   openNetwork: () => void
   opening: boolean
@@ -32,7 +32,7 @@ export function PairingWays(props: {
   const [chosen, setChosen] = useState<string>()
   const address = chosen ?? offered[0] ?? location.origin
   const closed = isLoopback(address)
-  // A phone could do nothing with the link, and the network is one press away.
+  // Hide a QR code that phones cannot use when LAN access can be enabled here.
   const scans = !(closed && host.offers('network.set'))
   const left = Math.max(0, Math.ceil((pairing.expiresAt - useNow(1000)) / 1000))
   const time = `${intl.formatNumber(Math.floor(left / 60))}:${intl.formatNumber(left % 60, { minimumIntegerDigits: 2 })}`
@@ -78,7 +78,7 @@ export function PairingWays(props: {
   )
 }
 
-/** How a phone comes to trust the node's own authority, to be seen at once by who pairs their first. */
+/** Instructions for trusting the node's certificate. Expanded for the first pairing. */
 function Certificate({ page, fingerprint }: { page: string; fingerprint: string }) {
   const text = useText()
   const { data: devices } = useDevices()

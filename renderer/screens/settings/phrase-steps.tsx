@@ -11,7 +11,7 @@ import { PassphraseForm } from '../locked/passphrase-form.tsx'
 import { PhraseForm } from '../locked/phrase-form.tsx'
 import { Problem, useAct } from '../locked/use-act.tsx'
 
-/** How a person sees their 24 words and confirms them: by the app where one can show them, else by what is `typed`. */
+/** Steps to view and confirm the recovery phrase. Browsers show the `typed` instructions instead. */
 export function PhraseSteps({ typed = <Commands /> }: { typed?: ReactNode }) {
   return useHost().offers('phrase.show') ? <ByApp /> : typed
 }
@@ -27,7 +27,7 @@ function Commands() {
   )
 }
 
-/** The words stay outside the page: it only asks for them to be shown. */
+/** The host displays the phrase and does not send it to the renderer. */
 function ByApp() {
   const text = useText()
   const host = useHost()
@@ -40,7 +40,7 @@ function ByApp() {
       setAsks(false)
     } catch (error) {
       if (isVivimError(error, 'passphrase-needed')) setAsks(true)
-      // Who cancelled knows that.
+      // Cancelling is not an error.
       else if (!isVivimError(error, 'cancelled')) throw error
     }
   }

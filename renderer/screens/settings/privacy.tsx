@@ -8,7 +8,7 @@ import { useStatus } from '../../queries/status.ts'
 import { NoticesPart } from './notices.tsx'
 import css from './privacy.module.css'
 
-/** What is seen by whom, as it is: also what is not hidden. */
+/** Explains who can see which data, including what is not protected. */
 export function PrivacySection() {
   const text = useText()
   const inBrowser = useSession() !== undefined

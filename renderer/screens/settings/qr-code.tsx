@@ -1,7 +1,7 @@
 import { encodeQR } from 'qr'
 import css from './pair-device.module.css'
 
-/** A QR code as one path; dark on light in every theme, as cameras want it. */
+/** An SVG QR code. Always dark on light, for reliable scanning. */
 export function QrCode({ content, label }: { content: string; label: string }) {
   const rows = encodeQR(content, 'raw', { ecc: 'medium', border: 3 })
   const path = rows.flatMap((row, y) => row.flatMap((dark, x) => (dark ? [`M${x} ${y}h1v1h-1z`] : []))).join('')

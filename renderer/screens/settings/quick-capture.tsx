@@ -9,7 +9,7 @@ import { useCaptureShortcut, useChooseShortcut } from '../../queries/capture-sho
 import { acceleratorOf } from './accelerator.ts'
 import css from './quick-capture.module.css'
 
-/** The shortcut that opens a small window for a snippet from anywhere; only where the page runs in the desktop window. */
+/** The global quick-capture shortcut setting. Desktop only. */
 export function QuickCapture() {
   const text = useText()
   const field = useId()
@@ -19,7 +19,7 @@ export function QuickCapture() {
   if (!shortcut) return null
   const { keys, is } = shortcut
   const press = (event: KeyboardEvent) => {
-    // the way on and out of the field stays
+    // Do not trap keyboard focus.
     if (event.key === 'Tab' || event.key === 'Escape') return
     event.preventDefault()
     const pressed = acceleratorOf(event.nativeEvent, isMac)

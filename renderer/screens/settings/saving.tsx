@@ -9,7 +9,7 @@ import { Actions } from '../../components/parts.tsx'
 import type { SavingState } from '../../queries/saving.ts'
 import css from './saving.module.css'
 
-/** The buttons that save a file, or how far it is; then how it went. */
+/** Shows the save buttons, then download progress and the result. */
 export function Saving({ standing, children }: { standing: SavingState; children: ReactNode }) {
   const text = useText()
   const intl = useIntl()
@@ -30,7 +30,7 @@ export function Saving({ standing, children }: { standing: SavingState; children
           children
         )}
       </Actions>
-      {/* Only the beginning and the end are told. */}
+      {/* Announce only the start and end. */}
       <p role="status" className={css.said}>
         {standing.state === 'running' && <span className="visually-hidden">{text('settings.saving')}</span>}
         {standing.state === 'done' && text('settings.saving.done', { size: formatBytes(standing.bytes, intl) })}

@@ -1,4 +1,4 @@
-/** The sections of the settings, in their order: the list, the palette and the addresses are made from these. */
+/** Settings sections in display order, used by navigation, the palette and routes. */
 import {
   Archive,
   CloudOff,
@@ -33,7 +33,7 @@ export const sectionIds = [
 ] as const
 export type SectionId = (typeof sectionIds)[number]
 
-/** Name, and what is to be found there. */
+/** Each section's label and icon. */
 export const sections: Readonly<Record<SectionId, { name: MessageId; icon: LucideIcon }>> = {
   status: { name: 'settings.status', icon: HeartPulse },
   storage: { name: 'settings.storage', icon: HardDrive },
@@ -49,7 +49,7 @@ export const sections: Readonly<Record<SectionId, { name: MessageId; icon: Lucid
   advanced: { name: 'settings.advanced', icon: SlidersHorizontal },
 }
 
-/** Sections that say something only where the app is asked. */
+/** The sections available on this host. */
 export const sectionIdsFor = ({ offers }: Pick<Host, 'offers'>): readonly SectionId[] =>
   sectionIds.filter((id) => id !== 'computer' || offers('computer.get'))
 

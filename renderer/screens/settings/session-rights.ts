@@ -1,22 +1,22 @@
-/** What a session may do, in three steps that a person can tell apart. */
+/** Groups session capabilities into three access levels. */
 import type { Capability } from '../../../node-core/contract/method.ts'
 
 export const rights = {
-  /** Look, search and export. */
+  /** View, search and export. */
   read: ['read'],
-  /** And import, note, tag and delete. */
+  /** Also import, annotate, tag and delete. */
   write: ['read', 'write'],
-  /** And let others in. */
+  /** Also grant access. */
   all: ['read', 'write', 'share', 'admin'],
 } as const satisfies Record<string, readonly Capability[]>
 export type Right = keyof typeof rights
 
 const steps: readonly Right[] = ['read', 'write', 'all']
 
-/** The step that says at least as much as `own`: nothing that a session may do is kept quiet. */
+/** The lowest level that covers `own`, so access is never understated. */
 export const mayOf = (own: readonly Capability[]): Right =>
   steps.find((step) => own.every((one) => rights[step].some((right) => right === one))) ?? 'all'
 
-/** The steps that somebody with `own` may hand on. */
+/** The levels that a session with `own` may grant. */
 export const givable = (own: readonly Capability[]): Right[] =>
   steps.filter((step) => rights[step].every((one) => own.includes(one)))

@@ -14,7 +14,7 @@ import { NewLink } from './new-link.tsx'
 import { mayOf } from './session-rights.ts'
 import { SignOut } from './sign-out.tsx'
 
-/** Who may come in without being a device: browsers that were signed in by a link. */
+/** Browsers signed in by link, as opposed to paired devices. */
 export function SessionsSection() {
   const text = useText()
   const session = useSession()
@@ -44,7 +44,7 @@ function SessionList({ items }: { items: readonly SessionEntry[] }) {
   const end = useEndSessions()
   const [making, setMaking] = useState(false)
   const [asked, setAsked] = useState<readonly SessionEntry[]>()
-  // This one first, then the last used.
+  // Current session first, then most recently used.
   const sorted = items.toSorted((a, b) => Number(b.current) - Number(a.current) || b.lastUsed - a.lastUsed)
   const others = items.filter(({ current }) => !current)
   const own = items.find(({ current }) => current)

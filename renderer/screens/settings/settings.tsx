@@ -33,7 +33,7 @@ const screens: Readonly<Record<SectionId, ComponentType>> = {
   advanced: AdvancedSection,
 }
 
-/** What a person decides about their node, and how it stands. On a phone: the list, then one section with a way back. */
+/** The settings screen. Phones show either the list or one section. */
 export default function Settings({ section }: { section: string | undefined }) {
   const text = useText()
   const host = useHost()
@@ -62,7 +62,7 @@ export default function Settings({ section }: { section: string | undefined }) {
   return (
     <Sections>
       {narrow ? <BackLink to="/settings" name={text('app.settings')} /> : list}
-      {/* Begins anew with every section: nothing half-typed is carried over. */}
+      {/* The key resets form state between sections. */}
       <Section key={shown} />
     </Sections>
   )

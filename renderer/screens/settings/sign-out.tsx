@@ -7,7 +7,7 @@ import { Confirm } from '../../components/confirm.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
 
-/** Leaving: this browser is signed out and forgets its key. */
+/** Signs out and deletes this browser's key. */
 export function SignOut({ session }: { session: Session }) {
   const text = useText()
   const { figures } = useOfflineStanding()
@@ -18,7 +18,7 @@ export function SignOut({ session }: { session: Session }) {
   const leave = async () => {
     setBusy(true)
     try {
-      // The screen goes with the session.
+      // Success unmounts this component.
       await session.leave()
     } catch (failure) {
       setError(failure)

@@ -10,7 +10,7 @@ import { Actions, Entries, Entry, Part, Soft } from '../../components/parts.tsx'
 
 const key = ['app', 'spelling']
 
-/** In which languages the app checks what is written; nothing in a browser and on a Mac, which have settings for that. */
+/** Spellcheck languages. Hidden in browsers and on macOS, which have their own settings. */
 export function SpellingPart() {
   const host = useHost()
   return host.offers('spelling.get') ? <Spelling /> : null
@@ -30,7 +30,7 @@ function Spelling() {
     onSuccess(answer) {
       queries.setQueryData(key, answer)
       setNext('')
-      // The button that was pressed is gone, or cannot be pressed any more.
+      // The pressed button is now removed or disabled.
       select.current?.focus()
     },
   })

@@ -16,7 +16,7 @@ import { PhraseSteps } from './phrase-steps.tsx'
 import { UpdatesPart } from './updates.tsx'
 import { Maintenance, Redate } from './upkeep.tsx'
 
-/** How the node stands, without varnish: every line says what it means. */
+/** Node status, warnings and maintenance. */
 export function StatusSection() {
   const text = useText()
   const reachable = useReachable()
@@ -26,7 +26,7 @@ export function StatusSection() {
     return (
       <Page title={text('settings.status')}>
         {error ? <ErrorNotice error={error} again={() => void refetch()} /> : <Loading />}
-        {/* A store that a newer version wrote wants the newer version. */}
+        {/* A database written by a newer version requires an update. */}
         {error && <UpdatesPart />}
       </Page>
     )
@@ -47,7 +47,7 @@ export function StatusSection() {
   )
 }
 
-/** What a person should do something about, each with its remedy. */
+/** Warnings with their remedies. */
 function Troubles({ status: { warnings, integrity } }: { status: Status }) {
   const text = useText()
   if (warnings.length === 0 && integrity.state !== 'damaged') return null
@@ -77,7 +77,7 @@ function Troubles({ status: { warnings, integrity } }: { status: Status }) {
   )
 }
 
-/** What there is to press or to type against a warning. */
+/** The action or command that resolves a warning. */
 function Remedy({ code }: { code: Status['warnings'][number]['code'] }) {
   const text = useText()
   const may = useMay('admin')

@@ -14,7 +14,7 @@ import css from './storage.module.css'
 /** In the order of the bar and the table. */
 const kinds = ['log', 'blobs', 'library', 'search', 'staging'] as const
 
-/** What takes how much room, how to take everything out, and how to delete. */
+/** Disk usage, export and deletion. */
 export function StorageSection() {
   const text = useText()
   const { data: use, error, refetch } = useStorage()
@@ -40,7 +40,7 @@ function Use({ use }: { use: StorageUse }) {
   const intl = useIntl()
   return (
     <div className={css.use}>
-      {/* The table below says the same in words and figures. */}
+      {/* Decorative: the table has the same data. */}
       <div className={css.bar} aria-hidden>
         {kinds.map((kind) => (
           <span key={kind} data-kind={kind} style={{ flexGrow: use[kind] }} />

@@ -11,10 +11,10 @@ import { Progress } from '../../components/progress.tsx'
 import { Choice } from './choice.tsx'
 import css from './updates.module.css'
 
-// What is new is written as messages are; who has nothing new need not load how to show it.
+// Load the Markdown renderer only when there are release notes.
 const notes = chunk(async () => ({ default: (await import('../../components/content/markdown/markdown.tsx')).Markdown }))
 
-/** Who brings the app up to date, and how that stands. Shown where there is an app around the page. */
+/** Update settings and status. Desktop only. */
 export function UpdatesPart() {
   const text = useText()
   const host = useHost()
@@ -28,7 +28,7 @@ export function UpdatesPart() {
       told = true
       setState(event.state)
     })
-    // What it tells meanwhile is newer than what it answers.
+    // An event received in the meantime is newer than this response.
     void host.call('updates.state', undefined).then(
       (answer) => told || setState(answer),
       () => undefined,
@@ -80,7 +80,7 @@ function News({ markdown }: { markdown: string }) {
   )
 }
 
-/** What is going on, and what can be done about it. */
+/** Update status and the available action. */
 function Standing({ state: { phase, looked } }: { state: UpdatesState }) {
   const text = useText()
   const intl = useIntl()

@@ -6,10 +6,10 @@ import { Actions } from '../../components/parts.tsx'
 import { useRedate, useUpkeep } from '../../queries/upkeep.ts'
 import css from './saving.module.css'
 
-/** Problems that are named; a store can have thousands. */
+/** Maximum problems to list. There can be thousands. */
 const most = 20
 
-/** A long work of the node's that a person can ask for: what it does, its button or how far it is, and what came of it. */
+/** A maintenance task with its description, progress and result. */
 export function Maintenance({ kind }: { kind: 'verify' | 'rebuild' }) {
   const text = useText()
   const { standing, start } = useUpkeep(kind)
@@ -50,7 +50,7 @@ export function Maintenance({ kind }: { kind: 'verify' | 'rebuild' }) {
   )
 }
 
-/** Puts the dates right that a wrong clock gave; the warning that it stands in goes with them. */
+/** Fixes timestamps from a wrong clock, which also clears the warning. */
 export function Redate() {
   const text = useText()
   const { mutate, isPending, error } = useRedate()

@@ -7,7 +7,7 @@ import { UnderWay } from '../imports/under-way.tsx'
 import { WatchedFolders } from '../imports/watched-folders.tsx'
 import css from './welcome.module.css'
 
-/** The first exports, or the sample for those who have none at hand. */
+/** Onboarding step: import chats or the sample. */
 export function ChatsStep() {
   const text = useText()
   return (

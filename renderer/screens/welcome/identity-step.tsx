@@ -7,7 +7,7 @@ import { PhraseSteps } from '../settings/phrase-steps.tsx'
 import { Typed } from './typed.tsx'
 import css from './welcome.module.css'
 
-/** Who the person is to their node, and the words that bring it back. */
+/** Onboarding step: account identity and recovery phrase. */
 export function IdentityStep() {
   const text = useText()
   const { data: account, error, refetch } = useAccount()
@@ -55,5 +55,5 @@ export function IdentityStep() {
   )
 }
 
-/** Its beginning and end: enough to recognise it. */
+/** Truncates the middle of a DID. */
 const shortened = (did: string): string => (did.length > 28 ? `${did.slice(0, 16)} … ${did.slice(-6)}` : did)

@@ -11,7 +11,7 @@ import css from './welcome.module.css'
 const themes = ['system', 'light', 'dark'] as const
 const chosen = <T extends string>(known: readonly T[], value: string): T | undefined => known.find((one) => one === value)
 
-/** A backup, and how the window looks and speaks. */
+/** Onboarding step: backup, theme and language. */
 export function SafeStep() {
   const text = useText()
   const [preferences, change] = usePreference()

@@ -4,7 +4,7 @@ import { Command } from '../../components/command.tsx'
 import type { MessageId } from '../../messages/shape.ts'
 import css from './welcome.module.css'
 
-/** Something that is done in a terminal: what it is for, and the command after `vivim`. Nothing where the person has no such program. */
+/** Describes a `vivim` subcommand. Renders nothing without the CLI. */
 export function Typed({ words, command }: { words: MessageId; command: string }) {
   const text = useText()
   const { commandLine } = useHost()

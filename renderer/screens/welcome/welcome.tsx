@@ -1,4 +1,4 @@
-/** The first run: an identity, the chats, and keeping them safe. Nothing of it is asked twice, and all can be skipped. */
+/** Onboarding: identity, import and backup. Shown once, and every step is optional. */
 import { type ReactNode, useEffect, useRef } from 'react'
 import { useLocation } from 'wouter'
 import { useEntryState } from '../../app/entry-state.ts'
@@ -36,7 +36,7 @@ export default function Welcome() {
   const last = steps.length - 1
   const step = steps[at]
 
-  // The new step is read out, and read from its beginning.
+  // Scroll to the top and focus the heading so screen readers announce the step.
   useEffect(() => {
     if (!moved.current || at < 0) return
     document.getElementById('main')?.scrollTo({ top: 0 })

@@ -2,19 +2,19 @@ import { useRef } from 'react'
 import css from './artifact.module.css'
 
 /**
- * An artifact, shown in a frame that nothing leaves: see `node-core/contract/page-policy.ts`. The text goes in over a
- * port of its own and nothing is listened to from the frame.
+ * Shows an artifact in a sandboxed iframe (see `node-core/contract/page-policy.ts`). Content goes in through a dedicated
+ * port, and messages from the frame are ignored.
  */
 export function ArtifactFrame({ text, title, live }: { text: string; title: string; live: boolean }) {
   const handed = useRef(false)
   const frame = useRef<HTMLIFrameElement>(null)
   const hand = () => {
-    // What writes its page anew loads again; the text is handed over once.
+    // Rewriting the document fires `load` again. Send the text only once.
     if (handed.current) return
     handed.current = true
     const { port1, port2 } = new MessageChannel()
     port1.postMessage(text)
-    // The frame's origin is opaque, so no other can be named.
+    // The frame's origin is opaque, so the target must be '*'.
     frame.current?.contentWindow?.postMessage('begin', '*', [port2])
   }
   return (

@@ -26,13 +26,13 @@ const names = {
   diagram: 'content.artifact.diagram',
   code: 'content.artifact.code',
 } as const satisfies Record<Shape, string>
-/** Why some are shown as code only. */
+/** Explanations for types without a preview. */
 const reasons: Partial<Record<Shape, 'content.artifact.component.why' | 'content.artifact.diagram.why'>> = {
   component: 'content.artifact.component.why',
   diagram: 'content.artifact.diagram.why',
 }
 
-/** A document or program that a model made beside the talk: its code, and what becomes of it where that is safe. */
+/** A model-generated document or program: its source, and a preview when safe. */
 export function Artifact({ unit }: { unit: Unit }) {
   const text = useText()
   const { kind, change } = about.catch({ kind: '', change: undefined }).parse(unit.data)

@@ -1,13 +1,13 @@
 /** Whether this browser can cut a frame off from the network altogether. */
 
-/** Longer than this the answer is no, in milliseconds. */
+/** Timeout in milliseconds. Timing out counts as no. */
 const patience = 5000
 
 let answer: Promise<boolean> | undefined
 
 /**
- * Tries it in a frame that may reach nothing (`/artifact-check.html`). Anything but a clear answer counts as no: where
- * the node itself does not answer (`answers` asks it), a request that fails there would prove nothing.
+ * Probes from an isolated frame (`/artifact-check.html`) and fails closed. Checks the node first with `answers`, because a
+ * failed request to an unreachable node proves nothing.
  */
 export function networkCloses(page: Document, answers: () => Promise<boolean>): Promise<boolean> {
   answer ??= ask(page, answers).then((closes) => {

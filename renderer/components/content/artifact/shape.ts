@@ -1,12 +1,12 @@
-/** What an artifact can be shown as. Pure. */
+/** Classifies artifacts for display. */
 
 /**
- * `page`: HTML; `picture`: SVG; `text`: Markdown; `component`: a program for a framework that is not here; `diagram`: a
- * description that something else draws; `code`: nothing but code.
+ * `page`: HTML; `picture`: SVG; `text`: Markdown; `component`: needs a UI framework; `diagram`: needs a renderer; `code`:
+ * anything else.
  */
 export type Shape = 'page' | 'picture' | 'text' | 'component' | 'diagram' | 'code'
 
-/** By the kind that the provider gave (a media type, `code/html`, `document` …) and the language. */
+/** Classifies by the provider's kind (a media type, `code/html`, `document` …) and the language. */
 export function shapeOf(kind: string, language = ''): Shape {
   const of = kind.toLowerCase().split(';')[0]?.trim() ?? ''
   const in_ = (language || of.replace(/^code\//, '')).toLowerCase()
@@ -18,7 +18,7 @@ export function shapeOf(kind: string, language = ''): Shape {
   return 'code'
 }
 
-/** The language to colour an artifact's code by. */
+/** The language for syntax highlighting. */
 export function languageOf(shape: Shape, kind: string, language?: string): string | undefined {
   if (language) return language
   if (shape === 'page') return 'html'
@@ -28,5 +28,5 @@ export function languageOf(shape: Shape, kind: string, language?: string): strin
   return /^code\/(\w+)$/.exec(kind)?.[1]
 }
 
-/** Whether HTML has something to run: a script, a handler, an address that is a program. */
+/** Whether HTML contains a script, event handler or `javascript:` URL. */
 export const hasScripts = (html: string): boolean => /<script|\son\w+\s*=|javascript:/i.test(html)

@@ -15,11 +15,11 @@ import { FileError } from './file-error.tsx'
 import { Picture } from './picture.tsx'
 import { Player } from './player.tsx'
 
-/** The media type that a file may be shown as; undefined: it may only be kept. */
+/** The media type for safe inline display, or undefined if download-only. */
 export const shownAs = (mime: string, kind: 'image' | 'audio' | 'video'): InertType | undefined =>
   inertTypes.find((type) => type === mime.split(';')[0]?.trim().toLowerCase() && type.startsWith(`${kind}/`))
 
-/** A file of the talk: shown where that is safe, and always to be had. */
+/** A downloadable attachment, shown inline when safe. */
 export function Attachment({ unit }: { unit: Unit }) {
   const { file, name = '' } = unit
   if (!file) return null
@@ -35,7 +35,7 @@ export function Attachment({ unit }: { unit: Unit }) {
   )
 }
 
-/** A file by name, type and size, to be kept; or the word that the export did not hold it. */
+/** A file's name, type, size and download button, or a note that the export lacked it. */
 function FileLine({ unit: { file, name = '' } }: { unit: Unit }) {
   const text = useText()
   const intl = useIntl()

@@ -5,7 +5,7 @@ import { Fold } from '../parts/fold.tsx'
 import { inLine } from '../parts/summary.ts'
 import type { Unit } from '../unit.ts'
 
-/** What the provider read out of a file, or heard in it. */
+/** Text that the provider extracted or transcribed from a file. */
 export function ExtractedText({ unit }: { unit: Unit }) {
   const text = useText()
   return (

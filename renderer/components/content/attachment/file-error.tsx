@@ -8,7 +8,7 @@ import { ErrorNotice, Notice } from '../../notice.tsx'
 import type { Unit } from '../unit.ts'
 import css from './attachment.module.css'
 
-/** Why a file of the talk is not shown; one that is still on its way is no error. */
+/** Explains why an attachment is unavailable. A file that is still syncing is not an error. */
 export function FileError(props: { file: NonNullable<Unit['file']>; name: string; error: unknown; again: () => void }) {
   const { file, name, error, again } = props
   const text = useText()

@@ -8,7 +8,7 @@ import css from './picture-view.module.css'
 
 const steps = [0.25, 0.5, 0.75, 1, 1.5, 2, 3, 4] as const
 
-/** An image as large as the window or as the person wants it. `zoom` is in CSS pixels per pixel; null: it fits. */
+/** A zoomable image viewer. `zoom` is CSS pixels per image pixel; null fits the window. */
 export function PictureView({ address, name, close }: { address: string; name: string; close: () => void }) {
   const text = useText()
   const intl = useIntl()
@@ -47,7 +47,7 @@ export function PictureView({ address, name, close }: { address: string; name: s
           <X {...icon} />
         </DialogDismiss>
       </div>
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a box that scrolls has to be reachable. */}
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: scrollable regions must be focusable. */}
       <section className={css.stage} tabIndex={0} aria-label={name}>
         <img
           src={address}

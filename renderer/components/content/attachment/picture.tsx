@@ -8,7 +8,7 @@ import { PictureView } from './picture-view.tsx'
 
 type File = NonNullable<Unit['file']>
 
-/** An image: fetched when it is nearly in sight, in a place of its own size, and larger when it is pressed. */
+/** A lazily loaded image that reserves its space and enlarges on click. */
 export function Picture({ file, type, name }: { file: File; type: InertType; name: string }) {
   const text = useText()
   const [place, near] = useNear()
@@ -38,7 +38,7 @@ export function Picture({ file, type, name }: { file: File; type: InertType; nam
   )
 }
 
-/** Whether an element has come near the part of the page that is in sight. */
+/** Whether an element has come near the viewport. */
 function useNear() {
   const place = useRef<HTMLButtonElement>(null)
   const [near, setNear] = useState(false)

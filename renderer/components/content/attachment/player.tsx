@@ -9,7 +9,7 @@ import { FileError } from './file-error.tsx'
 
 type File = NonNullable<Unit['file']>
 
-/** Sound or film; its bytes come when the person wants to hear or see it. */
+/** An audio or video player that downloads on demand. */
 export function Player(props: { file: File; type: InertType; name: string; kind: 'audio' | 'video' }) {
   const text = useText()
   const [wanted, setWanted] = useState(false)
@@ -23,8 +23,8 @@ export function Player(props: { file: File; type: InertType; name: string; kind:
       </Button>
     )
   if (!address) return <p role="status">{text('app.loading')}</p>
-  // biome-ignore lint/a11y/useMediaCaption: exports have none.
+  // biome-ignore lint/a11y/useMediaCaption: exports contain no captions.
   if (props.kind === 'audio') return <audio className={css.audio} src={address} controls autoPlay aria-label={props.name} />
-  // biome-ignore lint/a11y/useMediaCaption: exports have none.
+  // biome-ignore lint/a11y/useMediaCaption: exports contain no captions.
   return <video className={css.video} src={address} controls autoPlay aria-label={props.name} />
 }

@@ -8,23 +8,23 @@ import css from './code-block.module.css'
 import { useHighlight } from './highlight.ts'
 import type { Run } from './runs.ts'
 
-/** More lines than these are folded … */
+/** Blocks with more lines are collapsed. */
 const most = 40
-/** … to so many. */
+/** Lines shown while collapsed. */
 const folded = 24
 
 export interface CodeBlockProps {
   code: string
   language?: string | undefined
-  /** What it is called, where that says more than its language. */
+  /** A label to show instead of the language. */
   name?: string | undefined
   /** Unique on the screen. */
   id: string
-  /** Lines are broken from the beginning: for text that is no program. */
+  /** Wrap lines by default, for prose. */
   wrapped?: boolean
 }
 
-/** A program: coloured, copied in one click, folded where it is long. */
+/** Highlighted code with a copy button, collapsed when long. */
 export function CodeBlock({ code, language, name, id, wrapped = false }: CodeBlockProps) {
   const text = useText()
   const [whole, setWhole] = useEntryState(`${id} whole`, false)
@@ -83,11 +83,11 @@ function coloured(code: string, runs: readonly Run[] | undefined): ReactNode {
   return pieces
 }
 
-/** Whether a box has more to its side than it shows: then the keyboard must be able to scroll it. */
+/** Whether the element overflows horizontally and so needs keyboard scrolling. */
 function useWide(content: string, wrap: boolean) {
   const box = useRef<HTMLPreElement>(null)
   const [wide, setWide] = useState(false)
-  // biome-ignore lint/correctness/useExhaustiveDependencies: measured anew when what it holds changes.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: re-measures when the content changes.
   useLayoutEffect(() => {
     const element = box.current
     if (!element) return
@@ -104,7 +104,7 @@ function countLines(text: string): number {
   return count
 }
 
-/** Where the line of this number (from 1) ends. */
+/** The end offset of a 1-based line. */
 function endOfLine(text: string, line: number): number {
   let at = -1
   for (let n = 0; n < line; n++) {

@@ -1,4 +1,4 @@
-/** Asks the worker for colours. There is one worker, started when the first code is seen. */
+/** Client for the syntax highlighting worker, which starts on first use. */
 import { startTransition, useEffect, useState } from 'react'
 import type { Run } from './runs.ts'
 
@@ -15,7 +15,7 @@ export interface Answer {
 
 /** Longer code stays plain. In UTF-16 code units. */
 const longest = 200_000
-/** How many answers are kept for code that is scrolled back to. */
+/** Number of cached results. */
 const kept = 60
 
 let worker: Worker | undefined
@@ -42,7 +42,7 @@ function ask(code: string, language: string): Promise<Run[] | undefined> {
   return answer
 }
 
-/** The colours of `code` once they are there; undefined where it stays plain. */
+/** Highlight runs for `code`. Undefined while loading or if unsupported. */
 export function useHighlight(code: string, language: string | undefined): readonly Run[] | undefined {
   const [found, setFound] = useState<{ code: string; runs: readonly Run[] | undefined }>()
   useEffect(() => {

@@ -1,4 +1,4 @@
-/** Colours code beside the page's own thread, so that reading stays smooth. */
+/** Highlights code off the main thread. */
 import { common, createLowlight } from 'lowlight'
 import type { Answer, Question } from './highlight.ts'
 import { type Run, runsOf } from './runs.ts'
@@ -14,7 +14,7 @@ function runs({ code, language }: Question): Run[] | undefined {
   try {
     return lowlight.registered(language) ? runsOf(lowlight.highlight(language, code)) : undefined
   } catch {
-    // A grammar that cannot read this code leaves it plain.
+    // Fall back to plain text if the grammar throws.
     return undefined
   }
 }

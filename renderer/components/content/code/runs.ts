@@ -1,13 +1,13 @@
 /** Highlighted code as runs of one colour each. Pure. */
 import type { ElementContent, Root } from 'hast'
 
-/** Up to `end` (UTF-16 code units from the beginning) the code is of this kind; an empty kind is plain. */
+/** A token span ending at UTF-16 offset `end`. An empty `kind` is plain text. */
 export interface Run {
   readonly end: number
   readonly kind: string
 }
 
-/** The innermost kind of every character: `hljs-keyword` and the like without the prefix. */
+/** Flattens the tree using each character's innermost class, without the `hljs-` prefix. */
 export function runsOf(tree: Root): Run[] {
   const runs: Run[] = []
   let end = 0

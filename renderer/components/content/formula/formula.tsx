@@ -6,7 +6,7 @@ type Typeset = typeof import('./typeset.ts').typeset
 let typeset: Typeset | undefined
 let loading: Promise<Typeset> | undefined
 
-/** A formula in TeX, set; its source until that is there, and where it cannot be set. */
+/** Renders TeX. Shows the source while loading or on error. */
 export function Formula({ source, display = false }: { source: string; display?: boolean }) {
   const text = useText()
   const place = useRef<HTMLSpanElement>(null)

@@ -1,19 +1,19 @@
-/** KaTeX and its fonts, a piece of their own: only who meets a formula loads them. */
+/** KaTeX and its fonts, in a chunk loaded on first use. */
 import katex from 'katex'
 import 'katex/dist/katex.min.css'
 
-/** A longer formula is none. In UTF-16 code units. */
+/** Maximum formula length in UTF-16 code units. */
 const longest = 10_000
 
 /**
- * Sets `source` into `place`; false where it is no formula, and then nothing is set. Nodes are built one by one, without
- * HTML; commands that would link, load or style (`\href`, `\includegraphics`, `\htmlStyle` …) are not obeyed.
+ * Renders `source` into `place`, or leaves it empty and returns false. Builds DOM nodes without parsing HTML. Commands such
+ * as `\href`, `\includegraphics` and `\htmlStyle` are disabled.
  */
 export function typeset(place: HTMLElement, source: string, display: boolean): boolean {
   place.textContent = ''
   if (source.length > longest) return false
   try {
-    // Errors are thrown, not drawn: KaTeX would draw them with a style attribute, which the content policy refuses.
+    // KaTeX would render errors with an inline style, which the CSP blocks.
     katex.render(source, place, {
       displayMode: display,
       throwOnError: true,

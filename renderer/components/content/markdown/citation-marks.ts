@@ -1,16 +1,16 @@
-/** Places in a text where a citation stands, kept through its parsing. Pure. */
+/** Markers that preserve citation positions through Markdown parsing. */
 import type { Unit } from '../unit.ts'
 
 export type Citation = NonNullable<Unit['citations']>[number]
 
-/** Noncharacters, which no text may hold: between them stands the citation's index. */
+/** A citation index between two Unicode noncharacters. */
 const mark = /\ufdd0(\d{1,4})\ufdd1/g
 const stray = /[\ufdd0\ufdd1]/g
 
-/** What providers put into the text where a citation stands; it is shown as a number instead. */
+/** A provider's own citation marker, which is replaced by a number. */
 const marker = /^[\ue000-\uf8ff\u3010]/
 
-/** The text with a mark at the end of every passage that is cited. */
+/** Inserts a marker after each cited passage. */
 export function markCitations(text: string, citations: readonly Citation[] | undefined): string {
   if (!citations?.length) return text.replace(stray, '')
   let marked = ''
@@ -29,8 +29,8 @@ export function markCitations(text: string, citations: readonly Citation[] | und
   return marked + text.slice(from).replace(stray, '')
 }
 
-/** The text without marks, for what is not read as text: code, formulas, addresses. */
+/** Strips markers, for code, formulas and URLs. */
 export const unmarked = (text: string): string => text.replace(mark, '').replace(stray, '')
 
-/** Text and indexes of citations in turns, beginning and ending with text. */
+/** Splits into alternating text and citation indexes, starting and ending with text. */
 export const splitAtMarks = (text: string): string[] => text.split(mark)

@@ -1,4 +1,4 @@
-/** What the text's tree needs beside plain elements. */
+/** Components used by the Markdown renderer. */
 import { Popover, PopoverDisclosure, PopoverProvider } from '@ariakit/react'
 import { ImageOff } from 'lucide-react'
 import { type ReactNode, useLayoutEffect, useRef, useState } from 'react'
@@ -6,7 +6,7 @@ import { useText } from '../../../app/language.tsx'
 import { safeHref } from './links.ts'
 import css from './markdown.module.css'
 
-/** A link out of the app; text where the address is none that may be opened. */
+/** An external link, or plain text if the URL is unsafe. */
 export function OutsideLink({ address, children }: { address: string; children: ReactNode }) {
   const href = safeHref(address)
   return href === undefined ? (
@@ -18,7 +18,7 @@ export function OutsideLink({ address, children }: { address: string; children: 
   )
 }
 
-/** An image that stands on some other site: it is not loaded, because loading it would tell that site who reads. */
+/** Links to a remote image. Loading it would reveal the reader to that site. */
 export function ImageLink({ address, alt }: { address: string; alt: string }) {
   const text = useText()
   const name = alt.trim() || text('content.image')
@@ -32,7 +32,7 @@ export function ImageLink({ address, alt }: { address: string; alt: string }) {
   )
 }
 
-/** A number in the text with what it refers to. */
+/** A footnote number with a popover. */
 export function Footnote({ label, children }: { label: string; children: ReactNode }) {
   const text = useText()
   if (!children) return <sup>{label}</sup>
@@ -50,7 +50,7 @@ export function Footnote({ label, children }: { label: string; children: ReactNo
   )
 }
 
-/** A table that scrolls sideways in its own box, by keyboard too where there is more than fits. */
+/** A table wrapper that scrolls horizontally and is focusable when it overflows. */
 export function TableBox({ dir, children }: { dir: 'ltr' | 'rtl' | undefined; children: ReactNode }) {
   const text = useText()
   const box = useRef<HTMLDivElement>(null)
@@ -71,7 +71,7 @@ export function TableBox({ dir, children }: { dir: 'ltr' | 'rtl' | undefined; ch
   )
 }
 
-/** The mark of a task; a person cannot change it, it is what was said. */
+/** A read-only task checkbox. */
 export function TaskMark({ done }: { done: boolean }) {
   const text = useText()
   return <input type="checkbox" checked={done} disabled aria-label={text(done ? 'content.task.done' : 'content.task.open')} />

@@ -1,6 +1,6 @@
 /**
- * Formulas inside a paragraph as models write them: `$x$`, `$$x$$`, `\(x\)` and `\[x\]`. A single dollar opens one only
- * where it cannot be a price: nothing blank inside it, no letter or digit outside it, on one line.
+ * Inline math: `$x$`, `$$x$$`, `\(x\)` and `\[x\]`. To exclude prices, single dollars must be on one line, with no space
+ * just inside and no letter or digit just outside.
  */
 import type { math } from 'micromark-extension-math'
 
@@ -13,10 +13,7 @@ type Code = Parameters<State>[0]
 const backslash = 92
 const dollar = 36
 
-/**
- * The syntax of one parse. Time is linear: a mark that was once found to have no end is not looked for again in the
- * same paragraph.
- */
+/** Creates the extension for one parse. Runs in linear time by remembering unclosed delimiters per paragraph. */
 export function formulaText(): Syntax {
   const openEnded = new WeakMap<object, Set<string>>()
   const formula: Construct = {
@@ -64,7 +61,7 @@ export function formulaText(): Syntax {
         return line(code)
       }
 
-      /** At the beginning of a line, or of what follows a closing mark that was none. */
+      /** At the start of a line, or after a false closing delimiter. */
       function line(code: Code): State | undefined {
         if (isLineEnd(code)) {
           if (closing === '$') return fail(code)
@@ -89,7 +86,7 @@ export function formulaText(): Syntax {
           return close(code)
         }
         take(code)
-        // What a backslash escapes closes nothing.
+        // An escaped character cannot close the formula.
         return code === backslash ? escaped : data
       }
 
@@ -100,7 +97,7 @@ export function formulaText(): Syntax {
       }
 
       function close(code: Code): State | undefined {
-        // A dollar that cannot end a formula cannot stand in one either.
+        // A dollar that cannot close the formula invalidates it.
         if (closing === '$' && isBlank(last)) return nok(code)
         mark = effects.enter('mathTextSequence')
         effects.consume(code)
@@ -115,7 +112,7 @@ export function formulaText(): Syntax {
         mark.type = 'mathTextData'
         last = closing.charCodeAt(0)
         empty = false
-        // Still within the mark, which turned out to be text; a backslash has escaped what comes.
+        // The delimiter turned out to be text. A backslash escapes the next character.
         return closing.startsWith('\\') ? escaped(code) : data(code)
       }
 

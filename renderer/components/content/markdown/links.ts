@@ -1,9 +1,6 @@
-/** Where a message may lead. */
+/** Link sanitizing. */
 
-/**
- * The address as a link may have it, or undefined where it must stay text: nothing but web and mail addresses, whole
- * ones, without a name and password that would make another host look like this one.
- */
+/** Allows only absolute http, https and mailto URLs. Rejects credentials, which can disguise the host. */
 export function safeHref(address: string): string | undefined {
   if (!URL.canParse(address)) return undefined
   const url = new URL(address)

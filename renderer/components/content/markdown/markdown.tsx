@@ -7,16 +7,16 @@ import { Sources } from './sources.tsx'
 
 export interface MarkdownProps {
   text: string
-  /** Unique on the screen: what was unfolded inside is found again by it. */
+  /** Unique per screen. Keys the expanded state of nested blocks. */
   id: string
   /** The rest of the message, where links and footnotes may be defined. */
   around?: readonly { readonly text: string }[] | undefined
   citations?: readonly Citation[] | undefined
-  /** How many headings of the same message it stands under. */
+  /** Number of enclosing headings in the message. */
   under?: number | undefined
 }
 
-/** Text as its writer meant it. Nothing in it becomes HTML: the tree is turned into elements of our own, one by one. */
+/** Renders Markdown as React elements. The input is never interpreted as HTML. */
 export const Markdown = memo(function Markdown({ text: written, id, around, citations, under }: MarkdownProps) {
   const text = useMemo(() => markCitations(written, citations), [written, citations])
   const whole = citations?.filter((one) => one.end === undefined) ?? []
@@ -37,5 +37,5 @@ export const Markdown = memo(function Markdown({ text: written, id, around, cita
   )
 })
 
-/** Whether a text has something in brackets that is no link by itself, or ends with a footnote. */
+/** Whether the text may contain a link or footnote reference. */
 const refers = (text: string): boolean => /\][^(]|\]$/.test(text)

@@ -7,16 +7,16 @@ import { gfm } from 'micromark-extension-gfm'
 import { math } from 'micromark-extension-math'
 import { formulaText } from './formula.ts'
 
-/** Longer text than a block that anybody reads is shown as it is: crafted text takes time that grows faster than it. */
+/** Longer text is shown unparsed, because crafted input takes superlinear time. */
 const longest = 60_000
-/** More nesting than people write costs time that grows with its square. */
+/** Detects extreme nesting, which takes quadratic time. */
 const deep = /^(?:[ \t]*(?:>|[-*+]|\d{1,9}[.)])){50}/m
 
 const { flow } = math()
 
 /**
- * The tree of `text`; undefined where it is too long or too deep to be one.
- * @param definitions what links and footnotes refer to from elsewhere in the message; see `definitionsIn`
+ * Parses `text`. Returns undefined if it is too long or too deeply nested.
+ * @param definitions link and footnote definitions from the rest of the message; see `definitionsIn`
  */
 export function parseMarkdown(text: string, definitions = ''): Root | undefined {
   if (text.length > longest || deep.test(text)) return undefined
@@ -26,27 +26,24 @@ export function parseMarkdown(text: string, definitions = ''): Root | undefined 
       mdastExtensions: [gfmFromMarkdown(), mathFromMarkdown()],
     })
   } catch {
-    // The parser's own limits, as for nesting that is deeper than its stack.
+    // Parser limits, such as a stack overflow.
     return undefined
   }
 }
 
-/** The formula of a unit that is one: what stands between `$$` or `\[` and their counterpart. */
+/** Strips the `$$` or `\[` delimiters of a math unit. */
 export function formulaIn(text: string): string {
   const whole = text.trim()
   return /^\$\$(.*)\$\$$/s.exec(whole)?.[1] ?? /^\\\[(.*)\\\]$/s.exec(whole)?.[1] ?? whole
 }
 
 const definition = /^ {0,3}\[[^\]\n]{1,200}\]: ?\S.*$/gm
-/** The definitions of links and footnotes in a text, a line each: units of the same message refer to them. */
+/** Extracts link and footnote definitions for other units of the message. */
 export const definitionsIn = (text: string): string =>
   text.includes(']:') ? (text.match(definition) ?? []).slice(0, 200).join('\n\n') : ''
 
 const reference = /\[\^([^\]\s[^]{1,100})\](?!:)/g
-/**
- * Empty definitions for the footnotes that a text refers to and neither it nor `definitions` defines: so that its numbers
- * are numbers, wherever in the message the notes stand.
- */
+/** Creates empty definitions for undefined footnotes, so their references still render as numbers. */
 export function missingNotes(text: string, definitions: string): string {
   const labels = new Set<string>()
   for (const [, label] of text.matchAll(reference)) if (label && labels.size < 200) labels.add(label)
@@ -56,6 +53,6 @@ export function missingNotes(text: string, definitions: string): string {
     .join('\n\n')
 }
 
-/** The parser's first run takes some 15 ms, in which its code is compiled: this spends them before a person waits for it. */
+/** Pays the parser's first-run compile cost (about 15 ms) in advance. */
 export const warmUpParser = (): void =>
   void parseMarkdown('# a\n\n- **b** `c` [d](e)\n1. $f$ www.g.example\n\n> h,\ni\n\n| j |\n| - |\n| k |')

@@ -1,6 +1,6 @@
 /**
- * The tree of a text as elements. Every element and attribute is chosen here; what the text says becomes text nodes,
- * and addresses only by `safeHref`. Pure.
+ * Renders a Markdown tree with a fixed set of elements and attributes. Content becomes text nodes, and URLs pass through
+ * `safeHref`.
  */
 import type { Definition, FootnoteDefinition, Heading, Nodes, Parents, Root, Table } from 'mdast'
 import type {} from 'mdast-util-math'
@@ -16,14 +16,14 @@ import { CitationNumber } from './sources.tsx'
 
 /** Deeper parts of a tree are shown as their source. */
 const deepest = 60
-/** Cells of so many characters are not broken into lines. */
+/** Cells up to this length do not wrap. */
 const shortCell = 12
 
 interface Around {
   readonly source: string
   readonly id: string
   readonly citations?: readonly Citation[] | undefined
-  /** How many headings of the same message the text stands under; none where it is not said. */
+  /** Number of enclosing headings in the message. Defaults to 0. */
   readonly under?: number | undefined
 }
 
@@ -34,7 +34,7 @@ interface Context extends Around {
   readonly depth: number
 }
 
-/** The elements of what stands in `source`; definitions that were added behind it are only referred to. */
+/** Renders the nodes from `source`. Appended definitions only resolve references. */
 export function renderTree(tree: Root, { source, id, citations, under = 0 }: Around): ReactNode {
   const definitions = new Map<string, Definition>()
   const footnotes = new Map<string, FootnoteDefinition>()
@@ -45,10 +45,7 @@ export function renderTree(tree: Root, { source, id, citations, under = 0 }: Aro
   return all({ ...tree, children: own }, { source, id, citations, definitions, footnotes, levels, depth: 0 })
 }
 
-/**
- * Gives every heading its level by what it stands under, not by its number of marks: an answer that begins at `##` and
- * goes on at `####` leaves no level out, so that nobody who hears it looks for what is missing.
- */
+/** Assigns heading levels by nesting, not by `#` count, so screen readers never meet a skipped level. */
 function level(node: Nodes, levels: Map<Heading, number>, at: { under: number; open: number[] }, depth: number): void {
   if (node.type === 'heading') {
     while ((at.open.at(-1) ?? 0) >= node.depth) at.open.pop()
@@ -67,7 +64,7 @@ function all(parent: Parents, context: Context): ReactNode {
   if (context.depth > deepest) return sourceOf(parent, context)
   const inside = { ...context, depth: context.depth + 1 }
   return parent.children.map((node, index) => {
-    // biome-ignore lint/suspicious/noArrayIndexKey: the tree of a text does not change.
+    // biome-ignore lint/suspicious/noArrayIndexKey: the parsed tree is immutable.
     return <Fragment key={index}>{render(node, inside)}</Fragment>
   })
 }
@@ -154,7 +151,7 @@ function render(node: Nodes, context: Context): ReactNode {
         </div>
       )
     case 'html':
-      // The one tag that models write for want of another way: a line break inside a table's cell.
+      // Only `<br>` is honoured: models use it for line breaks in table cells.
       return /^<br\s*\/?>$/i.test(node.value) ? <br /> : <span className={css.raw}>{unmarked(node.value)}</span>
     case 'definition':
     case 'yaml':
@@ -164,7 +161,7 @@ function render(node: Nodes, context: Context): ReactNode {
   }
 }
 
-/** Headings inside a message stand below those of the page. */
+/** Message headings rank below page headings. */
 function heading(node: Heading, children: ReactNode, { levels }: Context): ReactNode {
   const Level = (['h3', 'h4', 'h5'] as const)[levels.get(node) ?? 0] ?? 'h6'
   return (
@@ -180,7 +177,7 @@ function table(node: Table, context: Context): ReactNode {
       const Cell = row === 0 ? 'th' : 'td'
       return (
         <Cell
-          // biome-ignore lint/suspicious/noArrayIndexKey: the tree of a text does not change.
+          // biome-ignore lint/suspicious/noArrayIndexKey: the parsed tree is immutable.
           key={column}
           dir="auto"
           data-align={node.align?.[column] ?? undefined}
@@ -198,7 +195,7 @@ function table(node: Table, context: Context): ReactNode {
       </thead>
       <tbody>
         {node.children.slice(1).map((_, index) => (
-          // biome-ignore lint/suspicious/noArrayIndexKey: the tree of a text does not change.
+          // biome-ignore lint/suspicious/noArrayIndexKey: the parsed tree is immutable.
           <tr key={index}>{cells(index + 1)}</tr>
         ))}
       </tbody>
@@ -206,23 +203,23 @@ function table(node: Table, context: Context): ReactNode {
   )
 }
 
-/** Text with the numbers of what is cited in it. */
+/** Renders text with its citation numbers. */
 function cited(text: string, { citations }: Context): ReactNode {
   const pieces = splitAtMarks(text)
   if (pieces.length === 1) return lines(text)
   return pieces.map((piece, index) => {
     const citation = index % 2 === 1 ? citations?.[Number(piece)] : undefined
     return (
-      // biome-ignore lint/suspicious/noArrayIndexKey: the tree of a text does not change.
+      // biome-ignore lint/suspicious/noArrayIndexKey: the parsed tree is immutable.
       <Fragment key={index}>{index % 2 === 0 ? lines(piece) : citation && <CitationNumber citation={citation} />}</Fragment>
     )
   })
 }
 
-/** Lines as they were written: chats show the breaks that people type. */
+/** Preserves line breaks, as chat apps do. */
 const lines = (text: string): ReactNode =>
   text.split('\n').map((line, index) => (
-    // biome-ignore lint/suspicious/noArrayIndexKey: the tree of a text does not change.
+    // biome-ignore lint/suspicious/noArrayIndexKey: the parsed tree is immutable.
     <Fragment key={index}>
       {index > 0 && <br />}
       {line}

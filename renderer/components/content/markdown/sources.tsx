@@ -3,14 +3,14 @@ import type { Citation } from './citation-marks.ts'
 import { Footnote, OutsideLink } from './elements.tsx'
 import css from './markdown.module.css'
 
-/** The number of a citation in the text; it opens to what is cited. */
+/** A citation number that opens its source. */
 export const CitationNumber = ({ citation }: { citation: Citation }) => (
   <Footnote label={`${citation.number}`}>
     <Source citation={citation} />
   </Footnote>
 )
 
-/** What a text refers to as a whole. */
+/** Lists citations that apply to the whole text. */
 export function Sources({ citations }: { citations: readonly Citation[] }) {
   const text = useText()
   return (

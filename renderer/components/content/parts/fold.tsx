@@ -4,19 +4,18 @@ import { useEntryState } from '../../../app/entry-state.ts'
 import css from './fold.module.css'
 
 export interface FoldProps {
-  /** Unique on the screen: whether it is open is found again by it. */
+  /** Unique per screen. Keys the open state. */
   id: string
   icon: LucideIcon
-  /** What it is. */
   title: string
-  /** What it says, in a line. */
+  /** One-line preview. */
   summary?: string | undefined
   failed?: boolean | undefined
-  /** Asked for when it is opened. */
+  /** Called only while open. */
   children: () => ReactNode
 }
 
-/** One line that opens to what it stands for. */
+/** A collapsible section. */
 export function Fold({ id, icon: Icon, title, summary, failed = false, children }: FoldProps) {
   const [open, setOpen] = useEntryState(`${id} open`, false)
   return (

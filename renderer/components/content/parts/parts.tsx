@@ -1,4 +1,4 @@
-/** The parts of a message that are not Markdown: what a model thought, and what it did with tools. */
+/** Message parts other than Markdown: reasoning, tool calls and tool results. */
 import { Brain, CircleAlert, CornerDownRight, Puzzle, Wrench } from 'lucide-react'
 import { useText } from '../../../app/language.tsx'
 import { CodeBlock } from '../code/code-block.tsx'
@@ -54,7 +54,7 @@ export function ToolResult({ unit }: { unit: Unit }) {
   )
 }
 
-/** A part of a type that nobody knows yet, as it came; of a message that has not come itself, a word on that. */
+/** Shows an unknown part as raw data, or a placeholder if the message has not synced yet. */
 export function Unknown({ unit }: { unit: Unit }) {
   const text = useText()
   if (isAwaited(unit)) return <p className={css.awaited}>{unit.first ? text('content.awaited') : '…'}</p>

@@ -3,7 +3,7 @@ import { Markdown } from '../markdown/markdown.tsx'
 import type { Unit } from '../unit.ts'
 import css from './quote.module.css'
 
-/** A passage from elsewhere with where it is from; or a quote that is part of the text. */
+/** A quotation with its source, or a Markdown blockquote. */
 export function Quote({ unit, around }: { unit: Unit; around?: readonly Unit[] | undefined }) {
   const { id, text, title, url } = unit
   if (/^\s*>/.test(text)) return <Markdown text={text} id={id} around={around} />

@@ -1,9 +1,9 @@
-/** What a tool was asked, in a line. Pure. */
+/** One-line summaries of tool input. */
 
-/** Fields that say most, in this order. */
+/** Fields to summarize, in priority order. */
 const telling = ['description', 'command', 'cmd', 'query', 'q', 'file_path', 'path', 'url', 'pattern', 'title', 'prompt', 'code']
 
-/** The most telling words of a tool's input, at most 160 characters of one line; undefined where it has none. */
+/** Summarizes tool input in up to 160 characters. Undefined if it has no text. */
 export function summaryOf(input: unknown): string | undefined {
   if (typeof input === 'string') return inLine(input)
   if (Array.isArray(input)) return input.every((one) => typeof one === 'string') ? inLine(input.join(' ')) : summaryOf(input[0])
@@ -18,12 +18,12 @@ export function summaryOf(input: unknown): string | undefined {
   return undefined
 }
 
-/** The first line of a text that says something, at most 160 characters. */
+/** The first non-blank line, truncated to 160 characters. */
 export function inLine(text: string): string | undefined {
   const line = /\S[^\n]*/.exec(text.slice(0, 2000))?.[0].trim()
   return line && line.length > 160 ? `${line.slice(0, 160)} …` : line
 }
 
-/** JSON as people read it; text as it is. */
+/** Pretty-prints JSON and leaves strings unchanged. */
 export const readable = (value: unknown): string =>
   typeof value === 'string' ? value : (JSON.stringify(value, undefined, 2) ?? '')
