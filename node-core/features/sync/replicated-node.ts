@@ -30,21 +30,16 @@ export interface Followed {
 export function noteReport(one: Followed, { refused: [first], fork, equal }: SyncReport, now: number): void {
   if (equal) one.lastSynced = now
   if (fork && !equal) inTrouble(one, 'event-fork', `${catalogue['event-fork'].title} (${fork.device}, number ${fork.seq})`, now)
-<<<<<<< Updated upstream
-  else if (first && !(fork && equal))
+  else if (first?.code === 'event-schema') {
+    const [code, who] = first.by === 'there' ? ['peer-needs-update', 'The other node'] : [first.code, 'This node']
+    inTrouble(one, code, `${who} needs an update to read newer changes. Sync resumes afterwards and nothing is lost.`, now)
+  } else if (first && !(fork && equal))
     inTrouble(
       one,
       first.code,
       `${first.by === 'here' ? 'This' : 'The other'} node rejected an event. ${catalogue[first.code].title}`,
       now,
     )
-=======
-  else if (first?.code === 'event-schema') {
-    const [code, who] = first.by === 'there' ? ['peer-needs-update', 'The other node'] : [first.code, 'This node']
-    inTrouble(one, code, `${who} needs an update to read newer changes. Sync resumes afterwards and nothing is lost.`, now)
-  } else if (first && !(fork && equal))
-    inTrouble(one, first.code, `An event was refused ${first.by}. ${catalogue[first.code].title}`, now)
->>>>>>> Stashed changes
   else one.trouble = null
 }
 
