@@ -76,7 +76,7 @@ describe('an authority that this machine does not know', () => {
     const url = await listening(createServer({ key, cert }, answers), 'https')
     await expect(httpPeers.authorityAt(url, signal)).rejects.toMatchObject({
       code: 'certificate-unknown',
-      detail: expect.stringContaining('install'),
+      detail: expect.stringContaining('Install'),
     })
     // one that vouches for itself under another's name is not the one that signed
     const posing = await secureNode(root, ['127.0.0.1'], other)
