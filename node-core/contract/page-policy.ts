@@ -24,9 +24,9 @@ export const pagePolicy = [
 ].join('; ')
 
 /** sha256 of the one script in `renderer/public/artifact-still.html` and `artifact-live.html`; a test compares. */
-export const artifactScript = 'sha256-Qas6fDhZuV1v8U0j6eT35WQdgsbBCdpQ1huS0d5kO88='
+export const artifactScript = 'sha256-OpHr0SMpFqqIb+t+C/2oThDb46+eqoDXGRPLB+Nm+4E='
 /** sha256 of the one script in `renderer/public/artifact-check.html`; a test compares. */
-export const checkScript = 'sha256-37qvz74YsSN181qamWGJd2LALLSdn1ukCB0V2FhH5n8='
+export const checkScript = 'sha256-zDzVZ3r6BP0NeuDyQ2LhNg3cpgTtqJIQAJGgq4CYyf0='
 
 const artifactPolicy = (scripts: string): string =>
   [
