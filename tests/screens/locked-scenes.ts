@@ -39,7 +39,7 @@ export const lockedScenes: readonly Scene[] = [
   locked('passphrase', { is: 'passphrase', wrong: true }),
   locked('forgotten', { is: 'passphrase', wrong: false }, {}, 'Forgot it? Use your recovery phrase'),
   locked('keychain', { is: 'keychain', trouble: 'locked' }),
-  locked('missing-ar', { is: 'missing' }, { language: 'ar' }, 'استعدها بكلماتك الأربع والعشرين'),
+  locked('missing-ar', { is: 'missing' }, { language: 'ar' }, 'استعدها بعبارة الاسترداد'),
   locked('refused', { is: 'refused', code: 'phrase-mismatch' }),
   locked('windows', { is: 'locked', by: 'idle', how: 'click' }),
   locked('windows-de', { is: 'locked', by: 'system', how: 'passphrase' }, { language: 'de' }),
