@@ -7,16 +7,16 @@ import { shellChannels } from '../node-core/contract/shell-names.ts'
 import { createBackupCheck } from './backups/check.ts'
 import { createCapture } from './capture/capture.ts'
 import { createKeyring, type RandomBytes } from './keys/index.ts'
-import { systemParts } from './keys/system.ts'
-import { createChoices } from './lifetime/choices.ts'
-import { createComputer, standingOf } from './lifetime/computer.ts'
-import type { Handed, Handover } from './lifetime/handed.ts'
+import { electronKeyringDeps } from './keys/system.ts'
+import { createComputerSettings } from './lifetime/choices.ts'
+import { createComputerHandlers, toNodeStatus } from './lifetime/computer.ts'
+import type { LaunchRequest, LaunchQueue } from './lifetime/handed.ts'
 import { createLifetime } from './lifetime/lifetime.ts'
 import { hasTrayHost } from './lifetime/linux.ts'
 import { entryLogin, systemLogin } from './lifetime/login.ts'
-import { electronMachine } from './lifetime/machine.ts'
+import { electronSystemMonitor } from './lifetime/machine.ts'
 import { createNetwork } from './lifetime/network.ts'
-import { createPacing } from './lifetime/pace.ts'
+import { createWorkPolicyController } from './lifetime/pace.ts'
 import { reportWindows } from './lifetime/window-reports.ts'
 import { createFiles } from './links/files.ts'
 import { createLinks } from './links/links.ts'
@@ -25,39 +25,39 @@ import { createMenus } from './menus/menus.ts'
 import { wordsFor } from './messages/index.ts'
 import { createCrashReports } from './node/crash-reports.ts'
 import { forkNode } from './node/fork.ts'
-import { type Later, superviseNode } from './node/node-process.ts'
-import { answer } from './node/pages.ts'
+import { type ScheduleTimeout, superviseNode } from './node/node-process.ts'
+import { handleAppRequest } from './node/pages.ts'
 import { createNotifications } from './notifications/notifications.ts'
 import { createNoticeSettings } from './notifications/settings.ts'
-import { tellOfStops } from './notifications/stops.ts'
+import { notifyOnNodeStop } from './notifications/stops.ts'
 import { argumentsOf } from './options.ts'
 import { createPreferences } from './preferences/preferences.ts'
 import { createPrinting } from './printing/pdf.ts'
-import { answerShell, type ShellHandlers } from './shell/answer.ts'
+import { dispatchShellCall, type ShellHandlers } from './shell/answer.ts'
 import { createSpelling } from './spelling/spelling.ts'
 import { createTray } from './tray/tray.ts'
 import { createAppUpdates } from './updates/create.ts'
-import { comesBackAsItIs } from './updates/idle.ts'
+import { restartPreservesState } from './updates/idle.ts'
 import { restartFile } from './updates/restart.ts'
 import { createDrafts } from './windows/drafts.ts'
 import { guardSession } from './windows/guards.ts'
 import { scheme } from './windows/policy.ts'
 import { recover } from './windows/recovery.ts'
-import { guardUnfinished } from './windows/unfinished.ts'
+import { guardUnsavedChanges } from './windows/unfinished.ts'
 import { createWindow } from './windows/window.ts'
 import { createWindows } from './windows/windows.ts'
 
 const out = join(import.meta.dirname, '..')
 
 /** What comes from the machine itself, by the entry. */
-export interface Machine {
+export interface SystemServices {
   /** Milliseconds since 1970. */
   now(): number
   random: RandomBytes
   /** The variables that the app was started with. */
   readonly environment: Readonly<Record<string, string | undefined>>
   /** Has the app started again as soon as it has ended, with what came too late for this run. */
-  restart(late: readonly Handed[]): void
+  restart(late: readonly LaunchRequest[]): void
 }
 
 /**
@@ -65,7 +65,7 @@ export interface Machine {
  * @param options the node's
  * @param first what this start itself hands over; everything later comes by `handover`
  */
-export function createApp(options: Omit<Start, 'type'>, first: Handed, handover: Handover, machine: Machine): void {
+export function createApp(options: Omit<Start, 'type'>, first: LaunchRequest, handover: LaunchQueue, machine: SystemServices): void {
   const { now, random, environment, restart } = machine
   const reports = createCrashReports(join(app.getPath('userData'), 'crash-reports'), {
     version: app.getVersion(),
@@ -75,7 +75,7 @@ export function createApp(options: Omit<Start, 'type'>, first: Handed, handover:
   process.on('uncaughtExceptionMonitor', ({ stack = '' }) =>
     reports.write({ what: 'app', at: now(), code: 1, ran: null, ready: true, words: stack }),
   )
-  const system = systemParts(() => words())
+  const system = electronKeyringDeps(() => words())
   const keyring = createKeyring({
     folder: app.getPath('userData'),
     store: options.data ?? environment['VIVIM_DATA'] ?? '',
@@ -96,7 +96,7 @@ export function createApp(options: Omit<Start, 'type'>, first: Handed, handover:
   const memory = session.fromPartition('window')
   guardSession(memory)
   const doors = { address: keyring.address, refused: node.refused }
-  memory.protocol.handle(scheme, (request) => answer(request, join(out, 'renderer'), doors, fetch))
+  memory.protocol.handle(scheme, (request) => handleAppRequest(request, join(out, 'renderer'), doors, fetch))
 
   const kept = (name: string) => join(app.getPath('userData'), name)
   const preferences = createPreferences(kept('preferences.json'), (text) => {
@@ -121,7 +121,7 @@ export function createApp(options: Omit<Start, 'type'>, first: Handed, handover:
   /** What every window of the app gets, whatever it shows. */
   const care = (window: BrowserWindow) => {
     recover(window, { words, now })
-    guardUnfinished(window, { words, locked, stayed, withheld: drafts.withheld, shuttingDown: () => lifetime.shuttingDown })
+    guardUnsavedChanges(window, { words, locked, stayed, withheld: drafts.withheld, shuttingDown: () => lifetime.shuttingDown })
     contextMenu(window)
   }
   windows.onOpened(care)
@@ -136,8 +136,8 @@ export function createApp(options: Omit<Start, 'type'>, first: Handed, handover:
   const files = createFiles({ node, words })
   reportWindows(windows, reports, now)
 
-  const choices = createChoices(kept('computer.json'))
-  const pacing = createPacing(node, choices, electronMachine(environment['DBUS_SYSTEM_BUS_ADDRESS']), later)
+  const choices = createComputerSettings(kept('computer.json'))
+  const pacing = createWorkPolicyController(node, choices, electronSystemMonitor(environment['DBUS_SYSTEM_BUS_ADDRESS']), later)
   const trayHost = async () => process.platform !== 'linux' || (await hasTrayHost(environment['DBUS_SESSION_BUS_ADDRESS']))
   const notices = createNoticeSettings(kept('notifications.json'))
   const lifetime = createLifetime({
@@ -168,10 +168,10 @@ export function createApp(options: Omit<Start, 'type'>, first: Handed, handover:
   keyring.locks.on(tray.refresh)
   keyring.locks.on(menus.refresh)
   node.on((state) => {
-    for (const window of windows.all()) windows.tell(window, { type: 'node', standing: standingOf(state) })
+    for (const window of windows.all()) windows.tell(window, { type: 'node', standing: toNodeStatus(state) })
   })
-  tellOfStops({ node, words, quiet: () => notices.current.quiet, show: () => windows.show() })
-  const computer = createComputer({
+  notifyOnNodeStop({ node, words, quiet: () => notices.current.quiet, show: () => windows.show() })
+  const computer = createComputerHandlers({
     ...{ choices, reports, node, tray: trayHost, quit: () => app.quit() },
     login:
       process.platform === 'linux'
@@ -189,7 +189,7 @@ export function createApp(options: Omit<Start, 'type'>, first: Handed, handover:
     environment,
     options,
     node,
-    unattended: () => comesBackAsItIs({ typed: keyring.typed(), paused: pacing.paused, lock: keyring.locks.state }),
+    unattended: () => restartPreservesState({ typed: keyring.typed(), paused: pacing.paused, lock: keyring.locks.state }),
     windowOpen: () => BrowserWindow.getAllWindows().some((window) => !windows.isSpare(window)),
     later,
     now,
@@ -223,10 +223,10 @@ export function createApp(options: Omit<Start, 'type'>, first: Handed, handover:
     ...createSpelling(kept('spelling.json'), memory),
     ...createNotifications({ settings: notices, node, windows, words, later, send: fetch }),
   }
-  ipcMain.handle(shellChannels.call, (event, name: unknown, input: unknown) => answerShell(handlers, event, name, input))
+  ipcMain.handle(shellChannels.call, (event, name: unknown, input: unknown) => dispatchShellCall(handlers, event, name, input))
 
   const follow = createLinks({ windows, files, words })
-  const take = (handed: Handed) => {
+  const take = (handed: LaunchRequest) => {
     if (handed.show === 'library') windows.show()
     if (handed.show === 'capture') capture.open()
     follow(handed)
@@ -241,13 +241,13 @@ export function createApp(options: Omit<Start, 'type'>, first: Handed, handover:
 }
 
 /** An AppImage is started by its own file: what it was unpacked to is gone after each run. */
-function linuxLogin({ APPIMAGE, XDG_CONFIG_HOME }: Machine['environment'], options: readonly string[]) {
+function linuxLogin({ APPIMAGE, XDG_CONFIG_HOME }: SystemServices['environment'], options: readonly string[]) {
   const program = APPIMAGE ? [APPIMAGE] : [app.getPath('exe'), ...(app.isPackaged ? [] : [app.getAppPath()])]
   const folder = XDG_CONFIG_HOME && isAbsolute(XDG_CONFIG_HOME) ? XDG_CONFIG_HOME : join(app.getPath('home'), '.config')
   return entryLogin(join(folder, 'autostart', 'vivim.desktop'), [...program, ...options])
 }
 
-const later: Later = (milliseconds, work) => {
+const later: ScheduleTimeout = (milliseconds, work) => {
   const timer = setTimeout(work, milliseconds)
   return () => clearTimeout(timer)
 }

@@ -3,12 +3,12 @@ import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { app, dialog, Menu, protocol } from 'electron'
 import { createApp } from './app.ts'
-import { createHandover } from './lifetime/handed.ts'
-import { ownVariables, startAfterwards } from './lifetime/linux.ts'
+import { createLaunchQueue } from './lifetime/handed.ts'
+import { withoutForeignAppImage, launchAfterExit } from './lifetime/linux.ts'
 import { wordsFor } from './messages/index.ts'
-import { argumentsFor, firstHanded, handedBy, handedOf, optionsOf, type Started } from './options.ts'
-import { refuseWords } from './spelling/spelling.ts'
-import { restartFile, takeArguments } from './updates/restart.ts'
+import { relaunchArguments, initialLaunchRequest, parseSecondInstance, parseLaunchRequest, optionsOf, type SecondInstanceData } from './options.ts'
+import { disableDictionaryDownloads } from './spelling/spelling.ts'
+import { restartFile, takeRestartArguments } from './updates/restart.ts'
 import { guardContents } from './windows/guards.ts'
 import { scheme } from './windows/policy.ts'
 
@@ -17,7 +17,7 @@ protocol.registerSchemesAsPrivileged([
 ])
 app.enableSandbox()
 guardContents()
-refuseWords()
+disableDictionaryDownloads()
 if (process.platform === 'win32') {
   // What Windows knows the app by: its windows in the task bar, and its notifications; and whom it calls when one is clicked.
   app.setAppUserModelId('app.vivim.node')
@@ -25,12 +25,12 @@ if (process.platform === 'win32') {
 }
 if (process.platform !== 'darwin') Menu.setApplicationMenu(null)
 
-const handover = createHandover()
+const handover = createLaunchQueue()
 /** From the sources the first argument names the folder of the app. */
 const program = app.isPackaged ? 1 : 2
 const own = process.argv.slice(program)
 /** The app that runs hears of this start by these: Chromium hands the arguments over in an order of its own. */
-const started: Started = { args: own, folder: process.cwd() }
+const started: SecondInstanceData = { args: own, folder: process.cwd() }
 
 if (app.requestSingleInstanceLock(started)) {
   // A Mac hands files and links over by events, from before the app is ready on.
@@ -40,28 +40,28 @@ if (app.requestSingleInstanceLock(started)) {
   })
   app.on('open-url', (event, url) => {
     event.preventDefault()
-    handover.give(handedOf(['--', url], '/'))
+    handover.give(parseLaunchRequest(['--', url], '/'))
   })
-  app.on('second-instance', (_, _args, _folder, said) => handover.give(handedBy(said)))
+  app.on('second-instance', (_, _args, _folder, said) => handover.give(parseSecondInstance(said)))
   void run()
 } else app.quit()
 
 async function run(): Promise<void> {
   const { platform } = process
   // What was left comes last: it ends with files.
-  const args = [...own, ...takeArguments(join(app.getPath('userData'), restartFile), { platform, args: own, now: Date.now() })]
+  const args = [...own, ...takeRestartArguments(join(app.getPath('userData'), restartFile), { platform, args: own, now: Date.now() })]
   const options = startOptions(args)
   if (!options) return
   await app.whenReady()
   const atLogin = platform === 'darwin' && app.getLoginItemSettings().wasOpenedAtLogin
-  const environment = ownVariables(process.env, process.execPath)
-  createApp(options, firstHanded(args, process.cwd(), atLogin), handover, {
+  const environment = withoutForeignAppImage(process.env, process.execPath)
+  createApp(options, initialLaunchRequest(args, process.cwd(), atLogin), handover, {
     now: () => Date.now(),
     random: (length) => randomBytes(length),
     environment,
     restart(late) {
-      const next = argumentsFor(args, late)
-      if (environment['APPIMAGE']) return startAfterwards(environment['APPIMAGE'], next)
+      const next = relaunchArguments(args, late)
+      if (environment['APPIMAGE']) return launchAfterExit(environment['APPIMAGE'], next)
       // What runs of a portable app is a copy that goes with this run.
       const file = environment['PORTABLE_EXECUTABLE_FILE']
       app.relaunch({ args: [...process.argv.slice(1, program), ...next], ...(file && { execPath: file }) })

@@ -1,8 +1,8 @@
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, it } from 'vitest'
-import { createHandover, type Handed } from './lifetime/handed.ts'
-import { argumentsFor, argumentsOf, firstHanded, handedBy, handedOf, optionsOf } from './options.ts'
+import { createLaunchQueue, type LaunchRequest } from './lifetime/handed.ts'
+import { relaunchArguments, argumentsOf, initialLaunchRequest, parseSecondInstance, parseLaunchRequest, optionsOf } from './options.ts'
 
 const folder = resolve('/home/person')
 
@@ -32,25 +32,25 @@ it('refuses values that cannot be used', () => {
 
 it('finds what is handed over: files by where they are, links as they are', () => {
   const args = ['--data', 'notes', '--lang=de', 'export.zip', 'vivim://open/x', resolve('/tmp/b.json'), '--hidden']
-  expect(handedOf(args, folder)).toEqual({
+  expect(parseLaunchRequest(args, folder)).toEqual({
     data: resolve('/home/person/notes'),
     files: [resolve('/home/person/export.zip'), resolve('/tmp/b.json')],
     links: ['vivim://open/x'],
     show: 'nothing',
   })
-  expect(handedOf([], folder)).toEqual({ files: [], links: [], show: 'library' })
+  expect(parseLaunchRequest([], folder)).toEqual({ files: [], links: [], show: 'library' })
 })
 
 it('shows no window where the system started it at sign-in', () => {
-  expect(firstHanded([], folder, true).show).toBe('nothing')
-  expect(firstHanded(['--hidden'], folder, false).show).toBe('nothing')
-  expect(firstHanded([], folder, false)).toEqual(handedOf([], folder))
-  expect(firstHanded(['--capture'], folder, false).show).toBe('capture')
+  expect(initialLaunchRequest([], folder, true).show).toBe('nothing')
+  expect(initialLaunchRequest(['--hidden'], folder, false).show).toBe('nothing')
+  expect(initialLaunchRequest([], folder, false)).toEqual(parseLaunchRequest([], folder))
+  expect(initialLaunchRequest(['--capture'], folder, false).show).toBe('capture')
 })
 
 it('takes a file that a launcher names by its URL', () => {
   const path = resolve(folder, 'my export.zip')
-  expect(handedOf([pathToFileURL(path).href], folder).files).toEqual([path])
+  expect(parseLaunchRequest([pathToFileURL(path).href], folder).files).toEqual([path])
 })
 
 it('takes no options, foreign addresses or endless lists for files', () => {
@@ -65,9 +65,9 @@ it('takes no options, foreign addresses or endless lists for files', () => {
     '',
     'x'.repeat(5000),
   ]
-  expect(handedOf(odd, folder)).toEqual({ files: [], links: [], show: 'library' })
+  expect(parseLaunchRequest(odd, folder)).toEqual({ files: [], links: [], show: 'library' })
   expect(
-    handedOf(
+    parseLaunchRequest(
       Array.from({ length: 1000 }, (_, n) => `${n}.zip`),
       folder,
     ).files,
@@ -76,30 +76,30 @@ it('takes no options, foreign addresses or endless lists for files', () => {
 
 it('takes what another start says of itself, and nothing of one that says nothing', () => {
   const args = ['--data', 'notes', '--hidden', 'export.zip']
-  expect(handedBy({ args, folder })).toEqual(handedOf(args, folder))
+  expect(parseSecondInstance({ args, folder })).toEqual(parseLaunchRequest(args, folder))
   for (const said of [undefined, null, {}, { args: 'x', folder }, { args: [1], folder }, { args }])
-    expect(handedBy(said)).toEqual({ files: [], links: [], show: 'library' })
+    expect(parseSecondInstance(said)).toEqual({ files: [], links: [], show: 'library' })
 })
 
 it('starts again with the same options and with what came too late, not with what came before', () => {
-  const late: Handed[] = [
+  const late: LaunchRequest[] = [
     { files: [resolve('/tmp/-a b.zip')], links: [], show: 'library' },
     { files: [], links: ['vivim://open/x'], show: 'nothing' },
   ]
   const before = ['--user-data-dir=/x', '--data', 'notes', '--no-sandbox', '--hidden', 'old.zip', 'vivim://old']
-  const args = argumentsFor(before, late)
+  const args = relaunchArguments(before, late)
   expect(args.slice(0, 3)).toEqual(['--user-data-dir=/x', '--data=notes', '--no-sandbox'])
   expect(optionsOf(args, folder)).toEqual(optionsOf(before, folder))
-  expect(handedOf(args, folder)).toMatchObject({ files: [resolve('/tmp/-a b.zip')], links: ['vivim://open/x'], show: 'library' })
-  expect(handedOf(argumentsFor(before, [{ files: [], links: [], show: 'nothing' }]), folder).show).toBe('nothing')
+  expect(parseLaunchRequest(args, folder)).toMatchObject({ files: [resolve('/tmp/-a b.zip')], links: ['vivim://open/x'], show: 'library' })
+  expect(parseLaunchRequest(relaunchArguments(before, [{ files: [], links: [], show: 'nothing' }]), folder).show).toBe('nothing')
 })
 
 it('keeps what is handed over until somebody takes it', () => {
-  const handover = createHandover()
-  const one: Handed = { files: ['/a'], links: [], show: 'library' }
-  const two: Handed = { files: [], links: ['vivim://x'], show: 'library' }
+  const handover = createLaunchQueue()
+  const one: LaunchRequest = { files: ['/a'], links: [], show: 'library' }
+  const two: LaunchRequest = { files: [], links: ['vivim://x'], show: 'library' }
   handover.give(one)
-  const taken: Handed[] = []
+  const taken: LaunchRequest[] = []
   handover.take((handed) => taken.push(handed))
   handover.give(two)
   expect(taken).toEqual([one, two])

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { z } from 'zod'
 import type { ToNode } from '../node-core/contract/desktop.ts'
-import type { Handed } from './lifetime/handed.ts'
+import type { LaunchRequest } from './lifetime/handed.ts'
 
 /** What the app takes itself; everything else that begins with “-” is Chromium's own. */
 const options = {
@@ -41,25 +41,25 @@ export const argumentsOf = ({ data, port, passphraseFile }: ReturnType<typeof op
 ]
 
 /** What is taken of one start: nobody means more, and a longer path or link is none. */
-const most = { files: 200, links: 20, signs: 4096 } as const
+const limits = { files: 200, links: 20, signs: 4096 } as const
 
 /**
  * What a start of the app hands over: files and `vivim://` links, as a file manager or a browser puts them behind the
  * options, and whether there shall be a window. Nothing is said yet of whether they can be used.
  * @param folder where relative paths start: of a second start, its own
  */
-export function handedOf(args: readonly string[], folder: string): Handed {
+export function parseLaunchRequest(args: readonly string[], folder: string): LaunchRequest {
   const { positionals, values } = parseArgs({ args: [...args], strict: false, options })
-  const given = positionals.filter((one) => one !== '' && one.length <= most.signs && !one.startsWith('-'))
+  const given = positionals.filter((one) => one !== '' && one.length <= limits.signs && !one.startsWith('-'))
   const isLink = (one: string): boolean => /^vivim:/i.test(one)
   const data = values['data']
   return {
     ...(typeof data === 'string' && data !== '' && { data: resolve(folder, data) }),
     files: given
       .flatMap((one) => pathOf(one) ?? [])
-      .slice(0, most.files)
+      .slice(0, limits.files)
       .map((file) => resolve(folder, file)),
-    links: given.filter(isLink).slice(0, most.links),
+    links: given.filter(isLink).slice(0, limits.links),
     show: values['hidden'] === true ? 'nothing' : values['capture'] === true ? 'capture' : 'library',
   }
 }
@@ -76,12 +76,12 @@ function pathOf(argument: string): string | undefined {
 
 const started = z.object({ args: z.array(z.string()), folder: z.string() })
 /** What a start tells of itself to the app that runs already. */
-export type Started = z.output<typeof started>
+export type SecondInstanceData = z.output<typeof started>
 
 /** What another start hands over, by what it said of itself; where that is not whole, it is a start and nothing more. */
-export function handedBy(said: unknown): Handed {
+export function parseSecondInstance(said: unknown): LaunchRequest {
   const { success, data } = started.safeParse(said)
-  return success ? handedOf(data.args, data.folder) : handedOf([], '/')
+  return success ? parseLaunchRequest(data.args, data.folder) : parseLaunchRequest([], '/')
 }
 
 /** Options that are about one start alone. */
@@ -91,7 +91,7 @@ const shows = ['hidden', 'capture']
  * The arguments of a new run that takes over what came too late for this one.
  * @param args of this run: its options stay, what it was handed itself does not come again
  */
-export function argumentsFor(args: readonly string[], late: readonly Handed[]): string[] {
+export function relaunchArguments(args: readonly string[], late: readonly LaunchRequest[]): string[] {
   const { tokens } = parseArgs({ args: [...args], strict: false, options, tokens: true })
   const kept = tokens.flatMap((token) => {
     if (token.kind !== 'option' || !token.rawName.startsWith('--') || shows.includes(token.name)) return []
@@ -107,8 +107,8 @@ export function argumentsFor(args: readonly string[], late: readonly Handed[]): 
 }
 
 /** What the app's own start hands over; a Mac, which gives no arguments at sign-in, says itself that it was one. */
-export const firstHanded = (args: readonly string[], folder: string, atLogin: boolean): Handed => {
-  const handed = handedOf(args, folder)
+export const initialLaunchRequest = (args: readonly string[], folder: string, atLogin: boolean): LaunchRequest => {
+  const handed = parseLaunchRequest(args, folder)
   return { ...handed, show: atLogin ? 'nothing' : handed.show }
 }
 

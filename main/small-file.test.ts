@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { MemoryKeychain } from '../node-core/adapters/keychain-memory/keychain.ts'
-import { createKeychainDoor } from './keys/door.ts'
+import { createKeychainProxy } from './keys/door.ts'
 import { openEntryNames } from './keys/names.ts'
-import { createChoices } from './lifetime/choices.ts'
+import { createComputerSettings } from './lifetime/choices.ts'
 import { writeSmallFile } from './small-file.ts'
-import { readWindows, usual, writeWindows } from './windows/window-state.ts'
+import { readWindows, defaultWindowState, writeWindows } from './windows/window-state.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'vivim-small-file-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -27,9 +27,9 @@ it('writes a file whole, for its owner alone, and says where it could not', () =
 })
 
 it('goes on where windows and choices cannot be written down', () => {
-  writeWindows(nowhere, { zoom: 1, windows: [usual] })
+  writeWindows(nowhere, { zoom: 1, windows: [defaultWindowState] })
   expect(readWindows(nowhere).zoom).toBe(0)
-  const choices = createChoices(nowhere)
+  const choices = createComputerSettings(nowhere)
   let told = 0
   choices.on(() => told++)
   expect(choices.change({ toldOfTray: true })).toBe(false)
@@ -38,7 +38,7 @@ it('goes on where windows and choices cannot be written down', () => {
 
 it('does not report a key as failed that the keychain has kept', async () => {
   const keychain = new MemoryKeychain()
-  const door = createKeychainDoor(async () => keychain, openEntryNames(nowhere, ''))
+  const door = createKeychainProxy(async () => keychain, openEntryNames(nowhere, ''))
   expect(await door.answer({ do: 'set', entry: 'device:a', secret: Uint8Array.of(1) })).toEqual({})
   expect(await door.answer({ do: 'get', entry: 'device:a' })).toMatchObject({ secret: Uint8Array.of(1) })
   expect(await door.answer({ do: 'delete', entry: 'device:a' })).toEqual({})

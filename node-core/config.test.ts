@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { readConfig, settingFault, settings, settingTakes } from './config.ts'
+import { readConfig, validateSetting, settings, settingExpectations } from './config.ts'
 
 let data: string
 beforeEach(() => {
@@ -31,17 +31,17 @@ describe('settings', () => {
     ['deviceName', ['shelf'], ['', 'x'.repeat(201), 5]],
     ['logRequests', [true, false], ['true', 1]],
   ])('%s', (key, good, bad) => {
-    for (const value of good) expect(settingFault(key, value), JSON.stringify(value)).toBeUndefined()
+    for (const value of good) expect(validateSetting(key, value), JSON.stringify(value)).toBeUndefined()
     for (const value of bad) {
-      const said = settingFault(key, value)
+      const said = validateSetting(key, value)
       expect(said, JSON.stringify(value)).toMatch(new RegExp(`^${key} takes .*\\.$`))
       if (key === 'metricsToken') expect(said).not.toContain('short')
       else expect(said).toContain(`, not “${typeof value === 'string' ? value : JSON.stringify(value)}`.slice(0, 40))
     }
   })
   it('are all described', () => {
-    expect(Object.keys(settingTakes).sort()).toEqual(Object.keys(settings.shape).sort())
-    expect(settingFault('prot', 1)).toMatch(/no setting “prot”; there are: host, port/)
+    expect(Object.keys(settingExpectations).sort()).toEqual(Object.keys(settings.shape).sort())
+    expect(validateSetting('prot', 1)).toMatch(/no setting “prot”; there are: host, port/)
   })
   it('come from options, then the file, then what is usual; a bad one says from where', () => {
     expect(read()).toMatchObject({ host: '127.0.0.1', port: 4747 })

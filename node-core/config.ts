@@ -7,7 +7,7 @@ import { VivimError } from './contract/errors.ts'
 import { isAddressRange } from './http/proxies.ts'
 
 /** An integer, or its decimal string from the command line. */
-const whole = (least: number, most: number) =>
+const integerSetting = (least: number, most: number) =>
   z.union([
     z.int().min(least).max(most),
     z
@@ -25,12 +25,12 @@ const originText = z
   .transform((text) => new URL(text))
   .refine((url) => url.pathname === '/' && !url.search && !url.hash && !url.username && !url.password)
   .transform((url) => url.origin)
-const most = Number.MAX_SAFE_INTEGER
+const MAX_INTEGER = Number.MAX_SAFE_INTEGER
 
 /** User settings, from `<data>/config.json` (`vivim config`) or the command-line option of the same name. */
 export const settings = z.strictObject({
   host: hostText.default('127.0.0.1').describe('Address to listen on.'),
-  port: whole(0, 65_535).default(4747).describe('Port to listen on; 0 picks a free port.'),
+  port: integerSetting(0, 65_535).default(4747).describe('Port to listen on; 0 picks a free port.'),
   names: z.array(hostText).default([]).describe('Additional host names to accept, such as a proxy’s.'),
   publicUrl: originText.optional().describe('The node’s public URL behind a proxy or tunnel.'),
   tlsCert: z.string().min(1).optional().describe('TLS certificate file (PEM), reloaded when it changes.'),
@@ -41,7 +41,7 @@ export const settings = z.strictObject({
     .default([])
     .describe('Proxy addresses whose X-Forwarded headers are trusted.'),
   metricsToken: z.string().min(16).optional().describe('Lets /metrics be read from other machines with this bearer token.'),
-  uploadLimit: whole(1, most)
+  uploadLimit: integerSetting(1, MAX_INTEGER)
     .default(64 * 1024 ** 3)
     .describe('Maximum size of an uploaded export, in bytes.'),
   deviceName: z.string().min(1).max(200).optional().describe('What this node is called on other devices.'),
@@ -52,7 +52,7 @@ export const settings = z.strictObject({
 export type Settings = z.output<typeof settings>
 
 /** The expected value of each setting, completing the message “<setting> takes …”. */
-export const settingTakes: Readonly<Record<keyof Settings, string>> = {
+export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   host: 'an address of this machine, like 127.0.0.1',
   port: 'a whole number from 0 to 65535',
   names: 'host names, like vivim.example.org or 192.168.1.5:4747',
@@ -72,14 +72,14 @@ export const settingTakes: Readonly<Record<keyof Settings, string>> = {
 export const secretSettings: ReadonlySet<string> = new Set<keyof Settings>(['metricsToken'])
 
 /** Returns an error message for an invalid setting, otherwise undefined. */
-export function settingFault(key: string, value: unknown): string | undefined {
+export function validateSetting(key: string, value: unknown): string | undefined {
   const known = Object.keys(settings.shape).find((one): one is keyof Settings => one === key)
   if (!known) return `There is no setting “${key.slice(0, 40)}”; there are: ${Object.keys(settings.shape).join(', ')}.`
   if (settings.shape[known].safeParse(value).success) return undefined
   const given = secretSettings.has(key)
     ? ''
     : `, not “${(typeof value === 'string' ? value : JSON.stringify(value)).slice(0, 60)}”`
-  return `${key} takes ${settingTakes[known]}${given}.`
+  return `${key} takes ${settingExpectations[known]}${given}.`
 }
 
 export interface Config extends Settings {
@@ -95,9 +95,9 @@ export interface Config extends Settings {
   readonly deviceKind: 'desktop' | 'server'
   readonly version: string
   /** Local folders with importable files. */
-  readonly places: Places
+  readonly places: ImportLocations
 }
-export interface Places {
+export interface ImportLocations {
   /** Sessions of Claude Code and of Codex. */
   readonly claudeCode: string
   readonly codex: string
@@ -119,7 +119,7 @@ export function readConfig(
   const wished = dropUndefined(given)
   const kept = readSettings(dataDirectory)
   for (const [key, value] of Object.entries({ ...kept, ...wished })) {
-    const fault = settingFault(key, value)
+    const fault = validateSetting(key, value)
     if (fault)
       throw new VivimError('bad-request', Object.hasOwn(wished, key) ? fault : `In ${settingsFile(dataDirectory)}: ${fault}`)
   }
@@ -136,12 +136,12 @@ export function readConfig(
     deviceName: parsed.deviceName ?? hostname(),
     deviceKind: desktop ? 'desktop' : 'server',
     version: version ?? '0.1.0',
-    places: placesIn(env),
+    places: importLocations(env),
   }
 }
 
 /** Resolves each folder the way its own program does. */
-function placesIn(env: Environment): Places {
+function importLocations(env: Environment): ImportLocations {
   const home = homedir()
   return {
     claudeCode: join(absolute(env.CLAUDE_CONFIG_DIR) ?? join(home, '.claude'), 'projects'),

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { accounts } from '../node-core/contract/api/account.ts'
 import { auth } from '../node-core/contract/api/auth.ts'
 import { defineMethods } from '../node-core/contract/method.ts'
-import { type Access, ask, createClient, type Fetch } from './client.ts'
+import { type TokenProvider, requestJson, createClient, type Fetch } from './client.ts'
 
 const own = defineMethods({
   'thing.get': {
@@ -31,7 +31,7 @@ function door(...answers: [status: number, body: unknown][]) {
 const noUpload = () => {
   throw new Error('nothing is uploaded here')
 }
-const access = (tokens: string[]): Access => ({
+const access = (tokens: string[]): TokenProvider => ({
   token: () => tokens[0],
   renew: async () => tokens.shift() !== undefined && tokens.length > 0,
 })
@@ -39,7 +39,7 @@ const access = (tokens: string[]): Access => ({
 describe('a call', () => {
   it('is put together from the contract, and never kept by the browser', async () => {
     const { fetch, requests } = door([200, { name: 'x', more: 1 }])
-    expect(await ask(fetch, method, { id: 'a/b', q: 'c d' }, 'token')).toEqual({ name: 'x' })
+    expect(await requestJson(fetch, method, { id: 'a/b', q: 'c d' }, 'token')).toEqual({ name: 'x' })
     const [request] = requests
     expect(request?.url).toBe('/api/v1/things/a%2Fb?q=c+d')
     expect(request?.init).toMatchObject({ method: 'GET', cache: 'no-store', credentials: 'omit', redirect: 'error' })
@@ -49,21 +49,21 @@ describe('a call', () => {
 
   it('sends its fields in the body where the method takes them there', async () => {
     const { fetch, requests } = door([401, { code: 'link-invalid' }])
-    await expect(ask(fetch, auth['auth.link'], { secret: 's' })).rejects.toMatchObject({ code: 'link-invalid' })
+    await expect(requestJson(fetch, auth['auth.link'], { secret: 's' })).rejects.toMatchObject({ code: 'link-invalid' })
     expect(requests[0]?.init).toMatchObject({ method: 'POST', body: '{"secret":"s"}' })
     expect(requests[0]?.headers.get('authorization')).toBeNull()
   })
 
   it('fails with the node’s own error, or one that is true where the answer is none', async () => {
     const failing = async (status: number, body: unknown) =>
-      await ask(door([status, body]).fetch, accounts['account.get'], {}).catch((error: unknown) => error)
+      await requestJson(door([status, body]).fetch, accounts['account.get'], {}).catch((error: unknown) => error)
     expect(await failing(409, { code: 'conflict', detail: 'Twice.' })).toMatchObject({ code: 'conflict', detail: 'Twice.' })
     expect(await failing(500, { code: 'made-up' })).toMatchObject({ code: 'internal' })
     expect(await failing(502, '<html>')).toMatchObject({ code: 'unavailable' })
     expect(await failing(200, { did: 'nobody' })).toMatchObject({ code: 'internal' })
     expect(await failing(200, 'no JSON')).toMatchObject({ code: 'internal' })
     const offline: Fetch = () => Promise.reject(new TypeError('failed'))
-    await expect(ask(offline, method, { id: 'a' })).rejects.toMatchObject({ code: 'unavailable' })
+    await expect(requestJson(offline, method, { id: 'a' })).rejects.toMatchObject({ code: 'unavailable' })
   })
 
   it('renews the session once when its token is refused', async () => {

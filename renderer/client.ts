@@ -7,7 +7,7 @@ import { readEvents, toRequest } from '../node-core/contract/request.ts'
 export type Fetch = typeof fetch
 
 /** Supplies the access token. There is none on desktop, where the main process authenticates requests. */
-export interface Access {
+export interface TokenProvider {
   token(): string | undefined
   /** Renews a rejected token. Returns false if the session has ended. */
   renew(signal?: AbortSignal): Promise<boolean>
@@ -42,7 +42,7 @@ export interface Client {
 }
 
 /** Creates a client that renews the session and retries once on 401. Tokens expire every few minutes. */
-export function createClient(fetch: Fetch, access: Access, newRequest: () => XMLHttpRequest): Client {
+export function createClient(fetch: Fetch, access: TokenProvider, newRequest: () => XMLHttpRequest): Client {
   const renewing = async <T>(attempt: () => Promise<T>, signal?: AbortSignal): Promise<T> => {
     try {
       return await attempt()
@@ -53,7 +53,7 @@ export function createClient(fetch: Fetch, access: Access, newRequest: () => XML
     }
   }
   return {
-    call: (method, input, signal) => renewing(() => ask(fetch, method, input, access.token(), signal), signal),
+    call: (method, input, signal) => renewing(() => requestJson(fetch, method, input, access.token(), signal), signal),
     async *listen(method, input, signal, opened) {
       const response = await renewing(() => send(fetch, method, input, 'text/event-stream', access.token(), signal), signal)
       opened?.()
@@ -61,7 +61,7 @@ export function createClient(fetch: Fetch, access: Access, newRequest: () => XML
       try {
         for await (const { id, event, data } of readEvents(response.body)) {
           if (event === 'error') throw problemOf(JSON.parse(data) as unknown, 500)
-          yield parsed(method, { ...(id === undefined ? {} : { id }), event, data: JSON.parse(data) as unknown })
+          yield parseResponse(method, { ...(id === undefined ? {} : { id }), event, data: JSON.parse(data) as unknown })
         }
       } catch (cause) {
         if (signal.aborted || cause instanceof VivimError) throw cause
@@ -70,12 +70,12 @@ export function createClient(fetch: Fetch, access: Access, newRequest: () => XML
     },
     download: (method, input, signal) => renewing(() => send(fetch, method, input, '*/*', access.token(), signal), signal),
     upload: (method, input, body, upload) =>
-      renewing(() => put(newRequest(), method, input, body, access.token(), upload), upload.signal),
+      renewing(() => uploadWithProgress(newRequest(), method, input, body, access.token(), upload), upload.signal),
   }
 }
 
 /** Sends one JSON request and parses the response. */
-export async function ask<M extends Method>(
+export async function requestJson<M extends Method>(
   fetch: Fetch,
   method: M,
   input: z.input<M['input']>,
@@ -83,7 +83,7 @@ export async function ask<M extends Method>(
   signal?: AbortSignal,
 ): Promise<Output<M>> {
   const response = await send(fetch, method, input, 'application/json', token, signal)
-  return parsed(method, await response.json().catch(() => undefined))
+  return parseResponse(method, await response.json().catch(() => undefined))
 }
 
 async function send(
@@ -111,7 +111,7 @@ async function send(
 }
 
 /** Uses XMLHttpRequest because `fetch` does not report upload progress. */
-function put<M extends Method>(
+function uploadWithProgress<M extends Method>(
   request: XMLHttpRequest,
   method: M,
   input: Readonly<Record<string, unknown>>,
@@ -137,7 +137,7 @@ function put<M extends Method>(
       const answer: unknown = request.response
       if (request.status < 200 || request.status > 299) return reject(problemOf(answer, request.status))
       try {
-        resolve(parsed(method, answer))
+        resolve(parseResponse(method, answer))
       } catch (error) {
         reject(error)
       }
@@ -149,7 +149,7 @@ function put<M extends Method>(
   })
 }
 
-function parsed<M extends Method>(method: M, answer: unknown): Output<M> {
+function parseResponse<M extends Method>(method: M, answer: unknown): Output<M> {
   const result = method.output.safeParse(answer)
   if (!result.success) throw new VivimError('internal', 'The node’s answer has an unknown shape.', { cause: result.error })
   return result.data as Output<M>

@@ -1,12 +1,12 @@
 /** One value persisted between visits. Uses IndexedDB, the only storage that accepts non-extractable keys. */
-export interface Kept<T> {
+export interface StoredValue<T> {
   load(): Promise<T | undefined>
   save(kept: T): Promise<void>
   clear(): Promise<void>
 }
 
 /** An in-memory implementation. */
-export function keptInMemory<T>(): Kept<T> {
+export function storeInMemory<T>(): StoredValue<T> {
   let kept: T | undefined
   return {
     load: async () => kept,
@@ -20,7 +20,7 @@ export function keptInMemory<T>(): Kept<T> {
 }
 
 /** Stores the value in object store `stored` of a dedicated database. */
-export function keptInBrowser<T>(factory: IDBFactory, database: string, stored: string): Kept<T> {
+export function storeInIndexedDb<T>(factory: IDBFactory, database: string, stored: string): StoredValue<T> {
   const open = async (): Promise<IDBDatabase> => {
     const request = factory.open(database, 1)
     request.onupgradeneeded = () => request.result.createObjectStore(stored)

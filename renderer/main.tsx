@@ -7,15 +7,15 @@ import { createDrafts } from './app/drafts.ts'
 import { entryKey } from './app/entry-state.ts'
 import { hostOf } from './app/host.ts'
 import { browserName, takeSecret } from './app/location.ts'
-import { applyPreferences, keepPreferences } from './app/preferences.ts'
+import { applyPreferences, loadPreferences } from './app/preferences.ts'
 import { createSession } from './app/session.ts'
-import type { KeptSession } from './app/session-key.ts'
-import { forgetEntry } from './app/tab-numbers.ts'
+import type { StoredSession } from './app/session-key.ts'
+import { clearEntryPositions } from './app/tab-numbers.ts'
 import { createClient, type Fetch } from './client.ts'
 import type { PairedDevice } from './device/key.ts'
 import type { PendingPairing } from './device/pairing.ts'
-import { keptInBrowser } from './kept.ts'
-import { installOf } from './offline/install.ts'
+import { storeInIndexedDb } from './kept.ts'
+import { createWorkerInstaller } from './offline/install.ts'
 import { createOffline } from './offline/offline.ts'
 import './styles/base.css'
 
@@ -25,7 +25,7 @@ z.config({ jitless: true })
 const entry = takeSecret(location, history)
 const [loaded] = performance.getEntriesByType('navigation')
 // A fresh navigation resets saved positions, even for the same history entry.
-if (loaded instanceof PerformanceNavigationTiming && loaded.type === 'navigate') forgetEntry(entryKey())
+if (loaded instanceof PerformanceNavigationTiming && loaded.type === 'navigate') clearEntryPositions(entryKey())
 const send: Fetch = (input, init) => fetch(input, init)
 const newRequest = () => new XMLHttpRequest()
 const now = () => Date.now()
@@ -37,7 +37,7 @@ void start()
 async function start(): Promise<void> {
   const container = document.getElementById('root')
   if (!container) throw new Error('The page has no place for the app.')
-  const keeper = await keepPreferences(host.preferences)
+  const keeper = await loadPreferences(host.preferences)
   // Apply before the first render to avoid flashing the wrong theme.
   applyPreferences(keeper.current, document.documentElement)
   const root = createRoot(container)
@@ -47,16 +47,16 @@ async function start(): Promise<void> {
     show({ session: undefined, client: createClient(send, host.access, newRequest), offline: undefined })
     return
   }
-  const device = keptInBrowser<PairedDevice>(indexedDB, 'vivim-device', 'device')
+  const device = storeInIndexedDb<PairedDevice>(indexedDB, 'vivim-device', 'device')
   const session = createSession({
     fetch: send,
-    store: keptInBrowser<KeptSession>(indexedDB, 'vivim', 'session'),
+    store: storeInIndexedDb<StoredSession>(indexedDB, 'vivim', 'session'),
     device,
-    pending: keptInBrowser<PendingPairing>(indexedDB, 'vivim-pairing', 'pairing'),
+    pending: storeInIndexedDb<PendingPairing>(indexedDB, 'vivim-pairing', 'pairing'),
     name: browserName(navigator.userAgent),
   })
   const base = createClient(send, session, newRequest)
-  const install = installOf(navigator.serviceWorker, () => location.reload())
+  const install = createWorkerInstaller(navigator.serviceWorker, () => location.reload())
   const offline = createOffline({
     base,
     device,

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { together } from './together.ts'
+import { singleFlight } from './together.ts'
 
 /** Work that ends when the test says so. */
 function work() {
   const begun: { signal: AbortSignal; end: (value: number) => void }[] = []
-  const ask = together((signal) => new Promise<number>((end) => void begun.push({ signal, end })))
+  const ask = singleFlight((signal) => new Promise<number>((end) => void begun.push({ signal, end })))
   return { begun, ask }
 }
 

@@ -2,7 +2,7 @@
  * Shares one in-flight call among concurrent callers. The call is aborted only when every caller has aborted; the next
  * caller starts a new one.
  */
-export function together<T>(work: (signal: AbortSignal) => Promise<T>): (signal?: AbortSignal) => Promise<T> {
+export function singleFlight<T>(work: (signal: AbortSignal) => Promise<T>): (signal?: AbortSignal) => Promise<T> {
   let current: { readonly result: Promise<T>; readonly alone: AbortController; waiting: number } | undefined
   const begin = () => {
     const alone = new AbortController()

@@ -3,12 +3,12 @@ import { describe, expect, it } from 'vitest'
 import type { Did } from '../node-core/contract/ids.ts'
 import { verifyFor } from '../node-core/crypto/signing.ts'
 import { createSession } from '../renderer/app/session.ts'
-import type { KeptSession } from '../renderer/app/session-key.ts'
+import type { StoredSession } from '../renderer/app/session-key.ts'
 import { fromBase64url, toBase64url } from '../renderer/base64url.ts'
 import type { Fetch } from '../renderer/client.ts'
 import { type DeviceKeys, makeDeviceKeys, type PairedDevice, sign } from '../renderer/device/key.ts'
 import type { PendingPairing } from '../renderer/device/pairing.ts'
-import { keptInMemory } from '../renderer/kept.ts'
+import { storeInMemory } from '../renderer/kept.ts'
 
 const account = 'did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK' as Did
 const instance = 'did:key:z6Mkfriq1MqLBoPWecGoDLjguo1sB9brj6wT3qZ5BxkKpuP6' as Did
@@ -57,14 +57,14 @@ function door() {
 }
 
 async function setUp() {
-  const device = keptInMemory<PairedDevice>()
+  const device = storeInMemory<PairedDevice>()
   await device.save({ ...(await made()), name: 'Phone', account, instance, grant: '' })
   const { state, fetch } = door()
   const page = createSession({
     fetch,
-    store: keptInMemory<KeptSession>(),
+    store: storeInMemory<StoredSession>(),
     device,
-    pending: keptInMemory<PendingPairing>(),
+    pending: storeInMemory<PendingPairing>(),
     name: 'test',
   })
   return { device, state, page }

@@ -1,20 +1,20 @@
 /** Whether a backup is good: the person chooses it, and the node reads it to its end. */
 import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
-import { type AskedNode, askNode } from '../node/ask.ts'
+import { type NodeChannel, askNode } from '../node/ask.ts'
 import type { ShellHandlers } from '../shell/answer.ts'
 
-interface Asker {
+interface IpcCaller {
   readonly sender: Electron.WebContents
 }
 
 export interface BackupCheckDeps {
   /** Its `address` rejects while the windows are locked. */
-  readonly node: AskedNode
+  readonly node: NodeChannel
   /** Has the person choose a backup; undefined where they did not. */
-  readonly chooseBackup: (kind: 'file', asker: Asker) => Promise<string | undefined>
+  readonly chooseBackup: (kind: 'file', asker: IpcCaller) => Promise<string | undefined>
 }
 
-export function createBackupCheck({ node, chooseBackup }: BackupCheckDeps): Pick<ShellHandlers<Asker>, 'backups.check'> {
+export function createBackupCheck({ node, chooseBackup }: BackupCheckDeps): Pick<ShellHandlers<IpcCaller>, 'backups.check'> {
   let last = 0
   return {
     async 'backups.check'({ phrase }, asker) {

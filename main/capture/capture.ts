@@ -2,7 +2,7 @@
 import { app, type BrowserWindow, globalShortcut } from 'electron'
 import { captureWindowPath } from '../../node-core/contract/shell-capture.ts'
 import type { ShellHandlers } from '../shell/answer.ts'
-import { usual, type WindowState } from '../windows/window-state.ts'
+import { defaultWindowState, type WindowState } from '../windows/window-state.ts'
 import { createShortcut } from './shortcut.ts'
 
 export interface CaptureDeps {
@@ -28,7 +28,7 @@ const size = { width: 520, height: 420 }
 export function createCapture({ file, wayland, create, care }: CaptureDeps): Capture {
   let window: BrowserWindow | undefined
   const make = (): BrowserWindow => {
-    const made = create({ ...usual, ...size, path: captureWindowPath })
+    const made = create({ ...defaultWindowState, ...size, path: captureWindowPath })
     made.setAlwaysOnTop(true)
     made.setSkipTaskbar(true)
     made.once('closed', () => {

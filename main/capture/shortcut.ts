@@ -3,7 +3,7 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { z } from 'zod'
 import { accelerator, type CaptureShortcut } from '../../node-core/contract/shell-capture.ts'
 
-const kept = z.object({ keys: accelerator.nullable() })
+const settingsSchema = z.object({ keys: accelerator.nullable() })
 
 export interface ShortcutDeps {
   /** Where the choice is kept. */
@@ -53,7 +53,7 @@ export function createShortcut({ file, system, wayland, pressed }: ShortcutDeps)
 
 function read(file: string): string | null {
   try {
-    return kept.parse(JSON.parse(readFileSync(file, 'utf8'))).keys
+    return settingsSchema.parse(JSON.parse(readFileSync(file, 'utf8'))).keys
   } catch {
     return null
   }

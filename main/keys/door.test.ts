@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { MemoryKeychain } from '../../node-core/adapters/keychain-memory/keychain.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
-import { createKeychainDoor } from './door.ts'
+import { createKeychainProxy } from './door.ts'
 import { openEntryNames } from './names.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'vivim-door-'))
@@ -16,7 +16,7 @@ const secret = Uint8Array.of(1, 2, 3)
 it('hands over at the next start what the node has put there, by name', async () => {
   const keychain = new MemoryKeychain()
   const file = newFile()
-  const first = createKeychainDoor(async () => keychain, openEntryNames(file, '/data'))
+  const first = createKeychainProxy(async () => keychain, openEntryNames(file, '/data'))
   expect(await first.held()).toEqual([])
   expect(await first.answer({ do: 'open' })).toEqual({ name: 'memory' })
   const given = secret.slice()
@@ -27,7 +27,7 @@ it('hands over at the next start what the node has put there, by name', async ()
   expect(await first.answer({ do: 'get', entry: 'node:a' })).toEqual({})
   expect(readFileSync(file, 'utf8')).not.toContain(Buffer.from(secret).toString('base64'))
 
-  const later = createKeychainDoor(async () => keychain, openEntryNames(file, '/data'))
+  const later = createKeychainProxy(async () => keychain, openEntryNames(file, '/data'))
   expect(await later.held()).toEqual([
     { entry: 'device:a', secret },
     { entry: 'tls:a', secret },
@@ -35,7 +35,7 @@ it('hands over at the next start what the node has put there, by name', async ()
   expect(await later.answer({ do: 'delete', entry: 'tls:a' })).toEqual({})
   expect((await later.held()).map(({ entry }) => entry)).toEqual(['device:a'])
   // Another store's keys are nobody else's.
-  expect(await createKeychainDoor(async () => keychain, openEntryNames(file, '/other')).held()).toEqual([])
+  expect(await createKeychainProxy(async () => keychain, openEntryNames(file, '/other')).held()).toEqual([])
 })
 
 it('hands nothing over where the keychain does not open, and says why to who asks', async () => {
@@ -45,7 +45,7 @@ it('hands nothing over where the keychain does not open, and says why to who ask
   const keychain = new MemoryKeychain()
   await keychain.set('device:a', secret)
   let opened = 0
-  const door = createKeychainDoor(
+  const door = createKeychainProxy(
     async () => {
       opened++
       if (locked) throw new VivimError('keychain-unavailable', 'It is locked.')
@@ -68,7 +68,7 @@ it('hands nothing over where the keychain does not open, and says why to who ask
 it('acknowledges nothing that the keychain did not keep', async () => {
   const forgetful = new MemoryKeychain()
   forgetful.set = async () => undefined
-  const door = createKeychainDoor(async () => forgetful, openEntryNames(newFile(), ''))
+  const door = createKeychainProxy(async () => forgetful, openEntryNames(newFile(), ''))
   expect(await door.answer({ do: 'set', entry: 'a', secret: secret.slice() })).toMatchObject({
     failed: { code: 'keychain-unavailable' },
   })

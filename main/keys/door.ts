@@ -4,21 +4,21 @@
  * Invariants: `set` is acknowledged once what was written has been read back; `open` fails where the keychain does, so that
  * nothing is ever taken for absent in a keychain that does not work.
  */
-import type { KeychainAnswer, KeychainAsk, StartKeys } from '../../node-core/contract/desktop-keys.ts'
+import type { KeychainAnswer, KeychainRequest, StartKeys } from '../../node-core/contract/desktop-keys.ts'
 import { toProblem, VivimError } from '../../node-core/contract/errors.ts'
 import type { Keychain } from '../../node-core/ports/keychain.ts'
 import type { EntryNames } from './names.ts'
 
-export interface KeychainDoor {
+export interface KeychainProxy {
   /** What the keychain holds of this store; nothing where it cannot be opened: the node asks for it, and hears why. */
   held(): Promise<StartKeys['held']>
-  answer(question: KeychainAsk): Promise<Omit<KeychainAnswer, 'type' | 'ask'>>
+  answer(question: KeychainRequest): Promise<Omit<KeychainAnswer, 'type' | 'ask'>>
   /** Why the keychain could not be opened the last time; undefined where it could. */
   readonly trouble: unknown
 }
 
 /** @param open the system's keychain, proved; throws where there is none or it is locked */
-export function createKeychainDoor(open: () => Promise<Keychain>, names: EntryNames): KeychainDoor {
+export function createKeychainProxy(open: () => Promise<Keychain>, names: EntryNames): KeychainProxy {
   let opened: Promise<Keychain> | undefined
   let trouble: unknown
   const keychain = () => {
@@ -35,7 +35,7 @@ export function createKeychainDoor(open: () => Promise<Keychain>, names: EntryNa
     return opened
   }
 
-  const run = async (question: KeychainAsk): Promise<Omit<KeychainAnswer, 'type' | 'ask'>> => {
+  const run = async (question: KeychainRequest): Promise<Omit<KeychainAnswer, 'type' | 'ask'>> => {
     const os = await keychain()
     if (question.do === 'open') return { name: os.name }
     const { entry } = question

@@ -1,30 +1,30 @@
 /** What pages may ask about keys and locks. */
 import { VivimError } from '../../node-core/contract/errors.ts'
-import { isWithoutKeys, type KeysState } from '../../node-core/contract/shell-keys.ts'
+import { isKeyFileCorrupt, type KeysState } from '../../node-core/contract/shell-keys.ts'
 import type { ShellMethodName } from '../../node-core/contract/shell-names.ts'
 import type { ShellHandlers } from '../shell/answer.ts'
 import { bytesOf, type Keys } from './keys.ts'
 import type { Locks } from './locks.ts'
-import type { KeptLockSettings } from './settings.ts'
+import type { LockSettingsStore } from './settings.ts'
 
 /** Who asked: a window's page. */
-export interface Asker {
+export interface IpcCaller {
   readonly sender: Electron.WebContents
 }
 type KeysMethodName = Extract<ShellMethodName, `keys.${string}` | `locks.${string}` | 'phrase.confirm' | 'phrase.keep-root'>
-export type KeysHandlers = Pick<ShellHandlers<unknown>, KeysMethodName> & Pick<ShellHandlers<Asker>, 'phrase.show'>
+export type KeysHandlers = Pick<ShellHandlers<unknown>, KeysMethodName> & Pick<ShellHandlers<IpcCaller>, 'phrase.show'>
 
 export interface KeysHandlerDeps {
   readonly keys: Keys
   readonly locks: Locks
-  readonly settings: KeptLockSettings
+  readonly settings: LockSettingsStore
   readonly state: () => KeysState
   /** Starts the node where it does not run. */
   readonly again: () => void
   /** The system's own question who is there, and why that is asked. Rejects where it was not answered. */
   readonly touch: (why: 'locks.touch' | 'phrase.touch') => Promise<void>
   /** Shows the 24 words in front of the asking page's window, until a person closes them or `closing` is aborted. */
-  readonly showPhrase: (phrase: string, asker: Asker, closing: AbortSignal) => Promise<void>
+  readonly showPhrase: (phrase: string, asker: IpcCaller, closing: AbortSignal) => Promise<void>
 }
 
 export function keysHandlers({ keys, locks, settings, state, again, touch, showPhrase }: KeysHandlerDeps): KeysHandlers {
@@ -55,7 +55,7 @@ export function keysHandlers({ keys, locks, settings, state, again, touch, showP
       again()
     },
     'keys.recover'({ phrase, passphrase }) {
-      if (!isWithoutKeys(state())) while_('keychain', 'missing', 'refused', 'passphrase')
+      if (!isKeyFileCorrupt(state())) while_('keychain', 'missing', 'refused', 'passphrase')
       keys.recover(phrase, passphrase)
       again()
     },

@@ -12,7 +12,7 @@ export interface ScreenWatch {
 }
 
 /** How often it is looked how long nobody was there, in milliseconds. */
-const every = 15_000
+const pollIntervalMs = 15_000
 
 /**
  * Watches until the app ends. The system's own unlocking is answer enough where it was the system that locked.
@@ -31,7 +31,7 @@ export function watchScreen(
     if (locks.state.is === 'windows' && locks.state.by === 'system') locks.unlock()
   })
   let seenLocked = false
-  repeat(every, () => {
+  repeat(pollIntervalMs, () => {
     const { idleMinutes, withSystem } = settings()
     const isLocked = withSystem && screen.getSystemIdleState(60) === 'locked'
     if (isLocked && !seenLocked) locks.lockWindows('system')

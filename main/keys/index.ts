@@ -1,26 +1,26 @@
 /** Keys and locks put together: what main/app.ts makes of this folder. */
 import { join } from 'node:path'
 import { openOsKeychain } from '../../node-core/adapters/keychain-os/keychain.ts'
-import { troubleOf } from '../../node-core/adapters/keychain-os/trouble.ts'
+import { classifyKeychainError } from '../../node-core/adapters/keychain-os/trouble.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { KeysState } from '../../node-core/contract/shell-keys.ts'
 import type { RandomBytes } from '../../node-core/ports/clock.ts'
 import type { NodeProcess } from '../node/node-process.ts'
-import { createKeychainDoor } from './door.ts'
+import { createKeychainProxy } from './door.ts'
 import { type KeysHandlerDeps, type KeysHandlers, keysHandlers } from './handlers.ts'
 import { type ScreenWatch, watchScreen } from './idle.ts'
-import { keepLock } from './kept-lock.ts'
+import { persistLock } from './kept-lock.ts'
 import { createKeys, type Keys } from './keys.ts'
 import { createLocks, type Locks } from './locks.ts'
 import { openEntryNames } from './names.ts'
 import { createRestore, type Restore, type RestoreDeps } from './restore.ts'
 import { openLockSettings } from './settings.ts'
-import { stateOf, troubleFor } from './state.ts'
+import { stateOf, classifyKeychainProblem } from './state.ts'
 
 export type { RandomBytes }
 
 /** How long a person has to unlock the system's keychain when it asks, in milliseconds. */
-const patience = 120_000
+const keychainTimeoutMs = 120_000
 
 export interface KeyringDeps {
   /** The app's own folder. */
@@ -63,8 +63,8 @@ export interface Keyring {
 export function createKeyring(parts: KeyringDeps): Keyring {
   const { folder, store, sealedBy, screen, touch, showPhrase, start, clearWindows, tell, random, repeat } = parts
   const { chooseBackup, mayPutAside, mayGiveUp } = parts
-  const door = createKeychainDoor(
-    () => openOsKeychain({ random, timeoutMs: patience }),
+  const door = createKeychainProxy(
+    () => openOsKeychain({ random, timeoutMs: keychainTimeoutMs }),
     openEntryNames(join(folder, 'keychain-names.json'), store),
   )
   const settings = openLockSettings(join(folder, 'locks.json'))
@@ -93,12 +93,12 @@ export function createKeyring(parts: KeyringDeps): Keyring {
       lock: locks.state,
       how: keys.typed ? 'passphrase' : touch ? 'touch' : 'click',
       node: node?.state ?? { state: 'starting' },
-      trouble: troubleFor(troubleOf(door.trouble), sealedBy()),
+      trouble: classifyKeychainProblem(classifyKeychainError(door.trouble), sealedBy()),
       recovering: keys.recovering,
       restore: restore?.state,
     })
   locks.on(() => tell(state()))
-  if (touch) keepLock(locks, join(folder, 'locked'), () => keys.typed)
+  if (touch) persistLock(locks, join(folder, 'locked'), () => keys.typed)
   watchScreen(locks, screen, () => settings.current, repeat)
   const started = start(keys)
   node = started

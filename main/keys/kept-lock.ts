@@ -7,7 +7,7 @@ import { writeSmallFile } from '../small-file.ts'
 import type { Locks } from './locks.ts'
 
 /** @param asked whether the next start asks for a passphrase anyway */
-export function keepLock(locks: Locks, path: string, asked: () => boolean): void {
+export function persistLock(locks: Locks, path: string, asked: () => boolean): void {
   if (existsSync(path)) locks.lockWindows()
   locks.on((state) => {
     if (state.is === 'open') rmSync(path, { force: true })

@@ -4,10 +4,10 @@
  */
 import { timingSafeEqual } from 'node:crypto'
 import type { FromNode, Start, ToNode } from '../../node-core/contract/desktop.ts'
-import type { KeysAnswer, KeysPlace, KeysTask } from '../../node-core/contract/desktop-keys.ts'
+import type { KeysAnswer, KeyLocation, KeysTask } from '../../node-core/contract/desktop-keys.ts'
 import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
-import type { KeysAbout } from '../../node-core/contract/shell-keys.ts'
-import type { KeychainDoor } from './door.ts'
+import type { KeyStorageInfo } from '../../node-core/contract/shell-keys.ts'
+import type { KeychainProxy } from './door.ts'
 
 export interface Keys {
   /** What the node starts with; gathered anew for each start, so that nothing has to be kept in between. Never rejects. */
@@ -15,7 +15,7 @@ export interface Keys {
   /** Hears what the node says; `answer` reaches the very process that said it. */
   hear(message: FromNode, answer: (message: ToNode) => void): void
   readonly recovering: boolean
-  readonly about: KeysAbout | undefined
+  readonly about: KeyStorageInfo | undefined
   /** Whether the keys rest under a passphrase that a person typed, also while the node is on its way. */
   readonly typed: boolean
   /** For the next start: the passphrase of the key file, or of a new one. */
@@ -40,7 +40,7 @@ export interface Keys {
 }
 
 export interface KeysDeps {
-  readonly door: KeychainDoor
+  readonly door: KeychainProxy
   /** Says something to the node that runs. */
   readonly say: (message: { type: 'keys'; ask: number; task: KeysTask }) => void
   /** True while the windows are locked: a session that a new start of the node begins is ended again. */
@@ -50,9 +50,9 @@ export interface KeysDeps {
 }
 
 export function createKeys({ door, say, windowsLocked, changed }: KeysDeps): Keys {
-  let place: KeysPlace | undefined
+  let place: KeyLocation | undefined
   /** Where the keys were when a node last said so. */
-  let backend: KeysPlace['backend'] | undefined
+  let backend: KeyLocation['backend'] | undefined
   let passphrase: Buffer | undefined
   let phrase: Buffer | undefined
   let restore: { phrase: Buffer; backup?: string } | undefined

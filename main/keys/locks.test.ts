@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import type { LockSettings } from '../../node-core/contract/shell-keys.ts'
 import { watchScreen } from './idle.ts'
-import { keepLock } from './kept-lock.ts'
+import { persistLock } from './kept-lock.ts'
 import { createLocks } from './locks.ts'
 
 function stage(mayStop: () => Promise<boolean> | undefined = () => undefined) {
@@ -115,7 +115,7 @@ it('stays locked over a new start, but for what the screen locked and what a pas
   const folder = mkdtempSync(join(tmpdir(), 'vivim-lock-'))
   const begin = (asked = false) => {
     const { locks } = stage()
-    keepLock(locks, join(folder, 'locked'), () => asked)
+    persistLock(locks, join(folder, 'locked'), () => asked)
     return locks
   }
   begin().lockWindows('system')

@@ -4,10 +4,10 @@ import type { KeysAnswer, KeysTask } from '../../node-core/contract/desktop-keys
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { KeysState } from '../../node-core/contract/shell-keys.ts'
 import type { NodeState } from '../node/node-state.ts'
-import type { Asker } from './handlers.ts'
+import type { IpcCaller } from './handlers.ts'
 import { createRestore } from './restore.ts'
 
-const asker = { sender: {} } as Asker
+const asker = { sender: {} } as IpcCaller
 const words = 'all my words'
 
 /** A node that says and becomes what the test has it. */

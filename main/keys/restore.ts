@@ -7,7 +7,7 @@ import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
 import { isDamaged, type KeysState } from '../../node-core/contract/shell-keys.ts'
 import type { NodeProcess } from '../node/node-process.ts'
 import type { ShellHandlers } from '../shell/answer.ts'
-import type { Asker } from './handlers.ts'
+import type { IpcCaller } from './handlers.ts'
 import { bytesOf, type Keys } from './keys.ts'
 import type { RestoreState } from './state.ts'
 
@@ -17,9 +17,9 @@ export interface RestoreDeps {
   /** What windows show now. */
   readonly shown: () => KeysState
   /** Has the person choose a backup; undefined where they did not. */
-  readonly chooseBackup: (kind: 'file' | 'folder', asker: Asker) => Promise<string | undefined>
+  readonly chooseBackup: (kind: 'file' | 'folder', asker: IpcCaller) => Promise<string | undefined>
   /** Whether the person has the library that is here put aside. */
-  readonly mayPutAside: (asker: Asker) => Promise<boolean>
+  readonly mayPutAside: (asker: IpcCaller) => Promise<boolean>
   /** Whether the person gives up what is coming back. */
   readonly mayGiveUp: () => Promise<boolean>
   readonly changed: () => void
@@ -29,7 +29,7 @@ export interface Restore {
   readonly state: RestoreState | undefined
   /** The person's answer whether the node may end, where that would lose what has come back so far; undefined elsewhere. */
   mayStop(): Promise<boolean> | undefined
-  readonly handlers: Pick<ShellHandlers<Asker>, 'restore.begin' | 'restore.cancel' | 'restore.seen'>
+  readonly handlers: Pick<ShellHandlers<IpcCaller>, 'restore.begin' | 'restore.cancel' | 'restore.seen'>
 }
 
 export function createRestore(parts: RestoreDeps): Restore {

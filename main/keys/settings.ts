@@ -3,14 +3,14 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { type LockSettings, lockSettings } from '../../node-core/contract/shell-keys.ts'
 
 /** Locking with the system's screen costs nobody anything: its unlocking opens the windows again. */
-const usual: LockSettings = { idleMinutes: 0, withSystem: true }
+const defaultSettings: LockSettings = { idleMinutes: 0, withSystem: true }
 
-export interface KeptLockSettings {
+export interface LockSettingsStore {
   readonly current: LockSettings
   change(next: LockSettings): void
 }
 
-export function openLockSettings(path: string): KeptLockSettings {
+export function openLockSettings(path: string): LockSettingsStore {
   let current = read(path)
   return {
     get current() {
@@ -29,6 +29,6 @@ function read(path: string): LockSettings {
     return lockSettings.parse(JSON.parse(readFileSync(path, 'utf8')))
   } catch {
     // The first run, or a damaged file.
-    return usual
+    return defaultSettings
   }
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { troubleOf } from '../../node-core/adapters/keychain-os/trouble.ts'
+import { classifyKeychainError } from '../../node-core/adapters/keychain-os/trouble.ts'
 import { type ErrorCode, VivimError } from '../../node-core/contract/errors.ts'
-import { type KeysFacts, stateOf, troubleFor } from './state.ts'
+import { type KeysFacts, stateOf, classifyKeychainProblem } from './state.ts'
 
 const facts: KeysFacts = {
   lock: { is: 'open' },
@@ -49,14 +49,14 @@ it('tells a new store without a keychain from an old one whose keychain is locke
 })
 
 it('knows what is the matter with a keychain', () => {
-  const because = (message: string) => troubleOf(new VivimError('keychain-unavailable', undefined, { cause: new Error(message) }))
+  const because = (message: string) => classifyKeychainError(new VivimError('keychain-unavailable', undefined, { cause: new Error(message) }))
   expect(because('Platform failure: DBus error: The name org.freedesktop.secrets was not provided by any .service files')).toBe(
     'none',
   )
   expect(because('Couldn’t access platform storage: Secret Service: unlock prompt was dismissed')).toBe('locked')
   expect(because('something else')).toBe('silent')
-  expect(troubleOf(new VivimError('keychain-unavailable', 'There is no session bus to reach it by.'))).toBe('none')
-  expect(troubleFor('none', 'kwallet6')).toBe('wallet')
-  expect(troubleFor('locked', 'kwallet6')).toBe('locked')
-  expect(troubleFor('none', 'basic_text')).toBe('none')
+  expect(classifyKeychainError(new VivimError('keychain-unavailable', 'There is no session bus to reach it by.'))).toBe('none')
+  expect(classifyKeychainProblem('none', 'kwallet6')).toBe('wallet')
+  expect(classifyKeychainProblem('locked', 'kwallet6')).toBe('locked')
+  expect(classifyKeychainProblem('none', 'basic_text')).toBe('none')
 })

@@ -1,18 +1,18 @@
 /** What a window shows of keys and locks, decided from what is known: no Electron, no keychain. */
 import type { VivimError } from '../../node-core/contract/errors.ts'
-import type { KeychainTrouble, KeysState } from '../../node-core/contract/shell-keys.ts'
+import type { KeychainProblem, KeysState } from '../../node-core/contract/shell-keys.ts'
 import type { NodeState } from '../node/node-state.ts'
 
 /** Who locked the windows. */
 export type LockedBy = Extract<KeysState, { is: 'locked' }>['by']
 /** What unlocks the windows again. */
-export type UnlockedHow = Extract<KeysState, { is: 'locked' }>['how']
+export type UnlockMethod = Extract<KeysState, { is: 'locked' }>['how']
 
 export interface KeysFacts {
   readonly lock: { readonly is: 'open' | 'closed' } | { readonly is: 'windows'; readonly by: LockedBy }
-  readonly how: UnlockedHow
+  readonly how: UnlockMethod
   readonly node: NodeState
-  readonly trouble: KeychainTrouble
+  readonly trouble: KeychainProblem
   /** A recovery with the phrase was under way at this start. */
   readonly recovering: boolean
   /** What there is to say of a library that is brought back. */
@@ -33,7 +33,7 @@ export function stateOf({ lock, how, node, trouble, recovering, restore }: KeysF
   return node.state === 'ready' || node.state === 'given-up' ? { is: 'open' } : { is: 'opening' }
 }
 
-function failedState({ code, message }: VivimError, trouble: KeychainTrouble, recovering: boolean): KeysState {
+function failedState({ code, message }: VivimError, trouble: KeychainProblem, recovering: boolean): KeysState {
   if (recovering && code.startsWith('phrase-')) return { is: 'refused', code }
   switch (code) {
     case 'passphrase-needed':
@@ -56,5 +56,5 @@ function failedState({ code, message }: VivimError, trouble: KeychainTrouble, re
  * @param found as the keychain's library said it
  * @param backend what Electron would seal with on Linux: a wallet that is there although no Secret Service is
  */
-export const troubleFor = (found: 'none' | 'locked' | 'silent', backend: string): KeychainTrouble =>
+export const classifyKeychainProblem = (found: 'none' | 'locked' | 'silent', backend: string): KeychainProblem =>
   found === 'none' && backend.startsWith('kwallet') ? 'wallet' : found

@@ -4,11 +4,11 @@ import { VivimError } from '../../node-core/contract/errors.ts'
 import type { KeysState } from '../../node-core/contract/shell-keys.ts'
 import { shellChannels } from '../../node-core/contract/shell-names.ts'
 import type { Words } from '../messages/index.ts'
-import type { Asker } from './handlers.ts'
+import type { IpcCaller } from './handlers.ts'
 import type { KeyringDeps } from './index.ts'
 import { phraseDialog } from './phrase.ts'
 
-export function systemParts(
+export function electronKeyringDeps(
   words: () => Words,
 ): Pick<
   KeyringDeps,
@@ -85,7 +85,7 @@ export function systemParts(
   }
 }
 
-function windowOf({ sender }: Asker): BrowserWindow {
+function windowOf({ sender }: IpcCaller): BrowserWindow {
   const window = BrowserWindow.fromWebContents(sender)
   if (!window) throw new VivimError('forbidden')
   return window

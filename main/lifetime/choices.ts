@@ -14,18 +14,18 @@ const shape = z.object({
   /** Whether it was said that the app stays in the tray. */
   toldOfTray: z.boolean().catch(false),
 })
-export type Kept = z.output<typeof shape>
+export type StoredSettings = z.output<typeof shape>
 
-export interface Choices {
-  readonly now: Kept
+export interface ComputerSettingsStore {
+  readonly now: StoredSettings
   /** Takes them for this run in any case; answers whether they are kept for the next. */
-  change(next: Partial<Kept>): boolean
+  change(next: Partial<StoredSettings>): boolean
   /** Calls `listener` after each change. */
   on(listener: () => void): void
 }
 
 /** @param path where they are kept; a file that cannot be read is as none */
-export function createChoices(path: string): Choices {
+export function createComputerSettings(path: string): ComputerSettingsStore {
   const listeners: (() => void)[] = []
   let now = read(path)
   return {
@@ -42,7 +42,7 @@ export function createChoices(path: string): Choices {
   }
 }
 
-function read(path: string): Kept {
+function read(path: string): StoredSettings {
   try {
     return shape.catch(shape.parse({})).parse(JSON.parse(readFileSync(path, 'utf8')))
   } catch {

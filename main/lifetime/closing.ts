@@ -1,7 +1,7 @@
 /** What becomes of the app when its last window was closed, and what is asked before it quits. */
 import type { ComputerChoices } from '../../node-core/contract/computer.ts'
 
-export interface Closed {
+export interface LastWindowContext {
   readonly platform: NodeJS.Platform
   /** Whether there is a tray that shows the app's picture. */
   readonly tray: boolean
@@ -11,7 +11,7 @@ export interface Closed {
 }
 
 /** `ask`: the app would be out of sight, and nobody said yet whether that is wanted. */
-export function afterLastWindow({ platform, tray, ordinary, whenClosed }: Closed): 'stay' | 'quit' | 'ask' {
+export function afterLastWindow({ platform, tray, ordinary, whenClosed }: LastWindowContext): 'stay' | 'quit' | 'ask' {
   if (!ordinary) return 'stay'
   if (whenClosed !== 'auto') return whenClosed
   // On a Mac an app without windows is what people know; it stands in the dock.
@@ -19,7 +19,7 @@ export function afterLastWindow({ platform, tray, ordinary, whenClosed }: Closed
 }
 
 /** As much of Electron's app as is needed here. */
-export interface Quitting {
+export interface QuittableApp {
   on(event: 'before-quit', listener: (event: { preventDefault(): void }) => void): unknown
   quit(): void
 }
@@ -30,7 +30,7 @@ export interface Quitting {
  * @param stayed told where they would rather not quit
  */
 export function askBeforeQuit(
-  app: Quitting,
+  app: QuittableApp,
   { mayStop, stayed }: { mayStop: () => Promise<boolean> | undefined; stayed: () => void },
 ): void {
   let agreed = false

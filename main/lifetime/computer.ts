@@ -1,15 +1,15 @@
 /** What pages ask of the app's life on this computer, and of its node. */
-import type { ComputerChoices, CrashReport, NodeStanding } from '../../node-core/contract/computer.ts'
+import type { ComputerChoices, CrashReport, NodeProcessState } from '../../node-core/contract/computer.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { CrashReports } from '../node/crash-reports.ts'
 import type { NodeProcess } from '../node/node-process.ts'
 import type { NodeState } from '../node/node-state.ts'
 import type { ShellHandlers } from '../shell/answer.ts'
-import type { Choices } from './choices.ts'
+import type { ComputerSettingsStore } from './choices.ts'
 import type { Login } from './login.ts'
 
 export interface ComputerDeps {
-  readonly choices: Choices
+  readonly choices: ComputerSettingsStore
   readonly login: Login
   readonly reports: CrashReports
   readonly node: Pick<NodeProcess, 'state' | 'start' | 'hear'>
@@ -33,7 +33,7 @@ export type ComputerHandlers = Pick<
   | 'app.quit'
 >
 
-export function createComputer(parts: ComputerDeps): ComputerHandlers {
+export function createComputerHandlers(parts: ComputerDeps): ComputerHandlers {
   const { choices, login, reports, node } = parts
   let data: string | undefined
   node.hear((message) => {
@@ -57,7 +57,7 @@ export function createComputer(parts: ComputerDeps): ComputerHandlers {
     'reports.list': (): CrashReport[] => reports.list(),
     'reports.show': () => void parts.openFolder(reports.folder),
     'reports.clear': () => void reports.clear(),
-    'node.standing': () => standingOf(node.state),
+    'node.standing': () => toNodeStatus(node.state),
     'node.start': () => void node.start(),
     'data.show'() {
       if (data === undefined) throw new VivimError('unavailable')
@@ -68,7 +68,7 @@ export function createComputer(parts: ComputerDeps): ComputerHandlers {
 }
 
 /** How the node stands, as pages are told. */
-export function standingOf(state: NodeState): NodeStanding {
+export function toNodeStatus(state: NodeState): NodeProcessState {
   if (state.state !== 'failed') return state
   const { error, again } = state
   return { state: 'failed', code: error.code, text: error.message.slice(0, 2000), again }

@@ -22,7 +22,7 @@ export function busSocket(addresses: string | undefined): string | undefined {
  * Asks once over a connection of its own; answers the first value of the reply where that is a number or a truth value
  * (also within a variant), undefined for anything else: no daemon, an error, too late.
  */
-export function askBus(socketPath: string, call: BusCall, milliseconds: number): Promise<number | boolean | undefined> {
+export function callBus(socketPath: string, call: BusCall, milliseconds: number): Promise<number | boolean | undefined> {
   return new Promise((resolve) => {
     const socket = connect(socketPath)
     const end = (value?: number | boolean) => {
@@ -60,11 +60,11 @@ function talk(socket: Socket, call: BusCall, end: (value?: number | boolean) => 
       read = read.subarray(line + 2)
       greeted = true
       socket.write('BEGIN\r\n')
-      socket.write(messageOf(hello, 1))
-      socket.write(messageOf(call, 2))
+      socket.write(encodeCall(hello, 1))
+      socket.write(encodeCall(call, 2))
     }
     try {
-      for (let message = takeMessage(read); message; message = takeMessage(read)) {
+      for (let message = decodeMessage(read); message; message = decodeMessage(read)) {
         read = read.subarray(message.size)
         if (message.replyTo === 2) return end(message.value)
       }
@@ -78,7 +78,7 @@ function talk(socket: Socket, call: BusCall, end: (value?: number | boolean) => 
 const pad = (length: number, to: number): number => (to - (length % to)) % to
 
 /** A call as little-endian bytes; all of its arguments are strings. */
-export function messageOf({ destination, path, interface: of, member, arguments: given }: BusCall, serial: number): Buffer {
+export function encodeCall({ destination, path, interface: of, member, arguments: given }: BusCall, serial: number): Buffer {
   const body = new Writer()
   for (const argument of given) body.string(argument)
   const fields = new Writer()
@@ -132,7 +132,7 @@ interface Message {
 }
 
 /** The first whole message; undefined while it is not all there. Throws where the bytes are no message. */
-export function takeMessage(bytes: Buffer): Message | undefined {
+export function decodeMessage(bytes: Buffer): Message | undefined {
   if (bytes.length < 16) return undefined
   const little = bytes[0] === 0x6c
   if (!little && bytes[0] !== 0x42) throw new RangeError('no message')

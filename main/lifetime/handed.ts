@@ -1,6 +1,6 @@
 /** What starts of the app, the file manager, the dock and the browser hand over to the one app that runs. */
 
-export interface Handed {
+export interface LaunchRequest {
   /** Absolute paths. */
   readonly files: readonly string[]
   /** Addresses that begin with `vivim:`. */
@@ -11,23 +11,23 @@ export interface Handed {
   readonly show: 'library' | 'capture' | 'nothing'
 }
 
-export interface Handover {
+export interface LaunchQueue {
   /** Hands something over; it waits where nobody takes yet. */
-  give(handed: Handed): void
+  give(handed: LaunchRequest): void
   /** Calls `taker` with what waits and with what comes; who took before gets nothing more. */
-  take(taker: (handed: Handed) => void): void
+  take(taker: (handed: LaunchRequest) => void): void
 }
 
 /** So much waits at most before the app is ready. */
-const waits = 50
+const maxQueued = 50
 
-export function createHandover(): Handover {
-  let waiting: Handed[] = []
-  let taker: ((handed: Handed) => void) | undefined
+export function createLaunchQueue(): LaunchQueue {
+  let waiting: LaunchRequest[] = []
+  let taker: ((handed: LaunchRequest) => void) | undefined
   return {
     give(handed) {
       if (taker) taker(handed)
-      else if (waiting.length < waits) waiting.push(handed)
+      else if (waiting.length < maxQueued) waiting.push(handed)
     },
     take(next) {
       taker = next

@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
 import { requires } from '../../tests/kit/requires.ts'
-import { createChoices } from './choices.ts'
+import { createComputerSettings } from './choices.ts'
 import { afterLastWindow, askBeforeQuit } from './closing.ts'
 import { desktopEntry, startsAtLogin } from './desktop-entry.ts'
-import { ownVariables } from './linux.ts'
+import { withoutForeignAppImage } from './linux.ts'
 import { entryLogin, systemLogin } from './login.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'vivim-lifetime-'))
@@ -89,7 +89,7 @@ describe('starting at sign-in by the system', () => {
 describe('what was chosen', () => {
   it('is kept, each by itself', () => {
     const path = join(folder, 'computer.json')
-    const choices = createChoices(path)
+    const choices = createComputerSettings(path)
     expect(choices.now).toEqual({
       ...{ whenClosed: 'auto', trayTitles: true, anyNetwork: false, meteredHere: false, toldOfTray: false },
     })
@@ -97,12 +97,12 @@ describe('what was chosen', () => {
     choices.on(() => told++)
     choices.change({ whenClosed: 'quit', trayTitles: false })
     expect(told).toBe(1)
-    expect(createChoices(path).now).toEqual(choices.now)
+    expect(createComputerSettings(path).now).toEqual(choices.now)
     writeFileSync(path, JSON.stringify({ whenClosed: 'explode', trayTitles: false }))
-    expect(createChoices(path).now).toMatchObject({ whenClosed: 'auto', trayTitles: false })
+    expect(createComputerSettings(path).now).toMatchObject({ whenClosed: 'auto', trayTitles: false })
     for (const damaged of ['', '{', 'null', '[]', '"x"']) {
       writeFileSync(path, damaged)
-      expect(createChoices(path).now, damaged).toMatchObject({ whenClosed: 'auto', trayTitles: true })
+      expect(createComputerSettings(path).now, damaged).toMatchObject({ whenClosed: 'auto', trayTitles: true })
     }
   })
 })
@@ -159,10 +159,10 @@ describe('the entry that starts the app at sign-in', () => {
 
 it('believes in an AppImage only where the app runs from it', () => {
   const own = { APPIMAGE: '/home/a/VIVIM.AppImage', APPDIR: '/tmp/.mount_VIVIMx1', HOME: '/home/a' }
-  expect(ownVariables(own, '/private/tmp/.mount_VIVIMx1/vivim-desktop')).toEqual(own)
+  expect(withoutForeignAppImage(own, '/private/tmp/.mount_VIVIMx1/vivim-desktop')).toEqual(own)
   // From the terminal of an editor that is an AppImage.
-  expect(ownVariables(own, '/opt/VIVIM/vivim-desktop')).not.toHaveProperty('APPIMAGE')
-  expect(ownVariables({ APPIMAGE: '/a' }, '/opt/VIVIM/vivim-desktop')).toEqual({})
+  expect(withoutForeignAppImage(own, '/opt/VIVIM/vivim-desktop')).not.toHaveProperty('APPIMAGE')
+  expect(withoutForeignAppImage({ APPIMAGE: '/a' }, '/opt/VIVIM/vivim-desktop')).toEqual({})
 })
 
 it('starts an AppImage again, with its arguments, once the app has ended', async (test) => {

@@ -2,15 +2,15 @@
 import { app, BrowserWindow, dialog, Notification, powerMonitor } from 'electron'
 import type { Words } from '../messages/index.ts'
 import type { NodeProcess } from '../node/node-process.ts'
-import type { Choices } from './choices.ts'
+import type { ComputerSettingsStore } from './choices.ts'
 import { afterLastWindow, askBeforeQuit } from './closing.ts'
-import type { Handed, Handover } from './handed.ts'
+import type { LaunchRequest, LaunchQueue } from './handed.ts'
 
 export interface LifetimeDeps {
   /** Whether the app was started to go on without a window. */
   readonly unseen: boolean
   readonly node: Pick<NodeProcess, 'stop'>
-  readonly choices: Choices
+  readonly choices: ComputerSettingsStore
   readonly words: () => Words
   /** Whether something shows the tray's picture. */
   tray(): Promise<boolean>
@@ -26,9 +26,9 @@ export interface LifetimeDeps {
   stayed(): void
   /** Told when the app goes on after its last window. */
   stays(): void
-  readonly handover: Handover
+  readonly handover: LaunchQueue
   /** Has the app started again once it has ended, with what came too late for this run. */
-  restart(late: readonly Handed[]): void
+  restart(late: readonly LaunchRequest[]): void
   /** Has the app quit once more, now that its store is closed. */
   end(): void
 }
@@ -102,7 +102,7 @@ export function createLifetime(parts: LifetimeDeps): Lifetime {
     if (ending) return
     ending = 'closes'
     // Who starts the app while its store closes finds it running still, and on its way out.
-    const late: Handed[] = []
+    const late: LaunchRequest[] = []
     handover.take((handed) => void late.push(handed))
     void node.stop().then(() => {
       ending = 'closed'

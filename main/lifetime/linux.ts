@@ -1,10 +1,10 @@
 /** What is Linux's own: how the app was started there and is started again, and what a desktop says of itself over D-Bus. */
 import { spawn } from 'node:child_process'
 import { basename, dirname } from 'node:path'
-import { askBus, busSocket } from './dbus.ts'
+import { callBus, busSocket } from './dbus.ts'
 
 /** So long an answer is waited for, in milliseconds: nobody sees the question. */
-const patience = 1500
+const busTimeoutMs = 1500
 const systemBus = 'unix:path=/run/dbus/system_bus_socket'
 
 /** Whether something in the session shows trays' pictures; without that an app in the tray is out of sight. */
@@ -18,7 +18,7 @@ export async function hasTrayHost(sessionBus: string | undefined): Promise<boole
     member: 'NameHasOwner',
     arguments: ['org.kde.StatusNotifierWatcher'],
   }
-  return (await askBus(socket, call, patience)) === true
+  return (await callBus(socket, call, busTimeoutMs)) === true
 }
 
 /**
@@ -49,7 +49,7 @@ async function propertyOf(service: string, name: string, address: string): Promi
     member: 'Get',
     arguments: [`org.freedesktop.${service}`, name],
   }
-  return await askBus(socket, call, patience)
+  return await callBus(socket, call, busTimeoutMs)
 }
 
 /**
@@ -57,7 +57,7 @@ async function propertyOf(service: string, name: string, address: string): Promi
  * them on, and its file would be started at sign-in, or replaced by an update.
  * @param program the app's own file, which lies at the top of what its AppImage holds
  */
-export function ownVariables(variables: NodeJS.ProcessEnv, program: string): NodeJS.ProcessEnv {
+export function withoutForeignAppImage(variables: NodeJS.ProcessEnv, program: string): NodeJS.ProcessEnv {
   const { APPIMAGE: _, ...others } = variables
   return basename(variables['APPDIR'] ?? '') === basename(dirname(program)) ? variables : others
 }
@@ -66,7 +66,7 @@ export function ownVariables(variables: NodeJS.ProcessEnv, program: string): Nod
  * Starts an AppImage as soon as this process has ended. Electron's `relaunch` cannot: its helper runs from what is mounted for
  * this process alone, and may gain no privileges, which mounting the AppImage anew takes.
  */
-export function startAfterwards(appImage: string, args: readonly string[]): void {
+export function launchAfterExit(appImage: string, args: readonly string[]): void {
   // The pipe is open for as long as this process runs.
   const waits = ['-c', 'cat >/dev/null; exec "$@"', 'sh', appImage, ...args]
   spawn('/bin/sh', waits, { detached: true, stdio: ['pipe', 'ignore', 'ignore'] }).unref()

@@ -2,10 +2,10 @@
 import { networkInterfaces } from 'node:os'
 import { net, powerMonitor } from 'electron'
 import { isMetered, isOnBattery } from './linux.ts'
-import type { PaceSource } from './pace.ts'
+import type { SystemMonitor } from './pace.ts'
 
 /** @param systemBus its address, where it is another than the usual; Linux alone has one */
-export const electronMachine = (systemBus: string | undefined): PaceSource => ({
+export const electronSystemMonitor = (systemBus: string | undefined): SystemMonitor => ({
   on(listener) {
     powerMonitor.on('suspend', () => listener('suspend'))
     powerMonitor.on('resume', () => listener('resume'))

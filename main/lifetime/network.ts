@@ -2,13 +2,13 @@
 import { BrowserWindow, dialog } from 'electron'
 import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
 import type { Words } from '../messages/index.ts'
-import { type AskedNode, askNode } from '../node/ask.ts'
+import { type NodeChannel, askNode } from '../node/ask.ts'
 import type { NodeProcess } from '../node/node-process.ts'
 import type { ShellHandlers } from '../shell/answer.ts'
 
 export interface NetworkDeps {
   /** Its `address` rejects while the windows are locked: whoever sits there then opens nothing. */
-  readonly node: AskedNode & Pick<NodeProcess, 'restart'>
+  readonly node: NodeChannel & Pick<NodeProcess, 'restart'>
   readonly words: () => Words
 }
 
@@ -20,7 +20,7 @@ export function createNetwork({
     async 'network.set'({ open }, { sender }) {
       const window = BrowserWindow.fromWebContents(sender)
       if (!window) throw new VivimError('forbidden')
-      if (open && !(await agrees(window, words()))) return { done: false }
+      if (open && !(await confirmLanAccess(window, words()))) return { done: false }
       const { failed } = await askNode(node, { type: 'network', open }, (message) =>
         message.type === 'network' && message.open === open ? message : undefined,
       )
@@ -32,7 +32,7 @@ export function createNetwork({
   }
 }
 
-async function agrees(window: BrowserWindow, say: Words): Promise<boolean> {
+async function confirmLanAccess(window: BrowserWindow, say: Words): Promise<boolean> {
   const { response } = await dialog.showMessageBox(window, {
     type: 'question',
     message: say('network.title'),

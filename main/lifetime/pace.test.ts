@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { ToNode } from '../../node-core/contract/desktop.ts'
-import { createChoices } from './choices.ts'
-import { createPacing, type PaceSource, paceOf } from './pace.ts'
+import { createComputerSettings } from './choices.ts'
+import { createWorkPolicyController, type SystemMonitor, workPolicyFor } from './pace.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'vivim-pace-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -21,17 +21,17 @@ describe('how much the node does by itself', () => {
     [{ ...awake, asleep: true }, { ...usual, anyNetwork: true }, 'paused', true],
     [awake, { ...usual, paused: true }, 'normal', false],
   ] as const)('%o with %o', (facts, wishes, level, sync) => {
-    expect(paceOf(facts, wishes)).toEqual({ type: 'pace', level, sync })
+    expect(workPolicyFor(facts, wishes)).toEqual({ type: 'pace', level, sync })
   })
 })
 
 function stage() {
   const told: ToNode[] = []
   const machine = { battery: false, network: 'home', metered: undefined as boolean | undefined }
-  let change: Parameters<PaceSource['on']>[0] = () => {}
+  let change: Parameters<SystemMonitor['on']>[0] = () => {}
   const timers: (() => void)[] = []
-  const choices = createChoices(join(folder, `${Math.random()}.json`))
-  const pacing = createPacing(
+  const choices = createComputerSettings(join(folder, `${Math.random()}.json`))
+  const pacing = createWorkPolicyController(
     { post: (message) => void told.push(message) },
     choices,
     {

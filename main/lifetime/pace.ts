@@ -1,7 +1,7 @@
 /** How much the node does by itself: decided here by what the machine is at, and told to the node. */
 import type { ToNode } from '../../node-core/contract/desktop.ts'
-import type { Later, NodeProcess } from '../node/node-process.ts'
-import type { Choices } from './choices.ts'
+import type { ScheduleTimeout, NodeProcess } from '../node/node-process.ts'
+import type { ComputerSettingsStore } from './choices.ts'
 
 export interface MachineFacts {
   /** It is about to sleep. */
@@ -11,7 +11,7 @@ export interface MachineFacts {
 }
 
 /** @param paused a person paused the exchange with other nodes */
-export function paceOf(
+export function workPolicyFor(
   { asleep, battery, metered }: MachineFacts,
   { anyNetwork, paused }: { readonly anyNetwork: boolean; readonly paused: boolean },
 ): ToNode & { type: 'pace' } {
@@ -20,7 +20,7 @@ export function paceOf(
 }
 
 /** The machine, as Electron and the system have it. */
-export interface PaceSource {
+export interface SystemMonitor {
   /** Calls with each change that the system tells; not every system tells of its power. */
   on(listener: (change: 'suspend' | 'resume' | 'power') => void): void
   onBattery(): Promise<boolean>
@@ -30,7 +30,7 @@ export interface PaceSource {
   metered(): Promise<boolean | undefined>
 }
 
-export interface Pacing {
+export interface WorkPolicyController {
   readonly paused: boolean
   /** Pauses the exchange with other nodes, or goes on with it, until the app ends. */
   pause(paused: boolean): void
@@ -41,9 +41,9 @@ export interface Pacing {
 }
 
 /** Between two looks at what the system does not tell of, in milliseconds. */
-const look = 15_000
+const pollIntervalMs = 15_000
 
-export function createPacing(node: Pick<NodeProcess, 'post'>, choices: Choices, source: PaceSource, later: Later): Pacing {
+export function createWorkPolicyController(node: Pick<NodeProcess, 'post'>, choices: ComputerSettingsStore, source: SystemMonitor, later: ScheduleTimeout): WorkPolicyController {
   let facts: MachineFacts = { asleep: false, battery: false, metered: false }
   let said: boolean | undefined
   let paused = false
@@ -51,7 +51,7 @@ export function createPacing(node: Pick<NodeProcess, 'post'>, choices: Choices, 
   let told = ''
   const listeners: (() => void)[] = []
   const tell = () => {
-    const pace = paceOf(facts, { anyNetwork: choices.now.anyNetwork, paused })
+    const pace = workPolicyFor(facts, { anyNetwork: choices.now.anyNetwork, paused })
     const text = JSON.stringify(pace)
     if (text === told) return
     told = text
@@ -74,7 +74,7 @@ export function createPacing(node: Pick<NodeProcess, 'post'>, choices: Choices, 
   }
   let looksAsleep = 0
   const watch = () => {
-    later(look, () => {
+    later(pollIntervalMs, () => {
       // A machine that sleeps looks at nothing: it woke, or never slept, and did not say so.
       if (facts.asleep && ++looksAsleep > 1) wake()
       void lookAround()

@@ -6,9 +6,9 @@
 import { BrowserWindow, dialog } from 'electron'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { Words } from '../messages/index.ts'
-import type { AskedNode } from '../node/ask.ts'
+import type { NodeChannel } from '../node/ask.ts'
 import type { ShellHandlers } from '../shell/answer.ts'
-import { createOpener, nodeIsThere } from './opener.ts'
+import { createOpener, waitForNode } from './opener.ts'
 import { groupPaths } from './paths.ts'
 
 export interface Files {
@@ -17,7 +17,7 @@ export interface Files {
   open(paths: readonly string[]): Promise<VivimError[]>
 }
 
-export function createFiles({ node, words }: { node: AskedNode; words: () => Words }): Files {
+export function createFiles({ node, words }: { node: NodeChannel; words: () => Words }): Files {
   const opener = createOpener(node)
   return {
     handlers: {
@@ -41,7 +41,7 @@ export function createFiles({ node, words }: { node: AskedNode; words: () => Wor
       },
     },
     async open(paths) {
-      await nodeIsThere(node)
+      await waitForNode(node)
       const ends = await Promise.allSettled(groupPaths(paths).map(opener))
       return ends.flatMap((end) => (end.status === 'rejected' ? [asError(end.reason)] : []))
     },

@@ -1,18 +1,18 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { linkOf, pathOf } from './link.ts'
+import { parseDeepLink, pathOf } from './link.ts'
 
 const conversation = 'a'.repeat(26)
 const unit = `${conversation}-${'b'.repeat(12)}a-0`
 
 describe('links of the app’s scheme', () => {
   it('say what to show', () => {
-    expect(linkOf(`vivim://open/${conversation}`)).toEqual({ kind: 'open', conversation })
-    expect(linkOf(`vivim://open/${conversation}/${unit}`)).toEqual({ kind: 'open', conversation, unit })
-    expect(linkOf('VIVIM://search/?q=%20night%0Atrain%E2%80%AE%20')).toEqual({ kind: 'search', words: 'night train' })
-    expect(linkOf('vivim://settings')).toEqual({ kind: 'settings' })
-    expect(linkOf('vivim://settings/backup')).toEqual({ kind: 'settings', section: 'backup' })
-    expect(linkOf('vivim://pair?node=https://node.example:4747&code=ABCD-EFGH')).toEqual({
+    expect(parseDeepLink(`vivim://open/${conversation}`)).toEqual({ kind: 'open', conversation })
+    expect(parseDeepLink(`vivim://open/${conversation}/${unit}`)).toEqual({ kind: 'open', conversation, unit })
+    expect(parseDeepLink('VIVIM://search/?q=%20night%0Atrain%E2%80%AE%20')).toEqual({ kind: 'search', words: 'night train' })
+    expect(parseDeepLink('vivim://settings')).toEqual({ kind: 'settings' })
+    expect(parseDeepLink('vivim://settings/backup')).toEqual({ kind: 'settings', section: 'backup' })
+    expect(parseDeepLink('vivim://pair?node=https://node.example:4747&code=ABCD-EFGH')).toEqual({
       kind: 'pair',
       node: 'https://node.example:4747',
       code: 'ABCD-EFGH',
@@ -51,7 +51,7 @@ describe('links of the app’s scheme', () => {
     'vivim://__proto__',
     'vivim://search?__proto__=x&q=a',
   ])('refuses %s', (text) => {
-    expect(linkOf(text)).toBeUndefined()
+    expect(parseDeepLink(text)).toBeUndefined()
   })
 
   it('lead to screens of the page and nowhere else, whatever they are', () => {
@@ -79,7 +79,7 @@ describe('links of the app’s scheme', () => {
     )
     fc.assert(
       fc.property(text, (written) => {
-        const found = linkOf(written)
+        const found = parseDeepLink(written)
         if (found) expect(pathOf(found)).toMatch(/^\/(c\/[a-z2-7]{26}(\?unit=[a-z2-7.-]+[0-9]+)?|search|settings(\/[a-z]+)?)$/)
       }),
     )

@@ -12,12 +12,12 @@ import { entityPattern, unitPattern } from '../../node-core/contract/ids.ts'
 import { readCode } from '../../node-core/contract/pairing.ts'
 
 /** A link is no letter: longer ones are not read at all. */
-const longest = 2000
+const maxLinkLength = 2000
 
 const id = z.string().regex(entityPattern)
 const words = z
   .string()
-  .transform((text) => plain(text))
+  .transform((text) => stripInvisible(text))
   .pipe(z.string().min(1).max(200))
 const section = z.string().regex(/^[a-z]{1,20}$/)
 const address = z.url({ protocol: /^https?$/ }).refine((text) => {
@@ -38,8 +38,8 @@ const link = z.discriminatedUnion('kind', [
 export type Link = z.output<typeof link>
 
 /** What a link asks for; undefined where it is none of the app's, or is not whole. */
-export function linkOf(text: string): Link | undefined {
-  if (text.length > longest || !URL.canParse(text)) return undefined
+export function parseDeepLink(text: string): Link | undefined {
+  if (text.length > maxLinkLength || !URL.canParse(text)) return undefined
   const url = new URL(text)
   if (url.protocol !== 'vivim:' || url.username || url.password || url.port || url.hash) return undefined
   const path = url.pathname.split('/').filter((part) => part !== '')
@@ -77,7 +77,7 @@ function fieldsOf(kind: string, path: readonly string[], query: Readonly<Record<
 }
 
 /** Without signs that cannot be seen: what a person agrees to is what is then done. */
-const plain = (text: string): string =>
+const stripInvisible = (text: string): string =>
   text
     .replaceAll(/[\p{Cc}\p{Cf}\p{Co}\p{Cn}\p{Zl}\p{Zp}]/gu, ' ')
     .replaceAll(/\s+/g, ' ')

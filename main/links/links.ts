@@ -1,14 +1,14 @@
 /** What the system hands over: links, which a person agrees to before anything is done, and files, which are imported. */
 import { dialog, type MessageBoxOptions } from 'electron'
 import { toProblem } from '../../node-core/contract/errors.ts'
-import type { Handed } from '../lifetime/handed.ts'
+import type { LaunchRequest } from '../lifetime/handed.ts'
 import type { Words } from '../messages/index.ts'
 import type { Windows } from '../windows/windows.ts'
 import type { Files } from './files.ts'
-import { type Link, linkOf, pathOf } from './link.ts'
+import { type Link, parseDeepLink, pathOf } from './link.ts'
 
 /** More questions than these at once are no person's wish. */
-const most = 3
+const maxPendingLinks = 3
 
 export function createLinks({
   windows,
@@ -18,14 +18,14 @@ export function createLinks({
   windows: Windows
   files: Files
   words: () => Words
-}): (handed: Handed) => void {
+}): (handed: LaunchRequest) => void {
   let asked = 0
   let before = Promise.resolve()
 
   const ask = (options: MessageBoxOptions) => dialog.showMessageBox(windows.show(), { noLink: true, ...options })
   const follow = async (text: string): Promise<void> => {
     const say = words()
-    const link = linkOf(text)
+    const link = parseDeepLink(text)
     if (!link) {
       await ask({ type: 'warning', message: say('link.unknown'), detail: say('link.unknown.text'), buttons: [say('dialog.ok')] })
       return
@@ -60,7 +60,7 @@ export function createLinks({
   return ({ files: paths, links }) => {
     if (paths.length > 0) void bring(paths)
     for (const link of links) {
-      if (asked >= most) return
+      if (asked >= maxPendingLinks) return
       asked += 1
       before = before
         .then(() => follow(link))

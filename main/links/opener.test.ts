@@ -3,7 +3,7 @@ import type { FromNode, ToNode } from '../../node-core/contract/desktop.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { ImportId } from '../../node-core/contract/ids.ts'
 import type { NodeState } from '../node/node-state.ts'
-import { createOpener, nodeIsThere } from './opener.ts'
+import { createOpener, waitForNode } from './opener.ts'
 import { groupPaths } from './paths.ts'
 
 it('takes each file as an import, and an export in parts as one', () => {
@@ -75,7 +75,7 @@ it('waits for a node that a person has to open first, also where it is stopped a
   }
   let opened = false
   let there = false
-  void nodeIsThere({
+  void waitForNode({
     address: async () => {
       if (!opened) throw new VivimError('passphrase-needed')
       return { origin: '', token: '' }

@@ -4,7 +4,7 @@ import type { Words } from '../messages/index.ts'
 import { openOutside } from '../windows/guards.ts'
 import { pathOf } from '../windows/window-state.ts'
 import type { Windows } from '../windows/windows.ts'
-import { type Chosen, contextTemplate } from './context.ts'
+import { type ContextAction, contextTemplate } from './context.ts'
 
 export const createContextMenus =
   ({ windows, words }: { windows: Windows; words: () => Words }) =>
@@ -17,9 +17,9 @@ export const createContextMenus =
     })
   }
 
-function act(windows: Windows, window: BrowserWindow, { x, y }: { x: number; y: number }, chosen: Chosen): void {
+function act(windows: Windows, window: BrowserWindow, { x, y }: { x: number; y: number }, chosen: ContextAction): void {
   const { webContents: contents } = window
-  const does: { readonly [D in Chosen['do']]: (chosen: Extract<Chosen, { do: D }>) => unknown } = {
+  const does: { readonly [D in ContextAction['do']]: (chosen: Extract<ContextAction, { do: D }>) => unknown } = {
     'replace': ({ word }) => contents.replaceMisspelling(word),
     // The system's dictionary learns it, by a session that is not in memory.
     'learn': ({ word }) => session.defaultSession.addWordToSpellCheckerDictionary(word),

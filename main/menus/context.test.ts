@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { wordsFor } from '../messages/index.ts'
-import { type Chosen, contextTemplate, type Under } from './context.ts'
+import { type ContextAction, contextTemplate, type ClickTarget } from './context.ts'
 
 const flags = {
   canUndo: true,
@@ -12,7 +12,7 @@ const flags = {
   canSelectAll: true,
   canEditRichly: false,
 }
-const nothing: Under = {
+const nothing: ClickTarget = {
   isEditable: false,
   editFlags: flags,
   selectionText: '',
@@ -24,8 +24,8 @@ const nothing: Under = {
   dictionarySuggestions: [],
   learns: true,
 }
-function open(under: Partial<Under>) {
-  const chosen: Chosen[] = []
+function open(under: Partial<ClickTarget>) {
+  const chosen: ContextAction[] = []
   const items = contextTemplate(wordsFor(['en']), { ...nothing, ...under }, (one) => chosen.push(one))
   const click = (id: string) => {
     items.find((item) => item.id === id)?.click?.call(undefined as never, {} as never, undefined, {} as never)

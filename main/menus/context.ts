@@ -2,9 +2,9 @@
 import type { ContextMenuParams, MenuItemConstructorOptions } from 'electron'
 import type { Words } from '../messages/index.ts'
 import { mayNavigate, mayOpenOutside } from '../windows/policy.ts'
-import { escaped } from './template.ts'
+import { escapeMenuLabel } from './template.ts'
 
-export type Under = Pick<
+export type ClickTarget = Pick<
   ContextMenuParams,
   | 'isEditable'
   | 'editFlags'
@@ -21,20 +21,20 @@ export type Under = Pick<
 }
 
 /** What is chosen, and not how it is done. */
-export type Chosen =
+export type ContextAction =
   | { readonly do: 'replace' | 'learn'; readonly word: string }
   | { readonly do: 'search'; readonly words: string }
   | { readonly do: 'open-window' | 'open-outside' | 'copy-link' | 'save-image'; readonly url: string }
   | { readonly do: 'copy-image' }
 
 type Item = MenuItemConstructorOptions
-const mostGuesses = 5
+const maxSuggestions = 5
 /** So much of a selection is shown, and so much of it is searched for. */
 const shown = 30
 const searched = 200
 
 /** Empty where there is nothing to offer: then no menu opens. */
-export function contextTemplate(words: Words, under: Under, act: (chosen: Chosen) => void): Item[] {
+export function contextTemplate(words: Words, under: ClickTarget, act: (chosen: ContextAction) => void): Item[] {
   const groups = [
     spelling(words, under, act),
     link(words, under, act),
@@ -47,17 +47,17 @@ export function contextTemplate(words: Words, under: Under, act: (chosen: Chosen
     .flatMap((group, at): Item[] => (at === 0 ? group : [{ type: 'separator' }, ...group]))
 }
 
-function spelling(words: Words, { misspelledWord, dictionarySuggestions, learns }: Under, act: (chosen: Chosen) => void): Item[] {
+function spelling(words: Words, { misspelledWord, dictionarySuggestions, learns }: ClickTarget, act: (chosen: ContextAction) => void): Item[] {
   if (misspelledWord === '') return []
   return [
     ...dictionarySuggestions
-      .slice(0, mostGuesses)
-      .map((word): Item => ({ id: 'replace', label: escaped(word), click: () => act({ do: 'replace', word }) })),
+      .slice(0, maxSuggestions)
+      .map((word): Item => ({ id: 'replace', label: escapeMenuLabel(word), click: () => act({ do: 'replace', word }) })),
     ...(learns
       ? [
           {
             id: 'learn',
-            label: escaped(words('context.learn', { word: misspelledWord })),
+            label: escapeMenuLabel(words('context.learn', { word: misspelledWord })),
             click: () => act({ do: 'learn', word: misspelledWord }),
           },
         ]
@@ -65,7 +65,7 @@ function spelling(words: Words, { misspelledWord, dictionarySuggestions, learns 
   ]
 }
 
-function link(words: Words, { linkURL: url }: Under, act: (chosen: Chosen) => void): Item[] {
+function link(words: Words, { linkURL: url }: ClickTarget, act: (chosen: ContextAction) => void): Item[] {
   // The page's own addresses mean nothing elsewhere, so they are not copied.
   if (mayNavigate(url))
     return [{ id: 'open-window', label: words('context.new-window'), click: () => act({ do: 'open-window', url }) }]
@@ -76,7 +76,7 @@ function link(words: Words, { linkURL: url }: Under, act: (chosen: Chosen) => vo
   ]
 }
 
-function image(words: Words, { mediaType, hasImageContents, srcURL: url }: Under, act: (chosen: Chosen) => void): Item[] {
+function image(words: Words, { mediaType, hasImageContents, srcURL: url }: ClickTarget, act: (chosen: ContextAction) => void): Item[] {
   if (mediaType !== 'image' || !hasImageContents) return []
   return [
     { id: 'copy-image', label: words('context.copy-image'), click: () => act({ do: 'copy-image' }) },
@@ -84,7 +84,7 @@ function image(words: Words, { mediaType, hasImageContents, srcURL: url }: Under
   ]
 }
 
-function editing(words: Words, { isEditable, editFlags, selectionText }: Under): Item[] {
+function editing(words: Words, { isEditable, editFlags, selectionText }: ClickTarget): Item[] {
   const { canCut, canCopy, canPaste, canSelectAll, canUndo, canRedo } = editFlags
   if (!isEditable) return selectionText.trim() === '' ? [] : [{ role: 'copy', label: words('role.copy'), enabled: canCopy }]
   return [
@@ -99,14 +99,14 @@ function editing(words: Words, { isEditable, editFlags, selectionText }: Under):
   ]
 }
 
-function search(words: Words, { isEditable, selectionText }: Under, act: (chosen: Chosen) => void): Item[] {
+function search(words: Words, { isEditable, selectionText }: ClickTarget, act: (chosen: ContextAction) => void): Item[] {
   const chosen = [...selectionText.replaceAll(/\s+/g, ' ').trim()]
   if (isEditable || chosen.length === 0) return []
   const first = chosen.slice(0, shown).join('') + (chosen.length > shown ? '…' : '')
   return [
     {
       id: 'search',
-      label: escaped(words('context.search', { words: first })),
+      label: escapeMenuLabel(words('context.search', { words: first })),
       click: () => act({ do: 'search', words: chosen.slice(0, searched).join('') }),
     },
   ]

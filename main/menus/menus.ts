@@ -1,10 +1,10 @@
 /** The application menu, kept true to what the window that has the focus can do. */
 import { BrowserWindow, Menu } from 'electron'
 import {
-  anywhereIds,
+  globalCommandIds,
   appCommandIds,
   type CommandId,
-  isAnywhere,
+  isGlobalCommand,
   type PageCommandId,
   type SectionCommandId,
 } from '../../node-core/contract/commands.ts'
@@ -46,7 +46,7 @@ export function createMenus({ windows, words, mac, locks, lookForUpdates }: Menu
     const window = front()
     const locked = locks.state.is !== 'open'
     // With no window in front, what can be done anywhere opens one.
-    const page = window ? (states.get(window)?.enabled ?? []) : [...anywhereIds, ...sections.map(({ id }) => id)]
+    const page = window ? (states.get(window)?.enabled ?? []) : [...globalCommandIds, ...sections.map(({ id }) => id)]
     // A locked page would do it once it is open again.
     const enabled = new Set<string>([...appCommandIds, ...(locked ? [] : page)])
     if (!window?.webContents.navigationHistory.canGoBack()) enabled.delete('back')
@@ -101,7 +101,7 @@ export function createMenus({ windows, words, mac, locks, lookForUpdates }: Menu
     window.webContents.on('did-navigate', () => {
       // A page that was loaded anew has no conversation yet; what it can do anywhere is kept for it until it listens.
       const state = states.get(window)
-      if (state) states.set(window, { ...state, enabled: state.enabled.filter(isAnywhere) })
+      if (state) states.set(window, { ...state, enabled: state.enabled.filter(isGlobalCommand) })
       make()
     })
     make()

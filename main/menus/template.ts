@@ -40,7 +40,7 @@ export function menuTemplate(words: Words, state: MenuState, act: (id: CommandId
     label: words('menu.settings'),
     submenu: state.sections.map(({ id, name }) => ({
       id,
-      label: escaped(name),
+      label: escapeMenuLabel(name),
       enabled: enabled.has(id),
       click: () => act(id),
     })),
@@ -118,4 +118,4 @@ export const acceleratorOf = (id: CommandId, mac: boolean): string | undefined =
     .join('+')
 
 /** A menu takes “&” for the letter behind it to be a key. */
-export const escaped = (label: string): string => label.replaceAll('&', '&&')
+export const escapeMenuLabel = (label: string): string => label.replaceAll('&', '&&')

@@ -8,7 +8,7 @@ import { type CrashReport, crashReport } from '../../node-core/contract/computer
 import { scrub } from './scrub.ts'
 
 /** Reports that are kept: the newest. */
-const most = 20
+const maxReports = 20
 
 export interface CrashReports {
   readonly folder: string
@@ -43,7 +43,7 @@ export function createCrashReports(folder: string, about: Pick<CrashReport, 'ver
         const path = join(folder, `${crash.at}-${taken}.json`)
         writeFileSync(`${path}.new`, `${JSON.stringify(report, undefined, 2)}\n`, { mode: 0o600 })
         renameSync(`${path}.new`, path)
-        for (const name of names().slice(most)) rmSync(join(folder, name), { force: true })
+        for (const name of names().slice(maxReports)) rmSync(join(folder, name), { force: true })
       } catch {
         // A report that cannot be kept is worth less than what the app goes on with.
       }

@@ -1,7 +1,7 @@
 /** The node's process as Electron starts it. */
 import { utilityProcess } from 'electron'
 import type { Child } from './node-process.ts'
-import { createOutlet } from './outlet.ts'
+import { createSafeWriter } from './outlet.ts'
 
 /** The app's own standard error, for every node that is started. */
 let outlet: ((text: string) => void) | undefined
@@ -14,7 +14,7 @@ export function forkNode(entry: string): Child {
     serviceName: 'VIVIM node',
     stdio: ['ignore', 'inherit', 'pipe'],
   })
-  outlet ??= createOutlet(process.stderr)
+  outlet ??= createSafeWriter(process.stderr)
   child.stderr?.setEncoding('utf8').on('data', outlet)
   // A fatal error of V8's, thrown in the app where nobody listens. The exit follows; its report holds the environment.
   child.on('error', () => undefined)

@@ -6,7 +6,7 @@ import type { NodeProcess } from './node-process.ts'
 /** What a page may send along; cookies, origins and credentials of its own are not among it. */
 const requestHeaders = ['accept', 'content-type', 'if-none-match', 'last-event-id', 'range']
 /** What the node may answer with; nothing of its connection. */
-const answerHeaders = [
+const responseHeaders = [
   'accept-ranges',
   'cache-control',
   'content-disposition',
@@ -33,7 +33,7 @@ export async function forward(
     // A session that was ended from elsewhere is followed by another; what was sent with the request is gone by then.
     if (answer.status === 401 && !request.body) answer = await ask(request, target, node, send)
     else if (answer.status === 401) throw new VivimError('unavailable', 'The session has ended, and another begins.')
-    return new Response(answer.body, { status: answer.status, headers: pick(answer.headers, answerHeaders) })
+    return new Response(answer.body, { status: answer.status, headers: pick(answer.headers, responseHeaders) })
   } catch (cause) {
     return problem(
       toProblem(cause instanceof VivimError ? cause : new VivimError('unavailable', 'The node does not answer.', { cause })),

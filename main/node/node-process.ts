@@ -6,7 +6,7 @@
 import { type FromNode, fromNode, type Start, type ToNode } from '../../node-core/contract/desktop.ts'
 import { type ErrorCode, errorOf, VivimError } from '../../node-core/contract/errors.ts'
 import type { Crash, NodeAddress, NodeState } from './node-state.ts'
-import { createRestarts } from './restarts.ts'
+import { createRestartPolicy } from './restarts.ts'
 import { createTail } from './tail.ts'
 
 /** The node's process, as much of it as is needed here. */
@@ -20,7 +20,7 @@ export interface Child {
 }
 
 /** Calls `work` after `milliseconds`; answers how to prevent that. */
-export type Later = (milliseconds: number, work: () => void) => () => void
+export type ScheduleTimeout = (milliseconds: number, work: () => void) => () => void
 
 export interface NodeProcess {
   /** Where the node is, once it is ready; throws `VivimError` where it cannot start. */
@@ -45,7 +45,7 @@ export interface NodeProcessDeps {
   fork(): Child
   /** How to start it, asked at each start; an error of the catalogue is why it cannot be started. */
   options(): Promise<Omit<Start, 'type'>>
-  later: Later
+  later: ScheduleTimeout
   now(): number
   /** Hears everything that the node says; `answer` reaches the very process that said it. */
   hear(message: FromNode, answer: (message: ToNode) => void): void
@@ -53,10 +53,10 @@ export interface NodeProcessDeps {
   onCrash(crash: Crash): void
 }
 
-const patience = 10_000
+const stopTimeoutMs = 10_000
 /** Where only a person can help: trying by itself would ask them again and again. */
-const waitsForPerson: readonly ErrorCode[] = ['keychain-unavailable']
-const helpsAgain = ({ code, retryable }: VivimError): boolean => retryable && !waitsForPerson.includes(code)
+const needsUserAction: readonly ErrorCode[] = ['keychain-unavailable']
+const shouldRetry = ({ code, retryable }: VivimError): boolean => retryable && !needsUserAction.includes(code)
 
 export function superviseNode({ fork, options, hear: overhear, later, now, onCrash }: NodeProcessDeps): NodeProcess {
   let child: Child | undefined
@@ -72,7 +72,7 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
   let closing: Promise<void> | undefined
   let ended: (() => void) | undefined
   let current: NodeState = { state: 'starting' }
-  const restarts = createRestarts()
+  const restarts = createRestartPolicy()
   const listeners = new Set<(state: NodeState) => void>()
   const hearers = new Set<(message: FromNode) => void>()
   const become = (next: NodeState) => {
@@ -81,7 +81,7 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
   }
   const fail = (error: VivimError) => {
     failure = error
-    become({ state: 'failed', error, again: helpsAgain(error) })
+    become({ state: 'failed', error, again: shouldRetry(error) })
   }
 
   const hear = (message: FromNode) => {
@@ -110,7 +110,7 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
       return become({ state: 'starting' })
     }
     if (failure) {
-      if (helpsAgain(failure)) again(restarts.failed())
+      if (shouldRetry(failure)) again(restarts.failed())
       return
     }
     const at = now()
@@ -130,7 +130,7 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
       const end = new Promise<void>((resolve) => {
         ended = resolve
       })
-      const cancelKill = later(patience, () => last.kill())
+      const cancelKill = later(stopTimeoutMs, () => last.kill())
       last.post({ type: 'stop' })
       await end
       cancelKill()

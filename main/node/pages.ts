@@ -10,7 +10,7 @@ import type { NodeProcess } from './node-process.ts'
  * Answers one request of the window.
  * @param folder where the built page is
  */
-export async function answer(
+export async function handleAppRequest(
   request: Request,
   folder: string,
   node: Pick<NodeProcess, 'address' | 'refused'>,

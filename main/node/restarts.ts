@@ -3,9 +3,9 @@
 /** Milliseconds before the first new start, doubled each time up to the longest. */
 const pauses = { first: 500, longest: 30_000 } as const
 /** So many ends within so many milliseconds are too many. */
-export const tooMany = { ends: 5, within: 3 * 60_000 } as const
+export const crashLimit = { ends: 5, within: 3 * 60_000 } as const
 
-export interface Restarts {
+export interface RestartPolicy {
   /** Notes an end; answers the pause before the next start, in milliseconds, or undefined where it is given up. */
   ended(now: number): number | undefined
   /** The pause before it is tried again what did not work, and which nobody broke. */
@@ -20,13 +20,13 @@ export interface Restarts {
 
 const pauseAfter = (times: number): number => Math.min(pauses.first * 2 ** (times - 1), pauses.longest)
 
-export function createRestarts(): Restarts {
+export function createRestartPolicy(): RestartPolicy {
   let failures = 0
   let ends: number[] = []
   return {
     ended(now) {
-      ends = [...ends.filter((at) => now - at < tooMany.within), now]
-      return ends.length >= tooMany.ends ? undefined : pauseAfter(ends.length)
+      ends = [...ends.filter((at) => now - at < crashLimit.within), now]
+      return ends.length >= crashLimit.ends ? undefined : pauseAfter(ends.length)
     },
     failed: () => pauseAfter(++failures),
     ready() {

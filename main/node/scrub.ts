@@ -6,7 +6,7 @@
 import { z } from 'zod'
 
 /** Lines that are kept of one report, and signs of one line. */
-const most = { lines: 40, signs: 200 } as const
+const limits = { lines: 40, signs: 200 } as const
 
 /** A frame of a stack: the function, and where it stands in the program's own files. */
 const frame = /^\s*at (?:(?:async )?([\w$.<># [\]]{1,80}) \()?(?:file:\/\/)?([^()]*?)(?::(\d+)(?::(\d+))?)?\)?$/
@@ -18,9 +18,9 @@ const code = /\b(?:E[A-Z]{2,15}|ERR_[A-Z0-9_]{2,60}|SQLITE_[A-Z_]{2,40}|SIG[A-Z]
 const fatal =
   /^(?:#\s*)?(?:FATAL ERROR: [A-Za-z:, .-]{1,120}|Fatal (?:error|JavaScript)[A-Za-z:, .-]{0,120}|Aborted|Segmentation fault|Node\.js v[\d.]{1,20})/
 /** What the node's log says of itself: words of the program. */
-const said = /^[A-Za-z’', -]{1,100}$/
+const logMessagePattern = /^[A-Za-z’', -]{1,100}$/
 /** The program's own files: everything else is a place on the person's disk. */
-const own = /(?:^|[/\\])((?:out|node_modules|node-core|app\.asar)[/\\][\w@.+\-/\\]{1,120})$/
+const appPathPattern = /(?:^|[/\\])((?:out|node_modules|node-core|app\.asar)[/\\][\w@.+\-/\\]{1,120})$/
 
 const logged = z.object({
   msg: z.string().optional(),
@@ -32,9 +32,9 @@ export function scrub(words: string): string[] {
   const lines = words.split(/\r?\n/).flatMap((line) => (line.startsWith('{') ? ofLog(line) : [line]))
   const kept = lines.flatMap((line) => {
     const clean = lineOf(line)
-    return clean === undefined ? [] : [clean.slice(0, most.signs)]
+    return clean === undefined ? [] : [clean.slice(0, limits.signs)]
   })
-  return kept.slice(-most.lines)
+  return kept.slice(-limits.lines)
 }
 
 /** A line of the node's log: its own words, and the error's name, code and places. */
@@ -44,14 +44,14 @@ function ofLog(line: string): string[] {
   const { msg, err } = entry
   const named = err && [err.type, err.code && `[${err.code}]`].filter(Boolean).join(' ')
   const frames = err?.stack?.split('\n').filter((one) => one.trimStart().startsWith('at ')) ?? []
-  return [...(msg && said.test(msg) ? [`log: ${msg}`] : []), ...(named ? [named] : []), ...frames]
+  return [...(msg && logMessagePattern.test(msg) ? [`log: ${msg}`] : []), ...(named ? [named] : []), ...frames]
 }
 
 function lineOf(line: string): string | undefined {
-  if (line.startsWith('log: ') && said.test(line.slice(5))) return line
+  if (line.startsWith('log: ') && logMessagePattern.test(line.slice(5))) return line
   const [, name, place = '', row, column] = frame.exec(line) ?? []
   if (line.trimStart().startsWith('at ')) {
-    const where = /^node:[\w/]{1,60}$/.test(place) ? place : (own.exec(place)?.[1] ?? '…')
+    const where = /^node:[\w/]{1,60}$/.test(place) ? place : (appPathPattern.exec(place)?.[1] ?? '…')
     const at = [where.replaceAll('\\', '/'), row, column].filter(Boolean).join(':')
     return `    at ${name ? `${name} (${at})` : at}`
   }

@@ -1,7 +1,7 @@
 /** The end of what a process writes: the last lines say why it ended. */
 
 /** Signs that are kept. */
-const most = 16 * 1024
+const maxLength = 16 * 1024
 
 export interface Tail {
   add(text: string): void
@@ -12,7 +12,7 @@ export function createTail(): Tail {
   let kept = ''
   return {
     add(text) {
-      kept = (kept + text).slice(-most)
+      kept = (kept + text).slice(-maxLength)
     },
     get text() {
       return kept

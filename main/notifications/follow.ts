@@ -1,19 +1,19 @@
 /** Looks at the node when it says that something changed, and now and then for what is no event of its store. */
-import type { Later } from '../node/node-process.ts'
-import type { NodeEyes } from './look.ts'
-import { isBusy, type Look } from './seen.ts'
+import type { ScheduleTimeout } from '../node/node-process.ts'
+import type { SnapshotSource } from './look.ts'
+import { isBusy, type NodeSnapshot } from './seen.ts'
 
 /** In milliseconds: after a change; while something is on its way; else; after a connection broke. */
 const pauses = { changed: 1000, busy: 3000, calm: 60_000, broken: 5000 }
 
 /** Calls `looked` with each look and the one before it, until `signal` is aborted. */
-export function followNode(
-  eyes: NodeEyes,
-  later: Later,
-  looked: (before: Look | undefined, now: Look) => void,
+export function pollNode(
+  eyes: SnapshotSource,
+  later: ScheduleTimeout,
+  looked: (before: NodeSnapshot | undefined, now: NodeSnapshot) => void,
   signal: AbortSignal,
 ): void {
-  let before: Look | undefined
+  let before: NodeSnapshot | undefined
   let cancel: (() => void) | undefined
   let soon = false
   let looking = false

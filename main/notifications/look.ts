@@ -8,18 +8,18 @@ import { VivimError } from '../../node-core/contract/errors.ts'
 import type { Method, Output } from '../../node-core/contract/method.ts'
 import { readEvents, toRequest } from '../../node-core/contract/request.ts'
 import type { NodeProcess } from '../node/node-process.ts'
-import type { Look } from './seen.ts'
+import type { NodeSnapshot } from './seen.ts'
 
 /** So many of the newest imports are looked at. */
 const newest = 20
 
-export interface NodeEyes {
-  look(signal: AbortSignal): Promise<Look>
+export interface SnapshotSource {
+  look(signal: AbortSignal): Promise<NodeSnapshot>
   /** Calls `changed` whenever the node's store has changed, until the connection ends; throws where it breaks. */
   watch(changed: () => void, signal: AbortSignal): Promise<void>
 }
 
-export function createEyes(node: Pick<NodeProcess, 'address'>, send: typeof fetch): NodeEyes {
+export function createSnapshotSource(node: Pick<NodeProcess, 'address'>, send: typeof fetch): SnapshotSource {
   const open = async (method: Method, input: Record<string, unknown>, signal: AbortSignal): Promise<Response> => {
     const { origin, token } = await node.address(signal)
     const { verb, target } = toRequest(method, input)

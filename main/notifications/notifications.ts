@@ -1,21 +1,21 @@
 /** Native notifications and the badge, whether a window is open or not; nothing is said while one has the focus. */
 import { app, BrowserWindow, Notification, nativeImage } from 'electron'
 import type { MessageId, Words } from '../messages/index.ts'
-import type { Later, NodeProcess } from '../node/node-process.ts'
+import type { ScheduleTimeout, NodeProcess } from '../node/node-process.ts'
 import type { ShellHandlers } from '../shell/answer.ts'
 import type { Windows } from '../windows/windows.ts'
 import { createBadge, dotBitmap } from './badge.ts'
-import { followNode } from './follow.ts'
-import { createEyes } from './look.ts'
-import { type Notice, noticesOf, waitingIn } from './seen.ts'
-import type { KeptNoticeSettings } from './settings.ts'
+import { pollNode } from './follow.ts'
+import { createSnapshotSource } from './look.ts'
+import { type Notice, noticesOf, badgeCount } from './seen.ts'
+import type { NoticeSettingsStore } from './settings.ts'
 
 export interface NotificationDeps {
-  readonly settings: KeptNoticeSettings
+  readonly settings: NoticeSettingsStore
   readonly node: Pick<NodeProcess, 'address'>
   readonly windows: Windows
   readonly words: () => Words
-  readonly later: Later
+  readonly later: ScheduleTimeout
   readonly send: typeof fetch
 }
 
@@ -62,11 +62,11 @@ export function createNotifications(parts: NotificationDeps): Pick<ShellHandlers
 
   const ending = new AbortController()
   app.on('will-quit', () => ending.abort())
-  followNode(
-    createEyes(parts.node, parts.send),
+  pollNode(
+    createSnapshotSource(parts.node, parts.send),
     parts.later,
     (before, now) => {
-      waiting = waitingIn(now)
+      waiting = badgeCount(now)
       badge()
       // The page itself says it to a person who looks at it.
       if (settings.current.quiet || BrowserWindow.getFocusedWindow() !== null || !Notification.isSupported()) return

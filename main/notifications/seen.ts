@@ -1,8 +1,8 @@
 /** What of the node's is worth a word to a person who looks elsewhere. Pure: two looks are compared. */
-import { isGrownSession } from '../../node-core/contract/import-news.ts'
+import { isWatchedSessionImport } from '../../node-core/contract/import-news.ts'
 
 /** As much of what the node answers as is compared. */
-export interface Look {
+export interface NodeSnapshot {
   readonly imports: readonly {
     readonly id: string
     readonly name: string
@@ -32,16 +32,16 @@ export interface Notice {
   readonly path: string
 }
 
-const underWay: readonly string[] = ['receiving', 'waiting', 'checking', 'importing']
+const activeStates: readonly string[] = ['receiving', 'waiting', 'checking', 'importing']
 
 /** News since `before`; of a first look only what waits for the person. Things of a kind come as one. */
-export function noticesOf(before: Look | undefined, now: Look): Notice[] {
+export function noticesOf(before: NodeSnapshot | undefined, now: NodeSnapshot): Notice[] {
   const known = new Map(before?.imports.map(({ id, state }) => [id, state]))
   const ended = (wanted: string) =>
     before === undefined
       ? []
-      : now.imports.filter(({ id, state }) => state === wanted && (!known.has(id) || underWay.includes(known.get(id) ?? '')))
-  const done = ended('done').filter((run) => !isGrownSession(run))
+      : now.imports.filter(({ id, state }) => state === wanted && (!known.has(id) || activeStates.includes(known.get(id) ?? '')))
+  const done = ended('done').filter((run) => !isWatchedSessionImport(run))
   const failed = ended('failed')
   const waited = new Set(before?.waiting.map(({ pairing }) => pairing))
   const waiting = now.waiting.filter(({ pairing }) => !waited.has(pairing))
@@ -50,7 +50,7 @@ export function noticesOf(before: Look | undefined, now: Look): Notice[] {
   const backup = before !== undefined && now.backupFailed !== null && now.backupFailed !== before.backupFailed
   const notice = (kind: Notice['kind'], path: string, names: readonly string[], conversations = 0): Notice[] =>
     names.length === 0 ? [] : [{ kind, count: names.length, names, conversations, path }]
-  const reportOf = (runs: Look['imports']) => (runs.length === 1 ? `/import/${runs[0]?.id}` : '/import')
+  const reportOf = (runs: NodeSnapshot['imports']) => (runs.length === 1 ? `/import/${runs[0]?.id}` : '/import')
   const sum = done.reduce((total, { conversations }) => total + conversations, 0)
   return [
     ...notice(
@@ -79,8 +79,8 @@ export function noticesOf(before: Look | undefined, now: Look): Notice[] {
 }
 
 /** How many things wait for the person: what a badge says. */
-export const waitingIn = ({ waiting, nodes, backupFailed }: Look): number =>
+export const badgeCount = ({ waiting, nodes, backupFailed }: NodeSnapshot): number =>
   waiting.length + nodes.filter(({ trouble }) => trouble).length + (backupFailed === null ? 0 : 1)
 
 /** Whether something is on its way that a person waits for. */
-export const isBusy = ({ imports, pairing }: Look): boolean => pairing || imports.some(({ state }) => underWay.includes(state))
+export const isBusy = ({ imports, pairing }: NodeSnapshot): boolean => pairing || imports.some(({ state }) => activeStates.includes(state))

@@ -6,15 +6,15 @@ const shape = shellMethods['notifications.set'].input
 export type NoticeSettings = ReturnType<typeof shape.parse>
 
 /** Without contents until the person allows it. */
-const first: NoticeSettings = { quiet: false, details: false }
+const defaultSettings: NoticeSettings = { quiet: false, details: false }
 
-export interface KeptNoticeSettings {
+export interface NoticeSettingsStore {
   readonly current: NoticeSettings
   set(next: NoticeSettings): void
 }
 
-export function createNoticeSettings(file: string): KeptNoticeSettings {
-  let current = first
+export function createNoticeSettings(file: string): NoticeSettingsStore {
+  let current = defaultSettings
   try {
     current = shape.parse(JSON.parse(readFileSync(file, 'utf8')))
   } catch {

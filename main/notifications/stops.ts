@@ -12,7 +12,7 @@ export interface StopDeps {
   show(): unknown
 }
 
-export function tellOfStops({ node, words, quiet, show }: StopDeps): void {
+export function notifyOnNodeStop({ node, words, quiet, show }: StopDeps): void {
   let shown: Notification | undefined
   node.on((now) => {
     shown?.close()

@@ -2,7 +2,7 @@
 import { toProblem, VivimError } from '../../node-core/contract/errors.ts'
 import { type ShellAnswer, type ShellInput, type ShellOutput, shellMethods } from '../../node-core/contract/shell.ts'
 import { type ShellMethodName, shellMethodNames } from '../../node-core/contract/shell-names.ts'
-import { isPage, type Sender } from './sender.ts'
+import { isTrustedSender, type Sender } from './sender.ts'
 
 /** One function per method; `From` is what a caller is known by, such as Electron's event. */
 export type ShellHandlers<From = Sender> = {
@@ -13,14 +13,14 @@ export type ShellHandlers<From = Sender> = {
  * Answers one message. Never throws: whatever goes wrong is an error of the catalogue, and what is not meant for
  * people (an address, a path, a stack) stays here.
  */
-export async function answerShell<From extends Sender>(
+export async function dispatchShellCall<From extends Sender>(
   handlers: ShellHandlers<From>,
   from: From,
   name: unknown,
   input: unknown,
 ): Promise<ShellAnswer> {
   try {
-    if (!isPage(from)) throw new VivimError('forbidden')
+    if (!isTrustedSender(from)) throw new VivimError('forbidden')
     if (!isMethod(name)) throw new VivimError('not-found')
     return { value: await run(handlers, from, name, input) }
   } catch (error) {

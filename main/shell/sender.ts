@@ -7,5 +7,5 @@ export interface Sender {
 }
 
 /** Only the app's own page, as a window's outermost frame, may ask. */
-export const isPage = ({ senderFrame }: Sender): boolean =>
+export const isTrustedSender = ({ senderFrame }: Sender): boolean =>
   senderFrame !== null && senderFrame.parent === null && mayNavigate(senderFrame.url)

@@ -6,7 +6,7 @@ import type { ShellHandlers } from '../shell/answer.ts'
 import { writeSmallFile } from '../small-file.ts'
 
 /** Electron loads the words of the system's language for every session, also where no page is checked: here it does not. */
-export function refuseWords(): void {
+export function disableDictionaryDownloads(): void {
   app.on('session-created', (session) => session.setSpellCheckerLanguages([]))
 }
 

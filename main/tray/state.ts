@@ -3,8 +3,8 @@ import type { NodeState } from '../node/node-state.ts'
 import type { NodeView } from './watch.ts'
 
 /** The pictures that there are. */
-export const trayPictures = ['on', 'syncing', 'trouble', 'locked', 'paused'] as const
-export type TrayPicture = (typeof trayPictures)[number]
+export const trayIcons = ['on', 'syncing', 'trouble', 'locked', 'paused'] as const
+export type TrayIcon = (typeof trayIcons)[number]
 
 export interface TrayFacts {
   readonly node: NodeState
@@ -33,7 +33,7 @@ export type TrayLine =
   | 'local'
 
 export interface TrayState {
-  readonly picture: TrayPicture
+  readonly picture: TrayIcon
   readonly line: TrayLine
   readonly recent: NodeView['recent']
 }
@@ -56,7 +56,7 @@ function lineOf(node: NodeState, locked: boolean, paused: boolean, view: NodeVie
   return view.network ? 'network' : 'local'
 }
 
-const pictures: Readonly<Partial<Record<TrayLine, TrayPicture>>> = {
+const pictures: Readonly<Partial<Record<TrayLine, TrayIcon>>> = {
   'failed': 'trouble',
   'given-up': 'trouble',
   'trouble': 'trouble',
@@ -66,4 +66,4 @@ const pictures: Readonly<Partial<Record<TrayLine, TrayPicture>>> = {
   'importing': 'syncing',
   'syncing': 'syncing',
 }
-const pictureOf = (line: TrayLine): TrayPicture => pictures[line] ?? 'on'
+const pictureOf = (line: TrayLine): TrayIcon => pictures[line] ?? 'on'

@@ -5,7 +5,7 @@ import { VivimError } from '../../node-core/contract/errors.ts'
 import { wordsFor } from '../messages/index.ts'
 import type { NodeState } from '../node/node-state.ts'
 import { trayMenu } from './menu.ts'
-import { type TrayFacts, trayPictures, trayState } from './state.ts'
+import { type TrayFacts, trayIcons, trayState } from './state.ts'
 import { createWatch, type NodeView } from './watch.ts'
 
 const id = 'abcdefghijklmnopqrstuvwxya'
@@ -40,7 +40,7 @@ describe('the tray at a glance', () => {
   })
 
   it('has a picture for each state and panel', () => {
-    for (const picture of trayPictures)
+    for (const picture of trayIcons)
       for (const variant of ['outlined', 'template'])
         expect(existsSync(join(import.meta.dirname, `../../resources/tray/${picture}-${variant}.png`))).toBe(true)
   })

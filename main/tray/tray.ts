@@ -3,19 +3,19 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Menu, type MenuItemConstructorOptions, nativeImage, Tray } from 'electron'
 import type { Locks } from '../keys/locks.ts'
-import type { Pacing } from '../lifetime/pace.ts'
+import type { WorkPolicyController } from '../lifetime/pace.ts'
 import type { Words } from '../messages/index.ts'
-import type { Later, NodeProcess } from '../node/node-process.ts'
+import type { ScheduleTimeout, NodeProcess } from '../node/node-process.ts'
 import { type TrayAction, type TrayItem, trayMenu } from './menu.ts'
 import { trayState } from './state.ts'
 import { createWatch } from './watch.ts'
 
 export interface TrayDeps {
   readonly node: Pick<NodeProcess, 'address' | 'on' | 'state' | 'start'>
-  readonly pacing: Pacing
+  readonly pacing: WorkPolicyController
   readonly words: () => Words
   readonly send: typeof fetch
-  readonly later: Later
+  readonly later: ScheduleTimeout
   /** The folder of the pictures. */
   readonly pictures: string
   /** Whether a person wants titles in the menu. */

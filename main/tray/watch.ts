@@ -4,7 +4,7 @@
  */
 import { z } from 'zod'
 import { entityPattern } from '../../node-core/contract/ids.ts'
-import type { Later, NodeProcess } from '../node/node-process.ts'
+import type { ScheduleTimeout, NodeProcess } from '../node/node-process.ts'
 import type { NodeAddress } from '../node/node-state.ts'
 
 export interface NodeView {
@@ -26,15 +26,15 @@ export interface Watch {
 export interface WatchDeps {
   readonly node: Pick<NodeProcess, 'address' | 'on' | 'state'>
   readonly send: typeof fetch
-  readonly later: Later
+  readonly later: ScheduleTimeout
   /** Whether titles are to be asked for. */
   titles(): boolean
   onChange(): void
 }
 
 /** Milliseconds: between two questions, until the next one without an event, until a stream that broke is opened again. */
-const pace = { least: 3000, most: 30_000, again: 10_000 } as const
-const recentMost = 7
+const intervalsMs = { least: 3000, most: 30_000, again: 10_000 } as const
+const maxRecent = 7
 
 const statusShape = z.object({
   reach: z.string(),
@@ -80,14 +80,14 @@ export function createWatch({ node, send, later, titles, onChange }: WatchDeps):
     try {
       const address = await node.address(signal)
       const status = statusShape.parse(await json(send, address, '/api/v1/status', signal))
-      const path = `/api/v1/conversations?limit=${recentMost}`
+      const path = `/api/v1/conversations?limit=${maxRecent}`
       const { items } = titles() ? recentShape.parse(await json(send, address, path, signal)) : { items: [] }
       if (!signal.aborted) become(viewOf(status, items))
     } catch {
       // It was stopped, or is busy: what is shown stays until it answers, or its state says more.
     } finally {
       asking = false
-      if (!signal.aborted) schedule(again ? pace.least : pace.most)
+      if (!signal.aborted) schedule(again ? intervalsMs.least : intervalsMs.most)
       again = false
     }
   }
@@ -102,8 +102,8 @@ export function createWatch({ node, send, later, titles, onChange }: WatchDeps):
           if (soon) continue
           soon = true
           if (asking) again = true
-          else schedule(pace.least)
-          later(pace.least, () => {
+          else schedule(intervalsMs.least)
+          later(intervalsMs.least, () => {
             soon = false
           })
         }
@@ -111,7 +111,7 @@ export function createWatch({ node, send, later, titles, onChange }: WatchDeps):
         // The node went away, or the session ended.
       }
       await new Promise<void>((resolve) => {
-        const off = later(pace.again, resolve)
+        const off = later(intervalsMs.again, resolve)
         signal.addEventListener('abort', () => {
           off()
           resolve()

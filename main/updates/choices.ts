@@ -12,16 +12,16 @@ const shape = z.object({
   /** The update that was installed last, perhaps while nobody looked. */
   installed: z.object({ version: z.string().regex(versionPattern), notes: z.string() }).optional(),
 })
-type Kept = z.output<typeof shape>
+type StoredSettings = z.output<typeof shape>
 
-export interface Choices {
-  kept(): Kept
-  keep(change: Partial<Kept>): void
+export interface UpdateSettingsStore {
+  kept(): StoredSettings
+  keep(change: Partial<StoredSettings>): void
 }
 
 /** Keeps them at `path`. Nothing is looked for until a person switches it on. */
-export function createChoices(path: string): Choices {
-  let kept: Kept = { on: false, channel: 'stable', looked: null }
+export function createUpdateSettings(path: string): UpdateSettingsStore {
+  let kept: StoredSettings = { on: false, channel: 'stable', looked: null }
   try {
     kept = shape.parse(JSON.parse(readFileSync(path, 'utf8')))
   } catch {

@@ -4,17 +4,17 @@ import { join } from 'node:path'
 import { app, net, powerMonitor } from 'electron'
 import type { Start } from '../../node-core/contract/desktop.ts'
 import type { UpdatesState } from '../../node-core/contract/updates.ts'
-import type { Later } from '../node/node-process.ts'
-import { argumentsFor, argumentsOf } from '../options.ts'
-import { createChoices } from './choices.ts'
+import type { ScheduleTimeout } from '../node/node-process.ts'
+import { relaunchArguments, argumentsOf } from '../options.ts'
+import { createUpdateSettings } from './choices.ts'
 import { type IdleDeps, isIdle } from './idle.ts'
-import { type UpdatePlace, updatedByOf, updatePlaceOf } from './installation.ts'
+import { type UpdateFeed, updatedByOf, parseUpdateFeed } from './installation.ts'
 import { releaseKey, releaseText, updateSystems } from './release.ts'
-import { leaveArguments } from './restart.ts'
-import type { SystemNeeds } from './systems.ts'
+import { saveRestartArguments } from './restart.ts'
+import type { SystemEngineDeps } from './systems.ts'
 import { createUpdates, type Engine, type Updates } from './updates.ts'
 
-export interface UpdateNeeds extends Pick<IdleDeps, 'node' | 'windowOpen'> {
+export interface AppUpdateDeps extends Pick<IdleDeps, 'node' | 'windowOpen'> {
   /** Where the choices are kept. */
   readonly file: string
   /** Where the next start finds its arguments. */
@@ -24,17 +24,17 @@ export interface UpdateNeeds extends Pick<IdleDeps, 'node' | 'windowOpen'> {
   readonly options: Omit<Start, 'type'>
   /** Whether the node would open its store again without a person. */
   unattended(): boolean
-  readonly later: Later
+  readonly later: ScheduleTimeout
   now(): number
   tell(state: UpdatesState): void
 }
 
 /** What has not come by then does not come, in milliseconds. */
-const patience = 30_000
+const fetchTimeoutMs = 30_000
 
-export function createAppUpdates(needs: UpdateNeeds): Updates {
+export function createAppUpdates(needs: AppUpdateDeps): Updates {
   const { file, restart, environment, options, node, unattended, windowOpen, later, now, tell } = needs
-  const place = app.isPackaged ? updatePlaceOf(readFileSync(join(app.getAppPath(), 'package.json'), 'utf8')) : undefined
+  const place = app.isPackaged ? parseUpdateFeed(readFileSync(join(app.getAppPath(), 'package.json'), 'utf8')) : undefined
   const system = updateSystems.find((one) => one === process.platform)
   const by = updatedByOf({
     packaged: app.isPackaged,
@@ -53,13 +53,13 @@ export function createAppUpdates(needs: UpdateNeeds): Updates {
             appImage: environment['APPIMAGE'],
           })
         : undefined,
-    choices: createChoices(file),
+    choices: createUpdateSettings(file),
     later,
     now,
     unattended,
     idle: () => isIdle({ node, windowOpen, untouched: () => powerMonitor.getSystemIdleTime() }),
     quit: () => app.quit(),
-    restarting: (handed) => leaveArguments(restart, argumentsFor(argumentsOf(options), handed), now()),
+    restarting: (handed) => saveRestartArguments(restart, relaunchArguments(argumentsOf(options), handed), now()),
     tell,
   })
   // By then windows are closed and the node has closed its store.
@@ -68,7 +68,7 @@ export function createAppUpdates(needs: UpdateNeeds): Updates {
 }
 
 /** The system's engine from the first look on: most starts of the app need nothing of it. */
-function lazyEngine({ url, key }: UpdatePlace, needs: Pick<SystemNeeds, 'installation' | 'appImage'>): Engine {
+function lazyEngine({ url, key }: UpdateFeed, needs: Pick<SystemEngineDeps, 'installation' | 'appImage'>): Engine {
   let loaded: Engine | undefined
   const engine = async () => {
     const { createSystemEngine } = await import('./systems.ts')
@@ -86,7 +86,7 @@ function lazyEngine({ url, key }: UpdatePlace, needs: Pick<SystemNeeds, 'install
 
 /** A release's text, by the system's proxies; nothing that says who asks goes along. */
 async function read(url: URL): Promise<string> {
-  const answer = await net.fetch(url.href, { credentials: 'omit', cache: 'no-store', signal: AbortSignal.timeout(patience) })
+  const answer = await net.fetch(url.href, { credentials: 'omit', cache: 'no-store', signal: AbortSignal.timeout(fetchTimeoutMs) })
   if (!answer.ok) throw new Error(`answered ${answer.status}`)
   return await releaseText(answer)
 }

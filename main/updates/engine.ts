@@ -50,11 +50,11 @@ export function createEngine({ url, key, installation, read, updater, install, r
     }
     updater.on('download-progress', progress)
     signal.addEventListener('abort', cancel)
-    sayLength(updater, offer.file.size)
+    supplyContentLength(updater, offer.file.size)
     try {
       await updater.downloadUpdate(cancellationToken)
     } catch (cause) {
-      throw new UpdateRefused(tooLong ? 'damaged' : whyOf(cause), 'the update was not loaded', { cause })
+      throw new UpdateRefused(tooLong ? 'damaged' : failureReason(cause), 'the update was not loaded', { cause })
     } finally {
       signal.removeEventListener('abort', cancel)
       updater.off('download-progress', progress)
@@ -84,7 +84,7 @@ interface Executor {
 }
 
 /** electron-updater tells of progress only where the server says how long a file is; here the signed release does. */
-function sayLength(updater: AppUpdater, size: number): void {
+function supplyContentLength(updater: AppUpdater, size: number): void {
   // Not among its types, as all that is inside it.
   const executor: Executor = Reflect.get(updater, 'httpExecutor')
   const { createRequest } = Object.getPrototypeOf(executor) as Executor
@@ -127,5 +127,5 @@ const codes: Readonly<Record<string, UpdateRefused['why']>> = {
   EROFS: 'refused',
   ENOSPC: 'refused',
 }
-const whyOf = (error: unknown): UpdateRefused['why'] =>
+const failureReason = (error: unknown): UpdateRefused['why'] =>
   (error instanceof Error && 'code' in error && codes[String(error.code)]) || 'unreachable'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { FromNode } from '../../node-core/contract/desktop.ts'
-import { comesBackAsItIs, type IdleDeps, isIdle } from './idle.ts'
+import { restartPreservesState, type IdleDeps, isIdle } from './idle.ts'
 
 /** A node without a session, as behind locked windows. */
 function nodeThat({ busy }: { busy: boolean }): IdleDeps['node'] {
@@ -37,5 +37,5 @@ it.each([
   [{ paused: true }, false],
   [{ typed: true }, false],
 ] as const)('comes back as it is with %o: %s', (change, expected) => {
-  expect(comesBackAsItIs({ typed: false, paused: false, lock: { is: 'open' }, ...change })).toBe(expected)
+  expect(restartPreservesState({ typed: false, paused: false, lock: { is: 'open' }, ...change })).toBe(expected)
 })

@@ -12,16 +12,16 @@ export interface IdleDeps {
 }
 
 /** Seconds after which nobody is at the machine. */
-const away = 300
+const idleSeconds = 300
 
 /** No window, nobody at the machine, and a node that runs and imports nothing. */
 export async function isIdle({ node, windowOpen, untouched }: IdleDeps): Promise<boolean> {
   if (node.state.state !== 'ready') return false
   const asked = askRunningNode(node, { type: 'busy' }, (message) => (message.type === 'busy' ? message.busy : undefined))
   const busy = await asked.catch(() => true)
-  return !busy && !windowOpen() && untouched() >= away
+  return !busy && !windowOpen() && untouched() >= idleSeconds
 }
 
 /** Whether a restart undoes nothing that a person did for this run: a passphrase `typed`, sync `paused`, a lock by their hand. */
-export const comesBackAsItIs = ({ typed, paused, lock }: { typed: boolean; paused: boolean; lock: LockState }): boolean =>
+export const restartPreservesState = ({ typed, paused, lock }: { typed: boolean; paused: boolean; lock: LockState }): boolean =>
   !typed && !paused && (lock.is === 'open' || (lock.is === 'windows' && lock.by !== 'person'))

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { type Signs, updatedByOf, updatePlaceOf } from './installation.ts'
+import { type InstallationFacts, updatedByOf, parseUpdateFeed } from './installation.ts'
 
-const image: Signs = {
+const image: InstallationFacts = {
   packaged: true,
   platform: 'linux',
   environment: { APPIMAGE: '/home/a/VIVIM.AppImage' },
@@ -25,7 +25,7 @@ it('updates itself only where it can replace itself and knows whose signature co
 
 it('reads from the packed manifest where updates are, over TLS or not at all', () => {
   const updates = { url: 'https://updates.example/', key: 'k' }
-  expect(updatePlaceOf(JSON.stringify({ name: 'x', updates }))).toEqual(updates)
+  expect(parseUpdateFeed(JSON.stringify({ name: 'x', updates }))).toEqual(updates)
   for (const text of [
     '{}',
     '',
@@ -33,5 +33,5 @@ it('reads from the packed manifest where updates are, over TLS or not at all', (
     JSON.stringify({ updates: { ...updates, url: 'http://updates.example/' } }),
     '{"updates":{"url":"https://a.example/"}}',
   ])
-    expect(updatePlaceOf(text)).toBeUndefined()
+    expect(parseUpdateFeed(text)).toBeUndefined()
 })

@@ -4,10 +4,10 @@ import type { UpdatedBy } from '../../node-core/contract/updates.ts'
 
 /** What the packed app's manifest says of updates; see resources/package/updates.mjs. */
 const manifest = z.object({ updates: z.object({ url: z.url({ protocol: /^https$/ }), key: z.string() }).exactOptional() })
-export type UpdatePlace = NonNullable<z.output<typeof manifest>['updates']>
+export type UpdateFeed = NonNullable<z.output<typeof manifest>['updates']>
 
 /** Where updates are and whose signature counts; undefined where the app was packed without. */
-export function updatePlaceOf(text: string): UpdatePlace | undefined {
+export function parseUpdateFeed(text: string): UpdateFeed | undefined {
   try {
     return manifest.parse(JSON.parse(text)).updates
   } catch {
@@ -17,7 +17,7 @@ export function updatePlaceOf(text: string): UpdatePlace | undefined {
 }
 
 /** What can be seen of an installation. */
-export interface Signs {
+export interface InstallationFacts {
   readonly packaged: boolean
   readonly platform: NodeJS.Platform
   readonly environment: Readonly<Record<string, string | undefined>>
@@ -28,7 +28,7 @@ export interface Signs {
 }
 
 /** Who brings it up to date: on Linux only an AppImage can replace itself, everything else is the packages' business. */
-export function updatedByOf({ packaged, platform, environment, store, keyed }: Signs): UpdatedBy {
+export function updatedByOf({ packaged, platform, environment, store, keyed }: InstallationFacts): UpdatedBy {
   if (!packaged) return 'source'
   if (store || environment['SNAP'] || environment['FLATPAK_ID']) return 'system'
   if (platform === 'linux' && !environment['APPIMAGE']) return 'system'

@@ -2,34 +2,34 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { leaveArguments, takeArguments } from './restart.ts'
+import { saveRestartArguments, takeRestartArguments } from './restart.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'vivim-restart-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 const path = join(folder, 'restart.json')
 const args = ['--data=/a b', '--hidden']
 const take = (now: number, own = ['--updated'], platform: NodeJS.Platform = 'linux') =>
-  takeArguments(path, { platform, args: own, now })
+  takeRestartArguments(path, { platform, args: own, now })
 
 it('hands arguments to the next start alone', () => {
   expect(take(1)).toEqual([])
-  leaveArguments(path, args, 1000)
+  saveRestartArguments(path, args, 1000)
   expect(take(61_000)).toEqual(args)
   expect(take(61_000)).toEqual([])
 })
 
 it('hands nothing to a person’s own start, who would see no window', () => {
   for (const platform of ['linux', 'win32'] as const) {
-    leaveArguments(path, args, 1000)
+    saveRestartArguments(path, args, 1000)
     expect(take(61_000, ['--lang=de'], platform)).toEqual([])
     expect(take(61_000, ['--updated'], platform)).toEqual(args)
   }
-  leaveArguments(path, args, 1000)
+  saveRestartArguments(path, args, 1000)
   expect(take(61_000, [], 'darwin')).toEqual(args)
 })
 
 it('hands nothing to a start that comes much later, or where the file is damaged', () => {
-  leaveArguments(path, args, 1000)
+  saveRestartArguments(path, args, 1000)
   expect(take(3_601_000)).toEqual([])
   expect(take(61_000)).toEqual([])
   for (const text of ['', '{', '["--hidden"]']) {

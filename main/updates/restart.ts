@@ -12,13 +12,13 @@ const shape = z.strictObject({ at: z.number(), args: z.array(z.string()) })
 export const afterUpdate = '--updated'
 
 /** So long an installation takes at most, in milliseconds: a later start is a person's own. */
-const longest = 10 * 60_000
+const maxAgeMs = 10 * 60_000
 
 /** Leaves arguments for the next start; `now` in milliseconds since 1970. */
-export const leaveArguments = (path: string, args: readonly string[], now: number): void =>
+export const saveRestartArguments = (path: string, args: readonly string[], now: number): void =>
   void writeSmallFile(path, JSON.stringify({ at: now, args }))
 
-export interface OwnStart {
+export interface LaunchInfo {
   readonly platform: NodeJS.Platform
   /** What the app was started with. */
   readonly args: readonly string[]
@@ -27,13 +27,13 @@ export interface OwnStart {
 }
 
 /** What was left for this start, once; nothing where a person started the app. */
-export function takeArguments(path: string, { platform, args: own, now }: OwnStart): string[] {
+export function takeRestartArguments(path: string, { platform, args: own, now }: LaunchInfo): string[] {
   // A Mac starts the app in the same way for both.
   if (platform !== 'darwin' && !own.includes(afterUpdate)) return []
   try {
     const { at, args } = shape.parse(JSON.parse(readFileSync(path, 'utf8')))
     rmSync(path)
-    return at <= now && now - at < longest ? args : []
+    return at <= now && now - at < maxAgeMs ? args : []
   } catch {
     // This start follows no update.
     return []

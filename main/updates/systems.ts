@@ -1,17 +1,17 @@
 /** The engine of the system that the app runs on. Loaded when somebody first looks for an update. */
 import { type AppUpdater, MacUpdater, NsisUpdater } from 'electron-updater'
-import { startAfterwards } from '../lifetime/linux.ts'
+import { launchAfterExit } from '../lifetime/linux.ts'
 import { AppImage } from './app-image.ts'
 import { createEngine, type EngineDeps } from './engine.ts'
 import { afterUpdate } from './restart.ts'
 import type { Engine } from './updates.ts'
 
-export interface SystemNeeds extends Pick<EngineDeps, 'url' | 'key' | 'installation' | 'read'> {
+export interface SystemEngineDeps extends Pick<EngineDeps, 'url' | 'key' | 'installation' | 'read'> {
   /** The AppImage that runs; on Linux only. */
   readonly appImage: string | undefined
 }
 
-export function createSystemEngine({ appImage, ...common }: SystemNeeds): Engine {
+export function createSystemEngine({ appImage, ...common }: SystemEngineDeps): Engine {
   const engine = (updater: AppUpdater, own: Pick<EngineDeps, 'install' | 'restart'>) =>
     createEngine({ ...common, updater, ...own })
   switch (common.installation.system) {
@@ -30,7 +30,7 @@ export function createSystemEngine({ appImage, ...common }: SystemNeeds): Engine
         install: ({ start }) => {
           updater.install(true, false)
           // Where it could not be installed, the old one comes back.
-          if (start && appImage) startAfterwards(appImage, [afterUpdate])
+          if (start && appImage) launchAfterExit(appImage, [afterUpdate])
         },
       })
     }

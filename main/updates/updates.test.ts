@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import type { UpdatesState } from '../../node-core/contract/updates.ts'
-import { createChoices } from './choices.ts'
+import { createUpdateSettings } from './choices.ts'
 import { type Offer, UpdateRefused } from './release.ts'
 import { createUpdates, type Engine } from './updates.ts'
 
@@ -40,7 +40,7 @@ function stage(change: Partial<Engine> = {}, { on = true, engine = true, version
           ...change,
         }
       : undefined,
-    choices: createChoices(file),
+    choices: createUpdateSettings(file),
     later: (milliseconds, work) => {
       const timer = { at: world.now + milliseconds, work }
       timers.push(timer)
@@ -249,6 +249,6 @@ it('is off where nothing usable was kept', () => {
   const file = join(folder, 'damaged.json')
   for (const text of ['', '{', '{"on":"yes"}']) {
     writeFileSync(file, text)
-    expect(createChoices(file).kept()).toEqual({ on: false, channel: 'stable', looked: null })
+    expect(createUpdateSettings(file).kept()).toEqual({ on: false, channel: 'stable', looked: null })
   }
 })

@@ -3,10 +3,10 @@
  * installed when the app quits. Knows no Electron: what loads and installs comes in.
  */
 import type { UpdateFailure, UpdatesState } from '../../node-core/contract/updates.ts'
-import type { Handed } from '../lifetime/handed.ts'
-import type { Later } from '../node/node-process.ts'
+import type { LaunchRequest } from '../lifetime/handed.ts'
+import type { ScheduleTimeout } from '../node/node-process.ts'
 import type { ShellHandlers } from '../shell/answer.ts'
-import type { Choices } from './choices.ts'
+import type { UpdateSettingsStore } from './choices.ts'
 import { compareVersions, type Offer, UpdateRefused } from './release.ts'
 
 /** What loads and installs an update. */
@@ -28,8 +28,8 @@ export interface UpdateDeps {
   readonly version: string
   /** Absent where the app does not update itself. */
   readonly engine: Engine | undefined
-  readonly choices: Choices
-  readonly later: Later
+  readonly choices: UpdateSettingsStore
+  readonly later: ScheduleTimeout
   /** Milliseconds since 1970. */
   now(): number
   /** Whether the app comes back from a restart as it is, without a person. */
@@ -38,7 +38,7 @@ export interface UpdateDeps {
   idle(): Promise<boolean>
   quit(): void
   /** Told as the app ends to be started again: with the same options, and with what that start is handed. */
-  restarting(handed: readonly Handed[]): void
+  restarting(handed: readonly LaunchRequest[]): void
   tell(state: UpdatesState): void
 }
 
@@ -53,7 +53,7 @@ export interface Updates {
    * Somebody started the app as it ended: answers whether it is started again with that once an update is installed. An
    * installer ends what runs before.
    */
-  startLate(handed: readonly Handed[]): boolean
+  startLate(handed: readonly LaunchRequest[]): boolean
   /** Ends the app, whose windows and store are closed: by the system's updater, where that is to start it again. */
   end(): void
   /** As the app ends: installs what is ready. */
@@ -62,13 +62,13 @@ export interface Updates {
 
 const day = 24 * 60 * 60_000
 /** How often it is seen whether a day is over. */
-const round = 60 * 60_000
+const dueCheckIntervalMs = 60 * 60_000
 /** The first look waits until the app has started. */
-const settled = 60_000
+const firstCheckDelayMs = 60_000
 /** How often it is seen whether a restart would be noticed. */
-const patience = 10 * 60_000
+const idleCheckIntervalMs = 10 * 60_000
 /** A system's updater that has not ended the app by then has failed. */
-const handingOver = 30_000
+const updaterTimeoutMs = 30_000
 
 export function createUpdates(parts: UpdateDeps): Updates {
   const { by, version, engine, choices, later, now, unattended, idle, quit, restarting, tell } = parts
@@ -78,7 +78,7 @@ export function createUpdates(parts: UpdateDeps): Updates {
   if (refused) choices.keep({ installed: undefined })
   let phase: UpdatesState['phase'] = refused ? { is: 'failed', why: 'refused' } : { is: 'idle' }
   /** What the app is handed when it is started again after its end, if it is. */
-  let start: readonly Handed[] | undefined
+  let start: readonly LaunchRequest[] | undefined
   /** Aborted when the person decides anew: what an older look brings counts no more. */
   let current = new AbortController()
   const state = (): UpdatesState => {
@@ -109,20 +109,20 @@ export function createUpdates(parts: UpdateDeps): Updates {
       become({ is: 'ready', version: offer.version, notes: offer.notes })
       if (offer.version !== refused) restartUnnoticed(signal)
     } catch (error) {
-      if (!signal.aborted) become({ is: 'failed', why: whyOf(error) })
+      if (!signal.aborted) become({ is: 'failed', why: failureReason(error) })
     }
   }
 
   /** Tries until nobody would notice, or the update is no longer wanted. */
   function restartUnnoticed(signal: AbortSignal): void {
-    later(patience, async () => {
+    later(idleCheckIntervalMs, async () => {
       if (signal.aborted) return
       if (!unattended() || !(await idle())) return restartUnnoticed(signal)
       if (!signal.aborted) restart('nothing')
     })
   }
 
-  function restart(show: Handed['show']): void {
+  function restart(show: LaunchRequest['show']): void {
     start = [{ files: [], links: [], show }]
     quit()
   }
@@ -131,10 +131,10 @@ export function createUpdates(parts: UpdateDeps): Updates {
     later(wait, () => {
       const { on, looked } = choices.kept()
       if (on && (looked === null || now() - looked >= day || now() < looked)) void look()
-      rounds(round)
+      rounds(dueCheckIntervalMs)
     })
   }
-  if (engine) rounds(settled)
+  if (engine) rounds(firstCheckDelayMs)
 
   return {
     handlers: {
@@ -165,7 +165,7 @@ export function createUpdates(parts: UpdateDeps): Updates {
     },
     end() {
       if (!start || !engine?.restart) return quit()
-      later(handingOver, quit)
+      later(updaterTimeoutMs, quit)
       engine.restart()
     },
     ending: () => {
@@ -177,4 +177,4 @@ export function createUpdates(parts: UpdateDeps): Updates {
   }
 }
 
-const whyOf = (error: unknown): UpdateFailure => (error instanceof UpdateRefused ? error.why : 'unreachable')
+const failureReason = (error: unknown): UpdateFailure => (error instanceof UpdateRefused ? error.why : 'unreachable')

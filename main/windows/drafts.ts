@@ -6,7 +6,7 @@ import { VivimError } from '../../node-core/contract/errors.ts'
 import type { ShellHandlers } from '../shell/answer.ts'
 
 /** Of one window; the one that was written in longest ago is forgotten first. */
-const most = 50
+const maxDrafts = 50
 
 export interface Drafts {
   readonly handlers: Pick<ShellHandlers<{ sender: object }>, 'drafts.load' | 'drafts.keep'>
@@ -31,7 +31,7 @@ export function createDrafts(open: () => boolean): Drafts {
       if (text === '') return
       drafts.set(place, text)
       const [oldest] = drafts.keys()
-      if (drafts.size > most && oldest !== undefined) drafts.delete(oldest)
+      if (drafts.size > maxDrafts && oldest !== undefined) drafts.delete(oldest)
     },
   }
   return {

@@ -1,6 +1,6 @@
 /** What holds for every page that any part of the app could ever show. */
 import { app, type Session, shell } from 'electron'
-import { mayAsk, mayNavigate, mayOpenOutside } from './policy.ts'
+import { isPermissionAllowed, mayNavigate, mayOpenOutside } from './policy.ts'
 
 /** Pages stay where they are, open no windows, and hold no other pages; web and mail addresses go to the system. */
 export function guardContents(): void {
@@ -24,12 +24,12 @@ export function openOutside(url: string): void {
   if (mayOpenOutside(url)) void shell.openExternal(url)
 }
 
-/** A page gets what `mayAsk` lists; the camera, the position and anything else that asks, no page gets. */
+/** A page gets what `isPermissionAllowed` lists; the camera, the position and anything else that asks, no page gets. */
 export function guardSession(session: Session): void {
   session.setPermissionRequestHandler((_, permission, answer, { requestingUrl, isMainFrame }) =>
-    answer(mayAsk(permission, requestingUrl, isMainFrame)),
+    answer(isPermissionAllowed(permission, requestingUrl, isMainFrame)),
   )
   // The origin comes as an address: `app://vivim/`.
-  session.setPermissionCheckHandler((_, permission, origin, { isMainFrame }) => mayAsk(permission, origin, isMainFrame))
+  session.setPermissionCheckHandler((_, permission, origin, { isMainFrame }) => isPermissionAllowed(permission, origin, isMainFrame))
   session.setDevicePermissionHandler(() => false)
 }

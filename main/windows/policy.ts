@@ -23,11 +23,11 @@ export const mayOpenOutside = (url: string): boolean => {
 }
 
 /** What a page may be allowed at all: to put things on the clipboard, and to show a film on the whole screen. */
-const listed: readonly string[] = ['clipboard-sanitized-write', 'fullscreen']
+const allowedPermissions: readonly string[] = ['clipboard-sanitized-write', 'fullscreen']
 
 /** Deny by default: only the app's own page, as a window's outermost frame, gets what is listed. */
-export const mayAsk = (permission: string, url: string, isMainFrame: boolean): boolean =>
-  listed.includes(permission) && isMainFrame && mayNavigate(url)
+export const isPermissionAllowed = (permission: string, url: string, isMainFrame: boolean): boolean =>
+  allowedPermissions.includes(permission) && isMainFrame && mayNavigate(url)
 
 /** Where a request over the app's scheme goes. */
 export type Route = { to: 'node'; target: string } | { to: 'page'; path: string } | { to: 'nowhere' }

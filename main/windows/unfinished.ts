@@ -3,7 +3,7 @@ import { type BrowserWindow, dialog } from 'electron'
 import type { Words } from '../messages/index.ts'
 import type { Drafts } from './drafts.ts'
 
-export interface UnfinishedDeps {
+export interface UnsavedChangesDeps {
   readonly words: () => Words
   readonly withheld: Drafts['withheld']
   readonly locked: () => boolean
@@ -14,7 +14,7 @@ export interface UnfinishedDeps {
 }
 
 /** Asks where the page objects to going, and where the app holds text for a page that is locked. */
-export function guardUnfinished(window: BrowserWindow, { words, withheld, locked, shuttingDown, stayed }: UnfinishedDeps): void {
+export function guardUnsavedChanges(window: BrowserWindow, { words, withheld, locked, shuttingDown, stayed }: UnsavedChangesDeps): void {
   const { webContents: contents } = window
   const mayGo = (): boolean => {
     if (shuttingDown()) return true

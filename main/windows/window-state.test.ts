@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { onScreen, pathOf, readWindows, usual, writeWindows, zoomed } from './window-state.ts'
+import { onScreen, pathOf, readWindows, defaultWindowState, writeWindows, zoomed } from './window-state.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'vivim-window-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -32,16 +32,16 @@ it('starts with one window of the usual size where nothing usable was kept', () 
     '{"windows":[{"width":1,"height":1}]}',
   ]) {
     writeFileSync(damaged, text)
-    expect(readWindows(damaged), text).toEqual({ zoom: 0, windows: [usual] })
+    expect(readWindows(damaged), text).toEqual({ zoom: 0, windows: [defaultWindowState] })
   }
-  expect(readWindows(join(folder, 'none.json'))).toEqual({ zoom: 0, windows: [usual] })
+  expect(readWindows(join(folder, 'none.json'))).toEqual({ zoom: 0, windows: [defaultWindowState] })
 })
 
 it('opens the library in place of an address that is not the page’s', () => {
   const odd = join(folder, 'odd.json')
   for (const path of ['//evil.example/', 'https://evil.example/', '/c/a#b', '/c/"', `/${'a'.repeat(600)}`, 7]) {
-    writeFileSync(odd, JSON.stringify({ zoom: 'x', windows: [{ ...usual, path, mode: 'upside-down' }] }))
-    expect(readWindows(odd)).toEqual({ zoom: 0, windows: [usual] })
+    writeFileSync(odd, JSON.stringify({ zoom: 'x', windows: [{ ...defaultWindowState, path, mode: 'upside-down' }] }))
+    expect(readWindows(odd)).toEqual({ zoom: 0, windows: [defaultWindowState] })
   }
 })
 
@@ -51,7 +51,7 @@ it('keeps of an address what is read again', () => {
 })
 
 it('forgets a position that no screen shows', () => {
-  const place = { ...usual, x: 2000, y: 100, width: 800, height: 600 }
+  const place = { ...defaultWindowState, x: 2000, y: 100, width: 800, height: 600 }
   const { x: _, y: __, ...without } = place
   expect(onScreen(place, [screen])).toEqual(without)
   expect(onScreen(place, [screen, { ...screen, x: 1920 }])).toEqual(place)

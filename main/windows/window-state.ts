@@ -15,7 +15,7 @@ const place = z.object({
   width: z.int().min(360).max(20_000),
   height: z.int().min(320).max(20_000),
 })
-export type Place = z.output<typeof place>
+export type WindowBounds = z.output<typeof place>
 
 const window = place.extend({ mode: z.enum(['normal', 'maximized', 'full-screen']).catch('normal'), path: path.catch('/') })
 /** One window: its place when it is neither maximised nor full screen, how it is, and what it shows. */
@@ -24,7 +24,7 @@ export type WindowState = z.output<typeof window>
 /** Beyond these nothing can be read, or hit. */
 const zoom = z.number().min(-3).max(5)
 const kept = z.object({ zoom: zoom.catch(0), windows: z.array(window).max(20) })
-export type KeptWindows = z.output<typeof kept>
+export type SavedWindows = z.output<typeof kept>
 
 /** A rectangle of a screen that windows may use. */
 export interface Area {
@@ -34,21 +34,21 @@ export interface Area {
   height: number
 }
 
-export const usual: WindowState = { width: 1120, height: 760, mode: 'normal', path: '/' }
+export const defaultWindowState: WindowState = { width: 1120, height: 760, mode: 'normal', path: '/' }
 
 /** What was kept, or one window of the usual size where nothing was or the file is damaged. */
-export function readWindows(file: string): KeptWindows {
+export function readWindows(file: string): SavedWindows {
   try {
     const found = kept.parse(JSON.parse(readFileSync(file, 'utf8')))
-    return found.windows.length > 0 ? found : { ...found, windows: [usual] }
+    return found.windows.length > 0 ? found : { ...found, windows: [defaultWindowState] }
   } catch {
     // The first run, or a damaged file: the position of a window is not worth a word to the person.
-    return { zoom: 0, windows: [usual] }
+    return { zoom: 0, windows: [defaultWindowState] }
   }
 }
 
 /** Where it cannot be written, the next start shows what was kept before. */
-export function writeWindows(file: string, windows: KeptWindows): void {
+export function writeWindows(file: string, windows: SavedWindows): void {
   writeSmallFile(file, JSON.stringify(windows))
 }
 
@@ -63,7 +63,7 @@ export function pathOf(url: string): string {
 export const zoomed = (level: number, step: 1 | 0 | -1): number => (step === 0 ? 0 : Math.min(5, Math.max(-3, level + step / 2)))
 
 /** The place without a position that no screen shows any more: a screen may have been unplugged. */
-export function onScreen<P extends Place>(wanted: P, areas: readonly Area[]): P {
+export function onScreen<P extends WindowBounds>(wanted: P, areas: readonly Area[]): P {
   const { x, y, ...rest } = wanted
   // A hand's breadth of the title bar has to be within reach.
   const reachable =
@@ -76,4 +76,4 @@ export function onScreen<P extends Place>(wanted: P, areas: readonly Area[]): P 
 }
 
 /** A new window beside one that is there, not on it. */
-export const beside = ({ x, y, width, height }: Area): Place => ({ x: x + 28, y: y + 28, width, height })
+export const cascadeFrom = ({ x, y, width, height }: Area): WindowBounds => ({ x: x + 28, y: y + 28, width, height })

@@ -3,7 +3,7 @@ import { app, type BrowserWindow, screen } from 'electron'
 import type { ShellEvent } from '../../node-core/contract/shell.ts'
 import { shellChannels } from '../../node-core/contract/shell-names.ts'
 import { present } from './window.ts'
-import { beside, onScreen, pathOf, readWindows, usual, type WindowState, writeWindows, zoomed } from './window-state.ts'
+import { cascadeFrom, onScreen, pathOf, readWindows, defaultWindowState, type WindowState, writeWindows, zoomed } from './window-state.ts'
 
 export interface Windows {
   /** A new window on an address of the page, beside the one that has the focus. */
@@ -39,9 +39,9 @@ export interface WindowDeps {
 }
 
 /** So long after a change the windows' places are written down, in milliseconds. */
-const rest = 1000
+const saveDelayMs = 1000
 /** So long an unseen window waits, in milliseconds: who wants it later waits for it, and the memory is free. */
-const waits = 10 * 60_000
+const spareLifetimeMs = 10 * 60_000
 
 export function createWindows({ file, create, later }: WindowDeps): Windows {
   let kept = readWindows(file)
@@ -63,7 +63,7 @@ export function createWindows({ file, create, later }: WindowDeps): Windows {
     writeWindows(file, kept)
   }
   const writeSoon = () => {
-    if (!quitting) cancelWrite ??= later(rest, write)
+    if (!quitting) cancelWrite ??= later(saveDelayMs, write)
   }
   app.on('before-quit', () => {
     if (!quitting) write()
@@ -103,7 +103,7 @@ export function createWindows({ file, create, later }: WindowDeps): Windows {
   const areas = () => screen.getAllDisplays().map((display) => display.workArea)
   const restore = (): BrowserWindow => {
     const windows = kept.windows.map((state) => add(onScreen(state, areas())))
-    return windows.at(-1) ?? add(usual)
+    return windows.at(-1) ?? add(defaultWindowState)
   }
   const takeSpare = (): BrowserWindow | undefined => {
     if (!spare) return undefined
@@ -123,8 +123,8 @@ export function createWindows({ file, create, later }: WindowDeps): Windows {
   return {
     open(path = '/') {
       const last = open.at(-1)
-      const place = last ? beside(last.getNormalBounds()) : (kept.windows.at(-1) ?? usual)
-      return add(onScreen({ ...usual, ...place, mode: 'normal', path }, areas()))
+      const place = last ? cascadeFrom(last.getNormalBounds()) : (kept.windows.at(-1) ?? defaultWindowState)
+      return add(onScreen({ ...defaultWindowState, ...place, mode: 'normal', path }, areas()))
     },
     show(path) {
       const window = open.at(-1) ?? takeSpare() ?? restore()
@@ -139,8 +139,8 @@ export function createWindows({ file, create, later }: WindowDeps): Windows {
     prepare() {
       // Several are restored together: one of them alone would be all that is kept of them.
       if (spare || open.length > 0 || quitting || kept.windows.length > 1) return
-      const window = add(onScreen(kept.windows.at(-1) ?? usual, areas()), true)
-      later(waits, () => spare?.window === window && window.destroy())
+      const window = add(onScreen(kept.windows.at(-1) ?? defaultWindowState, areas()), true)
+      later(spareLifetimeMs, () => spare?.window === window && window.destroy())
     },
     isSpare: (window) => spare?.window === window,
     tell,

@@ -1,11 +1,11 @@
 /** Cleanup steps, run in reverse order. A failing step does not stop the others. */
-export interface Closing {
+export interface CleanupStack {
   push(step: () => unknown): void
   close(): Promise<void>
 }
 
 /** @param onError called for each step that fails */
-export function createClosing(onError: (error: unknown) => void): Closing {
+export function createCleanupStack(onError: (error: unknown) => void): CleanupStack {
   const steps: (() => unknown)[] = []
   return {
     push: (step) => void steps.push(step),

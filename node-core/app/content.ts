@@ -6,36 +6,36 @@ import { archiveOf } from '../features/export/archive.ts'
 import { exportHandlers } from '../features/export/export.ts'
 import { rotateKeys } from '../features/identity/rotate.ts'
 import { importHandlers } from '../features/imports/handlers.ts'
-import { countItems, isTakenBack } from '../features/imports/intake/reads.ts'
+import { countItems, isImportUndone } from '../features/imports/intake/reads.ts'
 import { createImportJobs } from '../features/imports/jobs.ts'
 import { changeStream } from '../features/library/changes.ts'
 import { blobHandlers } from '../features/library/files/handlers.ts'
 import { libraryHandlers } from '../features/library/handlers.ts'
 import { createLibrary } from '../features/library/reading/read.ts'
-import { foundTexts } from '../features/library/reading/search-results.ts'
+import { createHitResolver } from '../features/library/reading/search-results.ts'
 import { snippetHandlers } from '../features/library/snippets.ts'
 import { noteHandlers } from '../features/notes/handlers.ts'
 import { searchHandlers } from '../features/search/handlers.ts'
 import { createSearchIndexes } from '../features/search/indexes.ts'
-import type { Closing } from './closing.ts'
-import { openBlobs, openStaging, readWhole } from './files.ts'
+import type { CleanupStack } from './closing.ts'
+import { openBlobs, openStaging, readWholeBlob } from './files.ts'
 import type { OpenedStore } from './store.ts'
 import { createFolderWatching } from './watching.ts'
 import { startImporter } from './workers/spawn.ts'
 
 /** Cache sizes in bytes: decrypted trees and chunks, serialized pages, and index blocks. */
-const MEMORY = { opened: 6 * 1024 * 1024, pages: 58 * 1024 * 1024, index: 16 * 1024 * 1024 } as const
+const CACHE_BYTES = { opened: 6 * 1024 * 1024, pages: 58 * 1024 * 1024, index: 16 * 1024 * 1024 } as const
 
 export type Content = Awaited<ReturnType<typeof createContent>>
 
-export async function createContent(store: OpenedStore, closing: Closing) {
+export async function createContent(store: OpenedStore, closing: CleanupStack) {
   const { config, reader, writer, keyring, keysOf, accountOf, accountAt, append, random, clock, generation } = store
   const blobs = await openBlobs(config.dataDirectory, accountOf, random)
   const library = createLibrary({
-    ...{ reader, keysOf, cacheBytes: MEMORY.opened },
-    readBlob: (owner, id) => readWhole(blobs, owner, id),
+    ...{ reader, keysOf, cacheBytes: CACHE_BYTES.opened },
+    readBlob: (owner, id) => readWholeBlob(blobs, owner, id),
   })
-  const indexes = createSearchIndexes(reader, (account) => keyring.searchSealer(account), MEMORY.index)
+  const indexes = createSearchIndexes(reader, (account) => keyring.searchSealer(account), CACHE_BYTES.index)
   closing.push(() => indexes.close())
 
   const countSeals = async (): Promise<void> => {
@@ -63,7 +63,7 @@ export async function createContent(store: OpenedStore, closing: Closing) {
       remove: (account, name) => staging(account).remove(name),
     },
     counts: (account, importId) => countItems(reader, account, importId),
-    takenBack: (account, importId) => isTakenBack(reader, account, importId),
+    isUndone: (account, importId) => isImportUndone(reader, account, importId),
     onError: store.failed('importing'),
     onEnd: (account) => {
       upkeep.touched(account)
@@ -104,13 +104,13 @@ export async function createContent(store: OpenedStore, closing: Closing) {
   }
   const parts = { library, accountOf }
   const handlers = {
-    ...libraryHandlers({ ...parts, append, generation, pageBytes: MEMORY.pages }),
+    ...libraryHandlers({ ...parts, append, generation, pageBytes: CACHE_BYTES.pages }),
     ...snippetHandlers({ ...parts, append, clock, random }),
     ...noteHandlers({ ...parts, append, random }),
     ...searchHandlers({
       accountOf,
       indexOf: (account) => indexes.of(account),
-      texts: foundTexts(library, accountAt, generation),
+      texts: createHitResolver(library, accountAt, generation),
     }),
     ...importHandlers({ jobs, reader, keysOf, accountOf, clock, pack: archiveOf }),
     ...ofWatching,

@@ -1,7 +1,7 @@
 /** Wires up access control: devices, sessions, pairing, TLS and account records. */
 
 import { createRecords } from '../features/devices/account-records.ts'
-import { createStanding } from '../features/devices/authorization.ts'
+import { createDeviceAuthorization } from '../features/devices/authorization.ts'
 import { createGrants, type GrantDeps } from '../features/devices/grants.ts'
 import { deviceHandlers } from '../features/devices/handlers.ts'
 import { introduction } from '../features/devices/introduction.ts'
@@ -10,15 +10,15 @@ import { createPairings } from '../features/devices/pairings.ts'
 import { rootKeyOf } from '../features/identity/accounts.ts'
 import { createSessionStore, createSessions, sessionHandlers } from '../features/sessions/index.ts'
 import { openNodeKey } from '../features/sessions/node-key.ts'
-import type { Closing } from './closing.ts'
+import type { CleanupStack } from './closing.ts'
 import type { Content } from './content.ts'
 import type { Nodes } from './nodes.ts'
-import { reachedAt } from './reachable-addresses.ts'
+import { reachableAddresses } from './reachable-addresses.ts'
 import type { OpenedStore } from './store.ts'
 import { openTls } from './tls.ts'
 
 /** Interval for removing expired sessions, in milliseconds. */
-const SWEEP = 30_000
+const SESSION_SWEEP_MS = 30_000
 
 export type Devices = Awaited<ReturnType<typeof createDevices>>
 
@@ -28,10 +28,10 @@ export async function createDevices(
   { remake }: Content,
   { acknowledged, following, stalled }: Nodes,
   address: () => string | null,
-  closing: Closing,
+  closing: CleanupStack,
 ) {
   const { config, keychain, reader, keysOf, accountOf, random, clock, after, append, accept } = store
-  const standing = createStanding({
+  const standing = createDeviceAuthorization({
     ...{ reader, keysOf, clock, after },
     async onGone(account, device) {
       await sessions.endDevice(account, device)
@@ -59,7 +59,7 @@ export async function createDevices(
     store: createSessionStore({ storage: store.transactor, sealerOf: (did) => keysOf(accountOf(did).id).sealer }),
   })
   const sweep = (): (() => void) =>
-    after(SWEEP, () => {
+    after(SESSION_SWEEP_MS, () => {
       cancelTimer = sweep()
       sessions.sweep().catch(store.failed('ending sessions'))
     })
@@ -77,7 +77,7 @@ export async function createDevices(
     ...{ reader, keysOf, clock, accountOf, dataDirectory: config.dataDirectory },
     urls: () => (config.publicUrl === undefined ? [] : [config.publicUrl]),
   })
-  const reached = () => reachedAt(config, address(), tls)
+  const reached = () => reachableAddresses(config, address(), tls)
   const instance = nodeKey.did
   const handlers = {
     ...sessionHandlers({ sessions, instance, hostOf: accountOf }),

@@ -1,7 +1,7 @@
 /** The list of features, each created after the ones it depends on. */
 import { createBackups } from '../features/backup/handlers.ts'
 import type { FeatureContext, FeatureHooks } from '../features/feature.ts'
-import type { Closing } from './closing.ts'
+import type { CleanupStack } from './closing.ts'
 import type { Content } from './content.ts'
 import type { Devices } from './devices.ts'
 import type { Nodes } from './nodes.ts'
@@ -15,7 +15,7 @@ export interface Core {
   devices: Devices
 }
 
-export async function createFeatures(context: FeatureContext, core: Core, closing: Closing) {
+export async function createFeatures(context: FeatureContext, core: Core, closing: CleanupStack) {
   const hooks: FeatureHooks[] = []
   const add = <F extends FeatureHooks & object>(feature: F): F => {
     hooks.push(feature)

@@ -37,7 +37,7 @@ export function openStaging(dataDirectory: string, account: OpenAccount, random:
 }
 
 /** Reads a whole blob. Use only for blobs known to fit in memory. */
-export async function readWhole(blobs: Blobs, owner: Did, id: string): Promise<Uint8Array> {
+export async function readWholeBlob(blobs: Blobs, owner: Did, id: string): Promise<Uint8Array> {
   const pieces: Uint8Array[] = []
   for await (const piece of blobs.read(owner, id as Parameters<Blobs['read']>[1])) pieces.push(piece)
   return Buffer.concat(pieces)

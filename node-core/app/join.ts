@@ -5,29 +5,29 @@
 import { z } from 'zod'
 import { httpPeers } from '../adapters/peer-http/transport.ts'
 import { openSqliteStorage } from '../adapters/storage-sqlite/storage.ts'
-import type { syncAnswer } from '../contract/api/sync.ts'
+import type { syncResponse } from '../contract/api/sync.ts'
 import { VivimError } from '../contract/errors.ts'
 import { eventTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import { toBase32 } from '../contract/ids.ts'
 import { fingerprintOf } from '../contract/pairing.ts'
 import type { AccountDeps } from '../features/identity/accounts.ts'
-import { beginJoined, finishJoined, freshKeys, unfinishedJoin } from '../features/identity/join-account.ts'
+import { beginJoin, finishJoin, freshKeys, unfinishedJoin } from '../features/identity/join-account.ts'
 import type { OpenAccount } from '../features/identity/keyring.ts'
 import { createKeyring } from '../features/identity/keyring.ts'
 import { timesOf } from '../features/sync/clocks.ts'
-import { meant, vouchedBy } from '../features/sync/nodes/handlers.ts'
+import { parsePairingTarget, resolvePeerCa } from '../features/sync/nodes/handlers.ts'
 import { type KnownNode, putNode, readNodes } from '../features/sync/nodes/known-nodes.ts'
-import { claimPairing, confirmed } from '../features/sync/nodes/pairing.ts'
+import { claimPairing, awaitConfirmation } from '../features/sync/nodes/pairing.ts'
 import { syncOnce, unknownPeer } from '../features/sync/outbound.ts'
 import { syncPeer } from '../features/sync/peer.ts'
 import { peerTokens } from '../features/sync/peer-session.ts'
 import type { Writer } from '../features/writer.ts'
-import { valueIn } from '../log/chunk.ts'
+import { decodeChunk } from '../log/chunk.ts'
 import { parseEnvelope } from '../log/envelope.ts'
-import type { LiveDoor } from '../ports/peer-transport.ts'
+import type { LivePeerTransport } from '../ports/peer-transport.ts'
 import type { Reader } from '../ports/storage.ts'
-import { openBlobs, readWhole } from './files.ts'
+import { openBlobs, readWholeBlob } from './files.ts'
 import { migrations } from './migrations.ts'
 import { createWriter } from './workers/writer-core.ts'
 
@@ -36,7 +36,7 @@ export interface JoinDeps extends Pick<AccountDeps, 'keychain' | 'clock' | 'rand
   /** Asks the user to confirm the fingerprint of the other node's CA, which the system does not trust. */
   agree(fingerprint: string): Promise<boolean>
   /** Receives the device fingerprint that the user must confirm on the other node. */
-  onNumber(fingerprint: string): void
+  onFingerprint(fingerprint: string): void
   /** Receives the number of events downloaded so far. */
   onProgress(events: number): void
 }
@@ -45,7 +45,7 @@ export interface JoinedAccount {
   /** Number of events downloaded. */
   events: number
 }
-interface Composed extends JoinDeps {
+interface JoinContext extends JoinDeps {
   reader: Reader
   writer: Writer
 }
@@ -73,7 +73,7 @@ export async function joinStore(
     storage,
     clock: parts.clock,
     random: parts.random,
-    readBlob: (owner, id) => readWhole(blobs, owner, id),
+    readBlob: (owner, id) => readWholeBlob(blobs, owner, id),
     onCommit() {},
   })
   const writer: Writer = {
@@ -86,52 +86,52 @@ export async function joinStore(
   const composed = { ...parts, reader: storage, writer }
   const begun = await unfinishedJoin(composed)
   if (!begun && (await storage.get('SELECT id FROM account LIMIT 1', []))) return undefined
-  const account = begun ?? (await letIn(composed, text, code, signal))
+  const account = begun ?? (await pairAndCreateAccount(composed, text, code, signal))
   const [node] = await readNodes(storage, { id: account.id, sealer: sealerOf(composed, account) })
   if (!node) throw new VivimError('storage-corrupt', 'The address of the node to join is missing.')
-  return { did: account.did, events: await bring(composed, account, node, signal) }
+  return { did: account.did, events: await downloadAccount(composed, account, node, signal) }
 }
 
-const sealerOf = ({ random }: Composed, account: OpenAccount) => {
+const sealerOf = ({ random }: JoinContext, account: OpenAccount) => {
   const keyring = createKeyring(random)
   keyring.open(account)
   return keyring.keysOf(account.id).sealer
 }
 
 /** Pairs with the other node and creates the local account rows. */
-async function letIn(parts: Composed, text: string, code: string | undefined, signal: AbortSignal): Promise<OpenAccount> {
+async function pairAndCreateAccount(parts: JoinContext, text: string, code: string | undefined, signal: AbortSignal): Promise<OpenAccount> {
   const { clock, random, device } = parts
-  const { url, secret } = meant(text, code)
-  const authority = await authorityOf(parts, url, signal)
+  const { url, secret } = parsePairingTarget(text, code)
+  const authority = await confirmPeerCa(parts, url, signal)
   const peer = httpPeers.at(url, authority)
   const keys = freshKeys(random)
   const claimed = await claimPairing(peer, secret, { ...keys, ...device }, signal)
-  parts.onNumber(fingerprintOf(keys.device, Buffer.from(keys.encryption).toString('base64url')))
-  const grant = await confirmed(peer, claimed, parts.wait, signal)
+  parts.onFingerprint(fingerprintOf(keys.device, Buffer.from(keys.encryption).toString('base64url')))
+  const grant = await awaitConfirmation(peer, claimed, parts.wait, signal)
   const { account: did, instance } = claimed
   const who = { account: did, device: keys.device, deviceKey: keys.deviceKey, instance }
-  const door = peer.door(peerTokens(peer, who, clock, signal))
-  const recovery = await recoveryAt(door, signal)
-  const successor = await successorAt(door, signal)
-  const account = await beginJoined(parts, { did, recovery, successor, grant }, keys)
+  const door = peer.transport(peerTokens(peer, who, clock, signal))
+  const recovery = await fetchRecoveryKey(door, signal)
+  const successor = await fetchSuccessorCommitment(door, signal)
+  const account = await beginJoin(parts, { did, recovery, successor, grant }, keys)
   const node: KnownNode = { id: toBase32(random(16)), url, instance, added: clock.now(), authority }
   await parts.writer.write([putNode({ id: account.id, sealer: sealerOf(parts, account) }, node)])
   return account
 }
 
-async function authorityOf(parts: Composed, url: string, signal: AbortSignal): Promise<Uint8Array | undefined> {
-  const vouching = await vouchedBy(httpPeers, url, undefined, signal)
+async function confirmPeerCa(parts: JoinContext, url: string, signal: AbortSignal): Promise<Uint8Array | undefined> {
+  const vouching = await resolvePeerCa(httpPeers, url, undefined, signal)
   if (vouching.unknown === undefined) return vouching.authority
   if (!(await parts.agree(vouching.unknown))) throw new VivimError('certificate-unknown', 'Nothing was changed.')
-  const agreed = await vouchedBy(httpPeers, url, vouching.unknown, signal)
+  const agreed = await resolvePeerCa(httpPeers, url, vouching.unknown, signal)
   return agreed.unknown === undefined ? agreed.authority : undefined
 }
 
 /** Downloads all events, starts this device's chain and pushes it to the other node. */
-async function bring(parts: Composed, account: OpenAccount, node: KnownNode, signal: AbortSignal): Promise<number> {
+async function downloadAccount(parts: JoinContext, account: OpenAccount, node: KnownNode, signal: AbortSignal): Promise<number> {
   const { reader, writer, clock } = parts
   const peer = httpPeers.at(node.url, node.authority)
-  const door = peer.door(peerTokens(peer, { ...account, account: account.did, instance: node.instance }, clock, signal))
+  const door = peer.transport(peerTokens(peer, { ...account, account: account.did, instance: node.instance }, clock, signal))
   let events = 0
   const outbound = {
     reader,
@@ -149,12 +149,12 @@ async function bring(parts: Composed, account: OpenAccount, node: KnownNode, sig
   const pulled = await syncOnce(outbound, state, signal)
   const [refused] = pulled.refused
   if (refused) throw new VivimError(refused.code, 'One of the account’s events was rejected.')
-  await finishJoined(parts, account)
+  await finishJoin(parts, account)
   await syncOnce(outbound, state, signal)
   return events
 }
 
-async function recoveryAt(door: LiveDoor, signal: AbortSignal): Promise<Uint8Array> {
+async function fetchRecoveryKey(door: LivePeerTransport, signal: AbortSignal): Promise<Uint8Array> {
   const { status, body } = await door.ask('/api/v1/account', undefined, signal)
   const answer =
     status === 200 ? z.object({ recovery: z.string().length(43) }).safeParse(JSON.parse(Buffer.from(body).toString())) : undefined
@@ -163,8 +163,8 @@ async function recoveryAt(door: LiveDoor, signal: AbortSignal): Promise<Uint8Arr
 }
 
 /** Fetches the successor-key commitment from the account's genesis event. */
-async function successorAt(door: LiveDoor, signal: AbortSignal): Promise<Uint8Array> {
-  const answer: z.output<typeof syncAnswer> = await syncPeer(door).exchange(
+async function fetchSuccessorCommitment(door: LivePeerTransport, signal: AbortSignal): Promise<Uint8Array> {
+  const answer: z.output<typeof syncResponse> = await syncPeer(door).exchange(
     { cursor: null, vectorClock: {}, changes: [] },
     signal,
   )
@@ -172,5 +172,5 @@ async function successorAt(door: LiveDoor, signal: AbortSignal): Promise<Uint8Ar
   const [chunk] = first?.chunks ?? []
   if (!first || !chunk || parseEnvelope(first.envelope).envelope.type !== 'account.created')
     throw new VivimError('unavailable', 'The other node did not send the account’s first event.')
-  return eventTypes['account.created'].parse(valueIn(chunk)).successor
+  return eventTypes['account.created'].parse(decodeChunk(chunk)).successor
 }

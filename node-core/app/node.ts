@@ -14,13 +14,13 @@ import type { OpenAccount } from '../features/identity/keyring.ts'
 import { stagedBytes, sweepStaged } from '../features/imports/staged.ts'
 import { noteChannel } from '../features/notes/live-channel.ts'
 import { createLiveNotes } from '../features/notes/live-notes.ts'
-import { followedNotes } from '../features/notes/replicated-notes.ts'
+import { replicatedNotes } from '../features/notes/replicated-notes.ts'
 import { isLoopbackAddress } from '../http/hosts.ts'
 import { localAddress } from '../http/local.ts'
 import { createMetrics } from '../http/metrics.ts'
 import { createHttp } from '../http/server.ts'
-import type { PaceSet } from '../ports/work-policy.ts'
-import { createClosing } from './closing.ts'
+import type { WorkPolicyState } from '../ports/work-policy.ts'
+import { createCleanupStack } from './closing.ts'
 import { createContent } from './content.ts'
 import { createDevices } from './devices.ts'
 import { createFeatureContext } from './feature-context.ts'
@@ -47,9 +47,9 @@ export interface VivimNode extends AsyncDisposable {
   /** A one-time sign-in link: path and fragment. */
   link(account?: Did): string
   /** Sets the background-work policy. */
-  setPace(pace: PaceSet): void
+  setWorkPolicy(pace: WorkPolicyState): void
   /** Syncs with other nodes now, for example after waking or a network change. */
-  look(): void
+  syncNow(): void
   /** Flushes pending edits to the log. Call before the machine sleeps. */
   settle(): Promise<void>
   /** Names of all keychain entries the store may have created. */
@@ -60,7 +60,7 @@ export interface VivimNode extends AsyncDisposable {
 /** Opens the store, or creates it with a first account. Errors: `keys-missing`, storage and keychain errors. */
 export async function createNode(config: Config, { page, ...options }: NodeAdapters): Promise<VivimNode> {
   const { logger } = options
-  const closing = createClosing((error) => {
+  const closing = createCleanupStack((error) => {
     logger.error({ err: error }, 'closing')
   })
   let address: string | null = null
@@ -86,7 +86,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     })
     closing.push(() => liveNotes.close())
     store.onCommit((account) => liveNotes.touched(account))
-    nodes.speak(followedNotes(liveNotes, after))
+    nodes.speak(replicatedNotes(liveNotes, after))
     const metrics = createMetrics()
     const context = createFeatureContext(store, content, devices, metrics.registry)
     const features = await createFeatures(context, { store, content, nodes, devices }, closing)
@@ -135,7 +135,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
 
     await sweepStaged(reader, staging, opened, keysOf)
     for (const account of opened) {
-      await jobs.goOn(account)
+      await jobs.resumeInterrupted(account)
       upkeep.watch(account)
       await watching.start(account)
       await nodes.following.start(account)
@@ -162,8 +162,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         return devices.reached().addresses
       },
       link: (account = first.did) => sessions.createLink(account, capabilities).link,
-      setPace: pace.set,
-      look: pace.look,
+      setWorkPolicy: pace.set,
+      syncNow: pace.requestPoll,
       settle: () => liveNotes.settle(),
       async keychainEntries() {
         const rows = await reader.all<{ device: Did }>('SELECT device FROM account ORDER BY id')

@@ -10,26 +10,26 @@ import { awaitedFiles } from '../features/library/files/awaited-files.ts'
 import { createScopes } from '../features/library/scopes.ts'
 import { createAcknowledged } from '../features/sync/acknowledged.ts'
 import { createClocks } from '../features/sync/clocks.ts'
-import { createFiller } from '../features/sync/fill.ts'
+import { createBackfiller } from '../features/sync/fill.ts'
 import { syncHandlers } from '../features/sync/handlers.ts'
-import type { HostStanding } from '../features/sync/host.ts'
+import type { HostAuthorization } from '../features/sync/host.ts'
 import { syncChannel } from '../features/sync/live.ts'
 import { type NodeDeps, nodeHandlers } from '../features/sync/nodes/handlers.ts'
-import { createFollowing } from '../features/sync/replication.ts'
+import { createReplication } from '../features/sync/replication.ts'
 import { createStalledDevices } from '../features/sync/stalled-devices.ts'
 import { streamHandlers } from '../features/sync/stream.ts'
-import { saidOf } from '../log/stored-authority.ts'
-import type { FollowedChannel } from '../ports/live.ts'
-import type { Closing } from './closing.ts'
+import { readAuthorityEvents } from '../log/stored-authority.ts'
+import type { ReplicationChannel } from '../ports/live.ts'
+import type { CleanupStack } from './closing.ts'
 import type { Content } from './content.ts'
 import type { OpenedStore } from './store.ts'
 
 export type Nodes = ReturnType<typeof createNodes>
 
-export function createNodes(store: OpenedStore, { blobs, remake }: Content, closing: Closing) {
+export function createNodes(store: OpenedStore, { blobs, remake }: Content, closing: CleanupStack) {
   const { reader, writer, keysOf, accountOf, random, clock, write, accept, after, wakeups } = store
   const files = awaitedFiles({ reader, keysOf, writer })
-  const filler = createFiller({ reader, keysOf, blobs, files, random, writer })
+  const filler = createBackfiller({ reader, keysOf, blobs, files, random, writer })
   const acknowledged = createAcknowledged({ reader, clock, write })
   closing.push(() => acknowledged.close())
   const clocks = createClocks({
@@ -47,14 +47,14 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
     },
   })
   const ofForks: ((account: number, by: Did) => void)[] = []
-  const channels: FollowedChannel[] = []
+  const channels: ReplicationChannel[] = []
   let letInAnew: NodeDeps['letInAnew'] = () => Promise.reject(new VivimError('unavailable'))
-  const standingOf = async (account: number, device: Did): Promise<HostStanding> => {
-    const said = await saidOf(reader, account, keysOf(account).sealer)
+  const standingOf = async (account: number, device: Did): Promise<HostAuthorization> => {
+    const said = await readAuthorityEvents(reader, account, keysOf(account).sealer)
     const found = listDevices(store.accountAt(account).did, said).devices.get(device)
     return found && (found.revoked ? 'revoked' : 'stands')
   }
-  const following = createFollowing({
+  const following = createReplication({
     ...{ reader, keysOf, clock, clocks, random, write, accept, filler, after },
     changed: wakeups.next,
     pace: store.pace,
@@ -79,7 +79,7 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
     /** Calls `listener` when another node reports that this device's chain has forked. */
     onForked: (listener: (account: number, by: Did) => void): void => void ofForks.push(listener),
     /** Adds a live channel to future replication connections. */
-    speak: (channel: FollowedChannel): void => void channels.push(channel),
+    speak: (channel: ReplicationChannel): void => void channels.push(channel),
     /** Sets the handler that switches this device to a new key authorized by another node. */
     onLetInAnew: (how: NodeDeps['letInAnew']): void => {
       letInAnew = how

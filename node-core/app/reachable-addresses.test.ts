@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { reachedAt } from './reachable-addresses.ts'
+import { reachableAddresses } from './reachable-addresses.ts'
 
 const own = 'http://127.0.0.1:4747'
 const root = { bytes: new Uint8Array(0), fingerprint: 'AA' }
@@ -10,7 +10,7 @@ const at = (
   config: { host: string; publicUrl?: string },
   tls?: { root?: typeof root; names: string[] },
   url: string | null = own,
-) => reachedAt({ publicUrl: undefined, ...config }, url, tls)
+) => reachableAddresses({ publicUrl: undefined, ...config }, url, tls)
 
 it('says where phones reach the node, and where they get its root', () => {
   const lan = ['https://10.0.0.5:4747', 'https://192.168.1.5:4747', 'https://shelf.local:4747']

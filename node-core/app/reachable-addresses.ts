@@ -1,7 +1,7 @@
 /** Works out the URLs at which other machines can probably reach this node. */
 import { isIP, isIPv4 } from 'node:net'
 import type { Config } from '../config.ts'
-import type { Reached } from '../features/devices/pairing-handlers.ts'
+import type { ReachableAddresses } from '../features/devices/pairing-handlers.ts'
 import { isEveryAddress, isLoopbackAddress } from '../http/hosts.ts'
 import type { Tls } from '../ports/tls.ts'
 
@@ -10,15 +10,15 @@ import type { Tls } from '../ports/tls.ts'
  * resolve). IPv6 addresses are omitted as hard to read. Falls back to `own`, the local URL, because a phone cannot store
  * keys without TLS.
  */
-export function reachedAt(
+export function reachableAddresses(
   config: Pick<Config, 'host' | 'publicUrl'>,
   own: string | null,
   tls: Pick<Tls, 'root' | 'names'> | undefined,
-): Reached {
+): ReachableAddresses {
   if (own === null) return { addresses: [], certificate: null }
   const { host, publicUrl } = config
   const port = new URL(own).port === '' ? '' : `:${new URL(own).port}`
-  const there = listensBeyond(host) && tls ? tls.names.filter((name) => isReachable(name, host)) : []
+  const there = listensExternally(host) && tls ? tls.names.filter((name) => isReachable(name, host)) : []
   const addresses = there.filter(isIPv4)
   const local = there.filter((name) => name.endsWith('.local'))
   const names = there.filter((name) => !isIP(name) && !local.includes(name))
@@ -32,7 +32,7 @@ export function reachedAt(
   }
 }
 
-const listensBeyond = (host: string): boolean => !isLoopbackAddress(host) && host !== 'localhost'
+const listensExternally = (host: string): boolean => !isLoopbackAddress(host) && host !== 'localhost'
 
 /** Whether other machines can connect using this certificate name. Wildcards do not count. */
 const isReachable = (name: string, host: string): boolean =>

@@ -5,11 +5,11 @@ import { type Grant, grantSchema } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import { didOf, privateKeyOf } from '../crypto/ed25519.ts'
 import { listDevices } from '../features/devices/listing.ts'
-import { keepRoot, phraseOf, rootKeyOf } from '../features/identity/accounts.ts'
+import { saveRootKey, phraseOf, rootKeyOf } from '../features/identity/accounts.ts'
 import { createKeyring } from '../features/identity/keyring.ts'
 import { phraseKeys } from '../features/identity/roots.ts'
-import { saidOf } from '../log/stored-authority.ts'
-import { createClosing } from './closing.ts'
+import { readAuthorityEvents } from '../log/stored-authority.ts'
+import { createCleanupStack } from './closing.ts'
 import { createRenewal } from './renewal.ts'
 
 const [one, other] = [7, 8].map((n) => didOf(privateKeyOf(new Uint8Array(32).fill(n)))) as [Did, Did]
@@ -47,7 +47,7 @@ beforeEach(async () => {
       following: { restart: async ({ device }) => void restarted.push(device), hearAll: async () => isServing },
     },
     { standing: { refresh: async () => {}, grantOf: () => grant } },
-    createClosing(() => {}),
+    createCleanupStack(() => {}),
   ))
   told = async (by) => {
     for (const listener of say) listener(account.id, by)
@@ -109,7 +109,7 @@ describe('a node that is told that its key is in use twice', () => {
 
 describe('a node whose device may let nobody in', () => {
   const grantsOf = async () =>
-    (await saidOf(store.reader, 1, store.keys.sealer)).flatMap(({ value }) => grantSchema.safeParse(value).data ?? [])
+    (await readAuthorityEvents(store.reader, 1, store.keys.sealer)).flatMap(({ value }) => grantSchema.safeParse(value).data ?? [])
   const given = async () => (await grantsOf()).find(({ device }) => device === own())
 
   it('takes a key that may, once the root’s is here', async () => {
@@ -118,10 +118,10 @@ describe('a node whose device may let nobody in', () => {
     if (!had) throw new Error('no grant')
     grant = { ...had, capabilities: ['read', 'write'] }
     const { root } = phraseKeys(await phraseOf(store, before), store.account.did)
-    await keepRoot(store, store.account, undefined)
+    await saveRootKey(store, store.account, undefined)
     await renew(1)
     expect(own()).toBe(before)
-    await keepRoot(store, store.account, root(0))
+    await saveRootKey(store, store.account, root(0))
     // not before other nodes were heard: the root may have been replaced
     isServing = false
     await renew(1)
@@ -129,11 +129,11 @@ describe('a node whose device may let nobody in', () => {
     isServing = true
     await renew(1)
     expect(own()).not.toBe(before)
-    const { devices } = listDevices(store.account.did, await saidOf(store.reader, 1, store.keys.sealer))
+    const { devices } = listDevices(store.account.did, await readAuthorityEvents(store.reader, 1, store.keys.sealer))
     expect(devices.get(before)?.revoked).toBe(true)
     expect(devices.get(own())?.revoked).toBe(false)
     // what is under its older name has no root's key once the person keeps that cold
-    await keepRoot(store, { id: 1, device: own() }, undefined)
+    await saveRootKey(store, { id: 1, device: own() }, undefined)
     for (const device of [before, own()]) expect(await rootKeyOf(store, { ...store.account, device })).toBeUndefined()
     expect(await given()).toMatchObject({ capabilities: expect.arrayContaining(['grant', 'publish']), name: had.name })
   })

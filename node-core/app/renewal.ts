@@ -7,13 +7,13 @@ import { type AccountDeps, rootKeyOf } from '../features/identity/accounts.ts'
 import type { OpenAccount } from '../features/identity/keyring.ts'
 import { type RenewedDevice, renewByGrant, renewDevice } from '../features/identity/renew-device.ts'
 import { isForked } from '../log/forks.ts'
-import type { Closing } from './closing.ts'
+import type { CleanupStack } from './closing.ts'
 import type { Devices } from './devices.ts'
 import type { Nodes } from './nodes.ts'
 import type { OpenedStore } from './store.ts'
 
 /** Keychain entries named after the first account's device: the node key and the local CA. */
-const ofTheNode = ['node', 'tls'] as const
+const nodeEntryKinds = ['node', 'tls'] as const
 
 export type RenewedStore = Pick<OpenedStore, 'keychain' | 'keyring' | 'keysOf' | 'clock' | 'random'> &
   Pick<OpenedStore, 'first' | 'opened' | 'accountAt' | 'onFork' | 'failed'> & {
@@ -36,7 +36,7 @@ export function createRenewal(
   store: RenewedStore,
   nodes: RenewedNodes,
   { standing }: { standing: Pick<Devices['standing'], 'refresh' | 'grantOf'> },
-  closing: Closing,
+  closing: CleanupStack,
 ): Renewal {
   const { reader, writer, keychain, keyring, keysOf, clock, random, logger } = store
   /** Peers whose unproven fork report was accepted. One report each, so a peer cannot force endless key changes. */
@@ -67,7 +67,7 @@ export function createRenewal(
     return !stopping.signal.aborted
   }
   const partsFor = (id: number) => {
-    const alongside = store.first.id === id ? ofTheNode : []
+    const alongside = store.first.id === id ? nodeEntryKinds : []
     return { reader, writer, keychain, clock, random, alongside }
   }
   async function goOn({ account }: RenewedDevice): Promise<void> {

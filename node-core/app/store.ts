@@ -7,13 +7,13 @@ import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import { integrityOf } from '../features/admin/integrity.ts'
 import type { Integrity } from '../features/admin/status.ts'
-import { createPace } from '../features/admin/work-policy.ts'
+import { createWorkPolicy } from '../features/admin/work-policy.ts'
 import { type AccountDeps, createAccount, openAccounts } from '../features/identity/accounts.ts'
 import { createKeyring, type OpenAccount } from '../features/identity/keyring.ts'
 import type { Logger } from '../http/problems.ts'
 import { createWakeups, type Tail } from '../log/consumer.ts'
 import type { Keychain } from '../ports/keychain.ts'
-import type { Closing } from './closing.ts'
+import type { CleanupStack } from './closing.ts'
 import { remoteTransactor } from './remote-store.ts'
 import { startWriter } from './workers/spawn.ts'
 import type { WriterNotification } from './workers/writer.ts'
@@ -34,7 +34,7 @@ const random = systemRandom
  * Opens the store, or creates it with a first account, and rebuilds outdated projections.
  * Errors: `keys-missing`, storage and keychain errors.
  */
-export async function openStore(config: Config, { keychain, logger, onStart }: StoreOptions, closing: Closing) {
+export async function openStore(config: Config, { keychain, logger, onStart }: StoreOptions, closing: CleanupStack) {
   const started = clock.now()
   const wakeups = createWakeups()
   const listeners: ((account: number) => void)[] = []
@@ -88,7 +88,7 @@ export async function openStore(config: Config, { keychain, logger, onStart }: S
     accountOf: (did: Did): OpenAccount => keyring.get(did),
     accountAt: (id: number): OpenAccount => keyring.get(id),
     wakeups,
-    pace: createPace(),
+    pace: createWorkPolicy(),
     tailOf: (account: number): Tail => ({ reader, account, sealer: keysOf(account).sealer, wakeups }),
     /** Calls `listener` with the local account ID after each commit. */
     onCommit: (listener: (account: number) => void): void => void listeners.push(listener),

@@ -10,7 +10,7 @@ import { leafLifetime } from '../adapters/x509/policy.ts'
 import { isVivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import type { TlsPair } from '../ports/tls.ts'
-import { localName, machineNames, tlsOfFiles, tlsOfOwn } from './tls.ts'
+import { localName, machineNames, tlsFromFiles, tlsFromLocalCa } from './tls.ts'
 
 const owner = 'did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK' as Did
 const setUp = () => {
@@ -50,18 +50,18 @@ const namesIn = ({ cert }: TlsPair) => new X509Certificate(cert).subjectAltName
 
 describe('the node’s own certificate', () => {
   it('is by one root for ever, which the keychain keeps', async () => {
-    const first = await tlsOfOwn({ ...at, names: () => ['10.0.0.1'] })
-    const again = await tlsOfOwn({ ...at, names: () => ['10.0.0.1'] })
+    const first = await tlsFromLocalCa({ ...at, names: () => ['10.0.0.1'] })
+    const again = await tlsFromLocalCa({ ...at, names: () => ['10.0.0.1'] })
     expect(again.root).toEqual(first.root)
     expect(first.root?.fingerprint).toBe(new X509Certificate(Buffer.from(first.root?.bytes ?? [])).fingerprint256)
-    const other = await tlsOfOwn({ ...at, owner: `${owner.slice(0, -1)}J` as Did })
+    const other = await tlsFromLocalCa({ ...at, owner: `${owner.slice(0, -1)}J` as Did })
     expect(other.root?.fingerprint).not.toBe(first.root?.fingerprint)
   })
 
   it('follows the machine to other networks, and is renewed before it ends', async () => {
     let names = ['10.0.0.1']
-    const tls = await tlsOfOwn({ ...at, names: () => names })
-    tls.follow((pair) => at.heard.push(pair))
+    const tls = await tlsFromLocalCa({ ...at, names: () => names })
+    tls.onChange((pair) => at.heard.push(pair))
     await at.minute()
     expect(at.heard).toEqual([])
     names = ['10.0.0.1', '192.168.7.8', 'fd00::1']
@@ -110,8 +110,8 @@ describe('a certificate in files', () => {
   it('is read anew when it changes, and kept where what stands there cannot be used', async () => {
     const [one, two] = [made(1), made(2)]
     put(one)
-    const tls = await tlsOfFiles(paths, at)
-    tls.follow((pair) => at.heard.push(pair))
+    const tls = await tlsFromFiles(paths, at)
+    tls.onChange((pair) => at.heard.push(pair))
     expect([tls.pair, tls.root, tls.names]).toEqual([one, undefined, ['n1.local']])
     await at.minute()
     // half of a renewal, nonsense, and nothing
@@ -133,7 +133,7 @@ describe('a certificate in files', () => {
 
   it('must be there, and be the key’s, when the node starts', async () => {
     const codeOf = () =>
-      tlsOfFiles(paths, at).then(
+      tlsFromFiles(paths, at).then(
         () => 'none',
         (error: unknown) => (isVivimError(error) ? error.code : String(error)),
       )

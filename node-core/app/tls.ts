@@ -16,9 +16,9 @@ import type { Clock, RandomBytes } from '../ports/clock.ts'
 import type { Keychain } from '../ports/keychain.ts'
 import type { Tls, TlsPair } from '../ports/tls.ts'
 
-const pace = 60_000
+const POLL_MS = 60_000
 /** Remaining lifetime at which a leaf certificate is renewed, in milliseconds. */
-const renewal = leafLifetime / 3
+const RENEW_BEFORE_MS = leafLifetime / 3
 
 type After = (milliseconds: number, run: () => void) => () => void
 
@@ -31,12 +31,12 @@ export async function openTls(
   { tlsCert, tlsKey, localTls }: Pick<Config, 'tlsCert' | 'tlsKey' | 'localTls'>,
   parts: LocalTlsDeps,
 ): Promise<NodeTls | undefined> {
-  if (tlsCert !== undefined && tlsKey !== undefined) return await tlsOfFiles({ cert: tlsCert, key: tlsKey }, parts)
-  return localTls ? await tlsOfOwn(parts) : undefined
+  if (tlsCert !== undefined && tlsKey !== undefined) return await tlsFromFiles({ cert: tlsCert, key: tlsKey }, parts)
+  return localTls ? await tlsFromLocalCa(parts) : undefined
 }
 
 /** Loads a certificate and key from PEM files and polls them for changes. Error: `cannot-listen`. */
-export async function tlsOfFiles(
+export async function tlsFromFiles(
   paths: { cert: string; key: string },
   { after, onError }: { after: After; onError(error: unknown): void },
 ): Promise<NodeTls> {
@@ -51,7 +51,7 @@ export async function tlsOfFiles(
       cause,
     })
   })
-  return watched(first, after, onError, async (now) => {
+  return pollCertificate(first, after, onError, async (now) => {
     const next = await read()
     return next.cert === now.cert && next.key === now.key ? undefined : next
   })
@@ -72,7 +72,7 @@ export interface LocalTlsDeps {
 }
 
 /** Issues a certificate from the local CA for all of this machine's private addresses. */
-export async function tlsOfOwn(parts: LocalTlsDeps): Promise<NodeTls> {
+export async function tlsFromLocalCa(parts: LocalTlsDeps): Promise<NodeTls> {
   const { keychain, clock, random, after, onError, names = machineNames } = parts
   const { makeLeaf, makeRoot, packRoot, unpackRoot } = await import('../adapters/x509/certificates.ts')
   const entry = `tls:${parts.owner}`
@@ -91,9 +91,9 @@ export async function tlsOfOwn(parts: LocalTlsDeps): Promise<NodeTls> {
     .digest('hex')
     .toUpperCase()
     .replaceAll(/..(?!$)/g, '$&:')
-  const tls = watched(make(), after, onError, async ({ cert }) => {
+  const tls = pollCertificate(make(), after, onError, async ({ cert }) => {
     const next = names()
-    const old = new X509Certificate(cert).validToDate.getTime() - clock.now() < renewal
+    const old = new X509Certificate(cert).validToDate.getTime() - clock.now() < RENEW_BEFORE_MS
     if (!old && next.join() === named.join()) return undefined
     named = next
     return make()
@@ -101,14 +101,14 @@ export async function tlsOfOwn(parts: LocalTlsDeps): Promise<NodeTls> {
   return Object.assign(tls, { root: { bytes: raw, fingerprint } })
 }
 
-function watched(
+function pollCertificate(
   first: TlsPair,
   after: After,
   onError: (error: unknown) => void,
   look: (now: TlsPair) => Promise<TlsPair | undefined>,
 ): NodeTls {
   let pair = first
-  let names = namesIn(first)
+  let names = certificateNames(first)
   let closed = false
   const followers: ((pair: TlsPair) => void)[] = []
   const again = async (): Promise<void> => {
@@ -117,14 +117,14 @@ function watched(
       if (next && !closed) {
         for (const changed of followers) changed(next)
         pair = next
-        names = namesIn(next)
+        names = certificateNames(next)
       }
     } catch (error) {
       onError(error)
     }
-    if (!closed) cancelTimer = after(pace, () => void again())
+    if (!closed) cancelTimer = after(POLL_MS, () => void again())
   }
-  let cancelTimer = after(pace, () => void again())
+  let cancelTimer = after(POLL_MS, () => void again())
   return {
     get pair() {
       return pair
@@ -132,7 +132,7 @@ function watched(
     get names() {
       return names
     },
-    follow: (changed) => void followers.push(changed),
+    onChange: (changed) => void followers.push(changed),
     close() {
       closed = true
       cancelTimer()
@@ -141,7 +141,7 @@ function watched(
 }
 
 /** A certificate's subject alternative names, normalized as browsers write them. */
-function namesIn({ cert }: TlsPair): string[] {
+function certificateNames({ cert }: TlsPair): string[] {
   const said = new X509Certificate(cert).subjectAltName?.split(', ') ?? []
   return said.flatMap((one) => {
     const [, kind, name = ''] = /^(DNS|IP Address):([\w.:*-]+)$/.exec(one) ?? []

@@ -1,7 +1,7 @@
 /** Wires up auto-import from watched folders. */
 import { freeBytes } from '../adapters/storage-sqlite/free-disk.ts'
 import type { ImportJobs } from '../features/imports/jobs.ts'
-import { listenTo } from '../features/imports/watching/changes.ts'
+import { changeWatcherFactory } from '../features/imports/watching/changes.ts'
 import { watchingHandlers } from '../features/imports/watching/handlers.ts'
 import { createWatching } from '../features/imports/watching/watching.ts'
 import type { OpenedStore } from './store.ts'
@@ -18,7 +18,7 @@ export function createFolderWatching(store: OpenedStore, jobs: ImportJobs) {
         const { running, waiting } = jobs.counts(account)
         return running + waiting > 0
       }),
-    listen: listenTo(config.platform === 'darwin' || config.platform === 'win32'),
+    listen: changeWatcherFactory(config.platform === 'darwin' || config.platform === 'win32'),
     onError: store.failed('watching a folder'),
   })
   const { dataDirectory, places } = config

@@ -1,6 +1,6 @@
 /** Writes the settings in the data directory's config.json; a running node takes them at its next start. */
 import { makeFolder, replaceFile } from '../adapters/durable-file.ts'
-import { readSettings, type Settings, settingFault, settings, settingsFile } from '../config.ts'
+import { readSettings, type Settings, validateSetting, settings, settingsFile } from '../config.ts'
 import { VivimError } from '../contract/errors.ts'
 
 /**
@@ -13,7 +13,7 @@ export async function changeSettings(
 ): Promise<void> {
   const kept = new Map(Object.entries(readSettings(dataDirectory)))
   for (const [key, value] of Object.entries(changes)) {
-    const fault = value === undefined ? undefined : settingFault(key, value)
+    const fault = value === undefined ? undefined : validateSetting(key, value)
     if (fault) throw new VivimError('bad-request', fault)
     if (value === undefined) kept.delete(key)
     else kept.set(key, settings.shape[key as keyof Settings].parse(value))

@@ -8,7 +8,7 @@ import { isEveryAddress } from '../http/hosts.ts'
 import { changeSettings } from './change-settings.ts'
 
 /** Error: `bad-request` where phones come by another certificate already. */
-export function refuseOwnCertificate({ tlsCert }: Pick<Config, 'tlsCert'>): void {
+export function refuseCustomCertificate({ tlsCert }: Pick<Config, 'tlsCert'>): void {
   if (tlsCert !== undefined)
     throw new VivimError('bad-request', 'A certificate is set already (tlsCert): its addresses are what phones use.')
 }
@@ -21,7 +21,7 @@ export async function openToNetwork(
   config: Pick<Config, 'dataDirectory' | 'host' | 'tlsCert'>,
   port?: Settings['port'],
 ): Promise<void> {
-  refuseOwnCertificate(config)
+  refuseCustomCertificate(config)
   const wide = isEveryAddress(config.host)
   await changeSettings(config.dataDirectory, {
     localTls: true,

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { collect, createResting } from './rest.ts'
+import { collect, createIdleGcPolicy } from './rest.ts'
 
 const mebibytes = (count: number): number => count * 2 ** 20
 
 it('collects at rest alone, and again only once the heap has grown', () => {
-  const resting = createResting()
+  const resting = createIdleGcPolicy()
   expect(resting.next({ busy: 0.2, held: mebibytes(60) })).toBe(false)
   expect(resting.next({ busy: 0.001, held: mebibytes(60) })).toBe(true)
   resting.collected(mebibytes(25))

@@ -7,14 +7,14 @@ import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
 /** A look every so many milliseconds. */
-const EVERY = 5000
+const SAMPLE_INTERVAL_MS = 5000
 /** The part of that time for which a node at rest works at most. A collection takes it a tenth of a second: nobody may wait for it. */
-const RESTING = 0.01
+const IDLE_UTILIZATION = 0.01
 /** Less is not worth a collection, in bytes. */
-const WORTH = 8 * 2 ** 20
+const MIN_GROWTH_BYTES = 8 * 2 ** 20
 
 /** What one look sees. */
-export interface Look {
+export interface LoadSample {
   /** The part of the time since the last look in which the main thread worked, from 0 to 1. */
   readonly busy: number
   /** Bytes that the heap holds. */
@@ -22,10 +22,10 @@ export interface Look {
 }
 
 /** Decides whether to collect, look by look: at rest, and where the heap has grown since it was last collected. */
-export function createResting(): { next(look: Look): boolean; collected(held: number): void } {
+export function createIdleGcPolicy(): { next(look: LoadSample): boolean; collected(held: number): void } {
   let least = 0
   return {
-    next: ({ busy, held }) => busy <= RESTING && held >= least + WORTH,
+    next: ({ busy, held }) => busy <= IDLE_UTILIZATION && held >= least + MIN_GROWTH_BYTES,
     collected(held) {
       least = held
     },
@@ -43,14 +43,14 @@ export function collect(): number {
 }
 
 /** Looks from now on until it is disposed of. */
-export function restWhileIdle(): Disposable {
-  const resting = createResting()
+export function collectWhileIdle(): Disposable {
+  const resting = createIdleGcPolicy()
   let last = performance.eventLoopUtilization()
   const timer = setInterval(() => {
     const now = performance.eventLoopUtilization()
     const { utilization: busy } = performance.eventLoopUtilization(now, last)
     last = now
     if (resting.next({ busy, held: process.memoryUsage().heapTotal })) resting.collected(collect())
-  }, EVERY).unref()
+  }, SAMPLE_INTERVAL_MS).unref()
   return { [Symbol.dispose]: () => clearInterval(timer) }
 }

@@ -76,13 +76,13 @@ export const pageCommandIds: readonly PageCommandId[] = commandTable.flatMap((ro
 export type SectionCommandId = `settings-${string}`
 
 /** Renderer commands that work on any screen, so they can be sent to a window that is still opening. */
-export const anywhereIds: readonly PageCommandId[] = commandTable.flatMap((row: CommandRow & { id: CommandId }) =>
+export const globalCommandIds: readonly PageCommandId[] = commandTable.flatMap((row: CommandRow & { id: CommandId }) =>
   row.by === 'page' && row.needs === undefined ? [row.id as PageCommandId] : [],
 )
 
 /** Whether a command works on any screen. */
-export const isAnywhere = (id: PageCommandId | SectionCommandId): boolean =>
-  id.startsWith('settings-') || anywhereIds.some((one) => one === id)
+export const isGlobalCommand = (id: PageCommandId | SectionCommandId): boolean =>
+  id.startsWith('settings-') || globalCommandIds.some((one) => one === id)
 
 /** A command's shortcut, such as `['Mod', 'Shift', 'P']`, if it has one. */
 export function keysOf(id: CommandId, mac: boolean): readonly string[] | undefined {

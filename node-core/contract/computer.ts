@@ -45,14 +45,14 @@ export const crashReport = z.object({
 export type CrashReport = z.output<typeof crashReport>
 
 /** The state of the node process, shown while the library is unavailable. */
-export const nodeStanding = z.discriminatedUnion('state', [
+export const nodeProcessState = z.discriminatedUnion('state', [
   z.object({ state: z.literal('starting') }),
   z.object({ state: z.literal('ready') }),
   z.object({ state: z.literal('failed'), code: z.string().max(60), text: z.string().max(2000), again: z.boolean() }),
   z.object({ state: z.literal('given-up'), ends: z.int().min(0) }),
   z.object({ state: z.literal('stopped') }),
 ])
-export type NodeStanding = z.output<typeof nodeStanding>
+export type NodeProcessState = z.output<typeof nodeProcessState>
 
 const nothing = z.undefined()
 const computer = z.object({ choices: computerChoices, facts: computerFacts })
@@ -65,7 +65,7 @@ export const computerMethods = {
   /** Opens the folder of the reports. */
   'reports.show': { input: nothing, output: nothing },
   'reports.clear': { input: nothing, output: nothing },
-  'node.standing': { input: nothing, output: nodeStanding },
+  'node.standing': { input: nothing, output: nodeProcessState },
   /** Restarts the node immediately after a failure. */
   'node.start': { input: nothing, output: nothing },
   /**
@@ -78,4 +78,4 @@ export const computerMethods = {
   'app.quit': { input: nothing, output: nothing },
 } as const
 
-export const computerEvent = z.object({ type: z.literal('node'), standing: nodeStanding })
+export const computerEvent = z.object({ type: z.literal('node'), standing: nodeProcessState })

@@ -4,7 +4,7 @@
  */
 
 /** Maximum characters in a user's tag. Imported tags may be longer. */
-export const longestTag = 100
+export const MAX_TAG_LENGTH = 100
 
 /** Conversation sources. Append only: the index is stored. */
 export const sources = [

@@ -11,7 +11,7 @@ const entry = z.string().min(1).max(300)
 /** The keychain port's size limit. */
 const secret = bytes(2048)
 /** A user-entered secret as UTF-8 bytes, which unlike strings can be zeroed. */
-export const typed = bytes(4096)
+export const secretInput = bytes(4096)
 const ask = z.int().nonnegative()
 
 /** Key material passed at startup. */
@@ -19,21 +19,21 @@ export const startKeys = z.object({
   /** This store's known entries in the system keychain. */
   held: z.array(z.object({ entry, secret })).max(1000),
   /** Unlocks the key file, or encrypts a new one. */
-  passphrase: typed.optional(),
+  passphrase: secretInput.optional(),
   /** For a new store without a keychain: generate a passphrase and save it in a private file. */
   generate: z.boolean().optional(),
   /** The recovery phrase, to recover lost keys before opening. */
-  phrase: typed.optional(),
+  phrase: secretInput.optional(),
   /**
    * Before opening, replaces the library with this phrase's account: from a backup (a file, or the newest in a folder) or
    * empty. Reported through `restoring` and `not-restored`.
    */
-  restore: z.object({ phrase: typed, backup: z.string().min(1).max(4096).optional() }).optional(),
+  restore: z.object({ phrase: secretInput, backup: z.string().min(1).max(4096).optional() }).optional(),
 })
 export type StartKeys = z.output<typeof startKeys>
 
 /** A keychain request from the node to the app. */
-export const keychainAsk = z.discriminatedUnion('do', [
+export const keychainRequest = z.discriminatedUnion('do', [
   /** Checks that the keychain works and returns its name. */
   z.object({ do: z.literal('open') }),
   z.object({ do: z.literal('get'), entry }),
@@ -41,7 +41,7 @@ export const keychainAsk = z.discriminatedUnion('do', [
   z.object({ do: z.literal('set'), entry, secret }),
   z.object({ do: z.literal('delete'), entry }),
 ])
-export type KeychainAsk = z.output<typeof keychainAsk>
+export type KeychainRequest = z.output<typeof keychainRequest>
 
 /** A serialized error. */
 export const failedAnswer = z.object({ code: z.string(), text: z.string() })
@@ -60,21 +60,21 @@ export type KeychainAnswer = z.output<typeof keychainAnswer>
 /** A key operation that the user requests through the app. */
 export const keysTask = z.discriminatedUnion('do', [
   /** Whether this passphrase opens the key file. */
-  z.object({ do: z.literal('check'), passphrase: typed }),
+  z.object({ do: z.literal('check'), passphrase: secretInput }),
   /** `current` is absent if the passphrase was generated and saved in a file. */
-  z.object({ do: z.literal('change-passphrase'), current: typed.optional(), next: typed }),
+  z.object({ do: z.literal('change-passphrase'), current: secretInput.optional(), next: secretInput }),
   /** From the key file into the system's keychain. */
-  z.object({ do: z.literal('move-to-keychain'), current: typed.optional() }),
+  z.object({ do: z.literal('move-to-keychain'), current: secretInput.optional() }),
   /** From the system's keychain into a key file. */
-  z.object({ do: z.literal('move-to-passphrase'), next: typed }),
+  z.object({ do: z.literal('move-to-passphrase'), next: secretInput }),
   /** Returns the recovery phrase, until it is confirmed. */
   z.object({ do: z.literal('phrase') }),
   /** Confirms the recovery phrase. The node then deletes its copy. */
-  z.object({ do: z.literal('confirm-phrase'), phrase: typed }),
+  z.object({ do: z.literal('confirm-phrase'), phrase: secretInput }),
   /** Derives the root key from the recovery phrase and stores it in the keychain. */
-  z.object({ do: z.literal('keep-root'), phrase: typed }),
+  z.object({ do: z.literal('keep-root'), phrase: secretInput }),
   /** Checks that a restore can use this phrase (`alone`: without a backup). Returns whether the current library has content. */
-  z.object({ do: z.literal('check-phrase'), phrase: typed, alone: z.boolean() }),
+  z.object({ do: z.literal('check-phrase'), phrase: secretInput, alone: z.boolean() }),
 ])
 export type KeysTask = z.output<typeof keysTask>
 
@@ -82,7 +82,7 @@ const keysAnswer = z.object({
   type: z.literal('keys-answer'),
   ask,
   /** Response to `phrase`. */
-  phrase: typed.optional(),
+  phrase: secretInput.optional(),
   /** Response to `check-phrase`. */
   holds: z.boolean().optional(),
   failed: failedAnswer.optional(),
@@ -91,8 +91,8 @@ const keysAnswer = z.object({
 export type KeysAnswer = Omit<z.output<typeof keysAnswer>, 'type' | 'ask'>
 
 /** Where keys are stored: the system keychain or a passphrase-protected file. */
-export const keysPlace = z.object({ backend: z.enum(['os', 'file']), name: z.string() })
-export type KeysPlace = z.output<typeof keysPlace>
+export const keyLocation = z.object({ backend: z.enum(['os', 'file']), name: z.string() })
+export type KeyLocation = z.output<typeof keyLocation>
 
 export const keysToNode = [
   keychainAnswer,
@@ -107,10 +107,10 @@ export const keysToNode = [
 ] as const
 
 export const keysFromNode = [
-  z.object({ type: z.literal('keychain'), ask, question: keychainAsk }),
+  z.object({ type: z.literal('keychain'), ask, question: keychainRequest }),
   keysAnswer,
   /** Sent once the node has opened, and whenever it changes. */
-  z.object({ type: z.literal('keys-place'), place: keysPlace }),
+  z.object({ type: z.literal('keys-place'), place: keyLocation }),
   /** The window’s session has ended, as `lock` asked. */
   z.object({ type: z.literal('locked') }),
   /** Restore progress in bytes, sent once the backup is unlocked. Both are 0 while the restored store opens. */

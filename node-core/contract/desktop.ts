@@ -1,7 +1,7 @@
 /** Messages between the desktop app and its node process. Both sides validate them. Times are epoch milliseconds. */
 import { z } from 'zod'
 import { importId } from './api/fields.ts'
-import { failedAnswer, keysFromNode, keysToNode, startKeys, typed } from './desktop-keys.ts'
+import { failedAnswer, keysFromNode, keysToNode, startKeys, secretInput } from './desktop-keys.ts'
 
 /** From the app to the node. */
 export const toNode = z.discriminatedUnion('type', [
@@ -17,7 +17,7 @@ export const toNode = z.discriminatedUnion('type', [
   /** Import local files or folders. Several paths form one multi-part export. */
   z.object({ type: z.literal('open'), request: z.int().min(0), paths: z.array(z.string().min(1).max(4096)).min(1).max(1000) }),
   /** Verify a backup and those it depends on, using the recovery phrase. */
-  z.object({ type: z.literal('check-backup'), request: z.int().min(0), path: z.string().min(1).max(4096), phrase: typed }),
+  z.object({ type: z.literal('check-backup'), request: z.int().min(0), path: z.string().min(1).max(4096), phrase: secretInput }),
   /** Close the store and exit. */
   z.object({ type: z.literal('stop') }),
   /** Set the background-work policy. */

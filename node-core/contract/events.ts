@@ -4,11 +4,11 @@
  */
 import { z } from 'zod'
 import { isTextUpdate } from '../text/update.ts'
-import { longestTag, type Source } from './content.ts'
+import { MAX_TAG_LENGTH, type Source } from './content.ts'
 import { didPattern } from './ids.ts'
 
 /** Maximum length of an editable unit, in UTF-16 code units. Limited because every edit repeats the original text. */
-export const longestEdited = 20_000
+export const MAX_EDITABLE_LENGTH = 20_000
 const anyBytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array, 'bytes')
 const bytes = (length: number) => anyBytes.refine((b) => b.length === length, `${length} bytes`)
 const entity = bytes(16)
@@ -159,7 +159,7 @@ export const eventTypes = {
   }),
   /** Ends an incarnation and lists the chunks to erase. */
   'library.conversation-deleted': z.object({ conversation: entity, incarnation: z.int().min(0), chunks: z.array(digest) }),
-  'library.tagged': z.object({ target, tag: z.string().min(1).max(longestTag), on: z.boolean() }),
+  'library.tagged': z.object({ target, tag: z.string().min(1).max(MAX_TAG_LENGTH), on: z.boolean() }),
   /**
    * `update` is a Yjs update to the text named `note`. `created` and `updated` preserve an imported note's times, capped at
    * the event's time.
@@ -172,7 +172,7 @@ export const eventTypes = {
      * Set if the note replaces a unit's text. `original` is that text at the first edit. The note's id, initial content and
      * first Yjs client id derive from it.
      */
-    edits: z.object({ original: z.string().min(1).max(longestEdited) }).optional(),
+    edits: z.object({ original: z.string().min(1).max(MAX_EDITABLE_LENGTH) }).optional(),
     created: millis.optional(),
     updated: millis.optional(),
   }),

@@ -7,7 +7,7 @@
  */
 import { z } from 'zod'
 import { type Json, type JsonObject, roles, sources } from './content.ts'
-import { longestEdited } from './events.ts'
+import { MAX_EDITABLE_LENGTH } from './events.ts'
 import { blobPattern } from './ids.ts'
 
 export const exportFormat = 'vivim-export'
@@ -130,7 +130,7 @@ export const exportedPersonal = z.object({
       unit,
       text,
       /** Set if the note replaces its unit's `original` text. */
-      edits: z.object({ original: text.min(1).max(longestEdited) }).exactOptional(),
+      edits: z.object({ original: text.min(1).max(MAX_EDITABLE_LENGTH) }).exactOptional(),
       created: millis.exactOptional(),
       updated: millis.exactOptional(),
     }),

@@ -1,5 +1,5 @@
 /** Decides which imports trigger a notification. */
 
 /** True for auto-imports of coding sessions. These repeat every minute during use, so they are not announced. */
-export const isGrownSession = ({ watched, format }: { watched?: true | undefined; format: string | null }): boolean =>
+export const isWatchedSessionImport = ({ watched, format }: { watched?: true | undefined; format: string | null }): boolean =>
   watched === true && (format === 'claude-code' || format === 'codex')

@@ -14,7 +14,7 @@ export function fingerprintOf(device: string, encryption: string): string {
 }
 
 /** Only nodes, which pair further devices, can be granted every capability. */
-export const mayBeFull = (kind: string): boolean => kind === 'desktop' || kind === 'server'
+export const canHaveFullAccess = (kind: string): boolean => kind === 'desktop' || kind === 'server'
 
 /** A code: eight characters of base32, 40 bits. */
 export const pairingCode = /^[a-z2-7]{8}$/

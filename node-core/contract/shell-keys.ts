@@ -6,8 +6,8 @@ import { did } from './api/fields.ts'
  * Why the system keychain is unusable. `none`: absent or unencrypted (`basic_text`). `wallet`: a KDE wallet without Secret
  * Service. `locked`: not unlocked. `silent`: not responding.
  */
-export const keychainTrouble = z.enum(['none', 'wallet', 'locked', 'silent'])
-export type KeychainTrouble = z.output<typeof keychainTrouble>
+export const keychainProblem = z.enum(['none', 'wallet', 'locked', 'silent'])
+export type KeychainProblem = z.output<typeof keychainProblem>
 
 /** Selects the screen that a window shows. Only `open` shows the library. */
 export const keysState = z.discriminatedUnion('is', [
@@ -24,9 +24,9 @@ export const keysState = z.discriminatedUnion('is', [
   z.object({ is: z.literal('closed') }),
   z.object({ is: z.literal('passphrase'), wrong: z.boolean() }),
   /** First run without a keychain. No store has been created yet. */
-  z.object({ is: z.literal('choose'), trouble: keychainTrouble }),
+  z.object({ is: z.literal('choose'), trouble: keychainProblem }),
   /** A store whose keys are in a keychain that cannot be used now. */
-  z.object({ is: z.literal('keychain'), trouble: keychainTrouble }),
+  z.object({ is: z.literal('keychain'), trouble: keychainProblem }),
   /** The store's keys are missing from the keychain. */
   z.object({ is: z.literal('missing') }),
   /** The recovery phrase that was given did not open the store. */
@@ -48,15 +48,15 @@ export type KeysState = z.output<typeof keysState>
 export const isDamaged = (state: KeysState): boolean =>
   state.is === 'failed' && (state.code === 'storage-corrupt' || state.code === 'seal-broken')
 /** Whether the key file is corrupt. The recovery phrase restores the keys. */
-export const isWithoutKeys = (state: KeysState): boolean => state.is === 'failed' && state.code === 'keychain-corrupt'
+export const isKeyFileCorrupt = (state: KeysState): boolean => state.is === 'failed' && state.code === 'keychain-corrupt'
 
 /** Where keys are stored. `typed`: the user enters a passphrase at each start. */
-export const keysAbout = z.object({
+export const keyStorageInfo = z.object({
   place: z.enum(['os', 'file']),
   name: z.string(),
   typed: z.boolean(),
 })
-export type KeysAbout = z.output<typeof keysAbout>
+export type KeyStorageInfo = z.output<typeof keyStorageInfo>
 
 /** Auto-lock settings. */
 export const lockSettings = z.object({
@@ -86,7 +86,7 @@ export const keysMethods = {
     input: z.object({ phrase, passphrase: newPassphrase.optional() }),
     output: nothing,
   },
-  'keys.about': { input: nothing, output: keysAbout.nullable() },
+  'keys.about': { input: nothing, output: keyStorageInfo.nullable() },
   /** `current` is absent if the passphrase was generated. Error: `keychain-wrong-passphrase`. */
   'keys.change-passphrase': { input: z.object({ current: passphrase.optional(), next: newPassphrase }), output: nothing },
   'keys.move': {

@@ -24,9 +24,9 @@ function jsonOf(text: string): unknown {
 }
 
 /** Maximum characters in a draft. Larger than any text that the library accepts. */
-export const longestDraft = 200_000
+export const MAX_DRAFT_LENGTH = 200_000
 const draftPlace = z.string().min(1).max(200)
-const draft = z.string().max(longestDraft)
+const draft = z.string().max(MAX_DRAFT_LENGTH)
 
 const section = z.templateLiteral(['settings-', z.string().regex(/^[a-z-]{1,40}$/)])
 const pageCommand = z.union([z.enum(pageCommandIds), section])

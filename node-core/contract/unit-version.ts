@@ -1,5 +1,5 @@
 /** Resolves the user's edited version of a unit. */
-import { carried } from '../text/carry.ts'
+import { rebaseEdits } from '../text/carry.ts'
 
 interface Edit {
   readonly text: string
@@ -15,10 +15,10 @@ export function versionOf<Note extends Edit>(text: string, edits: readonly Note[
   const newest = [...edits].sort((a, b) => b.updated - a.updated)
   const note = newest.find((one) => one.edits?.original === text) ?? newest[0]
   if (!note?.edits) return undefined
-  const shown = note.edits.original === text ? note.text : carried(note.edits.original, note.text, text)
+  const shown = note.edits.original === text ? note.text : rebaseEdits(note.edits.original, note.text, text)
   return shown === text ? undefined : { note, text: shown }
 }
 
 /** Gives an edited version the original's trailing whitespace. */
-export const inPlaceOf = (original: string, version: string): string =>
+export const withTrailingSpaceOf = (original: string, version: string): string =>
   version.trimEnd() + original.slice(original.trimEnd().length)

@@ -48,7 +48,7 @@ export function verify(bytes: Uint8Array, signature: Uint8Array, signer: Did): b
 }
 
 /** Like {@link verify}, on the thread pool. */
-export function verifyAside(bytes: Uint8Array, signature: Uint8Array, signer: Did): Promise<boolean> {
+export function verifyAsync(bytes: Uint8Array, signature: Uint8Array, signer: Did): Promise<boolean> {
   const key = verifyingKey(signer)
   if (key === undefined || signature.length !== 64) return Promise.resolve(false)
   return new Promise((resolve, reject) => {
@@ -60,17 +60,17 @@ export function verifyAside(bytes: Uint8Array, signature: Uint8Array, signer: Di
 }
 
 /** Caches parsed keys: parsing costs a third of a verification, and a log has few signers. */
-const known = new Map<Did, KeyObject>()
-const KNOWN = 1024
+const keyCache = new Map<Did, KeyObject>()
+const KEY_CACHE_SIZE = 1024
 
 function verifyingKey(did: Did): KeyObject | undefined {
-  const seen = known.get(did)
+  const seen = keyCache.get(did)
   if (seen) return seen
   const bytes = bytesIn(did)
   if (!bytes) return undefined
   const key = createPublicKey({ key: Buffer.concat([publicPrefix, bytes]), format: 'der', type: 'spki' })
-  if (known.size >= KNOWN) known.clear()
-  known.set(did, key)
+  if (keyCache.size >= KEY_CACHE_SIZE) keyCache.clear()
+  keyCache.set(did, key)
   return key
 }
 

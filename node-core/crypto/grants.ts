@@ -10,7 +10,7 @@ import { signFor, verifyFor } from './signing.ts'
  * Times for a grant that is valid immediately. `notBefore` is 0, because a clock that is ahead would lock the device out
  * once corrected.
  */
-export const atOnce = (now: number): Pick<Grant, 'notBefore' | 'given'> => ({ notBefore: 0, given: now })
+export const validImmediately = (now: number): Pick<Grant, 'notBefore' | 'given'> => ({ notBefore: 0, given: now })
 
 /** Completes a grant with its issuer's signature (purpose `grant`, over the DAG-CBOR of the other fields). */
 export const signGrant = (grant: Omit<Grant, 'sig'>, issuer: KeyObject): Grant => ({

@@ -26,8 +26,8 @@ export async function hpkeSeal(
   publicKey: Uint8Array,
 ): Promise<Uint8Array> {
   try {
-    const recipientPublicKey = await suite.kem.deserializePublicKey(own(publicKey))
-    const { enc, ct } = await suite.seal({ recipientPublicKey, info: infoOf(purpose) }, own(plain), utf8(place))
+    const recipientPublicKey = await suite.kem.deserializePublicKey(toArrayBuffer(publicKey))
+    const { enc, ct } = await suite.seal({ recipientPublicKey, info: infoOf(purpose) }, toArrayBuffer(plain), utf8(place))
     return new Uint8Array(Buffer.concat([new Uint8Array(enc), new Uint8Array(ct)]))
   } catch (cause) {
     throw new VivimError('bad-request', 'That is not a usable X25519 key.', { cause })
@@ -42,15 +42,15 @@ export async function hpkeOpen(
   privateKey: Uint8Array,
 ): Promise<Uint8Array> {
   try {
-    const recipientKey = await suite.kem.importKey('raw', own(privateKey), false)
-    const enc = own(sealed.subarray(0, ENC))
-    return new Uint8Array(await suite.open({ recipientKey, enc, info: infoOf(purpose) }, own(sealed.subarray(ENC)), utf8(place)))
+    const recipientKey = await suite.kem.importKey('raw', toArrayBuffer(privateKey), false)
+    const enc = toArrayBuffer(sealed.subarray(0, ENC))
+    return new Uint8Array(await suite.open({ recipientKey, enc, info: infoOf(purpose) }, toArrayBuffer(sealed.subarray(ENC)), utf8(place)))
   } catch (cause) {
     throw new VivimError('seal-broken', undefined, { cause })
   }
 }
 
 /** The library takes whole ArrayBuffers. */
-const own = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer
-const utf8 = (text: string): ArrayBuffer => own(new TextEncoder().encode(text))
+const toArrayBuffer = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer
+const utf8 = (text: string): ArrayBuffer => toArrayBuffer(new TextEncoder().encode(text))
 const infoOf = (purpose: HpkePurpose): ArrayBuffer => utf8(`vivim/v1/${purpose}`)

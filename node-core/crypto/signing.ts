@@ -4,7 +4,7 @@
  */
 import type { KeyObject } from 'node:crypto'
 import type { Did } from '../contract/ids.ts'
-import { sign, verify, verifyAside } from './ed25519.ts'
+import { sign, verify, verifyAsync } from './ed25519.ts'
 
 /** Each kind of signed message has its own purpose. A purpose never changes meaning. */
 export const signingPurposes = [
@@ -28,12 +28,12 @@ export const verifyFor = (purpose: SigningPurpose, bytes: Uint8Array, signature:
   verify(framed(purpose, bytes), signature, signer)
 
 /** Like {@link verifyFor}, on the thread pool. */
-export const verifyAsideFor = (
+export const verifyForAsync = (
   purpose: SigningPurpose,
   bytes: Uint8Array,
   signature: Uint8Array,
   signer: Did,
-): Promise<boolean> => verifyAside(framed(purpose, bytes), signature, signer)
+): Promise<boolean> => verifyAsync(framed(purpose, bytes), signature, signer)
 
 const framed = (purpose: SigningPurpose, bytes: Uint8Array): Uint8Array =>
   Buffer.concat([Buffer.from(`vivim/v1/${purpose}\0`), bytes])

@@ -3,9 +3,9 @@ import type { KeyObject } from 'node:crypto'
 import type { EventType } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { EventOrigin, Outcome } from '../log/accept.ts'
-import type { Incoming } from '../log/accept-check.ts'
+import type { IncomingEvent } from '../log/accept-check.ts'
 import type { Appended, Change } from '../log/append.ts'
-import type { Query, Statement, StatementResult, StorageFacts } from '../ports/storage.ts'
+import type { Query, Statement, StatementResult, StorageStats } from '../ports/storage.ts'
 import type { OpenAccount } from './identity/index.ts'
 
 /** An event with DAG-CBOR-encoded parts. The writer encrypts them while the importer continues reading. */
@@ -22,7 +22,7 @@ export interface Writer {
   /** Appends events; see {@link createLog}. `root`: signed by the account's root key instead of this device. */
   append(account: number, changes: readonly (Change | EncodedChange)[], root?: { did: Did; key: KeyObject }): Promise<Appended[]>
   /** Validates and stores events from the account's other devices; see {@link createAccept}. */
-  accept(account: number, events: readonly Incoming[], makers: EventOrigin): Promise<Outcome[]>
+  accept(account: number, events: readonly IncomingEvent[], makers: EventOrigin): Promise<Outcome[]>
   /** Re-signs events timestamped after `latest` and returns their count. Projections then need a rebuild. */
   redate(account: number, latest: number): Promise<number>
   /** Stores and applies missing chunks, and returns their count. See {@link refill}. */
@@ -47,7 +47,7 @@ export interface Writer {
   rebuild(account: number, projection: string, again: boolean): Promise<void>
   /** Runs one search index merge step. Returns false if none is needed. */
   mergeSearch(account: number, purge: boolean): Promise<boolean>
-  facts(): Promise<StorageFacts>
+  facts(): Promise<StorageStats>
   shrink(): Promise<void>
   copyTo(path: string): Promise<void>
   /** Adds this thread's encryption counts and `others` to the data keys' totals. */

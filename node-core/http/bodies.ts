@@ -4,7 +4,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { VivimError } from '../contract/errors.ts'
 import type { Download, FilesBody, UploadBody } from '../contract/method.ts'
 import { attachment, filePolicy } from './headers.ts'
-import { boundaryOf, filesIn } from './multipart.ts'
+import { boundaryOf, parseMultipart } from './multipart.ts'
 import { rangeOf } from './ranges.ts'
 
 /** The body of an upload, at most `limit` bytes; reading it may fail with `too-large` or `cancelled`. */
@@ -20,7 +20,7 @@ export function filesOf(request: FastifyRequest, limit: number): FilesBody {
   const boundary = boundaryOf(request.headers['content-type'])
   if (boundary === undefined) throw new VivimError('unsupported-media-type', 'Send the files as multipart/form-data.')
   sizeOf(request, limit)
-  return { files: filesIn(bounded(request.raw, limit), boundary) }
+  return { files: parseMultipart(bounded(request.raw, limit), boundary) }
 }
 
 /** The declared body size, if any. Errors: `unsupported-media-type` for a compressed body, `too-large`. */
@@ -62,18 +62,18 @@ export async function sendDownload(
   if (etag !== undefined && known === `"${etag}"`) return reply.code(304).send()
   reply.header('content-type', mediaType)
   if (size === undefined)
-    return request.method === 'HEAD' ? reply.send() : reply.send(await flowing(download.open(undefined, signal)))
+    return request.method === 'HEAD' ? reply.send() : reply.send(await primedStream(download.open(undefined, signal)))
   reply.header('accept-ranges', 'bytes')
-  const part = request.method === 'HEAD' ? undefined : wanted(reply, size, () => rangeOf(size, etag, range, single(ifRange)))
+  const part = request.method === 'HEAD' ? undefined : resolveRange(reply, size, () => rangeOf(size, etag, range, single(ifRange)))
   if (part) reply.code(206).header('content-range', `bytes ${part.start}-${part.end - 1}/${size}`)
   reply.header('content-length', part ? part.end - part.start : size)
   if (request.method === 'HEAD') return reply.send()
-  return reply.send(await flowing(download.open(part, signal)))
+  return reply.send(await primedStream(download.open(part, signal)))
 }
 
 const single = (value: string | string[] | undefined): string | undefined => (Array.isArray(value) ? value[0] : value)
 
-function wanted<T>(reply: FastifyReply, size: number, range: () => T): T {
+function resolveRange<T>(reply: FastifyReply, size: number, range: () => T): T {
   try {
     return range()
   } catch (error) {
@@ -83,7 +83,7 @@ function wanted<T>(reply: FastifyReply, size: number, range: () => T): T {
 }
 
 /** Waits for the first chunk, then returns the whole stream. */
-async function flowing(bytes: AsyncIterable<Uint8Array>): Promise<Readable> {
+async function primedStream(bytes: AsyncIterable<Uint8Array>): Promise<Readable> {
   const iterator = bytes[Symbol.asyncIterator]()
   const first = await iterator.next()
   async function* rest() {

@@ -7,11 +7,11 @@ import type { Capability, SessionId } from '../contract/method.ts'
 /** The session operations that the HTTP server needs. */
 export interface TokenCheck {
   /** Throws `unauthenticated` or `session-expired`. A promise only for tokens not seen before. */
-  verify(token: string): ProvenSession | Promise<ProvenSession>
+  verify(token: string): VerifiedSession | Promise<VerifiedSession>
   /** Whether a session is still active. */
   lasts(session: SessionId): boolean
 }
-export interface ProvenSession {
+export interface VerifiedSession {
   readonly account: Did
   readonly session: SessionId
   readonly device?: Did
@@ -56,10 +56,10 @@ export function identify(
   const token = /^Bearer ([\w.-]+)$/i.exec(authorization)?.[1]
   if (!token) throw new VivimError('unauthenticated')
   const session = sessions.verify(token)
-  return session instanceof Promise ? session.then((proven) => admit(request, proven)) : admit(request, session)
+  return session instanceof Promise ? session.then((proven) => setSessionCaller(request, proven)) : setSessionCaller(request, session)
 }
 
-function admit(request: FastifyRequest, { account, session, device, capabilities, ended }: ProvenSession): void {
+function setSessionCaller(request: FastifyRequest, { account, session, device, capabilities, ended }: VerifiedSession): void {
   request.caller = { kind: 'session', account, session, ...(device ? { device } : {}), capabilities }
   request.sessionEnded = ended
 }

@@ -11,11 +11,11 @@ export type After = (milliseconds: number, run: () => void) => () => void
 
 export const heartbeat = 15_000
 /** Milliseconds to hold back the headers, so an early failure can be an HTTP error. */
-const patience = 250
+const HEADER_DELAY_MS = 250
 /** Milliseconds an aborted stream gets to flush to a slow client. */
-export const parting = 1000
+export const CLOSE_GRACE_MS = 1000
 
-interface Sent {
+interface ServerSentEvent {
   readonly id?: string
   readonly event: string
   readonly data: unknown
@@ -32,7 +32,7 @@ export async function sendEvents(
   after: After,
 ): Promise<void> {
   const source = new Source(events, signal, after)
-  let arrived = await source.wait(patience)
+  let arrived = await source.wait(HEADER_DELAY_MS)
   if (arrived instanceof Failure) throw arrived.error
   reply.hijack()
   const { raw } = reply
@@ -48,7 +48,7 @@ export async function sendEvents(
       if (arrived instanceof Failure) raw.write(format({ event: 'error', data: toProblem(toVivimError(arrived.error)) }))
       if (arrived instanceof Failure || arrived.done) return
       // Events match the method's output schema; `dispatch` checks this in tests.
-      const room = raw.write(format(arrived.value as Sent))
+      const room = raw.write(format(arrived.value as ServerSentEvent))
       if (!room) await once(raw, 'drain', { signal }).catch(() => {})
       source.ask()
     }
@@ -58,7 +58,7 @@ export async function sendEvents(
     if (signal.aborted)
       raw.once(
         'close',
-        after(parting, () => raw.destroy()),
+        after(CLOSE_GRACE_MS, () => raw.destroy()),
       )
     source.close()
   }
@@ -70,7 +70,7 @@ class Failure {
     this.error = error
   }
 }
-type Arrived = IteratorResult<unknown> | Failure | 'silence' | 'stopped'
+type WaitResult = IteratorResult<unknown> | Failure | 'silence' | 'stopped'
 
 /** Reads one item ahead from an iterator. Waits that time out leak no listeners. */
 class Source {
@@ -78,7 +78,7 @@ class Source {
   readonly #signal: AbortSignal
   readonly #after: After
   #ready: IteratorResult<unknown> | Failure | undefined
-  #wake: (arrived: Arrived) => void = () => {}
+  #wake: (arrived: WaitResult) => void = () => {}
   constructor(events: AsyncIterable<unknown>, signal: AbortSignal, after: After) {
     this.#iterator = events[Symbol.asyncIterator]()
     this.#signal = signal
@@ -95,7 +95,7 @@ class Source {
     this.#iterator.next().then(arrive, (error: unknown) => arrive(new Failure(error)))
   }
 
-  wait(milliseconds: number): Promise<Arrived> {
+  wait(milliseconds: number): Promise<WaitResult> {
     if (this.#signal.aborted) return Promise.resolve('stopped')
     if (this.#ready) return Promise.resolve(this.#ready)
     return new Promise((resolve) => {
@@ -117,5 +117,5 @@ class Source {
   }
 }
 
-const format = ({ id, event, data }: Sent): string =>
+const format = ({ id, event, data }: ServerSentEvent): string =>
   `${id === undefined ? '' : `id: ${id}\n`}event: ${event}\ndata: ${toJson(data as object)}\n\n`

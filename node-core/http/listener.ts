@@ -5,7 +5,7 @@ import { createServer as createNetServer, type Server as NetServer, type Socket 
 import type { Duplex } from 'node:stream'
 import { toProblem, VivimError } from '../contract/errors.ts'
 import type { TlsPair } from '../ports/tls.ts'
-import { faultOf, type Logger, toVivimError } from './problems.ts'
+import { errorLogFields, type Logger, toVivimError } from './problems.ts'
 
 type Handler = (request: IncomingMessage, response: ServerResponse) => void
 
@@ -29,7 +29,7 @@ export function newSecureServer(handler: Handler, stopping: AbortSignal, pair: T
 }
 
 /** Timeout for a connection's first byte, in milliseconds. */
-const silence = 30_000
+const FIRST_BYTE_TIMEOUT_MS = 30_000
 const handshake = 0x16
 
 /**
@@ -40,7 +40,7 @@ export function newSharedPort(choose: (socket: Socket, encrypted: boolean) => Se
   return createNetServer((socket) => {
     const gone = () => socket.destroy()
     socket.on('error', gone)
-    socket.setTimeout(silence, gone)
+    socket.setTimeout(FIRST_BYTE_TIMEOUT_MS, gone)
     socket.once('data', (first: Buffer) => {
       socket.off('error', gone)
       socket.setTimeout(0)
@@ -64,7 +64,7 @@ export function listening(server: Server | NetServer, logger: Logger, place: str
     server.once('error', failed)
     server.once('listening', () => {
       server.off('error', failed)
-      server.on('error', (error) => logger.error(faultOf('listener', '', toVivimError(error)), 'failed to accept a connection'))
+      server.on('error', (error) => logger.error(errorLogFields('listener', '', toVivimError(error)), 'failed to accept a connection'))
       resolve()
     })
     start()

@@ -4,18 +4,18 @@ import { decode, encode } from '@ipld/dag-cbor'
 import type { RawData, WebSocket } from 'ws'
 import { type Problem, toProblem, VivimError } from '../contract/errors.ts'
 import { liveCloseBase, liveMessage, liveMessageBytes } from '../contract/live.ts'
-import type { LiveCaller, LiveChannel, LiveEnd } from '../ports/live.ts'
+import type { LiveCaller, LiveChannel, ChannelHandler } from '../ports/live.ts'
 import { toJson } from './cbor.ts'
 import type { After } from './events.ts'
 import { toVivimError } from './problems.ts'
 
 /** Send buffer limit in bytes: two maximum-size messages. */
-const MOST_UNSENT = 2 * liveMessageBytes
+const MAX_BUFFERED_BYTES = 2 * liveMessageBytes
 /** Timeout for the closing handshake, in milliseconds. */
-const PARTING = 1000
+const CLOSE_GRACE_MS = 1000
 
 export type Encoding = 'json' | 'cbor'
-export interface LinkNeeds {
+export interface LinkDeps {
   readonly socket: WebSocket
   /** The underlying socket. */
   readonly stream: Pick<Duplex, 'cork' | 'uncork'>
@@ -28,9 +28,9 @@ export interface LinkNeeds {
 }
 
 /** Serves a connection until it closes. Returns its heartbeat and close functions. */
-export function serveLink({ socket, stream, caller, encoding, channels, after, onFault }: LinkNeeds) {
+export function serveLink({ socket, stream, caller, encoding, channels, after, onFault }: LinkDeps) {
   const gone = new AbortController()
-  const ends = new Map<string, LiveEnd>()
+  const ends = new Map<string, ChannelHandler>()
   let waiting = 0
   let turn = Promise.resolve()
   let alive = true
@@ -39,7 +39,7 @@ export function serveLink({ socket, stream, caller, encoding, channels, after, o
     if (gone.signal.aborted) return
     gone.abort(error)
     socket.close(liveCloseBase + error.status, error.code)
-    const cancelTimer = after(PARTING, () => socket.terminate())
+    const cancelTimer = after(CLOSE_GRACE_MS, () => socket.terminate())
     socket.once('close', cancelTimer)
   }
   let together = false
@@ -57,7 +57,7 @@ export function serveLink({ socket, stream, caller, encoding, channels, after, o
     if (gone.signal.aborted) return
     gather()
     socket.send(bytes, { binary: encoding === 'cbor' })
-    if (socket.bufferedAmount > MOST_UNSENT) end(new VivimError('connection-behind'))
+    if (socket.bufferedAmount > MAX_BUFFERED_BYTES) end(new VivimError('connection-behind'))
   }
   const send = (type: string, payload: object, id: number | undefined): void => {
     write(id === undefined ? encodeOnce(encoding, type, payload) : encoded(encoding, { type, id, payload }))
@@ -68,7 +68,7 @@ export function serveLink({ socket, stream, caller, encoding, channels, after, o
     const payload: Problem = toProblem(error)
     write(encoded(encoding, { type: 'error', ...(id === undefined ? {} : { id }), payload }))
   }
-  const endOf = (type: string): LiveEnd => {
+  const endOf = (type: string): ChannelHandler => {
     const open = ends.get(type)
     if (open) return open
     const channel = channels.get(type)
@@ -137,13 +137,13 @@ const encoded = (encoding: Encoding, message: object): string | Uint8Array =>
   encoding === 'cbor' ? encode(message) : toJson(message)
 
 /** Caches encoded payloads, so a broadcast is encoded once. */
-const known = {
+const encodingCache = {
   json: new WeakMap<object, Map<string, string | Uint8Array>>(),
   cbor: new WeakMap<object, Map<string, string | Uint8Array>>(),
 }
 function encodeOnce(encoding: Encoding, type: string, payload: object): string | Uint8Array {
-  const byType = known[encoding].get(payload) ?? new Map<string, string | Uint8Array>()
-  known[encoding].set(payload, byType)
+  const byType = encodingCache[encoding].get(payload) ?? new Map<string, string | Uint8Array>()
+  encodingCache[encoding].set(payload, byType)
   const bytes = byType.get(type) ?? encoded(encoding, { type, payload })
   byType.set(type, bytes)
   return bytes

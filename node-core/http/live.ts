@@ -6,12 +6,12 @@ import { toProblem, VivimError } from '../contract/errors.ts'
 import { liveHeartbeat, liveMessageBytes, livePath, liveProtocols, tokenProtocol } from '../contract/live.ts'
 import type { SessionId } from '../contract/method.ts'
 import type { LiveChannel } from '../ports/live.ts'
-import type { ProvenSession, TokenCheck } from './callers.ts'
+import type { VerifiedSession, TokenCheck } from './callers.ts'
 import type { After } from './events.ts'
 import { type Encoding, type ServedLink, serveLink } from './live-link.ts'
-import { faultOf, type Logger, toVivimError } from './problems.ts'
+import { errorLogFields, type Logger, toVivimError } from './problems.ts'
 
-export interface LiveNeeds {
+export interface LiveServerDeps {
   readonly channels: readonly LiveChannel[]
   readonly sessions: TokenCheck
   /** Throws `foreign-host` or `foreign-origin`. */
@@ -26,7 +26,7 @@ export interface Live {
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void
 }
 
-export function createLive({ channels, sessions, check, stopping, after, logger, limits }: LiveNeeds): Live {
+export function createLive({ channels, sessions, check, stopping, after, logger, limits }: LiveServerDeps): Live {
   const byType = new Map(channels.map((channel) => [channel.type, channel]))
   const server = new WebSocketServer({
     noServer: true,
@@ -58,7 +58,7 @@ export function createLive({ channels, sessions, check, stopping, after, logger,
     if (stopping.aborted) throw new VivimError('unavailable')
     check(request)
     if (request.url?.replace(/\?.*$/s, '') !== livePath) throw new VivimError('not-found')
-    const { token, encoding } = offeredBy(request)
+    const { token, encoding } = parseUpgrade(request)
     if (token === undefined) throw new VivimError('unauthenticated')
     const { ended, ...caller } = await sessions.verify(token)
     const mine = [...links.values()].filter((session) => session === caller.session).length
@@ -73,7 +73,7 @@ export function createLive({ channels, sessions, check, stopping, after, logger,
         encoding,
         channels: byType,
         after,
-        onFault: (type, error) => logger.error(faultOf(`live ${type}`, '', error), 'message failed'),
+        onFault: (type, error) => logger.error(errorLogFields(`live ${type}`, '', error), 'message failed'),
       })
       links.set(link, caller.session)
       cancelTimer ??= after(liveHeartbeat, beat)
@@ -94,7 +94,7 @@ export function createLive({ channels, sessions, check, stopping, after, logger,
 }
 
 /** Closes the connection when its session ends. */
-function endWith(ended: ProvenSession['ended'], link: ServedLink, socket: { once(event: 'close', run: () => void): unknown }) {
+function endWith(ended: VerifiedSession['ended'], link: ServedLink, socket: { once(event: 'close', run: () => void): unknown }) {
   const over = () => link.end(new VivimError('session-expired'))
   if (ended.aborted) return over()
   ended.addEventListener('abort', over, { once: true })
@@ -102,7 +102,7 @@ function endWith(ended: ProvenSession['ended'], link: ServedLink, socket: { once
 }
 
 /** Reads the token and encoding from an upgrade request. */
-function offeredBy({ headers }: IncomingMessage): { token: string | undefined; encoding: Encoding } {
+function parseUpgrade({ headers }: IncomingMessage): { token: string | undefined; encoding: Encoding } {
   const offered = (headers['sec-websocket-protocol'] ?? '').split(',').map((one) => one.trim())
   const bearer = /^Bearer ([\w.-]+)$/i.exec(headers.authorization ?? '')?.[1]
   const token = offered.find((one) => one.startsWith(tokenProtocol))?.slice(tokenProtocol.length)

@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path'
 import { VivimError } from '../contract/errors.ts'
 
 /** Unix sockets have names of at most 104 (macOS) or 108 (Linux) bytes. */
-const longest = 100
+const MAX_SOCKET_PATH_BYTES = 100
 
 /**
  * The socket path, shared by the node and its clients. Uses the data directory, or `shortDirectory` (XDG_RUNTIME_DIR or the
@@ -23,7 +23,7 @@ export function localAddress({
   const name = createHash('sha256').update(resolve(dataDirectory)).digest('hex').slice(0, 16)
   if (platform === 'win32') return `\\\\.\\pipe\\vivim-${name}`
   const usual = join(resolve(dataDirectory), 'run', 'node.sock')
-  return Buffer.byteLength(usual) <= longest ? usual : join(shortDirectory, `vivim-${name}`, 'node.sock')
+  return Buffer.byteLength(usual) <= MAX_SOCKET_PATH_BYTES ? usual : join(shortDirectory, `vivim-${name}`, 'node.sock')
 }
 
 const isPipe = (address: string): boolean => address.startsWith('\\\\.\\pipe\\')

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { isVivimError } from '../contract/errors.ts'
-import { boundaryOf, filesIn } from './multipart.ts'
+import { boundaryOf, parseMultipart } from './multipart.ts'
 
 async function* cut(bytes: Uint8Array, lengths: readonly number[]): AsyncGenerator<Uint8Array> {
   let at = 0
@@ -13,7 +13,7 @@ async function* cut(bytes: Uint8Array, lengths: readonly number[]): AsyncGenerat
 }
 async function read(body: string | Uint8Array, { pieces = [7], wanted = () => true as boolean, boundary = 'b' } = {}) {
   const found: [string, string][] = []
-  for await (const { name, bytes } of filesIn(cut(Buffer.from(body), pieces), boundary)) {
+  for await (const { name, bytes } of parseMultipart(cut(Buffer.from(body), pieces), boundary)) {
     if (!wanted()) continue
     const all: Uint8Array[] = []
     for await (const piece of bytes) all.push(piece)
@@ -54,7 +54,7 @@ describe('forms of files', () => {
     let turn = 0
     expect(await read(body, { wanted: () => turn++ % 2 === 1 })).toEqual([['a/2', 'two\r\n--c']])
     const names = []
-    for await (const { name, bytes } of filesIn(cut(Buffer.from(body), [5]), 'b')) {
+    for await (const { name, bytes } of parseMultipart(cut(Buffer.from(body), [5]), 'b')) {
       names.push(name)
       for await (const _ of bytes) break
     }

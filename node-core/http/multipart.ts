@@ -17,7 +17,7 @@ export function boundaryOf(mediaType: string | undefined): string | undefined {
  * Yields files in order, buffering one body chunk at a time. Advancing skips a file's unread bytes.
  * Errors: `bad-request` for a malformed or truncated form, and the body stream's errors.
  */
-export async function* filesIn(body: AsyncIterable<Uint8Array>, boundary: string): AsyncGenerator<UploadedFile, void, undefined> {
+export async function* parseMultipart(body: AsyncIterable<Uint8Array>, boundary: string): AsyncGenerator<UploadedFile, void, undefined> {
   const pieces = body[Symbol.asyncIterator]()
   const delimiter = Buffer.from(`\r\n--${boundary}`)
   // Prepend a CRLF, so the first boundary matches like the others.
@@ -55,7 +55,7 @@ export async function* filesIn(body: AsyncIterable<Uint8Array>, boundary: string
     while (held.indexOf(headEnd) === -1 && held.length <= headLimit) await more()
     const end = held.indexOf(headEnd)
     if (end === -1 || end > headLimit) throw new VivimError('bad-request', 'A form part’s headers are too large.')
-    const name = nameIn(take(end).toString())
+    const name = parseFilename(take(end).toString())
     take(headEnd.length)
     const bytes = content()
     yield { name, bytes }
@@ -74,7 +74,7 @@ export async function* filesIn(body: AsyncIterable<Uint8Array>, boundary: string
 }
 
 /** Reads the file name from a part's headers. Throws `bad-request` if it is missing. */
-function nameIn(head: string): string {
+function parseFilename(head: string): string {
   // Split only on CRLF, since names can contain other line separators.
   const disposition = head.split('\r\n').find((line) => /^content-disposition:/i.test(line)) ?? ''
   const quoted = /;\s*filename="((?:\\"|[^"])*)"/i.exec(disposition)?.[1]

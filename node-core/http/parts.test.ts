@@ -11,8 +11,8 @@ import { attachment } from './headers.ts'
 import { createHosts, isLoopbackAddress, localHosts } from './hosts.ts'
 import { inputReader } from './input.ts'
 import { checkLocal, localAddress, prepareLocal } from './local.ts'
-import { faultOf, toVivimError } from './problems.ts'
-import { addressList, isAddressRange, seenBy } from './proxies.ts'
+import { errorLogFields, toVivimError } from './problems.ts'
+import { addressList, isAddressRange, clientViewOf } from './proxies.ts'
 import { rangeOf } from './ranges.ts'
 
 const codeOf = (work: () => unknown): string => {
@@ -136,10 +136,10 @@ describe('hosts and origins', () => {
     const plain = { host: '127.0.0.1:4747', secure: false }
     const told = { host: 'node.example', secure: true }
     for (const remoteAddress of ['10.1.2.3', '192.0.2.7', 'fd00::1', '::ffff:10.9.9.9'])
-      expect(seenBy(headers, { remoteAddress }, trusted), remoteAddress).toEqual(told)
+      expect(clientViewOf(headers, { remoteAddress }, trusted), remoteAddress).toEqual(told)
     for (const remoteAddress of ['11.0.0.1', '192.0.2.8', '::1', '127.0.0.1', '', undefined])
-      expect(seenBy(headers, { remoteAddress }, trusted), remoteAddress).toEqual(plain)
-    expect(seenBy({ host: 'a', 'x-forwarded-proto': 'http' }, { remoteAddress: '10.0.0.1', encrypted: true }, trusted)).toEqual({
+      expect(clientViewOf(headers, { remoteAddress }, trusted), remoteAddress).toEqual(plain)
+    expect(clientViewOf({ host: 'a', 'x-forwarded-proto': 'http' }, { remoteAddress: '10.0.0.1', encrypted: true }, trusted)).toEqual({
       host: 'a',
       secure: false,
     })
@@ -270,7 +270,7 @@ describe('problems', () => {
     const foreign = new TypeError('Unexpected token in “my secret diary”', { cause: new Error('tuppence') })
     const error = toVivimError(foreign)
     expect(error.code).toBe('internal')
-    const logged = JSON.stringify(faultOf('notes.get', '1', error))
+    const logged = JSON.stringify(errorLogFields('notes.get', '1', error))
     expect(logged).toContain('TypeError')
     expect(logged).toContain('parts.test.ts')
     expect(logged).not.toMatch(/secret|tuppence/)

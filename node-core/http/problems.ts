@@ -33,7 +33,7 @@ export function toVivimError(error: unknown): VivimError {
 /** Sends the problem document and logs server errors. */
 export function sendProblem(request: FastifyRequest, reply: FastifyReply, thrown: unknown, logger: Logger): void {
   const error = toVivimError(thrown)
-  if (error.status >= 500) logger.error(faultOf(request.methodName, request.id, error), 'request failed')
+  if (error.status >= 500) logger.error(errorLogFields(request.methodName, request.id, error), 'request failed')
   if (reply.raw.headersSent) {
     reply.raw.destroy()
     return
@@ -55,17 +55,17 @@ const announcesBody = ({ headers }: FastifyRequest): boolean =>
   headers['transfer-encoding'] !== undefined || (headers['content-length'] ?? '0') !== '0'
 
 /** Describes an error for the log. Keeps stack frames but omits messages, which may contain user content. */
-export function faultOf(method: string, id: string, error: VivimError): object {
+export function errorLogFields(method: string, id: string, error: VivimError): object {
   const causes: { name: string; code?: string; at: string[] }[] = []
   let cause: unknown = error
   while (cause instanceof Error && causes.length < 5) {
     const code = 'code' in cause && typeof cause.code === 'string' ? { code: cause.code } : {}
-    causes.push({ name: cause.name, ...code, at: placesOf(cause) })
+    causes.push({ name: cause.name, ...code, at: stackFrames(cause) })
     cause = cause.cause
   }
   return { method, request: id, code: error.code, causes }
 }
-const placesOf = (error: Error): string[] =>
+const stackFrames = (error: Error): string[] =>
   (error.stack ?? '')
     .split('\n')
     .filter((line) => /^ {4}at /.test(line))

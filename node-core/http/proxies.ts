@@ -28,17 +28,17 @@ export function isAddressRange(text: string): boolean {
 }
 
 /** A request's host and TLS status from the client's point of view. */
-export interface Seen {
+export interface ClientView {
   readonly host: string | undefined
   readonly secure: boolean
 }
 
 /** Applies `X-Forwarded-*` if the sender is trusted. Uses the last value, which the nearest proxy set. */
-export function seenBy(
+export function clientViewOf(
   headers: IncomingHttpHeaders,
   socket: { readonly remoteAddress?: string | undefined; readonly encrypted?: boolean },
   trusted: (address: string | undefined) => boolean,
-): Seen {
+): ClientView {
   const own = { host: headers.host, secure: socket.encrypted === true }
   if (!trusted(socket.remoteAddress)) return own
   const host = last(headers['x-forwarded-host'])

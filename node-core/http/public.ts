@@ -13,7 +13,7 @@ import { isLoopbackAddress } from './hosts.ts'
 import type { Metrics } from './metrics.ts'
 import { sendPage } from './page.ts'
 
-export interface PublicNeeds {
+export interface PublicRouteDeps {
   readonly methods: Readonly<Record<string, Method>>
   readonly version: string
   /** Whether the node is ready to serve data. */
@@ -37,7 +37,7 @@ export interface PublicNeeds {
   readonly refuse: (request: FastifyRequest) => Promise<never>
 }
 
-export function addPublicRoutes(app: FastifyInstance, needs: PublicNeeds): void {
+export function addPublicRoutes(app: FastifyInstance, needs: PublicRouteDeps): void {
   const { methods, version, metrics } = needs
   const route = (name: keyof typeof openRoutes | 'page', handler: RouteHandlerMethod) => {
     const url = name === 'page' ? '/*' : openRoutes[name].path.replace('{did}', ':did')
@@ -83,7 +83,7 @@ export function addPublicRoutes(app: FastifyInstance, needs: PublicNeeds): void 
     return needs.recordOf(did)
   })
   route('metrics', async (request, reply) => {
-    if (!mayRead(request, needs)) throw new VivimError('forbidden')
+    if (!mayReadMetrics(request, needs)) throw new VivimError('forbidden')
     return reply.header('content-type', metrics.registry.contentType).send(await metrics.registry.metrics())
   })
   route('page', async (request, reply) => {
@@ -94,7 +94,7 @@ export function addPublicRoutes(app: FastifyInstance, needs: PublicNeeds): void 
 }
 
 /** A local proxy makes every client appear to be loopback, so also check the Host and forwarding headers. */
-function mayRead(request: FastifyRequest, { metricsToken, isLoopbackName, isLocal }: PublicNeeds): boolean {
+function mayReadMetrics(request: FastifyRequest, { metricsToken, isLoopbackName, isLocal }: PublicRouteDeps): boolean {
   const { authorization, forwarded, 'x-forwarded-for': forwardedFor } = request.headers
   if (metricsToken !== undefined && authorization !== undefined && equal(authorization, `Bearer ${metricsToken}`)) return true
   if (isLocal(request)) return true

@@ -7,7 +7,7 @@ import { addressOf, type Method } from '../contract/method.ts'
  * The handler throws `unauthenticated` without a session, `method-not-allowed` if only the verb is wrong, and otherwise
  * `not-found`.
  */
-export function refusal(methods: Readonly<Record<string, Method>>, prove: (request: FastifyRequest) => void | Promise<void>) {
+export function unmatchedRouteHandler(methods: Readonly<Record<string, Method>>, prove: (request: FastifyRequest) => void | Promise<void>) {
   const addresses = Object.values(methods).map((method) => {
     const { path, verb } = addressOf(method)
     return { method, verb, pattern: new RegExp(`^${path.replaceAll('.', '\\.').replaceAll(/\{\w+\}/g, '[^/]+')}$`) }

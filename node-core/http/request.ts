@@ -19,7 +19,7 @@ declare module 'fastify' {
 }
 
 /** Creates the abort signal lazily, since most handlers never use it. */
-export class RequestCircumstances {
+export class HttpRequestContext {
   readonly #request: FastifyRequest
   readonly #reply: FastifyReply
   readonly #stopping: AbortSignal

@@ -9,9 +9,9 @@ import { type After, sendEvents } from './events.ts'
 import { commonHeaders } from './headers.ts'
 import { inputReader } from './input.ts'
 import type { Metrics } from './metrics.ts'
-import { RequestCircumstances } from './request.ts'
+import { HttpRequestContext } from './request.ts'
 
-export interface RouteNeeds {
+export interface RouteDeps {
   readonly dispatch: Dispatch
   readonly metrics: Metrics
   /** Sets the request's caller or throws. */
@@ -22,7 +22,7 @@ export interface RouteNeeds {
 }
 
 /** Adds a route for every method. */
-export function addRoutes(app: FastifyInstance, needs: RouteNeeds): void {
+export function addRoutes(app: FastifyInstance, needs: RouteDeps): void {
   const methods = Object.entries(needs.dispatch.methods)
   for (const [name, method] of methods) if (!takesBytes(method) && !method.cbor) addRoute(app, name, method, needs)
   app.register(async (mixed) => {
@@ -39,7 +39,7 @@ export function addRoutes(app: FastifyInstance, needs: RouteNeeds): void {
 
 const takesBytes = ({ kind }: Method): boolean => kind === 'upload' || kind === 'files'
 
-function addRoute(app: FastifyInstance, name: string, method: Method, needs: RouteNeeds): void {
+function addRoute(app: FastifyInstance, name: string, method: Method, needs: RouteDeps): void {
   const { verb, path } = addressOf(method)
   const meter = needs.metrics.meter(name, method.kind === 'json')
   app.route({
@@ -78,25 +78,25 @@ function settle(first: () => void | Promise<void>, second: () => void, done: (er
   }
 }
 
-function handlerOf(name: string, method: Method, needs: RouteNeeds) {
+function handlerOf(name: string, method: Method, needs: RouteDeps) {
   const { dispatch, stopping, after, limits } = needs
   const read = inputReader(method)
   const gate = method.kind === 'events' ? streamGate(limits) : undefined
   const ask = (
     request: FastifyRequest,
-    requestContext: RequestCircumstances | { signal: AbortSignal; body: UploadBody | FilesBody },
+    requestContext: HttpRequestContext | { signal: AbortSignal; body: UploadBody | FilesBody },
   ) => dispatch.call(name, read(request), request.caller, requestContext)
 
   switch (method.kind) {
     case 'json':
       if (method.cbor)
         return async (request: FastifyRequest, reply: FastifyReply) => {
-          const answer = await ask(request, new RequestCircumstances(request, reply, stopping))
+          const answer = await ask(request, new HttpRequestContext(request, reply, stopping))
           if (isCbor(request)) return sendCbor(reply, answer)
           return sendJson(request, reply, new Encoded(toJson(answer)))
         }
       return async (request: FastifyRequest, reply: FastifyReply) =>
-        sendJson(request, reply, await ask(request, new RequestCircumstances(request, reply, stopping)))
+        sendJson(request, reply, await ask(request, new HttpRequestContext(request, reply, stopping)))
     case 'upload':
     case 'files':
       return async (request: FastifyRequest, reply: FastifyReply) => {
@@ -104,12 +104,12 @@ function handlerOf(name: string, method: Method, needs: RouteNeeds) {
         return sendJson(
           request,
           reply,
-          await ask(request, { signal: new RequestCircumstances(request, reply, stopping).signal, body }),
+          await ask(request, { signal: new HttpRequestContext(request, reply, stopping).signal, body }),
         )
       }
     case 'download':
       return async (request: FastifyRequest, reply: FastifyReply) => {
-        const requestContext = new RequestCircumstances(request, reply, stopping)
+        const requestContext = new HttpRequestContext(request, reply, stopping)
         // `createDispatch` ensures that download handlers return a Download.
         const download = (await ask(request, requestContext)) as Download
         return sendDownload(request, reply, download, requestContext.signal)
@@ -118,7 +118,7 @@ function handlerOf(name: string, method: Method, needs: RouteNeeds) {
       return async (request: FastifyRequest, reply: FastifyReply) => {
         const leave = gate?.(request.caller.kind === 'session' ? request.caller.session : 'local')
         try {
-          const requestContext = new RequestCircumstances(request, reply, stopping)
+          const requestContext = new HttpRequestContext(request, reply, stopping)
           const events = (await ask(request, requestContext)) as AsyncIterable<unknown>
           await sendEvents(reply, events, requestContext.signal, after)
           return reply

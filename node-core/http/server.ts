@@ -23,9 +23,9 @@ import { createLive } from './live.ts'
 import { prepareLocal } from './local.ts'
 import { createMetrics, type Metrics } from './metrics.ts'
 import { type Logger, sendProblem } from './problems.ts'
-import { addressList, seenBy } from './proxies.ts'
+import { addressList, clientViewOf } from './proxies.ts'
 import { addPublicRoutes } from './public.ts'
-import { refusal } from './refusal.ts'
+import { unmatchedRouteHandler } from './refusal.ts'
 import { addRoutes } from './routes.ts'
 import { newSetupServer } from './setup-page.ts'
 
@@ -49,7 +49,7 @@ export interface HttpConfig {
   readonly version: string
 }
 
-export interface HttpNeeds {
+export interface HttpDeps {
   readonly config: HttpConfig
   readonly dispatch: Dispatch
   readonly sessions: TokenCheck
@@ -93,7 +93,7 @@ const realAfter: After = (milliseconds, run) => {
   return () => clearTimeout(timer)
 }
 
-export async function createHttp(needs: HttpNeeds): Promise<Http> {
+export async function createHttp(needs: HttpDeps): Promise<Http> {
   const { config, dispatch, sessions, accounts, clock, logger, after = realAfter } = needs
   const metrics = needs.metrics ?? createMetrics()
   const stopping = new AbortController()
@@ -103,14 +103,14 @@ export async function createHttp(needs: HttpNeeds): Promise<Http> {
   const certified = () => needs.tls?.names ?? []
   let hosts: Hosts = createHosts(config.port, { ...config, certified })
   const hostsOf = (request: FastifyRequest): Hosts => (isLocal(request) ? localHosts : hosts)
-  const refuse = refusal(dispatch.methods, (request) => identify(request, isLocal(request), true, sessions, accounts))
+  const refuse = unmatchedRouteHandler(dispatch.methods, (request) => identify(request, isLocal(request), true, sessions, accounts))
   const unknownMeter = metrics.meter('unknown', true)
 
   const live = createLive({
     channels: needs.live ?? [],
     sessions,
     check(request) {
-      const { host, secure } = seenBy(request.headers, request.socket, trusted)
+      const { host, secure } = clientViewOf(request.headers, request.socket, trusted)
       hosts.check(host, request.headers.origin, secure)
     },
     stopping: stopping.signal,
@@ -134,7 +134,7 @@ export async function createHttp(needs: HttpNeeds): Promise<Http> {
         secure.setTimeout(120_000)
         secure.on('upgrade', live.upgrade)
         secure.on('clientError', refuseMalformed)
-        needs.tls.follow((pair) => secure?.setSecureContext({ ...pair, ...tlsLimits }))
+        needs.tls.onChange((pair) => secure?.setSecureContext({ ...pair, ...tlsLimits }))
       }
       return web
     },
@@ -171,7 +171,7 @@ export async function createHttp(needs: HttpNeeds): Promise<Http> {
         logger.info({ method: request.methodName, status, ms: Math.round(milliseconds * 10) / 10 }, 'request')
     })
     try {
-      const { host, secure } = seenBy(request.headers, request.raw.socket, trusted)
+      const { host, secure } = clientViewOf(request.headers, request.raw.socket, trusted)
       request.hostName = host?.toLowerCase() ?? ''
       hostsOf(request).check(host, request.headers.origin, secure)
     } catch (error) {

@@ -5,18 +5,18 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { TlsRoot } from '../ports/tls.ts'
 import { commonHeaders, stylePolicy } from './headers.ts'
-import { type System, setupWords, systems } from './setup-words.ts'
+import { type System, setupMessages, systems } from './setup-words.ts'
 
 export const rootPath = '/vivim-root.crt'
 
-export interface SetupNeeds {
+export interface SetupDeps {
   /** Undefined for an external certificate, in which case the page redirects to HTTPS. */
   readonly root: TlsRoot | undefined
   /** The HTTPS URL for the host the request used. */
   readonly secureUrl: (request: IncomingMessage) => string
 }
 
-export function newSetupServer({ root, secureUrl }: SetupNeeds): Server {
+export function newSetupServer({ root, secureUrl }: SetupDeps): Server {
   const limits = { requestTimeout: 10_000, headersTimeout: 10_000, keepAliveTimeout: 5_000, maxHeaderSize: 8_192 }
   return createServer(limits, (request, response) => {
     request.resume()
@@ -50,7 +50,7 @@ function answer(
 /** The first supported language in `Accept-Language`. */
 function languageOf(header: string | undefined): string {
   const asked = (header ?? '').slice(0, 200).split(',')
-  const known = asked.map((one) => one.trim().slice(0, 2).toLowerCase()).find((one) => Object.hasOwn(setupWords, one))
+  const known = asked.map((one) => one.trim().slice(0, 2).toLowerCase()).find((one) => Object.hasOwn(setupMessages, one))
   return known ?? 'en'
 }
 
@@ -69,7 +69,7 @@ details{border-top:1px solid #cfcbc0;padding:.7rem 0}summary{font-weight:600;min
 @media(prefers-color-scheme:dark){body{color:#eceae4;background:#191917}code,details{border-color:#4a4842}a{color:#8fd0bb}a.get{background:#8fd0bb;color:#10201b}}`
 
 function page(language: string, system: System | undefined, root: TlsRoot, url: string): string {
-  const words = setupWords[language] ?? setupWords['en']
+  const words = setupMessages[language] ?? setupMessages['en']
   if (!words) return ''
   const steps = systems.map(
     (one) =>

@@ -1,6 +1,6 @@
 /** Translations for the certificate setup page, which is shown before the UI can load. */
 
-export interface SetupWords {
+export interface SetupMessages {
   readonly title: string
   readonly lead: string
   readonly get: string
@@ -14,7 +14,7 @@ export interface SetupWords {
 export const systems = ['Android', 'iPhone, iPad', 'Windows', 'macOS', 'Linux'] as const
 export type System = (typeof systems)[number]
 
-export const setupWords: Readonly<Record<string, SetupWords>> = {
+export const setupMessages: Readonly<Record<string, SetupMessages>> = {
   en: {
     title: 'Let this device trust your node',
     lead: 'Your node encrypts connections with its own certificate. Install it on this device once to stop browser warnings.',

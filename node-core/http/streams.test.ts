@@ -3,7 +3,7 @@ import { createConnection } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
 import { type Door, type DoorOptions, openDoor } from '../../tests/kit/door.ts'
 import { VivimError } from '../contract/errors.ts'
-import { heartbeat, parting } from './events.ts'
+import { heartbeat, CLOSE_GRACE_MS } from './events.ts'
 
 let door: Door
 const open = async (options?: DoorOptions) => {
@@ -212,8 +212,8 @@ describe('event streams', () => {
       ).end(),
     )
     await door.sessions.end(account, session)
-    await expect.poll(() => time.waits(parting)).toBe(true)
-    time.fire(parting)
+    await expect.poll(() => time.waits(CLOSE_GRACE_MS)).toBe(true)
+    time.fire(CLOSE_GRACE_MS)
     await expect(
       (async () => {
         for await (const _ of answer);

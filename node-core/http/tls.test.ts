@@ -24,7 +24,7 @@ beforeEach(async () => {
   const tls: Tls = {
     pair: pairFor('127.0.0.1', 'localhost', 'shelf.local'),
     names: ['127.0.0.1', 'localhost', 'shelf.local'],
-    follow: (run) => {
+    onChange: (run) => {
       changed = run
     },
     root: { bytes: root.certificate.raw, fingerprint },

@@ -9,7 +9,7 @@ import { type Chains, emptyChains, hexOf } from './chain.ts'
 import { eventIdOf } from './cid.ts'
 import type { Envelope } from './envelope.ts'
 import { eventAt } from './names.ts'
-import { authorityFrom, saidOf } from './stored-authority.ts'
+import { authorityFrom, readAuthorityEvents } from './stored-authority.ts'
 
 /** A device's local id and chain head. A forked chain has one of these per segment. */
 export interface StoredDevice {
@@ -34,17 +34,17 @@ export interface StoredChains {
   readonly chains: Chains
   /** Devices with at least one stored event. */
   readonly devices: Map<ChainId, StoredDevice>
-  readonly authority: KnownAuthority
+  readonly authority: CachedAuthority
   /** The account's newest position. */
   position: number
 }
 
-const selectSaid = 'SELECT max(position) AS position FROM authority WHERE account = ?'
+const selectAuthorityPosition = 'SELECT max(position) AS position FROM authority WHERE account = ?'
 const selectDevices =
   'SELECT id, did, part, parent, first, seq, head, milliseconds, counter, position FROM device WHERE account = ? ORDER BY did, part'
 
 /** Authorization state cached at a log position. Reloaded after a newer authority event. */
-export interface KnownAuthority {
+export interface CachedAuthority {
   position: number
   authority: Authority
 }
@@ -53,12 +53,12 @@ export async function loadChains(
   tx: Transaction,
   account: number,
   sealer: Sealer,
-  known: KnownAuthority | undefined,
+  known: CachedAuthority | undefined,
 ): Promise<StoredChains> {
   const row = await tx.get<{ did: Did; named: number }>('SELECT did, named FROM account WHERE id = ?', [account])
   if (!row) throw new VivimError('not-found')
-  const newest = (await tx.get<{ position: number | null }>(selectSaid, [account]))?.position ?? 0
-  const authority = known?.position === newest ? known.authority : authorityFrom(row.did, await saidOf(tx, account, sealer))
+  const newest = (await tx.get<{ position: number | null }>(selectAuthorityPosition, [account]))?.position ?? 0
+  const authority = known?.position === newest ? known.authority : authorityFrom(row.did, await readAuthorityEvents(tx, account, sealer))
   const chains: Chains = { ...emptyChains(row.did), authority }
   const devices = new Map<ChainId, StoredDevice>()
   // Positions are never reused, even if the last indexed events were removed.
@@ -68,7 +68,7 @@ export async function loadChains(
   for (const device of rows) {
     const { id, did, part, seq, head, milliseconds, counter } = device
     const time = [milliseconds, counter] as const
-    const chain = partName(device)
+    const chain = segmentId(device)
     devices.set(chain, device)
     position = Math.max(position, device.position)
     if (part.length > 0) chains.forked.set(did, [...(chains.forked.get(did) ?? []), chain])
@@ -81,10 +81,10 @@ export async function loadChains(
 }
 
 /** The id of a chain segment. */
-export const partName = ({ did, part }: Pick<StoredDevice, 'did' | 'part'>): ChainId =>
+export const segmentId = ({ did, part }: Pick<StoredDevice, 'did' | 'part'>): ChainId =>
   chainIdOf(did, part.length > 0 ? eventIdOf(part) : undefined)
 /** All segments of a device's chain. */
-export const partsOf = ({ chains, devices }: Pick<StoredChains, 'chains' | 'devices'>, did: Did): StoredDevice[] =>
+export const segmentsOf = ({ chains, devices }: Pick<StoredChains, 'chains' | 'devices'>, did: Did): StoredDevice[] =>
   [did, ...(chains.forked.get(did) ?? [])].flatMap((part) => devices.get(part) ?? [])
 
 /** A device's stored events with sequence number `seq`. There are several after a fork. */
@@ -98,7 +98,7 @@ export async function eventsAt(tx: Transaction, account: number, parts: readonly
 }
 
 /** Loads the older events that an envelope references: dependencies, its predecessor and fork evidence. */
-export async function loadCauses(
+export async function loadDependencies(
   tx: Transaction,
   account: number,
   stored: StoredChains,
@@ -107,15 +107,15 @@ export async function loadCauses(
 ): Promise<void> {
   const { events } = stored.chains
   const named = prev ? [...deps, { device: own, seq: number - 1, id: prev }] : deps
-  for (const { device, seq, id } of type === 'device.forked' ? [...named, ...forkIn(first)] : named) {
+  for (const { device, seq, id } of type === 'device.forked' ? [...named, ...forkEvidence(first)] : named) {
     if (events.get(hexOf(id))) continue
-    for (const found of await eventsAt(tx, account, partsOf(stored, device), seq))
+    for (const found of await eventsAt(tx, account, segmentsOf(stored, device), seq))
       events.set(hexOf(found.id), { device, seq, time: [found.milliseconds, found.counter], followed: true })
   }
 }
 
 /** The events referenced by a `device.forked` payload. */
-function forkIn(value: unknown): { device: Did; seq: number; id: Uint8Array }[] {
+function forkEvidence(value: unknown): { device: Did; seq: number; id: Uint8Array }[] {
   const { data } = forkSchema.safeParse(value)
   if (!data) return []
   const device = data.device as Did

@@ -2,12 +2,12 @@
 import { VivimError } from '../contract/errors.ts'
 import { type EventType, eventTypes, isErasable } from '../contract/events.ts'
 import type { Sealer } from '../ports/sealer.ts'
-import { type SealedChunk, sealChunk, valueIn } from './chunk.ts'
+import { type SealedChunk, sealChunk, decodeChunk } from './chunk.ts'
 import { digestOf } from './cid.ts'
 import { limits, parseEnvelope, type SignedEnvelope } from './envelope.ts'
 
 /** An event in wire form. The envelope is signed, or belongs to a run that ends in a signed one. Deleted chunks are null. */
-export interface Incoming {
+export interface IncomingEvent {
   envelope: Uint8Array
   chunks: readonly (Uint8Array | null)[]
 }
@@ -42,7 +42,7 @@ export interface ReadyEvent {
  * Parses an event and encrypts its parts for storage. Does not verify the signature.
  * Errors: `event-not-canonical`, `event-too-large`, `event-chunks`, `event-schema`.
  */
-export function readyEvent(account: number, incoming: Incoming, sealer: Sealer): ReadyEvent {
+export function prepareEvent(account: number, incoming: IncomingEvent, sealer: Sealer): ReadyEvent {
   const signed = parseEnvelope(incoming.envelope, { inRun: true })
   const { chunks: digests, type } = signed.envelope
   const { chunks } = incoming
@@ -58,7 +58,7 @@ export function readyEvent(account: number, incoming: Incoming, sealer: Sealer):
     if (chunk.length > limits.chunkBytes) throw new VivimError('event-too-large', 'A part is over 256 KiB.')
     if (Buffer.compare(digestOf(chunk), digest) !== 0)
       throw new VivimError('event-chunks', `Part ${part} is not the one that was signed.`)
-    const value = valueIn(chunk)
+    const value = decodeChunk(chunk)
     const parsed = schema?.safeParse(value)
     if (parsed && !parsed.success) throw new VivimError('event-schema', `Part ${part} of ${type}.`)
     return { digest, sealed: sealChunk(account, chunk, sealer, digest), value, ...(parsed ? { parsed: parsed.data } : {}) }

@@ -1,29 +1,29 @@
 /** Groups incoming events into short transactions. */
 import type { Did } from '../contract/ids.ts'
-import { type Incoming, type ReadyEvent, readyEvent } from './accept-check.ts'
-import type { Call } from './accept-judge.ts'
+import { type IncomingEvent, type ReadyEvent, prepareEvent } from './accept-check.ts'
+import type { AcceptContext } from './accept-judge.ts'
 
 /** Size limits for one transaction. */
-export interface Step {
+export interface BatchLimits {
   readonly events: number
   readonly bytes: number
 }
 
 /** Returns the next batch, with at least one event. Never splits a run that shares one signature. */
-export function groupOf(
-  { account, sealer }: Call,
-  incoming: readonly Incoming[],
+export function nextEventBatch(
+  { account, sealer }: AcceptContext,
+  incoming: readonly IncomingEvent[],
   from: number,
-  most: Step,
+  most: BatchLimits,
 ): Attempt<ReadyEvent>[] {
   const group: Attempt<ReadyEvent>[] = []
   const open = new Set<Did>()
   let bytes = 0
   for (let at = from; at < incoming.length; at++) {
-    const event = incoming[at] as Incoming
+    const event = incoming[at] as IncomingEvent
     bytes += event.envelope.length + event.chunks.reduce((sum, chunk) => sum + (chunk?.length ?? 0), 0)
     if (group.length > 0 && open.size === 0 && (group.length >= most.events || bytes > most.bytes)) break
-    const one = attempt(() => readyEvent(account, event, sealer))
+    const one = attempt(() => prepareEvent(account, event, sealer))
     group.push(one)
     if (!one.value) continue
     const { sig, envelope } = one.value.signed

@@ -1,10 +1,10 @@
 /** Stores a received event and applies it to projections. */
 import type { Transaction } from '../ports/storage.ts'
-import { partName, partsOf, type StoredChains, type StoredDevice } from './accept-chains.ts'
+import { segmentId, segmentsOf, type StoredChains, type StoredDevice } from './accept-chains.ts'
 import type { ReadyEvent } from './accept-check.ts'
 import { insertChunk, insertEvent, upsertDevice } from './append.ts'
-import { chunkAt } from './chunk-place.ts'
-import type { StoredEvent, Together } from './projection.ts'
+import { chunkKeyOf } from './chunk-place.ts'
+import type { StoredEvent, ProjectionBatch } from './projection.ts'
 
 /** Appends the event to its chain. Returns the updated device, which the caller persists with {@link saveDevice}. */
 export async function insert(
@@ -12,7 +12,7 @@ export async function insert(
   account: number,
   stored: StoredChains,
   { signed, proof, parts }: ReadyEvent,
-  projections: readonly Together[],
+  projections: readonly ProjectionBatch[],
 ): Promise<StoredDevice> {
   const { envelope, id, bytes, unsigned } = signed
   const { device: did, seq, time, type } = envelope
@@ -21,14 +21,14 @@ export async function insert(
   const newest = { seq, head: id, milliseconds, counter, position }
   const { prev } = envelope
   // On a forked chain, find the segment that this event starts or extends.
-  const known = partsOf(stored, did)
+  const known = segmentsOf(stored, did)
   const begun = known.find((one) => Buffer.compare(one.part, id) === 0)
   let device = known.length > 1 ? (begun ?? known.find((one) => prev && Buffer.compare(one.head, prev) === 0)) : known[0]
   if (device) Object.assign(device, newest)
   else {
     const local = 1 + [...stored.devices.values()].reduce((most, one) => Math.max(most, one.id), 0)
     device = { id: local, did, part: new Uint8Array(), parent: null, first: 1, ...newest }
-    stored.devices.set(partName(device), device)
+    stored.devices.set(segmentId(device), device)
     // Save now, because projections query the device table.
     await saveDevice(tx, account, device, 0)
   }
@@ -43,14 +43,14 @@ export async function insert(
     time,
     type,
     parts: parts.map(({ digest, value, parsed }, part) => ({
-      chunk: chunkAt(account, position, part),
+      chunk: chunkKeyOf(account, position, part),
       digest,
       parsed,
       value: () => value,
     })),
   }
   for (const [part, { digest, sealed }] of parts.entries()) {
-    const chunk = chunkAt(account, position, part)
+    const chunk = chunkKeyOf(account, position, part)
     await tx.run(insertChunk, [chunk, digest, sealed?.size ?? 0, sealed?.sealed ?? null])
     // The chunk counts as missing until it or its tombstone arrives.
     if (!sealed) await tx.run('INSERT INTO chunk_awaited (chunk) VALUES (?)', [chunk])

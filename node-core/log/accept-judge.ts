@@ -3,10 +3,10 @@ import { type ErrorCode, isVivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Transaction } from '../ports/storage.ts'
-import { eventsAt, loadCauses, partsOf, type StoredChains } from './accept-chains.ts'
+import { eventsAt, loadDependencies, segmentsOf, type StoredChains } from './accept-chains.ts'
 import type { ReadyEvent } from './accept-check.ts'
-import { stands } from './authority.ts'
-import { beforeOf, checkNext, follow, hexOf } from './chain.ts'
+import { isEventValid } from './authority.ts'
+import { findPredecessor, checkNext, advanceChain, hexOf } from './chain.ts'
 import { limits } from './envelope.ts'
 
 /** The result for one received event. No `code` means that it is stored. */
@@ -26,16 +26,16 @@ export interface Outcome {
  */
 export type EventOrigin = Did | 'any' | 'none'
 /** Context shared by all steps of one `accept` call. */
-export interface Call {
+export interface AcceptContext {
   account: number
   sealer: Sealer
   makers: EventOrigin
 }
 
 /** Whether an event may be stored now. */
-export async function judge(
+export async function validateIncoming(
   tx: Transaction,
-  { account, makers }: Call,
+  { account, makers }: AcceptContext,
   stored: StoredChains,
   { signed, proof, parts: [first] }: ReadyEvent,
   now: number,
@@ -43,14 +43,14 @@ export async function judge(
   const { envelope, id } = signed
   const { device, seq, prev } = envelope
   const event = { id, device, seq }
-  const known = partsOf(stored, device)
+  const known = segmentsOf(stored, device)
   for (const there of await eventsAt(tx, account, known, seq))
     if (Buffer.compare(there.id, id) === 0) return { event, known: true }
-  if (envelope.time[0] > now + limits.clockAheadMs && !isDatedSo(stored, envelope.time[0]))
+  if (envelope.time[0] > now + limits.clockAheadMs && !hasEventAsLateAs(stored, envelope.time[0]))
     return { event, code: 'event-clock-ahead' }
   if (seq > known.reduce((most, one) => Math.max(most, one.seq), 0) + 1)
     return { event, code: 'event-missing-cause', detail: 'Earlier events are missing.' }
-  await loadCauses(tx, account, stored, envelope, first?.value)
+  await loadDependencies(tx, account, stored, envelope, first?.value)
   const { chains } = stored
   let forks = false
   try {
@@ -58,24 +58,24 @@ export async function judge(
     if (verified && prev && known.length > 0 && chains.events.get(hexOf(prev)) === undefined)
       return { event, code: 'event-fork', detail: 'Its predecessor differs from the stored event.' }
     const carried = makers !== 'any' && makers !== device
-    forks = verified && envelope.owner === stored.owner && beforeOf(chains, envelope).forks
+    forks = verified && envelope.owner === stored.owner && findPredecessor(chains, envelope).forks
     // Keep one event sent by the forked device itself: that is enough to prove the fork.
-    const kept = forks && !carried && !chains.forked.has(device) && stands(chains.authority, event)
+    const kept = forks && !carried && !chains.forked.has(device) && isEventValid(chains.authority, event)
     const grant = checkNext(chains, signed, first?.value, { carried: carried || kept, verified })
-    if (!forks) follow(chains, signed, grant, first?.value)
+    if (!forks) advanceChain(chains, signed, grant, first?.value)
     return { event, forks, ...(kept ? { code: 'event-fork', kept } : {}) }
   } catch (error) {
     if (!isVivimError(error)) throw error
     // A fork takes precedence over most other errors.
     const second = forks && !isVivimError(error, 'event-missing-cause', 'event-revoked')
-    return { event, ...refusal(error), ...(second ? { code: 'event-fork' } : {}) }
+    return { event, ...toRejection(error), ...(second ? { code: 'event-fork' } : {}) }
   }
 }
 
 /** Whether a stored event is at least this late. Devices that saw it cannot use an earlier timestamp. */
-const isDatedSo = ({ devices }: StoredChains, time: number): boolean =>
+const hasEventAsLateAs = ({ devices }: StoredChains, time: number): boolean =>
   [...devices.values()].some(({ milliseconds }) => milliseconds >= time)
 
 /** Maps an error to an outcome. Unexpected errors become `internal`, so the sender retries. */
-export const refusal = (error: unknown): Pick<Outcome, 'code' | 'detail'> =>
+export const toRejection = (error: unknown): Pick<Outcome, 'code' | 'detail'> =>
   isVivimError(error) ? { code: error.code, ...(error.detail ? { detail: error.detail } : {}) } : { code: 'internal' }

@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { type MadeEvent, otherDevice } from '../../tests/kit/other-device.ts'
 import { eventsOf, secondNode } from '../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../tests/kit/store.ts'
-import type { Incoming } from './accept-check.ts'
+import type { IncomingEvent } from './accept-check.ts'
 import { limits } from './envelope.ts'
 import { verifyLog } from './verify.ts'
 
@@ -14,8 +14,8 @@ beforeEach(async () => {
 type Other = Awaited<ReturnType<typeof otherDevice>>
 const tag = (name: string) => [{ target: { conversation: new Uint8Array(16) }, tag: name, on: true }]
 const tagged = (other: Other, name: string) => other.make('library.tagged', tag(name))
-const accept = (events: readonly Incoming[], to = store) => to.writer.accept(to.account.id, events, 'any')
-const codes = async (events: readonly Incoming[], to = store) =>
+const accept = (events: readonly IncomingEvent[], to = store) => to.writer.accept(to.account.id, events, 'any')
+const codes = async (events: readonly IncomingEvent[], to = store) =>
   (await accept(events, to)).map(({ code, known }) => code ?? (known ? 'known' : 'stored'))
 const problems = async (of = store) =>
   (await verifyLog(of.reader, of.account, of.keys.sealer, new AbortController().signal)).problems
@@ -78,7 +78,7 @@ describe('accepting', () => {
     expect(await problems()).toEqual([])
   })
 
-  it.each<[string, (other: Other) => MadeEvent | Incoming, string]>([
+  it.each<[string, (other: Other) => MadeEvent | IncomingEvent, string]>([
     ['bytes that are no envelope', () => ({ envelope: new Uint8Array(9), chunks: [] }), 'event-not-canonical'],
     [
       'a changed byte',

@@ -11,19 +11,19 @@ import { setImmediate } from 'node:timers/promises'
 import { isVivimError, VivimError } from '../contract/errors.ts'
 import type { Clock } from '../ports/clock.ts'
 import type { Transactor } from '../ports/storage.ts'
-import { type KnownAuthority, loadChains, type StoredDevice } from './accept-chains.ts'
-import type { Incoming, ReadyEvent } from './accept-check.ts'
-import { groupOf, type Step } from './accept-group.ts'
+import { type CachedAuthority, loadChains, type StoredDevice } from './accept-chains.ts'
+import type { IncomingEvent, ReadyEvent } from './accept-check.ts'
+import { nextEventBatch, type BatchLimits } from './accept-group.ts'
 import { insert, saveDevice } from './accept-insert.ts'
-import { type Call, judge, type Outcome, refusal } from './accept-judge.ts'
-import { claim } from './append.ts'
-import { stands } from './authority.ts'
-import { noteNames } from './names.ts'
-import type { Projection, Together } from './projection.ts'
-import { currentOf } from './rebuild.ts'
-import { prove, provesItself } from './run.ts'
+import { type AcceptContext, validateIncoming, type Outcome, toRejection } from './accept-judge.ts'
+import { assertWithinQuota } from './append.ts'
+import { isEventValid } from './authority.ts'
+import { updateDigestIndex } from './names.ts'
+import type { Projection, ProjectionBatch } from './projection.ts'
+import { upToDateProjections } from './rebuild.ts'
+import { verifyRuns, isCoveredBySignatures } from './run.ts'
 import { forkChain } from './split.ts'
-import { isAuthority, notePlace, settleCuts } from './stored-authority.ts'
+import { isAuthority, indexAuthorityEvent, updateCutoffs } from './stored-authority.ts'
 
 export type { EventOrigin, Outcome } from './accept-judge.ts'
 
@@ -44,27 +44,27 @@ export interface AcceptDeps {
 /** Target transaction duration while other writers are active. */
 const STEP_MS = 40
 /** Other writers count as idle after this long without a write. */
-const REST_MS = 5000
+const IDLE_AFTER_MS = 5000
 /** Minimum batch size. This many small events fit in {@link STEP_MS}, even if system load inflates the measurement. */
-const FEW = 256
+const MIN_BATCH_EVENTS = 256
 const BUSY_BYTES = 512 * 1024
 /** Batch size when no other writer is active (about 150 ms). Larger batches amortize projection page writes. */
-const CALM: Step = { events: 1024, bytes: 1024 * 1024 }
+const IDLE_BATCH: BatchLimits = { events: 1024, bytes: 1024 * 1024 }
 /** Events and chunks per digest index update. Digests are random, so each update rewrites most index pages. */
-const NAMES = 4096
+const INDEX_BATCH = 4096
 
 /** Creates a function that accepts events in order and returns an outcome for each. Errors: storage errors, `quota-exceeded`. */
 export function createAccept(parts: AcceptDeps) {
-  const authorities = new Map<number, KnownAuthority>()
+  const authorities = new Map<number, CachedAuthority>()
   const unnamed = new Map<number, number>()
   /** Duration of the last transaction, excluding queueing and disk sync, which do not depend on batch size. */
   let worked = 0
   /** Adaptive batch size, used while other writers are active. */
-  let size: number = FEW
-  const step = (): Step => (parts.clock.monotonic() - parts.wroteAt() < REST_MS ? { events: size, bytes: BUSY_BYTES } : CALM)
+  let size: number = MIN_BATCH_EVENTS
+  const step = (): BatchLimits => (parts.clock.monotonic() - parts.wroteAt() < IDLE_AFTER_MS ? { events: size, bytes: BUSY_BYTES } : IDLE_BATCH)
 
   /** Stores a batch in one transaction. Adds rejected and duplicate events to `barred`. */
-  async function storeAll(call: Call, events: readonly ReadyEvent[], barred: Set<ReadyEvent>): Promise<Outcome[]> {
+  async function storeAll(call: AcceptContext, events: readonly ReadyEvent[], barred: Set<ReadyEvent>): Promise<Outcome[]> {
     const { account, sealer } = call
     const outcomes = await parts.storage.transaction(async (tx) => {
       const started = parts.clock.monotonic()
@@ -72,7 +72,7 @@ export function createAccept(parts: AcceptDeps) {
       let stored = await loadChains(tx, account, sealer, authorities.get(account))
       // The authority is mutated below, so cache it again only after the commit.
       authorities.delete(account)
-      const current = (await currentOf(tx, account, parts.projections)).map(togetherOf)
+      const current = (await upToDateProjections(tx, account, parts.projections)).map(batchFor)
       const out: Outcome[] = []
       const bytes = new Map<StoredDevice, number>()
       const kept = new Set<ReadyEvent>()
@@ -86,7 +86,7 @@ export function createAccept(parts: AcceptDeps) {
         bytes.clear()
       }
       for (const ready of events) {
-        const { forks, ...outcome } = await judge(tx, call, stored, ready, parts.clock.now())
+        const { forks, ...outcome } = await validateIncoming(tx, call, stored, ready, parts.clock.now())
         out.push(outcome)
         if ((outcome.code !== undefined && !outcome.kept) || outcome.known || !outcome.event) {
           barred.add(ready)
@@ -98,7 +98,7 @@ export function createAccept(parts: AcceptDeps) {
           stored = await forkChain(tx, account, sealer, stored, ready.signed)
           forked = true
         }
-        const counts = stands(stored.chains.authority, outcome.event)
+        const counts = isEventValid(stored.chains.authority, outcome.event)
         const device = await insert(tx, account, stored, ready, counts ? current : [])
         bytes.set(device, (bytes.get(device) ?? 0) + ready.bytes)
         total += ready.bytes
@@ -106,21 +106,21 @@ export function createAccept(parts: AcceptDeps) {
         unsettled ||= !counts
         if (isAuthority(ready.signed.envelope.type)) {
           said = true
-          await notePlace(tx, account, device.position)
+          await indexAuthorityEvent(tx, account, device.position)
         }
         if (!forks) continue
         // The fork added a segment and may have changed others, so reload.
         await save()
         stored = await loadChains(tx, account, sealer, undefined)
       }
-      if (!provesItself(kept)) throw new VivimError('event-signature', 'The signed event that authenticates it was not stored.')
+      if (!isCoveredBySignatures(kept)) throw new VivimError('event-signature', 'The signed event that authenticates it was not stored.')
       for (const applied of current) await applied.end(tx)
-      await claim(tx, account, total)
+      await assertWithinQuota(tx, account, total)
       await save()
-      if (said || unsettled || forked) await settleCuts(tx, account, sealer)
+      if (said || unsettled || forked) await updateCutoffs(tx, account, sealer)
       const waiting = (unnamed.get(account) ?? 0) + fresh
-      if (waiting >= NAMES) await noteNames(tx, account)
-      unnamed.set(account, waiting >= NAMES ? 0 : waiting)
+      if (waiting >= INDEX_BATCH) await updateDigestIndex(tx, account)
+      unnamed.set(account, waiting >= INDEX_BATCH ? 0 : waiting)
       worked = parts.clock.monotonic() - started
       return { out, forked, authority: said || forked ? undefined : stored.authority }
     })
@@ -131,33 +131,33 @@ export function createAccept(parts: AcceptDeps) {
   }
 
   /** If a batch fails, retries each event alone with its own signature, so that one bad event cannot fail the rest. */
-  async function store(call: Call, events: readonly ReadyEvent[], barred = new Set<ReadyEvent>()): Promise<Outcome[]> {
+  async function store(call: AcceptContext, events: readonly ReadyEvent[], barred = new Set<ReadyEvent>()): Promise<Outcome[]> {
     try {
       return await storeAll(call, events, barred)
     } catch (error) {
       if (isVivimError(error) && !error.code.startsWith('event-')) throw error
       if (isVivimError(error, 'event-signature')) {
         // The event carrying the run's signature was not stored. Verify the run again without it.
-        await prove(events, barred)
+        await verifyRuns(events, barred)
         return await store(call, events, barred)
       }
       const [only] = events
       if (events.length > 1 || !only) {
-        await prove(events, new Set(events))
+        await verifyRuns(events, new Set(events))
         const out: Outcome[] = []
         for (const one of events) out.push(...(await store(call, [one])))
         return out
       }
-      return [{ event: placeOf(only), ...refusal(error) }]
+      return [{ event: eventRefOf(only), ...toRejection(error) }]
     }
   }
 
-  async function take(call: Call, incoming: readonly Incoming[], before: Promise<unknown>): Promise<Outcome[]> {
+  async function take(call: AcceptContext, incoming: readonly IncomingEvent[], before: Promise<unknown>): Promise<Outcome[]> {
     const outcomes: Outcome[] = []
     const prepare = (from: number) => {
-      const group = groupOf(call, incoming, from, step())
+      const group = nextEventBatch(call, incoming, from, step())
       const sound = group.flatMap((one) => (one.value ? [one.value] : []))
-      const proved = prove(sound)
+      const proved = verifyRuns(sound)
       proved.catch(() => {})
       return { group, sound, proved }
     }
@@ -171,10 +171,10 @@ export function createAccept(parts: AcceptDeps) {
       ready = prepare(from + group.length)
       await proved
       const stored = sound.length > 0 ? await store(call, sound) : []
-      for (const one of group) outcomes.push(one.value ? (stored.shift() ?? {}) : refusal(one.error))
+      for (const one of group) outcomes.push(one.value ? (stored.shift() ?? {}) : toRejection(one.error))
       from += group.length
-      if (worked < STEP_MS / 2) size = Math.min(size * 2, CALM.events / 2)
-      else if (worked > STEP_MS) size = Math.max(FEW, size >> 1)
+      if (worked < STEP_MS / 2) size = Math.min(size * 2, IDLE_BATCH.events / 2)
+      else if (worked > STEP_MS) size = Math.max(MIN_BATCH_EVENTS, size >> 1)
     }
     return outcomes
   }
@@ -182,7 +182,7 @@ export function createAccept(parts: AcceptDeps) {
   /** The latest call per account. */
   const last = new Map<number, Promise<unknown>>()
   // Calls are prepared concurrently but stored in order, because later events may depend on earlier ones.
-  return function accept(call: Call, incoming: readonly Incoming[]): Promise<Outcome[]> {
+  return function accept(call: AcceptContext, incoming: readonly IncomingEvent[]): Promise<Outcome[]> {
     const taken = take(call, incoming, last.get(call.account) ?? Promise.resolve())
     last.set(
       call.account,
@@ -192,7 +192,7 @@ export function createAccept(parts: AcceptDeps) {
   }
 }
 
-const togetherOf = (projection: Projection): Together =>
-  projection.together?.() ?? { apply: (tx, event) => projection.apply(tx, event), end: async () => {} }
+const batchFor = (projection: Projection): ProjectionBatch =>
+  projection.batch?.() ?? { apply: (tx, event) => projection.apply(tx, event), end: async () => {} }
 
-const placeOf = ({ signed: { id, envelope } }: ReadyEvent) => ({ id, device: envelope.device, seq: envelope.seq })
+const eventRefOf = ({ signed: { id, envelope } }: ReadyEvent) => ({ id, device: envelope.device, seq: envelope.seq })

@@ -12,15 +12,15 @@ import type { Did } from '../contract/ids.ts'
 import type { Clock, RandomBytes } from '../ports/clock.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Transaction, Transactor } from '../ports/storage.ts'
-import { chunkOf, encodeValue, openChunk, type SealedChunk, sealChunk, valueIn } from './chunk.ts'
-import { chunkAt } from './chunk-place.ts'
+import { chunkOf, encodeValue, openChunk, type SealedChunk, sealChunk, decodeChunk } from './chunk.ts'
+import { chunkKeyOf } from './chunk-place.ts'
 import { compareHlc, type Head, type Hlc, limits, nextHlc, signEnvelope } from './envelope.ts'
 import { unreportedForks } from './forks.ts'
-import { noteNames } from './names.ts'
+import { updateDigestIndex } from './names.ts'
 import type { Projection, StoredEvent, StoredPart } from './projection.ts'
-import { currentOf } from './rebuild.ts'
+import { upToDateProjections } from './rebuild.ts'
 import { reSign } from './redate.ts'
-import { hasCapability, isAuthority, notePlace, settleCuts } from './stored-authority.ts'
+import { hasCapability, isAuthority, indexAuthorityEvent, updateCutoffs } from './stored-authority.ts'
 
 /** An event to append, with unencoded parts. */
 export type Change = { [T in EventType]: { type: T; parts: PartOf<T>[]; prepared?: unknown } }[EventType]
@@ -90,7 +90,7 @@ interface Chain {
   /** Cached after the first event that needs the `share` capability. */
   mayShare?: boolean
 }
-interface Waiting {
+interface PendingAppend {
   account: number
   changes: readonly (Change | PreparedChange)[]
   as: Signer | undefined
@@ -98,14 +98,14 @@ interface Waiting {
   reject(error: unknown): void
 }
 /** Maximum changes per group commit, to keep transactions short. */
-const GROUP = 64
+const MAX_GROUP_CHANGES = 64
 /** Events and chunks per digest index update, which takes a few milliseconds. */
-const NAMES = 512
+const INDEX_BATCH = 512
 
 /** Opens the log over a store. */
 export function createLog(parts: LogDeps): Log {
   const chains = new Map<number, Chain>()
-  const waiting: Waiting[] = []
+  const waiting: PendingAppend[] = []
   let running = false
 
   async function drain(): Promise<void> {
@@ -126,13 +126,13 @@ export function createLog(parts: LogDeps): Log {
     running = false
   }
 
-  const enqueue = (account: number, changes: Waiting['changes'], as: Signer | undefined): Promise<Appended[]> =>
+  const enqueue = (account: number, changes: PendingAppend['changes'], as: Signer | undefined): Promise<Appended[]> =>
     new Promise((resolve, reject) => {
       waiting.push({ account, changes, as, resolve, reject })
       if (!running) void drain()
     })
 
-  async function commit(group: readonly Waiting[]): Promise<{ error: unknown } | undefined> {
+  async function commit(group: readonly PendingAppend[]): Promise<{ error: unknown } | undefined> {
     const accounts = new Set(group.map((one) => one.account))
     let results: Appended[][]
     try {
@@ -153,7 +153,7 @@ export function createLog(parts: LogDeps): Log {
 
   async function write(
     tx: Transaction,
-    { account, changes, as }: Pick<Waiting, 'account' | 'changes' | 'as'>,
+    { account, changes, as }: Pick<PendingAppend, 'account' | 'changes' | 'as'>,
   ): Promise<Appended[]> {
     const signer = as ?? parts.signer(account)
     if (!signer) throw new VivimError('unavailable', 'The account is not open.')
@@ -183,8 +183,8 @@ export function createLog(parts: LogDeps): Log {
       'chunks' in change ? change.chunks : sealParts(account, change, signer.sealer, parts.random),
     )
     const bytes = ready.flat().reduce((sum, chunk) => sum + chunk.sealed.length, 0)
-    await claim(tx, account, bytes)
-    const current = await currentOf(tx, account, parts.projections)
+    await assertWithinQuota(tx, account, bytes)
+    const current = await upToDateProjections(tx, account, parts.projections)
     const out: Appended[] = []
     let authority = false
     for (const [n, change] of changes.entries()) {
@@ -193,14 +193,14 @@ export function createLog(parts: LogDeps): Log {
       out.push({ id: event.id, position: event.position })
       if (!isAuthority(event.type)) continue
       authority = true
-      await notePlace(tx, account, event.position)
+      await indexAuthorityEvent(tx, account, event.position)
     }
     const { device, seq, prev, position, time } = chain
-    await tx.run(upsertDevice, [account, device, signer.did, nothing, null, 1, seq, prev, position, time[0], time[1], bytes])
-    if (authority) await settleCuts(tx, account, signer.sealer)
+    await tx.run(upsertDevice, [account, device, signer.did, INITIAL_SEGMENT, null, 1, seq, prev, position, time[0], time[1], bytes])
+    if (authority) await updateCutoffs(tx, account, signer.sealer)
     chain.unnamed += changes.length + ready.flat().length
-    if (chain.unnamed >= NAMES) {
-      await noteNames(tx, account)
+    if (chain.unnamed >= INDEX_BATCH) {
+      await updateDigestIndex(tx, account)
       chain.unnamed = 0
     }
     return out
@@ -237,13 +237,13 @@ export function createLog(parts: LogDeps): Log {
 }
 
 /** The initial segment's id. A device never appends to its own forked chain. */
-const nothing = new Uint8Array()
+const INITIAL_SEGMENT = new Uint8Array()
 
 /** Dequeues the appends for one transaction. */
-function nextGroup(waiting: Waiting[]): Waiting[] {
+function nextGroup(waiting: PendingAppend[]): PendingAppend[] {
   let size = 0
   let end = 0
-  while (end < waiting.length && (end === 0 || size + (waiting[end]?.changes.length ?? 0) <= GROUP))
+  while (end < waiting.length && (end === 0 || size + (waiting[end]?.changes.length ?? 0) <= MAX_GROUP_CHANGES))
     size += waiting[end++]?.changes.length ?? 0
   return waiting.splice(0, end)
 }
@@ -289,10 +289,10 @@ async function insert(
   ])
   const stored: StoredPart[] = []
   for (const [part, chunk] of chunks.entries()) {
-    const place = chunkAt(account, chain.position, part)
+    const place = chunkKeyOf(account, chain.position, part)
     await tx.run(insertChunk, [place, chunk.digest, chunk.size, chunk.sealed])
     const value =
-      'chunks' in change ? () => valueIn(openChunk(account, chunk.digest, chunk.sealed, signer.sealer)) : () => change.parts[part]
+      'chunks' in change ? () => decodeChunk(openChunk(account, chunk.digest, chunk.sealed, signer.sealer)) : () => change.parts[part]
     stored.push({ chunk: place, digest: chunk.digest, value })
   }
   return {
@@ -330,7 +330,7 @@ export const selectUsed =
   'SELECT quota, files + (SELECT coalesce(sum(used), 0) FROM device d WHERE d.account = a.id) AS used FROM account a WHERE id = ?'
 
 /** Throws `quota-exceeded` if `bytes` more would exceed the account's quota. */
-export async function claim(tx: Transaction, account: number, bytes: number): Promise<void> {
+export async function assertWithinQuota(tx: Transaction, account: number, bytes: number): Promise<void> {
   const row = await tx.get<{ quota: number; used: number }>(selectUsed, [account])
   if (row && row.quota !== 0 && row.used + bytes > row.quota) throw new VivimError('quota-exceeded')
 }

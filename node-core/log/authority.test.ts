@@ -3,12 +3,12 @@ import { describe, expect, it } from 'vitest'
 import { keyOf, type Made, signedHistory, take, takeAll } from '../../tests/kit/devices.ts'
 import { isVivimError } from '../contract/errors.ts'
 import { didOf } from '../crypto/ed25519.ts'
-import { cutOf, rootsOf, stands } from './authority.ts'
+import { cutoffOf, rootsOf, isEventValid } from './authority.ts'
 import type { Chains } from './chain.ts'
 
 const [laptop, phone, tablet, thief] = [keyOf(2), keyOf(3), keyOf(4), keyOf(5)]
 const placeOf = ({ signed: { envelope, id } }: Made) => ({ device: envelope.device, seq: envelope.seq, id })
-const standing = ({ authority }: Chains, events: readonly Made[]) => events.map((event) => stands(authority, placeOf(event)))
+const standing = ({ authority }: Chains, events: readonly Made[]) => events.map((event) => isEventValid(authority, placeOf(event)))
 const codeOf = (work: () => unknown): string | undefined => {
   try {
     work()
@@ -35,7 +35,7 @@ describe('grants', () => {
     const { chains, left } = takeAll(history.owner, history.made)
     expect(left).toEqual([])
     expect(chains.heads.get(didOf(tablet))?.grant?.issuer).toBe(didOf(phone))
-    expect(cutOf(chains.authority, didOf(tablet))).toBeUndefined()
+    expect(cutoffOf(chains.authority, didOf(tablet))).toBeUndefined()
   })
 
   it.each<[string, Parameters<ReturnType<typeof begun>['grantOf']>[2]]>([
@@ -101,7 +101,7 @@ describe('a revocation', () => {
       history.made.filter((one) => one !== late && one !== later),
     ).chains
     expect(codeOf(() => take(without, late, false))).toBe('event-revoked')
-    expect(cutOf(without.authority, didOf(phone))).toEqual(cutOf(chains.authority, didOf(phone)))
+    expect(cutoffOf(without.authority, didOf(phone))).toEqual(cutoffOf(chains.authority, didOf(phone)))
   })
 
   it('is seen at once by a log that had looked before', () => {
@@ -109,7 +109,7 @@ describe('a revocation', () => {
     const chains = history.chains()
     take(chains, history.write(phone), false)
     const cut = history.headOf(phone)
-    expect(cutOf(chains.authority, didOf(phone))).toBeUndefined()
+    expect(cutoffOf(chains.authority, didOf(phone))).toBeUndefined()
     take(chains, history.revoke(laptop, phone, cut), false)
     expect(codeOf(() => take(chains, history.write(phone), false))).toBe('event-revoked')
   })
@@ -122,7 +122,7 @@ describe('a revocation', () => {
     history.revoke(laptop, phone, history.headOf(phone))
     history.revoke(history.root, phone, low)
     history.revoke(laptop, phone, { seq: 9, id: new Uint8Array(32) })
-    expect(cutOf(history.chains().authority, didOf(phone))).toEqual(low)
+    expect(cutoffOf(history.chains().authority, didOf(phone))).toEqual(low)
   })
 
   it('goes down the line of grants only: not up, not sideways, not to itself', () => {
@@ -133,7 +133,7 @@ describe('a revocation', () => {
     history.revoke(phone, phone, { seq: 0, id: null })
     history.revoke(phone, history.root, { seq: 0, id: null })
     const { authority } = history.chains()
-    for (const key of [history.root, laptop, phone, tablet]) expect(cutOf(authority, didOf(key))).toBeUndefined()
+    for (const key of [history.root, laptop, phone, tablet]) expect(cutoffOf(authority, didOf(key))).toBeUndefined()
   })
 
   it('takes along what the device granted after the cut, and leaves what it granted before', () => {
@@ -144,13 +144,13 @@ describe('a revocation', () => {
     history.revoke(laptop, phone, cut)
     const chains = history.chains()
     expect(before && after && standing(chains, [before, after])).toEqual([true, false])
-    expect(cutOf(chains.authority, didOf(tablet))).toBeUndefined()
-    expect(cutOf(chains.authority, didOf(thief))).toEqual({ seq: 0, id: null })
+    expect(cutoffOf(chains.authority, didOf(tablet))).toBeUndefined()
+    expect(cutoffOf(chains.authority, didOf(thief))).toEqual({ seq: 0, id: null })
     // who is void revokes nobody
     history.grant(thief, keyOf(6))
     history.revoke(thief, keyOf(6), { seq: 0, id: null })
     history.revoke(phone, tablet, { seq: 0, id: null })
-    expect(cutOf(history.chains().authority, didOf(tablet))).toBeUndefined()
+    expect(cutoffOf(history.chains().authority, didOf(tablet))).toBeUndefined()
   })
 
   it('needs the capability', () => {
@@ -177,12 +177,12 @@ describe('a succession', () => {
     expect(left).toEqual([])
     expect(rootsOf(chains.authority).map(({ did }) => did)).toEqual([history.owner, didOf(newRoot)])
     expect(standing(chains, [genesis, revoked])).toEqual([true, false])
-    const cuts = [laptop, phone, tablet].map((key) => cutOf(chains.authority, didOf(key)))
+    const cuts = [laptop, phone, tablet].map((key) => cutoffOf(chains.authority, didOf(key)))
     expect(cuts).toEqual([undefined, undefined, undefined])
-    expect(cutOf(chains.authority, didOf(thief))).toEqual({ seq: 0, id: null })
+    expect(cutoffOf(chains.authority, didOf(thief))).toEqual({ seq: 0, id: null })
     history.revoke(newRoot, laptop, { seq: 0, id: null })
-    expect(cutOf(history.chains().authority, didOf(laptop))).toEqual({ seq: 0, id: null })
-    expect(cutOf(history.chains().authority, didOf(phone))).toEqual({ seq: 0, id: null })
+    expect(cutoffOf(history.chains().authority, didOf(laptop))).toEqual({ seq: 0, id: null })
+    expect(cutoffOf(history.chains().authority, didOf(phone))).toEqual({ seq: 0, id: null })
   })
 
   it('can be followed by the next, and of two of one root one holds whatever came first', () => {

@@ -18,11 +18,11 @@ import { encode } from './dag-cbor.ts'
 import type { SignedEnvelope } from './envelope.ts'
 
 /** A revocation cutoff. Events below `seq` are valid; at `seq` only the event `id` is (none if null). */
-export interface Cut {
+export interface Cutoff {
   seq: number
   id: Uint8Array | null
 }
-interface Place {
+interface EventRef {
   device: Did
   seq: number
   id: Uint8Array
@@ -40,12 +40,12 @@ export interface Authority {
   /** The grant in each device's first event. */
   readonly grants: Map<Did, Grant>
   /** The event that announced each grant, keyed by the grant's signature in hex. */
-  readonly announced: Map<string, Place>
+  readonly announced: Map<string, EventRef>
   /** Keyed by revoked device. */
-  readonly revocations: Map<Did, { by: Place; cut: Cut }[]>
+  readonly revocations: Map<Did, { by: EventRef; cut: Cutoff }[]>
   readonly successions: Succession[]
   /** Memoized results, cleared by each new authority event. */
-  readonly known: { roots: Root[] | undefined; readonly cuts: Map<Did, Cut | undefined> }
+  readonly known: { roots: Root[] | undefined; readonly cuts: Map<Did, Cutoff | undefined> }
 }
 
 export const newAuthority = (owner: Did): Authority => ({
@@ -59,9 +59,9 @@ export const newAuthority = (owner: Did): Authority => ({
 })
 
 /** Records an accepted authority event and ignores other types. `first` is the value of its first part. */
-export function note(authority: Authority, { envelope, id }: Pick<SignedEnvelope, 'envelope' | 'id'>, first: unknown): void {
+export function recordAuthorityEvent(authority: Authority, { envelope, id }: Pick<SignedEnvelope, 'envelope' | 'id'>, first: unknown): void {
   const device = envelope.device
-  const place: Place = { device, seq: envelope.seq, id }
+  const place: EventRef = { device, seq: envelope.seq, id }
   if (envelope.type === 'account.created' && device === authority.owner) {
     authority.commits ??= (first as { successor?: Uint8Array } | undefined)?.successor
   } else if (envelope.type === 'account.succeeded') {
@@ -85,10 +85,10 @@ export function note(authority: Authority, { envelope, id }: Pick<SignedEnvelope
   authority.known.cuts.clear()
 }
 
-const cutIn = ({ seq, id }: Revocation): Cut => ({ seq, id })
+const cutIn = ({ seq, id }: Revocation): Cutoff => ({ seq, id })
 const sigOf = ({ sig }: Grant): string => Buffer.from(sig).toString('hex')
 /** The issuer's event that announced this grant. */
-export const announcementOf = (authority: Authority, grant: Grant): Place | undefined => authority.announced.get(sigOf(grant))
+export const announcementOf = (authority: Authority, grant: Grant): EventRef | undefined => authority.announced.get(sigOf(grant))
 
 /** The account's root keys, oldest first. If a root has two successors, the lower digest wins. */
 export function rootsOf(authority: Authority): readonly Root[] {
@@ -115,43 +115,43 @@ const successionTo = (authority: Authority, index: number): Succession | undefin
 }
 
 /** The cutoff of a device or root, or undefined if it has none. A device without a grant has no valid events. */
-export function cutOf(authority: Authority, device: Did): Cut | undefined {
+export function cutoffOf(authority: Authority, device: Did): Cutoff | undefined {
   const { cuts } = authority.known
   if (cuts.has(device)) return cuts.get(device)
-  const cut = findCut(authority, device)
+  const cut = findCutoff(authority, device)
   cuts.set(device, cut)
   return cut
 }
 
-const nothing: Cut = { seq: 0, id: null }
+const ALL_VOID: Cutoff = { seq: 0, id: null }
 
-function findCut(authority: Authority, device: Did): Cut | undefined {
+function findCutoff(authority: Authority, device: Did): Cutoff | undefined {
   const index = rootsOf(authority).findIndex(({ did }) => did === device)
   if (index >= 0) return successionTo(authority, index)
   const grant = authority.grants.get(device)
-  return grant ? cutUnder(authority, grant) : nothing
+  return grant ? cutoffForGrant(authority, grant) : ALL_VOID
 }
 
 /** The cutoff of the device that holds `grant`. */
-export function cutUnder(authority: Authority, grant: Grant): Cut | undefined {
+export function cutoffForGrant(authority: Authority, grant: Grant): Cutoff | undefined {
   const roots = rootsOf(authority)
   const index = roots.findIndex(({ did }) => did === grant.issuer)
   if (index >= 0) {
     for (let at = index; at < roots.length - 1; at++)
-      if (!successionTo(authority, at)?.devices.includes(grant.device)) return nothing
+      if (!successionTo(authority, at)?.devices.includes(grant.device)) return ALL_VOID
   } else {
     const said = announcementOf(authority, grant)
-    if (!said || said.device !== grant.issuer || !stands(authority, said)) return nothing
+    if (!said || said.device !== grant.issuer || !isEventValid(authority, said)) return ALL_VOID
   }
-  const above = new Set(lineOf(authority, grant))
+  const above = new Set(ancestorsOf(authority, grant))
   return (authority.revocations.get(grant.device as Did) ?? [])
-    .filter(({ by }) => above.has(by.device) && stands(authority, by))
+    .filter(({ by }) => above.has(by.device) && isEventValid(authority, by))
     .map(({ cut }) => cut)
-    .reduce<Cut | undefined>((lowest, cut) => (lowest && compareCuts(lowest, cut) <= 0 ? lowest : cut), undefined)
+    .reduce<Cutoff | undefined>((lowest, cut) => (lowest && compareCuts(lowest, cut) <= 0 ? lowest : cut), undefined)
 }
 
 /** The ancestors of a grant's device: its issuers, transitively, and every root. */
-export function lineOf(authority: Authority, grant: Grant): Did[] {
+export function ancestorsOf(authority: Authority, grant: Grant): Did[] {
   const line = rootsOf(authority).map(({ did }) => did)
   for (let up: Grant | undefined = grant; up; up = authority.grants.get(up.issuer as Did)) {
     if (line.includes(up.issuer as Did)) break
@@ -161,12 +161,12 @@ export function lineOf(authority: Authority, grant: Grant): Did[] {
 }
 
 /** Whether an event is valid, meaning not beyond its device's cutoff. */
-export function stands(authority: Authority, { device, seq, id }: Place): boolean {
-  const cut = cutOf(authority, device)
+export function isEventValid(authority: Authority, { device, seq, id }: EventRef): boolean {
+  const cut = cutoffOf(authority, device)
   if (!cut || seq < cut.seq) return true
   return seq === cut.seq && cut.id !== null && Buffer.compare(cut.id, id) === 0
 }
 
 /** Orders cutoffs by sequence number, then id. */
-const compareCuts = (a: Cut, b: Cut): number =>
+const compareCuts = (a: Cutoff, b: Cutoff): number =>
   a.seq - b.seq || Buffer.compare(a.id ?? new Uint8Array(), b.id ?? new Uint8Array())

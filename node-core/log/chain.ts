@@ -3,7 +3,7 @@ import { VivimError } from '../contract/errors.ts'
 import { capabilityFor, forkSchema, type Grant, grantSchema, revocationSchema, successionSchema } from '../contract/events.ts'
 import { type ChainId, chainIdOf, type Did } from '../contract/ids.ts'
 import { verifyGrant, verifySuccession } from '../crypto/grants.ts'
-import { type Authority, announcementOf, cutUnder, newAuthority, note, rootsOf, stands } from './authority.ts'
+import { type Authority, announcementOf, cutoffForGrant, newAuthority, recordAuthorityEvent, rootsOf, isEventValid } from './authority.ts'
 import { digestOf, eventIdOf } from './cid.ts'
 import { compareHlc, type Envelope, type Hlc, type SignedEnvelope, verifyEnvelope } from './envelope.ts'
 
@@ -65,9 +65,9 @@ export function checkNext(
   const { device, seq, type } = envelope
   if (envelope.owner !== owner) throw new VivimError('event-not-granted', 'It belongs to another account.')
   if (!(verified ?? verifyEnvelope(signed))) throw new VivimError('event-signature')
-  if (headsOf(chains, device).length > 0 && !carried && !stands(authority, { device, seq, id }))
+  if (headsOf(chains, device).length > 0 && !carried && !isEventValid(authority, { device, seq, id }))
     throw new VivimError('event-revoked')
-  const { head, forks } = beforeOf(chains, envelope)
+  const { head, forks } = findPredecessor(chains, envelope)
   if (!carried && (forks || chains.forked.has(device))) throw new VivimError('event-fork')
   const causes = envelope.deps.map((dep) => {
     const cause = events.get(hexOf(dep.id))
@@ -78,19 +78,19 @@ export function checkNext(
     if (compareHlc(envelope.time, before) <= 0)
       throw new VivimError('event-sequence', 'Its timestamp is not later than its predecessors’.')
   }
-  if (!head) return begin(authority, signed, first, heads.size === 0, carried)
+  if (!head) return checkFirstEvent(authority, signed, first, heads.size === 0, carried)
   const { grant } = head
   const needed = capabilityFor(type)
   if (grant ? !grant.capabilities.includes(needed) : needed !== 'grant')
     throw new VivimError('event-not-granted', `${type} needs “${needed}”.`)
   if (grant) checkPeriod(grant, envelope)
-  checkSaid(owner, envelope, grant, first)
+  checkAuthorityPayload(owner, envelope, grant, first)
   if (type === 'device.forked') checkFork(chains, device, first)
   return grant
 }
 
 /** The point at which an event attaches to its chain. */
-interface Before {
+interface Predecessor {
   /** Undefined for a chain's first event. */
   head: ChainHead | undefined
   /** Whether another event already has the same predecessor. */
@@ -99,14 +99,14 @@ interface Before {
   part: ChainId | undefined
 }
 
-const partsOf = ({ heads, forked }: Chains, device: Did): ChainId[] =>
+const segmentsOf = ({ heads, forked }: Chains, device: Did): ChainId[] =>
   [device, ...(forked.get(device) ?? [])].filter((part) => heads.has(part))
 const headsOf = (chains: Chains, device: Did): ChainHead[] =>
-  partsOf(chains, device).flatMap((part) => chains.heads.get(part) ?? [])
+  segmentsOf(chains, device).flatMap((part) => chains.heads.get(part) ?? [])
 
 /** Finds an event's predecessor. Error: `event-sequence` if it is unknown. */
-export function beforeOf(chains: Chains, { device, seq, prev }: Pick<Envelope, 'device' | 'seq' | 'prev'>): Before {
-  const parts = partsOf(chains, device)
+export function findPredecessor(chains: Chains, { device, seq, prev }: Pick<Envelope, 'device' | 'seq' | 'prev'>): Predecessor {
+  const parts = segmentsOf(chains, device)
   if (seq === 1 && prev === null) return { head: undefined, forks: parts.length > 0, part: undefined }
   for (const part of parts) {
     const head = chains.heads.get(part)
@@ -125,7 +125,7 @@ export function beforeOf(chains: Chains, { device, seq, prev }: Pick<Envelope, '
 }
 
 /** Advances the chain past an event, even a rejected one. `first` is the value of its first part, if it should take effect. */
-export function follow(
+export function advanceChain(
   chains: Chains,
   signed: Pick<SignedEnvelope, 'envelope' | 'id'>,
   grant: Grant | undefined,
@@ -134,7 +134,7 @@ export function follow(
 ): void {
   const { heads, forked, events, authority } = chains
   const { device, seq, time, prev } = signed.envelope
-  const parts = partsOf(chains, device)
+  const parts = segmentsOf(chains, device)
   const part = parts.find((one) => prev && Buffer.compare(heads.get(one)?.id ?? new Uint8Array(), prev) === 0)
   const forks = parts.length > 0 && part === undefined && !refused
   const fresh = chainIdOf(device, forks ? eventIdOf(signed.id) : undefined)
@@ -143,7 +143,7 @@ export function follow(
   if (cause && !refused) cause.followed = true
   heads.set(part ?? fresh, { seq, id: signed.id, time, grant })
   events.set(hexOf(signed.id), { device, seq, time })
-  if (first !== undefined) note(authority, signed, first)
+  if (first !== undefined) recordAuthorityEvent(authority, signed, first)
 }
 
 function checkPeriod(grant: Grant, { time: [now] }: Envelope): void {
@@ -152,7 +152,7 @@ function checkPeriod(grant: Grant, { time: [now] }: Envelope): void {
 }
 
 /** Validates a chain's first event: a grant for a device, the genesis for the first root, a succession for a later root. */
-function begin(
+function checkFirstEvent(
   authority: Authority,
   { envelope, id }: SignedEnvelope,
   first: unknown,
@@ -181,7 +181,7 @@ function begin(
     if (!said) throw new VivimError('event-missing-cause', 'The event that authorized the device is missing.')
   }
   if (!carried) {
-    const cut = cutUnder(authority, grant)
+    const cut = cutoffForGrant(authority, grant)
     const fits = !cut || cut.seq > 1 || (cut.seq === 1 && cut.id !== null && Buffer.compare(cut.id, id) === 0)
     if (!fits) throw new VivimError('event-revoked')
   }
@@ -215,7 +215,7 @@ function checkFork({ events }: Chains, by: Did, first: unknown): void {
 }
 
 /** Validates authority payloads. A device grants only in its own name and only capabilities that it has. */
-function checkSaid(owner: Did, { device, type, chunks }: Envelope, own: Grant | undefined, first: unknown): void {
+function checkAuthorityPayload(owner: Did, { device, type, chunks }: Envelope, own: Grant | undefined, first: unknown): void {
   if (!type.startsWith('device.')) {
     if (type === 'account.created' || type === 'account.succeeded')
       throw new VivimError('event-not-granted', `${type} begins a chain.`)
@@ -228,11 +228,11 @@ function checkSaid(owner: Did, { device, type, chunks }: Envelope, own: Grant | 
   if (!grant) throw new VivimError('event-schema', type)
   const sound =
     grant.account === owner && grant.issuer === device && grant.device !== device && grant.device !== owner && verifyGrant(grant)
-  if (!sound || (own && !within(grant, own)))
+  if (!sound || (own && !isWithinGrant(grant, own)))
     throw new VivimError('event-not-granted', 'The grant is invalid or exceeds its issuer’s own grant.')
 }
 
 /** Whether a grant stays within its issuer's capabilities and expiry. */
-export const within = (grant: Grant, granter: Grant): boolean =>
+export const isWithinGrant = (grant: Grant, granter: Grant): boolean =>
   grant.capabilities.every((one) => granter.capabilities.includes(one)) &&
   (granter.expires === null || (grant.expires !== null && grant.expires <= granter.expires))

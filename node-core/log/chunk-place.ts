@@ -8,16 +8,16 @@ const POSITIONS = 2 ** 30
 const ACCOUNTS = 2 ** 13
 
 /** A chunk's key. Error: `internal` beyond 8,191 accounts or 2^30 events per account. */
-export function chunkAt(account: number, position: number, part: number): number {
+export function chunkKeyOf(account: number, position: number, part: number): number {
   if (account >= ACCOUNTS || position >= POSITIONS || part >= PARTS)
     throw new VivimError('internal', 'The chunk key space is exhausted.')
   return (account * POSITIONS + position) * PARTS + part
 }
 
 /** The inclusive key range for chunks of events at positions `from` through `to`. */
-export const chunksBetween = (account: number, from: number, to: number): [number, number] => [
-  chunkAt(account, from, 0),
-  chunkAt(account, to, PARTS - 1),
+export const chunkKeyRange = (account: number, from: number, to: number): [number, number] => [
+  chunkKeyOf(account, from, 0),
+  chunkKeyOf(account, to, PARTS - 1),
 ]
 /** The key range for all of an account's chunks. */
-export const chunksOfAccount = (account: number): [number, number] => chunksBetween(account, 0, POSITIONS - 1)
+export const chunksOfAccount = (account: number): [number, number] => chunkKeyRange(account, 0, POSITIONS - 1)

@@ -34,18 +34,18 @@ export const encodeValue = (value: unknown): Uint8Array => encode(value)
 /** Encrypts a chunk. Pass `digest` if already computed. Error: `event-too-large`. */
 export function sealChunk(account: number, chunk: Uint8Array, sealer: Sealer, digest = digestOf(chunk)): SealedChunk {
   if (chunk.length > limits.chunkBytes) throw new VivimError('event-too-large', 'A part is over 256 KiB.')
-  return { digest, size: chunk.length, sealed: sealer.seal(placeOf(account, digest), pack(chunk)) }
+  return { digest, size: chunk.length, sealed: sealer.seal(associatedData(account, digest), pack(chunk)) }
 }
 
 /** Decrypts a chunk and verifies its digest. Errors: `seal-broken`, `event-chunks`. */
 export function openChunk(account: number, digest: Uint8Array, sealed: Uint8Array, sealer: Sealer): Uint8Array {
-  const chunk = unpack(sealer.open(placeOf(account, digest), sealed))
+  const chunk = unpack(sealer.open(associatedData(account, digest), sealed))
   if (Buffer.compare(digestOf(chunk), digest) !== 0) throw new VivimError('event-chunks')
   return chunk
 }
 
 /** The value in a chunk's bytes. Error: `event-chunks`. */
-export function valueIn(chunk: Uint8Array): unknown {
+export function decodeChunk(chunk: Uint8Array): unknown {
   let parts: unknown
   try {
     parts = decode(chunk)
@@ -81,5 +81,5 @@ function tagged(tag: number, bytes: Uint8Array): Uint8Array {
   out.set(bytes, 1)
   return out
 }
-const placeOf = (account: number, digest: Uint8Array): string =>
+const associatedData = (account: number, digest: Uint8Array): string =>
   `chunk/${account}/${Buffer.from(digest.buffer, digest.byteOffset, 32).toString('hex')}/payload`

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { testStore } from '../../tests/kit/store.ts'
-import { createWakeups, follow, runConsumer } from './consumer.ts'
+import { createWakeups, tailLog, runConsumer } from './consumer.ts'
 
 const conversation = (key: string) => ({ source: 'chatgpt' as const, key, title: key, messages: [] })
 
@@ -22,7 +22,7 @@ describe('follow', () => {
     await append('a')
     const seen: number[] = []
     const reading = (async () => {
-      for await (const event of follow(tail, 0, stop.signal)) {
+      for await (const event of tailLog(tail, 0, stop.signal)) {
         seen.push(event.position)
         if (seen.length === 5) stop.abort()
       }
@@ -48,7 +48,7 @@ describe('follow', () => {
       },
     }
     const seen: number[] = []
-    for await (const event of follow({ ...tail, reader, wakeups }, 0, stop.signal)) {
+    for await (const event of tailLog({ ...tail, reader, wakeups }, 0, stop.signal)) {
       seen.push(event.position)
       if (seen.length === 5) stop.abort()
     }
@@ -60,13 +60,13 @@ describe('follow', () => {
     const stop = new AbortController()
     const seen: number[] = []
     const reading = (async () => {
-      for await (const { position } of follow(tail, 0, stop.signal)) seen.push(position)
+      for await (const { position } of tailLog(tail, 0, stop.signal)) seen.push(position)
     })()
     await new Promise((resolve) => setImmediate(resolve))
     stop.abort()
     await reading
     expect(seen).toEqual([1, 2])
-    for await (const { position } of follow(tail, 0, new AbortController().signal)) if (position === 1) break
+    for await (const { position } of tailLog(tail, 0, new AbortController().signal)) if (position === 1) break
     wakeups.wake(tail.account)
   })
 })

@@ -47,7 +47,7 @@ export interface Tail {
 }
 
 /** Yields every event after `position`, then new ones, until the signal aborts. Holds one page in memory. */
-export async function* follow(
+export async function* tailLog(
   { reader, account, sealer, wakeups }: Tail,
   position: number,
   signal: AbortSignal,
@@ -87,7 +87,7 @@ export async function runConsumer(
     tail.account,
     follower.name,
   ])
-  for await (const event of follow(tail, row?.position ?? 0, signal)) {
+  for await (const event of tailLog(tail, row?.position ?? 0, signal)) {
     await follower.handle(event, signal)
     await storage.transaction((tx) => tx.run(saveCheckpoint, [tail.account, follower.name, event.position]))
   }

@@ -9,11 +9,11 @@ const shortText = 24
 const slots = 2048
 
 // Reused: decoding is synchronous, and calls do not nest.
-const known: (string | undefined)[] = new Array(slots).fill(undefined)
+const interned: (string | undefined)[] = new Array(slots).fill(undefined)
 let bytes: Buffer = Buffer.alloc(0)
 let at = 0
 /** Internal signal to fall back to the library. */
-const rare = new Error('rare')
+const fallback = new Error('rare')
 
 /** Decodes DAG-CBOR. Throws the library's errors on invalid input. */
 export function decode<T = unknown>(encoded: Uint8Array): T {
@@ -21,10 +21,10 @@ export function decode<T = unknown>(encoded: Uint8Array): T {
   at = 0
   try {
     const value = read()
-    if (at !== bytes.length) throw rare
+    if (at !== bytes.length) throw fallback
     return value as T
   } catch (error) {
-    if (error !== rare) throw error
+    if (error !== fallback) throw error
     return decodeAny<T>(encoded)
   } finally {
     bytes = Buffer.alloc(0)
@@ -33,7 +33,7 @@ export function decode<T = unknown>(encoded: Uint8Array): T {
 
 function read(): unknown {
   const first = bytes[at++]
-  if (first === undefined) throw rare
+  if (first === undefined) throw fallback
   const low = first & 31
   switch (first >>> 5) {
     case 0:
@@ -51,7 +51,7 @@ function read(): unknown {
     case 7:
       return simple(first)
     default:
-      throw rare
+      throw fallback
   }
 }
 
@@ -71,21 +71,21 @@ function argument(low: number): number {
     least = 0x100
   } else if (low === 26) {
     at += 4
-    if (at > bytes.length) throw rare
+    if (at > bytes.length) throw fallback
     value = bytes.readUInt32BE(start)
     least = 0x10000
   } else if (low === 27) {
     at += 8
-    if (at > bytes.length) throw rare
+    if (at > bytes.length) throw fallback
     value = bytes.readUInt32BE(start) * 0x100000000 + bytes.readUInt32BE(start + 4)
     least = 0x100000000
-  } else throw rare
-  if (at > bytes.length || value < least || value > Number.MAX_SAFE_INTEGER) throw rare
+  } else throw fallback
+  if (at > bytes.length || value < least || value > Number.MAX_SAFE_INTEGER) throw fallback
   return value
 }
 
 function negative(value: number): number {
-  if (value >= Number.MAX_SAFE_INTEGER) throw rare
+  if (value >= Number.MAX_SAFE_INTEGER) throw fallback
   return -1 - value
 }
 
@@ -93,29 +93,29 @@ function simple(first: number): unknown {
   if (first === 0xf4) return false
   if (first === 0xf5) return true
   if (first === 0xf6) return null
-  if (first !== 0xfb || at + 8 > bytes.length) throw rare
+  if (first !== 0xfb || at + 8 > bytes.length) throw fallback
   const value = bytes.readDoubleBE(at)
-  if (!Number.isFinite(value)) throw rare
+  if (!Number.isFinite(value)) throw fallback
   at += 8
   return value
 }
 
 /** Checks that `length` more bytes exist and returns their end offset. */
-function taken(length: number): number {
+function endOffset(length: number): number {
   const end = at + length
-  if (end > bytes.length) throw rare
+  if (end > bytes.length) throw fallback
   return end
 }
 
 function readBytes(length: number): Uint8Array {
-  const end = taken(length)
+  const end = endOffset(length)
   const copy = new Uint8Array(bytes.subarray(at, end))
   at = end
   return copy
 }
 
 function readText(length: number): string {
-  const end = taken(length)
+  const end = endOffset(length)
   const text = length <= shortText ? readShort(end) : bytes.toString('utf8', at, end)
   at = end
   return text
@@ -130,20 +130,20 @@ function readShort(end: number): string {
     hash = (Math.imul(hash, 31) + code) | 0
   }
   const slot = (hash ^ (hash >>> 11)) & (slots - 1)
-  const before = known[slot]
-  if (before !== undefined && before.length === length && isHere(before)) return before
+  const before = interned[slot]
+  if (before !== undefined && before.length === length && matchesInput(before)) return before
   const text = bytes.toString('latin1', at, end)
-  known[slot] = text
+  interned[slot] = text
   return text
 }
 
-function isHere(text: string): boolean {
+function matchesInput(text: string): boolean {
   for (let i = 0; i < text.length; i++) if (text.charCodeAt(i) !== bytes[at + i]) return false
   return true
 }
 
 function readArray(length: number): unknown[] {
-  if (length > bytes.length - at) throw rare
+  if (length > bytes.length - at) throw fallback
   const values: unknown[] = []
   for (let i = 0; i < length; i++) values.push(read())
   return values
@@ -155,11 +155,11 @@ function readMap(length: number): Record<string, unknown> {
   let sorted = true
   for (let i = 0; i < length; i++) {
     const first = bytes[at++] ?? 0
-    if (first >>> 5 !== 3) throw rare
+    if (first >>> 5 !== 3) throw fallback
     const key = readText(argument(first & 31))
     // Strictly ascending keys need no duplicate check.
     if (i > 0 && (key.length < before.length || (key.length === before.length && key <= before))) sorted = false
-    if ((!sorted && Object.hasOwn(map, key)) || key === '__proto__') throw rare
+    if ((!sorted && Object.hasOwn(map, key)) || key === '__proto__') throw fallback
     before = key
     map[key] = read()
   }

@@ -8,13 +8,13 @@ import { CID } from 'multiformats/cid'
 /** Strings up to so many UTF-16 units are written here; longer ones by the runtime. */
 const shortString = 48
 /** The largest buffer retained between calls. */
-const kept = 256 * 1024
+const MAX_RETAINED_BYTES = 256 * 1024
 
 // Reused: encoding is synchronous, and calls do not nest.
 let out = Buffer.allocUnsafeSlow(16 * 1024)
 let at = 0
 /** Internal signal to fall back to the library. */
-const rare = new Error('rare')
+const fallback = new Error('rare')
 
 /** Encodes a value. Throws the library's errors on unsupported values. */
 export function encode(value: unknown): Uint8Array {
@@ -23,10 +23,10 @@ export function encode(value: unknown): Uint8Array {
     write(value)
     return new Uint8Array(out.subarray(0, at))
   } catch (error) {
-    if (error !== rare) throw error
+    if (error !== fallback) throw error
     return encodeAny(value)
   } finally {
-    if (out.length > kept) out = Buffer.allocUnsafeSlow(16 * 1024)
+    if (out.length > MAX_RETAINED_BYTES) out = Buffer.allocUnsafeSlow(16 * 1024)
   }
 }
 
@@ -39,14 +39,14 @@ function write(value: unknown): void {
   else if (value instanceof Uint8Array) writeBytes(value)
   else if (typeof value === 'object' && isPlain(value)) writeMap(value)
   else if (value instanceof CID) writeLink(value)
-  else throw rare
+  else throw fallback
 }
 
 /** Writes tag 42, then the CID prefixed with a zero byte. */
 function writeLink({ bytes }: CID): void {
   writeHead(0xc0, 42)
   writeHead(0x40, bytes.length + 1)
-  room(bytes.length + 1)
+  ensureCapacity(bytes.length + 1)
   out[at++] = 0
   out.set(bytes, at)
   at += bytes.length
@@ -58,7 +58,7 @@ function isPlain(value: object): value is Record<string, unknown> {
   return prototype === Object.prototype || prototype === null
 }
 
-function room(more: number): void {
+function ensureCapacity(more: number): void {
   if (at + more <= out.length) return
   const grown = Buffer.allocUnsafeSlow(Math.max(out.length * 2, at + more))
   out.copy(grown, 0, 0, at)
@@ -66,13 +66,13 @@ function room(more: number): void {
 }
 
 function writeByte(byte: number): void {
-  room(1)
+  ensureCapacity(1)
   out[at++] = byte
 }
 
 /** A major type (in the top three bits) with its argument, in the fewest bytes. */
 function writeHead(major: number, argument: number): void {
-  room(9)
+  ensureCapacity(9)
   if (argument < 24) out[at++] = major | argument
   else if (argument < 0x100) {
     out[at++] = major | 24
@@ -96,16 +96,16 @@ function writeNumber(value: number): void {
     if (value >= 0) writeHead(0x00, value)
     else writeHead(0x20, -1 - value)
   } else if (Number.isFinite(value)) {
-    room(9)
+    ensureCapacity(9)
     out[at++] = 0xfb
     at = out.writeDoubleBE(value, at)
-  } else throw rare
+  } else throw fallback
 }
 
 function writeString(text: string): void {
   const { length } = text
   if (length <= shortString) {
-    room(2 + length)
+    ensureCapacity(2 + length)
     const start = at
     if (length < 24) out[at++] = 0x60 | length
     else {
@@ -123,13 +123,13 @@ function writeString(text: string): void {
   }
   const bytes = Buffer.byteLength(text)
   writeHead(0x60, bytes)
-  room(bytes)
+  ensureCapacity(bytes)
   at += out.write(text, at)
 }
 
 function writeBytes(bytes: Uint8Array): void {
   writeHead(0x40, bytes.length)
-  room(bytes.length)
+  ensureCapacity(bytes.length)
   out.set(bytes, at)
   at += bytes.length
 }
@@ -152,7 +152,7 @@ function writeMap(map: Record<string, unknown>): void {
 
 /** Sorts ASCII keys by length, then bytewise. Insertion sort suits the usual small, nearly sorted maps. */
 function sortKeys(keys: string[]): void {
-  for (let i = 0; i < keys.length; i++) if (!isAscii(keys[i] as string)) throw rare
+  for (let i = 0; i < keys.length; i++) if (!isAscii(keys[i] as string)) throw fallback
   if (keys.length > 32) {
     keys.sort((a, b) => (comesAfter(a, b) ? 1 : -1))
     return

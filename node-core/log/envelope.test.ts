@@ -6,7 +6,7 @@ import { type ErrorCode, isVivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import { didOf, privateKeyOf } from '../crypto/ed25519.ts'
 import { signGrant } from '../crypto/grants.ts'
-import { type Chains, checkNext, emptyChains, follow } from './chain.ts'
+import { type Chains, checkNext, emptyChains, advanceChain } from './chain.ts'
 import { cidOf, digestOf } from './cid.ts'
 import { compareHlc, type Envelope, type Hlc, nextHlc, parseEnvelope, signEnvelope, verifyEnvelope } from './envelope.ts'
 
@@ -255,13 +255,13 @@ describe('a chain', () => {
   })
   const begun = (): Chains => {
     const chains = emptyChains(owner)
-    follow(chains, genesis, checkNext(chains, genesis, undefined), {})
+    advanceChain(chains, genesis, checkNext(chains, genesis, undefined), {})
     return chains
   }
   const first = signEnvelope(granted, device)
   const going = (): Chains => {
     const chains = begun()
-    follow(chains, first, checkNext(chains, first, grant), grant)
+    advanceChain(chains, first, checkNext(chains, first, grant), grant)
     return chains
   }
   const next = (fields: Partial<Envelope> = {}): Envelope => ({
@@ -325,7 +325,7 @@ describe('a chain', () => {
     const chains = begun()
     const { sig: _sig, ...fields } = grant
     const weak = signGrant({ ...fields, capabilities: ['read'] }, root)
-    follow(chains, first, checkNext(chains, first, weak), weak)
+    advanceChain(chains, first, checkNext(chains, first, weak), weak)
     expect(code(chains, next())).toBe('event-not-granted')
     const wrong: Envelope = { ...genesis.envelope, type: 'library.tagged' }
     expect(code(emptyChains(owner), wrong, root)).toBe('event-not-granted')

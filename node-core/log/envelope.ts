@@ -9,7 +9,7 @@ import { decode } from '@ipld/dag-cbor'
 import { type Envelope, envelopeFields, limits } from '../contract/envelope.ts'
 import { VivimError } from '../contract/errors.ts'
 import { type Did, didPattern } from '../contract/ids.ts'
-import { signFor, verifyAsideFor, verifyFor } from '../crypto/signing.ts'
+import { signFor, verifyForAsync, verifyFor } from '../crypto/signing.ts'
 import { digestIn, digestOf } from './cid.ts'
 import { encode } from './dag-cbor.ts'
 import { readEnvelope } from './envelope-read.ts'
@@ -43,7 +43,7 @@ export function parseEnvelope(bytes: Uint8Array, { inRun = false } = {}): Signed
   if (!inRun && !isSigned(bytes)) throw new VivimError('event-not-canonical', 'It is not signed.')
   const read = readEnvelope(bytes, Math.min(limits.deps, limits.chunks))
   if (read) return { ...read, id: digestOf(read.unsigned), bytes }
-  const { sig, envelope } = shapeOf(bytes)
+  const { sig, envelope } = decodeEnvelope(bytes)
   const fields = envelopeFields(envelope)
   const unsigned = encode(fields)
   if (!equal(isSigned(bytes) ? encode({ ...fields, sig }) : unsigned, bytes)) throw new VivimError('event-not-canonical')
@@ -58,10 +58,10 @@ const UNSIGNED = 0xa9
 export const verifyEnvelope = ({ unsigned, sig, envelope }: Omit<SignedEnvelope, 'id' | 'bytes'>): boolean =>
   verifyFor('event', unsigned, sig, envelope.device)
 /** Like {@link verifyEnvelope}, on the thread pool. */
-export const verifyEnvelopeAside = ({ unsigned, sig, envelope }: Omit<SignedEnvelope, 'id' | 'bytes'>): Promise<boolean> =>
-  verifyAsideFor('event', unsigned, sig, envelope.device)
+export const verifyEnvelopeAsync = ({ unsigned, sig, envelope }: Omit<SignedEnvelope, 'id' | 'bytes'>): Promise<boolean> =>
+  verifyForAsync('event', unsigned, sig, envelope.device)
 
-function shapeOf(bytes: Uint8Array): { envelope: Envelope; sig: Uint8Array } {
+function decodeEnvelope(bytes: Uint8Array): { envelope: Envelope; sig: Uint8Array } {
   const bad = (detail: string): never => {
     throw new VivimError('event-not-canonical', detail)
   }

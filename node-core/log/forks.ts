@@ -5,8 +5,8 @@ import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Reader } from '../ports/storage.ts'
 import type { StoredDevice } from './accept-chains.ts'
-import type { Cut } from './authority.ts'
-import { saidOf } from './stored-authority.ts'
+import type { Cutoff } from './authority.ts'
+import { readAuthorityEvents } from './stored-authority.ts'
 
 type PartRow = Pick<StoredDevice, 'id' | 'did' | 'part' | 'parent' | 'first' | 'seq' | 'head'>
 const selectParts = `SELECT id, did, part, parent, first, seq, head FROM device d
@@ -18,14 +18,14 @@ export const isForked = async (reader: Reader, account: number, device: Did): Pr
   (await reader.get("SELECT 1 FROM device WHERE account = ? AND did = ? AND part <> x''", [account, device])) !== undefined
 
 /** Whether a device is revoked or forked, and so can no longer sign. */
-export const signsNoMore = async (reader: Reader, account: number, device: Did): Promise<boolean> =>
+export const isRevokedOrForked = async (reader: Reader, account: number, device: Did): Promise<boolean> =>
   (await reader.get("SELECT 1 FROM device WHERE account = ? AND did = ? AND (part <> x'' OR cut IS NOT NULL)", [
     account,
     device,
   ])) !== undefined
 
 /** The cutoff that keeps all of a device's existing events valid, including every branch of a fork. */
-export async function endOfChain(reader: Reader, account: number, device: Did): Promise<Cut> {
+export async function endOfChain(reader: Reader, account: number, device: Did): Promise<Cutoff> {
   const parts = await reader.all<Pick<PartRow, 'part' | 'seq' | 'head'>>(
     'SELECT part, seq, head FROM device WHERE account = ? AND did = ? ORDER BY seq',
     [account, device],
@@ -46,7 +46,7 @@ export async function unreportedForks(
   const forks = forksIn(rows).filter(({ device }) => device !== did)
   if (forks.length === 0) return []
   const said = new Set<string>()
-  for (const { envelope, value } of await saidOf(reader, account, sealer)) {
+  for (const { envelope, value } of await readAuthorityEvents(reader, account, sealer)) {
     const { data } = envelope.type === 'device.forked' ? forkSchema.safeParse(value) : {}
     if (data) for (const { first } of data.tails) said.add(nameOf(data.device, first))
   }

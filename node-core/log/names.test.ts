@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type TestStore, testStore } from '../../tests/kit/store.ts'
 import { openMemoryStorage } from '../adapters/storage-memory/storage.ts'
-import { chunkAt, chunksBetween, chunksOfAccount } from './chunk-place.ts'
-import { chunksNamed, noteNames, positionNamed } from './names.ts'
+import { chunkKeyOf, chunkKeyRange, chunksOfAccount } from './chunk-place.ts'
+import { chunksByDigest, updateDigestIndex, positionByEventId } from './names.ts'
 import { logMigration } from './tables.ts'
 
 /** Appends `count` events of one part each. */
@@ -26,11 +26,11 @@ describe('names', () => {
       const events = await storage.all<{ position: number; id: Uint8Array }>('SELECT position, id FROM event ORDER BY position')
       const named = await storage.transaction(async (tx) => {
         const digests = chunks.map(({ digest }) => digest)
-        const found = await chunksNamed(tx, account.id, [...digests, new Uint8Array(32)])
-        await noteNames(tx, account.id)
+        const found = await chunksByDigest(tx, account.id, [...digests, new Uint8Array(32)])
+        await updateDigestIndex(tx, account.id)
         const positions = []
-        for (const { id } of events) positions.push(await positionNamed(tx, account.id, id))
-        return { found, positions, none: await positionNamed(tx, account.id, new Uint8Array(32)) }
+        for (const { id } of events) positions.push(await positionByEventId(tx, account.id, id))
+        return { found, positions, none: await positionByEventId(tx, account.id, new Uint8Array(32)) }
       })
       expect(named).toEqual({
         found: chunks.map(({ id }) => id),
@@ -60,7 +60,7 @@ describe('a chunk’s number', () => {
     )
     await fc.assert(
       fc.asyncProperty(place, async ([account, position, part]) => {
-        const id = chunkAt(account, position, part)
+        const id = chunkKeyOf(account, position, part)
         const row = await storage.transaction(async (tx) => {
           await tx.run("INSERT INTO chunk (id, digest, size) VALUES (?, x'00', 0)", [id])
           const found = await tx.get('SELECT id, account, position, part FROM chunk WHERE id = ?', [id])
@@ -68,11 +68,11 @@ describe('a chunk’s number', () => {
           return found
         })
         expect(row).toEqual({ id, account, position, part })
-        for (const [least, most] of [chunksBetween(account, position, position), chunksOfAccount(account)]) {
+        for (const [least, most] of [chunkKeyRange(account, position, position), chunksOfAccount(account)]) {
           expect(id).toBeGreaterThanOrEqual(least)
           expect(id).toBeLessThanOrEqual(most)
         }
-        expect(chunksBetween(account, position, position)[1]).toBeLessThan(chunkAt(account, position, 0) + 1024)
+        expect(chunkKeyRange(account, position, position)[1]).toBeLessThan(chunkKeyOf(account, position, 0) + 1024)
       }),
     )
   })
@@ -83,6 +83,6 @@ describe('a chunk’s number', () => {
       [1, 2 ** 30, 0],
       [1, 1, 1024],
     ] as const)
-      expect(() => chunkAt(account, position, part)).toThrow(expect.objectContaining({ code: 'internal' }))
+      expect(() => chunkKeyOf(account, position, part)).toThrow(expect.objectContaining({ code: 'internal' }))
   })
 })

@@ -2,10 +2,10 @@
 import { hexOf } from './chain.ts'
 
 /** Maps an old event id (hex) to its new id and part indexes. Deleted parts are undefined. */
-export type Places = Map<string, { id: Uint8Array; parts: readonly (number | undefined)[] }>
+export type EventRemap = Map<string, { id: Uint8Array; parts: readonly (number | undefined)[] }>
 
 /** Rewrites `[event, part]` references and drops those to deleted parts. */
-export const presentParts = (named: readonly [Uint8Array, number][], places: Places): [Uint8Array, number][] =>
+export const remapParts = (named: readonly [Uint8Array, number][], places: EventRemap): [Uint8Array, number][] =>
   named.flatMap(([id, part]): [Uint8Array, number][] => {
     const place = places.get(hexOf(id))
     if (!place) return [[id, part]]

@@ -32,10 +32,10 @@ export interface StoredEvent {
   /** True if a part arrived after its event. Parts without a value were already applied or are still missing. */
   readonly refilled?: boolean
   /** True during a rebuild. Any part still present was not deleted by any event, including later ones. */
-  readonly again?: boolean
+  readonly rebuilding?: boolean
 }
 /** Applies several events in one transaction. The result is complete only after `end`. */
-export interface Together {
+export interface ProjectionBatch {
   apply(tx: Transaction, event: StoredEvent): Promise<void>
   end(tx: Transaction): Promise<void>
 }
@@ -48,7 +48,7 @@ export interface Projection {
   readonly version: number
   apply(tx: Transaction, event: StoredEvent): Promise<void>
   /** Optional batched `apply`, for work that is cheaper once per transaction. */
-  together?(): Together
+  batch?(): ProjectionBatch
   /** Removes all that `apply` made for an account. */
   clear(tx: Transaction, account: number): Promise<void>
   /** Ends a rebuild, in the transaction that makes the projection current again; `position` is the newest event's. */

@@ -3,8 +3,8 @@ import { authorityTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Reader } from '../ports/storage.ts'
-import { openChunk, valueIn } from './chunk.ts'
-import { chunksBetween } from './chunk-place.ts'
+import { openChunk, decodeChunk } from './chunk.ts'
+import { chunkKeyRange } from './chunk-place.ts'
 import type { StoredEvent, StoredPart } from './projection.ts'
 
 interface Row {
@@ -52,7 +52,7 @@ export const countVoid = async (reader: Reader, account: number, device: Did): P
 async function withParts(reader: Reader, account: number, sealer: Sealer, rows: readonly Row[]): Promise<StoredEvent[]> {
   const events: StoredEvent[] = []
   for (const row of rows) {
-    const chunks = await reader.all<ChunkRow>(selectChunks, chunksBetween(account, row.position, row.position))
+    const chunks = await reader.all<ChunkRow>(selectChunks, chunkKeyRange(account, row.position, row.position))
     events.push({
       account,
       owner: row.owner,
@@ -72,6 +72,6 @@ function partOf(account: number, sealer: Sealer, row: ChunkRow): StoredPart {
   return {
     chunk: row.id,
     digest: row.digest,
-    value: () => (row.sealed ? valueIn(openChunk(account, row.digest, row.sealed, sealer)) : undefined),
+    value: () => (row.sealed ? decodeChunk(openChunk(account, row.digest, row.sealed, sealer)) : undefined),
   }
 }

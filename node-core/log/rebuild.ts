@@ -27,7 +27,7 @@ export async function outdated(storage: Transactor, account: number, projections
 }
 
 /** The up-to-date projections, which receive new events. The others catch up during their rebuild. */
-export async function currentOf(tx: Transaction, account: number, projections: readonly Projection[]): Promise<Projection[]> {
+export async function upToDateProjections(tx: Transaction, account: number, projections: readonly Projection[]): Promise<Projection[]> {
   const rows = await tx.all<{ name: string; version: number; position: number | null }>(
     'SELECT name, version, position FROM projection WHERE account = ?',
     [account],
@@ -67,7 +67,7 @@ export async function rebuild(
       // An event appended since the read was not applied to this projection, so the rebuild must continue.
       if (events.length === 0 && (await readEvents(tx, account, sealer, start, 1)).length > 0) return false
       for (const event of events) {
-        await projection.apply(tx, { ...event, again: true })
+        await projection.apply(tx, { ...event, rebuilding: true })
         from = event.position
       }
       if (events.length === 0) {

@@ -19,7 +19,7 @@ const selectBytes = `SELECT coalesce(sum(length(k.sealed)), 0) AS bytes FROM eve
   WHERE e.account = ? AND e.device = ? AND e.milliseconds > ?`
 
 /** Truncates each chain to its last event at or before `latest`. Deletes chains that become empty. */
-export async function endChains(tx: Transaction, account: number, latest: number): Promise<EndedChains> {
+export async function truncateChains(tx: Transaction, account: number, latest: number): Promise<EndedChains> {
   const rows = await tx.all<ChainRow>('SELECT id, did, cut, milliseconds FROM device WHERE account = ?', [account])
   for (const { id } of rows.filter(({ milliseconds }) => milliseconds > latest)) {
     const end = await tx.get<{ seq: number; id: Uint8Array; position: number; milliseconds: number; counter: number }>(
@@ -44,7 +44,7 @@ const selectLone = `SELECT id, parent FROM device d WHERE account = ? AND parent
   AND NOT EXISTS (SELECT 1 FROM device o WHERE o.account = d.account AND o.parent = d.parent AND o.id <> d.id) LIMIT 1`
 
 /** Undoes {@link forkChain} for forks with only one branch left. */
-export async function joinTails(tx: Transaction, account: number): Promise<void> {
+export async function mergeLoneBranches(tx: Transaction, account: number): Promise<void> {
   for (;;) {
     const lone = await tx.get<{ id: number; parent: number }>(selectLone, [account])
     if (!lone) return

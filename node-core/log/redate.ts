@@ -10,14 +10,14 @@ import type { RandomBytes } from '../ports/clock.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Transaction } from '../ports/storage.ts'
 import { hexOf } from './chain.ts'
-import { chunkOf, encodeValue, openChunk, type SealedChunk, sealChunk, valueIn } from './chunk.ts'
-import { chunksBetween } from './chunk-place.ts'
+import { chunkOf, encodeValue, openChunk, type SealedChunk, sealChunk, decodeChunk } from './chunk.ts'
+import { chunkKeyRange } from './chunk-place.ts'
 import { endOfChain } from './forks.ts'
-import { noteNames, positionNamed } from './names.ts'
-import { type Places, presentParts } from './places.ts'
-import { type EndedChains, endChains, joinTails } from './redate-chains.ts'
+import { updateDigestIndex, positionByEventId } from './names.ts'
+import { type EventRemap, remapParts } from './places.ts'
+import { type EndedChains, truncateChains, mergeLoneBranches } from './redate-chains.ts'
 import { endOfPeriod } from './run.ts'
-import { isAuthority, settleCuts } from './stored-authority.ts'
+import { isAuthority, updateCutoffs } from './stored-authority.ts'
 
 export interface RedateDeps {
   /** Epoch milliseconds. Events after the five-minute period containing this time are re-signed. */
@@ -57,12 +57,12 @@ export async function reSign(tx: Transaction, account: number, parts: RedateDeps
   // Every chain has a signed event at the end of a period.
   const latest = endOfPeriod(parts.latest)
   if (!(await tx.get('SELECT 1 FROM device WHERE account = ? AND milliseconds > ?', [account, latest]))) return 0
-  await noteNames(tx, account)
+  await updateDigestIndex(tx, account)
   const top = (await tx.get<{ named: number }>('SELECT named FROM account WHERE id = ?', [account]))?.named ?? 0
-  const chains = await endChains(tx, account, latest)
+  const chains = await truncateChains(tx, account, latest)
   // No projection has version 0, so this forces a rebuild.
   await tx.run('UPDATE projection SET version = 0, position = NULL WHERE account = ?', [account])
-  const places: Places = new Map()
+  const places: EventRemap = new Map()
   let count = 0
   const again = async (event: LateEvent): Promise<void> => {
     const { did, cut = null } = chains.get(event.device) ?? {}
@@ -88,8 +88,8 @@ export async function reSign(tx: Transaction, account: number, parts: RedateDeps
     from = last.position
     for (const event of events) await again(event)
   }
-  await joinTails(tx, account)
-  await settleCuts(tx, account, signer.sealer)
+  await mergeLoneBranches(tx, account)
+  await updateCutoffs(tx, account, signer.sealer)
   const own = await tx.get<{ cut: number | null }>('SELECT cut FROM device WHERE account = ? AND did = ?', [account, signer.did])
   if (own?.cut !== null) throw new VivimError('event-revoked', 'This device’s grant is among the future-dated events.')
   return count
@@ -103,15 +103,15 @@ async function chunksOf(
   account: number,
   { position, type }: LateEvent,
   own: boolean,
-  places: Places,
+  places: EventRemap,
   { signer: { sealer }, random }: RedateDeps,
 ): Promise<(SealedChunk | undefined)[]> {
   const chunks: (SealedChunk | undefined)[] = []
-  for (const { digest, size, sealed } of await tx.all<StoredChunk>(selectChunks, chunksBetween(account, position, position))) {
+  for (const { digest, size, sealed } of await tx.all<StoredChunk>(selectChunks, chunkKeyRange(account, position, position))) {
     if (!sealed) chunks.push(undefined)
-    else if (own && !naming.includes(type)) chunks.push({ digest, size, sealed })
+    else if (own && !referencingTypes.includes(type)) chunks.push({ digest, size, sealed })
     else {
-      const value = await renamed(tx, account, type, valueIn(openChunk(account, digest, sealed, sealer)), places)
+      const value = await remapPayload(tx, account, type, decodeChunk(openChunk(account, digest, sealed, sealer)), places)
       // Use a fresh salt: another node may re-sign the same content, and tombstones need distinct digests.
       chunks.push(sealChunk(account, chunkOf(encodeValue(value), random), sealer))
     }
@@ -120,21 +120,21 @@ async function chunksOf(
 }
 
 /** Event types whose payloads reference other events. */
-const naming: readonly EventType[] = ['imports.vouched', 'device.revoked']
+const referencingTypes: readonly EventType[] = ['imports.vouched', 'device.revoked']
 
-async function renamed(tx: Transaction, account: number, type: EventType, value: unknown, places: Places): Promise<unknown> {
+async function remapPayload(tx: Transaction, account: number, type: EventType, value: unknown, places: EventRemap): Promise<unknown> {
   if (type === 'imports.vouched') {
     const { parts, ...rest } = eventTypes[type].parse(value)
-    return { ...rest, parts: presentParts(parts, places) }
+    return { ...rest, parts: remapParts(parts, places) }
   }
   if (type !== 'device.revoked') return value
   const { device, id } = eventTypes[type].parse(value)
-  const stays = id === null || (await positionNamed(tx, account, id)) !== undefined
+  const stays = id === null || (await positionByEventId(tx, account, id)) !== undefined
   return stays ? value : { device, ...(await endOfChain(tx, account, device as Did)) }
 }
 
 async function drop(tx: Transaction, account: number, { position, id }: LateEvent): Promise<void> {
-  const chunks = chunksBetween(account, position, position)
+  const chunks = chunkKeyRange(account, position, position)
   await tx.run(
     `DELETE FROM chunk_name WHERE account = ? AND digest IN (SELECT digest FROM chunk WHERE id BETWEEN ? AND ?) AND chunk BETWEEN ? AND ?`,
     [account, ...chunks, ...chunks],

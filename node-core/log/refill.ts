@@ -4,14 +4,14 @@ import { type EventType, eventTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Reader, Transaction, Transactor } from '../ports/storage.ts'
-import { claim } from './append.ts'
-import { openChunk, sealChunk, valueIn } from './chunk.ts'
-import { chunksBetween, chunksOfAccount } from './chunk-place.ts'
+import { assertWithinQuota } from './append.ts'
+import { openChunk, sealChunk, decodeChunk } from './chunk.ts'
+import { chunkKeyRange, chunksOfAccount } from './chunk-place.ts'
 import { digestOf } from './cid.ts'
 import { limits } from './envelope.ts'
-import { chunksNamed } from './names.ts'
+import { chunksByDigest } from './names.ts'
 import type { Projection, StoredPart } from './projection.ts'
-import { currentOf } from './rebuild.ts'
+import { upToDateProjections } from './rebuild.ts'
 
 const selectAwaited = `SELECT k.id, k.digest FROM chunk_awaited a JOIN chunk k ON k.id = a.chunk
   WHERE a.chunk BETWEEN ? AND ? AND a.chunk > ?
@@ -50,7 +50,7 @@ export async function chunkBytes(
     (await reader.get<{ sealed: Uint8Array | null }>(selectNamed, [account, digest])) ??
     (row && (row.newest ?? 0) > row.named
       ? await reader.get<{ sealed: Uint8Array | null }>(selectUnnamed, [
-          ...chunksBetween(account, row.named + 1, row.newest ?? 0),
+          ...chunkKeyRange(account, row.named + 1, row.newest ?? 0),
           digest,
         ])
       : undefined)
@@ -98,9 +98,9 @@ async function refillOne(
   bytes: Uint8Array,
 ): Promise<boolean> {
   // A running rebuild may already be past this chunk's event.
-  if ((await currentOf(tx, account, projections)).length < projections.length) return false
+  if ((await upToDateProjections(tx, account, projections)).length < projections.length) return false
   let taken = false
-  for (const chunk of await chunksNamed(tx, account, [digestOf(bytes)])) {
+  for (const chunk of await chunksByDigest(tx, account, [digestOf(bytes)])) {
     const event = await tx.get<EventRow>(selectEvent, [chunk])
     if (event && (await refillAt(tx, account, sealer, projections, bytes, chunk, event))) taken = true
   }
@@ -116,11 +116,11 @@ async function refillAt(
   chunk: number,
   event: EventRow,
 ): Promise<boolean> {
-  const value = attempt(() => valueIn(bytes))
+  const value = attempt(() => decodeChunk(bytes))
   const schema = Object.hasOwn(eventTypes, event.type) ? eventTypes[event.type as EventType] : undefined
   if (value === undefined || (schema && !schema.safeParse(value).success)) return false
   const { sealed, size, digest } = sealChunk(account, bytes, sealer)
-  await claim(tx, account, sealed.length)
+  await assertWithinQuota(tx, account, sealed.length)
   await tx.run('UPDATE chunk SET size = ?, sealed = ? WHERE id = ?', [size, sealed, chunk])
   await tx.run('UPDATE device SET used = used + ? WHERE account = ? AND id = ?', [sealed.length, account, event.device])
   await tx.run('DELETE FROM chunk_awaited WHERE chunk = ?', [chunk])

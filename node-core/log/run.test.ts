@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { type MadeEvent, otherDevice } from '../../tests/kit/other-device.ts'
 import { eventsOf, secondNode } from '../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../tests/kit/store.ts'
-import type { Incoming } from './accept-check.ts'
+import type { IncomingEvent } from './accept-check.ts'
 import { isSigned, limits, parseEnvelope } from './envelope.ts'
 import { verifyLog } from './verify.ts'
 
@@ -17,15 +17,15 @@ const tag = (name: string) => [{ target: { conversation: new Uint8Array(16) }, t
 const several = (other: Other, count: number): MadeEvent[] =>
   Array.from({ length: count }, (_, n) => other.make('library.tagged', tag(`tag ${n}`)))
 /** As it travels where nobody looked at its signature. */
-const bare = ({ signed, chunks }: MadeEvent): Incoming => ({ envelope: signed.unsigned, chunks })
+const bare = ({ signed, chunks }: MadeEvent): IncomingEvent => ({ envelope: signed.unsigned, chunks })
 /** With a signature that is its device's, but for one bit. */
-const spoilt = ({ signed, chunks }: MadeEvent): Incoming => {
+const spoilt = ({ signed, chunks }: MadeEvent): IncomingEvent => {
   const envelope = Uint8Array.from(signed.bytes)
   const at = Buffer.from(envelope).indexOf(signed.sig)
   envelope[at] = (envelope[at] ?? 0) ^ 1
   return { envelope, chunks }
 }
-const codes = async (events: readonly Incoming[], to = store) =>
+const codes = async (events: readonly IncomingEvent[], to = store) =>
   (await to.writer.accept(to.account.id, events, 'any')).map(({ code, known }) => code ?? (known ? 'known' : 'stored'))
 const problems = async (of = store) =>
   (await verifyLog(of.reader, of.account, of.keys.sealer, new AbortController().signal)).problems.map(({ code }) => code)

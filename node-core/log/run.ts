@@ -6,7 +6,7 @@
  */
 import type { ReadyEvent } from './accept-check.ts'
 import { hexOf } from './chain.ts'
-import { limits, verifyEnvelopeAside } from './envelope.ts'
+import { limits, verifyEnvelopeAsync } from './envelope.ts'
 import { isAuthority } from './stored-authority.ts'
 
 /** The last millisecond of the epoch-aligned five-minute period containing a time. */
@@ -18,7 +18,7 @@ export const endOfPeriod = (milliseconds: number): number =>
  * invalid. Authority events and each period's last event are always checked individually. `barred` events will not be
  * stored, so they authenticate no others.
  */
-export async function prove(events: readonly ReadyEvent[], barred: ReadonlySet<ReadyEvent> = new Set()): Promise<void> {
+export async function verifyRuns(events: readonly ReadyEvent[], barred: ReadonlySet<ReadyEvent> = new Set()): Promise<void> {
   // Keyed by predecessor id, because the branches of a fork may be interleaved.
   const followers = new Map<string, ReadyEvent>()
   const backwards = events.toReversed()
@@ -28,26 +28,26 @@ export async function prove(events: readonly ReadyEvent[], barred: ReadonlySet<R
     if (envelope.prev && !barred.has(event)) followers.set(hexOf(envelope.prev), event)
     event.proof = { holds: false, own: false, next: next && continues(event, next) ? next : undefined }
   }
-  let alone = events.filter((event) => barred.has(event) || needsOwn(event))
+  let alone = events.filter((event) => barred.has(event) || needsOwnSignature(event))
   while (alone.length > 0) {
-    await Promise.all(alone.map(proveAlone))
+    await Promise.all(alone.map(verifyOne))
     for (const { proof } of backwards) if (!proof.own && proof.next) proof.holds = proof.next.proof.holds
     alone = events.filter(({ proof: { own, holds, next } }) => !own && !holds && next?.proof.own)
   }
 }
 
-function needsOwn({ proof: { next }, signed: { envelope } }: ReadyEvent): boolean {
+function needsOwnSignature({ proof: { next }, signed: { envelope } }: ReadyEvent): boolean {
   return !next || isAuthority(envelope.type) || next.signed.envelope.time[0] > endOfPeriod(envelope.time[0])
 }
 
-async function proveAlone({ proof, signed }: ReadyEvent): Promise<void> {
+async function verifyOne({ proof, signed }: ReadyEvent): Promise<void> {
   proof.own = true
-  proof.holds = await verifyEnvelopeAside(signed)
+  proof.holds = await verifyEnvelopeAsync(signed)
 }
 
 const continues = ({ signed: { envelope: before } }: ReadyEvent, { signed: { envelope } }: ReadyEvent): boolean =>
   envelope.device === before.device && envelope.seq === before.seq + 1
 
 /** Whether every event belongs to a run, within the set, that ends in a checked signature. */
-export const provesItself = (events: ReadonlySet<ReadyEvent>): boolean =>
+export const isCoveredBySignatures = (events: ReadonlySet<ReadyEvent>): boolean =>
   [...events].every(({ proof: { own, next } }) => own || (next !== undefined && events.has(next)))

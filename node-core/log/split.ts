@@ -4,10 +4,10 @@
  */
 import type { Sealer } from '../ports/sealer.ts'
 import type { Transaction } from '../ports/storage.ts'
-import { eventsAt, loadChains, partsOf, type StoredChains, type StoredDevice } from './accept-chains.ts'
-import { chunksBetween } from './chunk-place.ts'
+import { eventsAt, loadChains, segmentsOf, type StoredChains, type StoredDevice } from './accept-chains.ts'
+import { chunkKeyRange } from './chunk-place.ts'
 import type { SignedEnvelope } from './envelope.ts'
-import { noteNames } from './names.ts'
+import { updateDigestIndex } from './names.ts'
 
 interface EventRow {
   id: Uint8Array
@@ -18,7 +18,7 @@ interface EventRow {
 const selectAt = `SELECT e.id, e.position, e.milliseconds, e.counter FROM event_seq s JOIN event e ON e.account = s.account AND e.position = s.position
   WHERE s.account = ? AND s.device = ? AND s.seq = ?`
 const selectNext = 'SELECT max(id) AS most FROM device WHERE account = ?'
-const nobody: EventRow = { id: new Uint8Array(), position: 0, milliseconds: 0, counter: 0 }
+const NO_EVENT: EventRow = { id: new Uint8Array(), position: 0, milliseconds: 0, counter: 0 }
 
 /** Creates the segment for a forking event that is about to be stored. Save device state first. Returns the reloaded chains. */
 export async function forkChain(
@@ -29,22 +29,22 @@ export async function forkChain(
   { envelope: { device, seq, prev }, id }: Pick<SignedEnvelope, 'envelope' | 'id'>,
 ): Promise<StoredChains> {
   const before = (one: StoredDevice) => (prev ? Buffer.compare(one.head, prev) === 0 : one.first === 1 && one.seq === 0)
-  const parts = partsOf(stored, device)
+  const parts = segmentsOf(stored, device)
   if (!parts.some(before)) {
     for (const part of parts) {
       const holds = prev
         ? (await eventsAt(tx, account, [part], seq - 1)).some((one) => Buffer.compare(one.id, prev) === 0)
         : part.first === 1
-      if (holds) await splitPart(tx, account, part, seq - 1)
+      if (holds) await splitSegment(tx, account, part, seq - 1)
     }
   }
-  const parent = partsOf(await loadChains(tx, account, sealer, undefined), device).find(before)
-  if (parent) await addPart(tx, account, parent, { id, seq })
+  const parent = segmentsOf(await loadChains(tx, account, sealer, undefined), device).find(before)
+  if (parent) await addSegment(tx, account, parent, { id, seq })
   return await loadChains(tx, account, sealer, undefined)
 }
 
 /** Inserts an empty segment. Its position is saved with its first event. */
-async function addPart(
+async function addSegment(
   tx: Transaction,
   account: number,
   parent: StoredDevice,
@@ -56,9 +56,9 @@ async function addPart(
 }
 
 /** Splits a segment after `seq` (0 for a fork at the start). Later events and child segments move to a new segment. */
-async function splitPart(tx: Transaction, account: number, device: StoredDevice, seq: number): Promise<void> {
-  await noteNames(tx, account)
-  const at = async (number: number) => (await tx.get<EventRow>(selectAt, [account, device.id, number])) ?? nobody
+async function splitSegment(tx: Transaction, account: number, device: StoredDevice, seq: number): Promise<void> {
+  await updateDigestIndex(tx, account)
+  const at = async (number: number) => (await tx.get<EventRow>(selectAt, [account, device.id, number])) ?? NO_EVENT
   const [end, begin] = [await at(seq), await at(seq + 1)]
   const id = ((await tx.get<{ most: number | null }>(selectNext, [account]))?.most ?? 0) + 1
   const { did, head, position, milliseconds, counter } = device
@@ -67,7 +67,7 @@ async function splitPart(tx: Transaction, account: number, device: StoredDevice,
   let moved = 0
   for (const { position: place } of await tx.all<{ position: number }>(selectBehind, [account, device.id, seq])) {
     await tx.run('UPDATE event SET device = ? WHERE account = ? AND position = ?', [id, account, place])
-    moved += (await tx.get<{ bytes: number | null }>(selectBytes, chunksBetween(account, place, place)))?.bytes ?? 0
+    moved += (await tx.get<{ bytes: number | null }>(selectBytes, chunkKeyRange(account, place, place)))?.bytes ?? 0
   }
   await tx.run('UPDATE event_seq SET device = ? WHERE account = ? AND device = ? AND seq > ?', [id, account, device.id, seq])
   await tx.run(endPart, [seq, end.id, end.position, end.milliseconds, end.counter, moved, account, device.id])

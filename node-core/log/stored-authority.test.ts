@@ -4,10 +4,10 @@ import { isVivimError } from '../contract/errors.ts'
 import type { Grant } from '../contract/events.ts'
 import { didOf, privateKeyOf } from '../crypto/ed25519.ts'
 import { signGrant } from '../crypto/grants.ts'
-import { decodeBundle, entryOf } from '../features/identity/bundle.ts'
-import { cutOf } from './authority.ts'
+import { decodeBundle, keychainEntryName } from '../features/identity/bundle.ts'
+import { cutoffOf } from './authority.ts'
 import { readEvents } from './read.ts'
-import { authorityFrom, saidOf } from './stored-authority.ts'
+import { authorityFrom, readAuthorityEvents } from './stored-authority.ts'
 import { verifyLog } from './verify.ts'
 
 let store: TestStore
@@ -30,7 +30,7 @@ const head = async () => {
 }
 /** As the phrase would: by the root's key. */
 async function revokeByRoot(cut: { seq: number; id: Uint8Array | null }) {
-  const stored = await store.keychain.get(entryOf(store.account.device))
+  const stored = await store.keychain.get(keychainEntryName(store.account.device))
   const seed = stored && decodeBundle(stored).root
   if (!seed) throw new Error('no root')
   const revoked = { type: 'device.revoked' as const, parts: [{ device: store.account.device, ...cut }] }
@@ -64,7 +64,7 @@ describe('a store', () => {
       { type: 'device.granted', parts: [grant] },
       { type: 'device.renamed', parts: [{ device: phone, name: 'Pocket' }] },
     ])
-    const said = await saidOf(store.reader, store.account.id, store.keys.sealer)
+    const said = await readAuthorityEvents(store.reader, store.account.id, store.keys.sealer)
     expect(said.map(({ envelope }) => envelope.type)).toEqual([
       'account.created',
       'device.granted',
@@ -96,8 +96,8 @@ describe('a store', () => {
     expect(await store.writer.outdated(store.account.id)).toEqual([])
     const failed = await edit('void').catch((error: unknown) => error)
     expect(isVivimError(failed, 'event-revoked')).toBe(true)
-    const authority = authorityFrom(store.account.did, await saidOf(store.reader, store.account.id, store.keys.sealer))
-    expect(cutOf(authority, store.account.device)).toMatchObject({ seq: (await head()).seq })
+    const authority = authorityFrom(store.account.did, await readAuthorityEvents(store.reader, store.account.id, store.keys.sealer))
+    expect(cutoffOf(authority, store.account.device)).toMatchObject({ seq: (await head()).seq })
   })
 
   it('voids what it holds under the number of a cut that names another event', async () => {

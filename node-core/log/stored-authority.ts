@@ -3,14 +3,14 @@ import { authorityTypes, type Capability } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Reader, Transaction } from '../ports/storage.ts'
-import { type Authority, cutOf, newAuthority, note } from './authority.ts'
-import { openChunk, valueIn } from './chunk.ts'
-import { chunkAt } from './chunk-place.ts'
+import { type Authority, cutoffOf, newAuthority, recordAuthorityEvent } from './authority.ts'
+import { openChunk, decodeChunk } from './chunk.ts'
+import { chunkKeyOf } from './chunk-place.ts'
 import { type Envelope, parseEnvelope } from './envelope.ts'
-import { noteNames, positionNamed } from './names.ts'
+import { updateDigestIndex, positionByEventId } from './names.ts'
 
 /** An authority event with its decoded payload. */
-export interface Said {
+export interface AuthorityEvent {
   id: Uint8Array
   position: number
   envelope: Envelope
@@ -22,7 +22,7 @@ const types: readonly string[] = authorityTypes
 export const isAuthority = (type: string): boolean => types.includes(type)
 
 /** Records an authority event's position. */
-export const notePlace = (tx: Transaction, account: number, position: number): Promise<unknown> =>
+export const indexAuthorityEvent = (tx: Transaction, account: number, position: number): Promise<unknown> =>
   tx.run('INSERT INTO authority (account, position) VALUES (?, ?)', [account, position])
 
 interface Row {
@@ -30,27 +30,27 @@ interface Row {
   position: number
   envelope: Uint8Array
 }
-const selectSaid = `SELECT e.id, e.position, e.envelope FROM authority a JOIN event e ON e.account = a.account AND e.position = a.position
+const selectAuthorityEvents = `SELECT e.id, e.position, e.envelope FROM authority a JOIN event e ON e.account = a.account AND e.position = a.position
   WHERE a.account = ? ORDER BY a.position`
 
 /** Reads an account's few authority events in log order. Errors: `seal-broken`, `event-chunks`. */
-export async function saidOf(reader: Reader, account: number, sealer: Sealer): Promise<Said[]> {
-  const said: Said[] = []
-  for (const { id, position, envelope } of await reader.all<Row>(selectSaid, [account])) {
+export async function readAuthorityEvents(reader: Reader, account: number, sealer: Sealer): Promise<AuthorityEvent[]> {
+  const said: AuthorityEvent[] = []
+  for (const { id, position, envelope } of await reader.all<Row>(selectAuthorityEvents, [account])) {
     const chunk = await reader.get<{ digest: Uint8Array; sealed: Uint8Array | null }>(
       'SELECT digest, sealed FROM chunk WHERE id = ?',
-      [chunkAt(account, position, 0)],
+      [chunkKeyOf(account, position, 0)],
     )
-    const value = chunk?.sealed ? valueIn(openChunk(account, chunk.digest, chunk.sealed, sealer)) : undefined
+    const value = chunk?.sealed ? decodeChunk(openChunk(account, chunk.digest, chunk.sealed, sealer)) : undefined
     said.push({ id, position, envelope: parseEnvelope(envelope).envelope, value })
   }
   return said
 }
 
 /** Builds the authorization state from authority events. */
-export function authorityFrom(owner: Did, said: readonly Said[]): Authority {
+export function authorityFrom(owner: Did, said: readonly AuthorityEvent[]): Authority {
   const authority = newAuthority(owner)
-  for (const one of said) if (one.value !== undefined) note(authority, one, one.value)
+  for (const one of said) if (one.value !== undefined) recordAuthorityEvent(authority, one, one.value)
   return authority
 }
 
@@ -62,15 +62,15 @@ interface DeviceRow {
 }
 
 /** Recomputes every device's cutoff. If valid events became void, marks projections for rebuild and returns true. */
-export async function settleCuts(tx: Transaction, account: number, sealer: Sealer): Promise<boolean> {
+export async function updateCutoffs(tx: Transaction, account: number, sealer: Sealer): Promise<boolean> {
   const owner = await tx.get<{ did: Did }>('SELECT did FROM account WHERE id = ?', [account])
   if (!owner) return false
-  const authority = authorityFrom(owner.did, await saidOf(tx, account, sealer))
+  const authority = authorityFrom(owner.did, await readAuthorityEvents(tx, account, sealer))
   const devices = await tx.all<DeviceRow>('SELECT id, did, seq, cut FROM device WHERE account = ?', [account])
   let voided = false
   for (const { id, did, seq, cut: before } of devices) {
-    const cut = cutOf(authority, did)
-    const after = cut ? await numberOf(tx, account, id, cut) : null
+    const cut = cutoffOf(authority, did)
+    const after = cut ? await lastValidSeq(tx, account, id, cut) : null
     if (after === before) continue
     await tx.run('UPDATE device SET cut = ? WHERE account = ? AND id = ?', [after, account, id])
     voided ||= after !== null && after < Math.min(seq, before ?? seq)
@@ -81,15 +81,15 @@ export async function settleCuts(tx: Transaction, account: number, sealer: Seale
 }
 
 /** The last valid sequence number: one below the cutoff if a different event is stored at that number. */
-async function numberOf(
+async function lastValidSeq(
   tx: Transaction,
   account: number,
   device: number,
   { seq, id }: { seq: number; id: Uint8Array | null },
 ): Promise<number> {
   if (id === null) return Math.max(0, seq - 1)
-  await noteNames(tx, account)
-  const position = await positionNamed(tx, account, id)
+  await updateDigestIndex(tx, account)
+  const position = await positionByEventId(tx, account, id)
   const event =
     position === undefined
       ? undefined
@@ -110,6 +110,6 @@ export async function hasCapability(
   device: { did: Did; sealer: Sealer },
   capability: Capability,
 ): Promise<boolean> {
-  const { grants } = authorityFrom(owner, await saidOf(reader, account, device.sealer))
+  const { grants } = authorityFrom(owner, await readAuthorityEvents(reader, account, device.sealer))
   return grants.get(device.did)?.capabilities.includes(capability) ?? false
 }

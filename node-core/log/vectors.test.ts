@@ -10,8 +10,8 @@ import { didOf, privateKeyOf, publicBytesOf } from '../crypto/ed25519.ts'
 import { signGrant, verifyGrant } from '../crypto/grants.ts'
 import { deriveSeed, seedOf } from '../crypto/phrase.ts'
 import { x25519Of } from '../crypto/x25519.ts'
-import { checkNext, emptyChains, follow } from './chain.ts'
-import { chunkOf, encodeValue, valueIn } from './chunk.ts'
+import { checkNext, emptyChains, advanceChain } from './chain.ts'
+import { chunkOf, encodeValue, decodeChunk } from './chunk.ts'
 import { digestOf, digestOfEventId, eventIdOf } from './cid.ts'
 import { type Hlc, parseEnvelope, signEnvelope, verifyEnvelope } from './envelope.ts'
 
@@ -57,7 +57,7 @@ describe('the vectors of envelope.json', () => {
     for (const { chunk, chunkDigest, label } of events) {
       expect(hex(digestOf(bytes(chunk)))).toBe(chunkDigest)
       expect(hex(encode(decode(bytes(chunk))))).toBe(chunk)
-      expect(hex(chunkOf(encode(valueIn(bytes(chunk))), labelled(label)))).toBe(chunk)
+      expect(hex(chunkOf(encode(decodeChunk(bytes(chunk))), labelled(label)))).toBe(chunk)
     }
   })
 
@@ -88,8 +88,8 @@ describe('the vectors of envelope.json', () => {
       const parsed = parseEnvelope(bytes(envelope))
       expect(hex(signEnvelope(parsed.envelope, key).bytes)).toBe(envelope)
       expect(verifyEnvelope(parsed)).toBe(true)
-      const first = valueIn(bytes(chunk))
-      follow(chains, parsed, checkNext(chains, parsed, first), first)
+      const first = decodeChunk(bytes(chunk))
+      advanceChain(chains, parsed, checkNext(chains, parsed, first), first)
       prev = signed.id
     }
   })

@@ -3,7 +3,7 @@ import { type TestStore, testStore } from '../../tests/kit/store.ts'
 import { didOf, privateKeyOf } from '../crypto/ed25519.ts'
 import { signGrant } from '../crypto/grants.ts'
 import type { Value } from '../ports/storage.ts'
-import { chunkAt } from './chunk-place.ts'
+import { chunkKeyOf } from './chunk-place.ts'
 import { verifyLog } from './verify.ts'
 
 const message = (id: string, text: string) => ({
@@ -87,13 +87,13 @@ describe('verifying a log', () => {
     [
       'a part too many',
       "INSERT INTO chunk (id, digest, size, sealed) VALUES (?, x'00', 0, NULL)",
-      [chunkAt(1, 4, 1)],
+      [chunkKeyOf(1, 4, 1)],
       [[4, 'event-chunks']],
     ],
     [
       'a part of no event',
       "INSERT INTO chunk (id, digest, size, sealed) VALUES (?, x'00', 0, NULL)",
-      [chunkAt(1, 99, 0)],
+      [chunkKeyOf(1, 99, 0)],
       [[0, 'event-chunks']],
     ],
     [
@@ -174,7 +174,7 @@ describe('verifying a log', () => {
     expect(await codes()).toEqual([])
     await change('UPDATE event SET position = -position WHERE position IN (3, 4)')
     await change('UPDATE event SET position = 7 + position WHERE position < 0')
-    const between = chunkAt(1, 4, 0) - chunkAt(1, 3, 0)
+    const between = chunkKeyOf(1, 4, 0) - chunkKeyOf(1, 3, 0)
     await change('UPDATE chunk SET id = -id + CASE position WHEN 3 THEN -? ELSE ? END WHERE position IN (3, 4)', [
       between,
       between,

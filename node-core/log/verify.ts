@@ -7,10 +7,10 @@ import { type EventType, erasedChunks, eventTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Reader } from '../ports/storage.ts'
-import { stands } from './authority.ts'
-import { type Chains, checkNext, emptyChains, follow, hexOf } from './chain.ts'
-import { openChunk, valueIn } from './chunk.ts'
-import { chunksBetween, chunksOfAccount } from './chunk-place.ts'
+import { isEventValid } from './authority.ts'
+import { type Chains, checkNext, emptyChains, advanceChain, hexOf } from './chain.ts'
+import { openChunk, decodeChunk } from './chunk.ts'
+import { chunkKeyRange, chunksOfAccount } from './chunk-place.ts'
 import { eventIdOf } from './cid.ts'
 import { parseEnvelope, type SignedEnvelope } from './envelope.ts'
 import { isAuthority } from './stored-authority.ts'
@@ -80,7 +80,7 @@ export async function verifyLog(
     const rows = await reader.all<EventRow>(selectEvents, [account.id, from, PAGE])
     for (const row of rows) {
       result.events++
-      const chunks = await reader.all<ChunkRow>(selectChunks, chunksBetween(account.id, row.position, row.position))
+      const chunks = await reader.all<ChunkRow>(selectChunks, chunkKeyRange(account.id, row.position, row.position))
       result.chunks += chunks.length
       for (const error of faultsOf(account.id, row, chunks, chains, payloads, unproved, sealer)) {
         report({ position: row.position, event: eventIdOf(row.id), code: error.code, detail: error.detail ?? error.message })
@@ -93,7 +93,7 @@ export async function verifyLog(
   }
   for (const [digest, { position, made }] of payloads.missing) {
     // A void event may lack chunks without a tombstone, since the tombstone would be void too.
-    if (payloads.named.has(digest) || !stands(chains.authority, made)) result.dropped++
+    if (payloads.named.has(digest) || !isEventValid(chains.authority, made)) result.dropped++
     else
       report({
         ...{ position, event: eventIdOf(made.id), code: 'event-chunks' },
@@ -164,7 +164,7 @@ function* faultsOf(
     refused = true
     yield caught(error)
   }
-  follow(chains, signed, grant, first, { refused })
+  advanceChain(chains, signed, grant, first, { refused })
 }
 
 function caught(error: unknown): VivimError {
@@ -182,7 +182,7 @@ function openAll(account: number, signed: SignedEnvelope, chunks: readonly Chunk
     if (row?.part !== part || Buffer.compare(row.digest, digest) !== 0)
       throw new VivimError('event-chunks', `Part ${part} is not the one that was signed.`)
     if (!row.sealed) return undefined
-    const value = valueIn(openChunk(account, digest, row.sealed, sealer))
+    const value = decodeChunk(openChunk(account, digest, row.sealed, sealer))
     if (schema && !schema.safeParse(value).success) throw new VivimError('event-schema', `Part ${part} of ${type}.`)
     return value
   })

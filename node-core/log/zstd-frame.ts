@@ -2,9 +2,9 @@
 
 const magic = [0x28, 0xb5, 0x2f, 0xfd]
 /** Larger declared sizes are not preallocated. */
-const most = 64 * 1024 * 1024
+const MAX_CONTENT_SIZE = 64 * 1024 * 1024
 
-/** The declared content size; undefined if it is absent, invalid or above {@link most}. */
+/** The declared content size; undefined if it is absent, invalid or above {@link MAX_CONTENT_SIZE}. */
 export function contentSize(frame: Uint8Array): number | undefined {
   if (magic.some((byte, i) => frame[i] !== byte)) return undefined
   const descriptor = frame[4] ?? 0
@@ -16,5 +16,5 @@ export function contentSize(frame: Uint8Array): number | undefined {
   if (length === 0 || frame.length < at + length) return undefined
   let size = length === 2 ? 256 : 0
   for (let i = 0; i < length; i++) size += (frame[at + i] ?? 0) * 256 ** i
-  return size <= most ? size : undefined
+  return size <= MAX_CONTENT_SIZE ? size : undefined
 }

@@ -27,11 +27,11 @@ export interface IntakeCounts {
 }
 
 /** A stored conversation's structure without content, used to merge new messages into it. */
-export interface KeptThread {
+export interface ExistingThread {
   key: string
-  messages: readonly KeptMessage[]
+  messages: readonly ExistingMessage[]
 }
-export interface KeptMessage {
+export interface ExistingMessage {
   id: string
   /** The parent's id in the source format; null for a root. */
   parent: string | null
@@ -44,7 +44,7 @@ export interface Intake {
   add(conversation: Conversation): Promise<void>
   personal(record: PersonalRecord): Promise<void>
   /** Visible inferred threads from `source` that contain any of these messages. */
-  holding(source: Source, messages: readonly string[]): Promise<KeptThread[]>
+  holding(source: Source, messages: readonly string[]): Promise<ExistingThread[]>
   /** Resolves when everything queued is durable. */
   flush(): Promise<void>
   counts(): Promise<IntakeCounts>

@@ -14,11 +14,11 @@ export interface Keychain {
 }
 
 /** The system's keychain, or a key file that a passphrase opens. */
-export type KeysPlace = 'os' | 'file'
+export type KeyBackend = 'os' | 'file'
 
 /** A keychain that can switch backends while the node runs. */
 export interface MovableKeychain extends Keychain {
-  readonly place: KeysPlace
+  readonly place: KeyBackend
   /** Zeroes both arguments. Errors: `keychain-wrong-passphrase`; `keychain-unavailable` if no key file is in use. */
   changePassphrase(current: Uint8Array, next: Uint8Array): Promise<void>
   /** Errors: `keychain-wrong-passphrase`; `keychain-unavailable` if no key file is in use. */
@@ -28,5 +28,5 @@ export interface MovableKeychain extends Keychain {
    * @param entries every possible entry name, because the system keychain cannot list them
    * @param passphrase the passphrase of the key file being created or left; zeroed after use
    */
-  moveTo(place: KeysPlace, entries: readonly string[], passphrase: Uint8Array): Promise<void>
+  moveTo(place: KeyBackend, entries: readonly string[], passphrase: Uint8Array): Promise<void>
 }

@@ -26,7 +26,7 @@ export interface LiveLink {
 }
 
 /** A channel's handler for one connection. */
-export interface LiveEnd {
+export interface ChannelHandler {
   /** Called for one message at a time. A thrown error is sent as an `error` message and the connection stays open. */
   receive(payload: unknown, id: number | undefined): void | Promise<void>
   /** Called when the connection closes. */
@@ -40,11 +40,11 @@ export interface LiveChannel {
   /** The capability required to use the channel. */
   readonly capability: Capability
   /** Called at a connection's first message of this kind. */
-  open(link: LiveLink): LiveEnd
+  open(link: LiveLink): ChannelHandler
 }
 
 /** One channel's view of an outgoing replication connection. */
-export interface FollowedLink {
+export interface ReplicationLink {
   readonly account: number
   /** Aborted once the connection is gone. */
   readonly signal: AbortSignal
@@ -55,14 +55,14 @@ export interface FollowedLink {
 }
 
 /** A channel's handler for one outgoing connection. Throwing closes the connection. */
-export interface FollowedEnd {
+export interface ReplicationHandler {
   receive(payload: unknown): void
   /** Called when the peer rejects a message. The id may belong to another channel. */
   refused(id: number): void
 }
 
 /** Handles one message type on outgoing replication connections. */
-export interface FollowedChannel {
+export interface ReplicationChannel {
   readonly type: string
-  open(link: FollowedLink): FollowedEnd
+  open(link: ReplicationLink): ReplicationHandler
 }

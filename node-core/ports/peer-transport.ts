@@ -15,7 +15,7 @@ export interface PeerLink {
 }
 
 /** A transport that also supports persistent connections. */
-export interface LiveDoor extends PeerTransport {
+export interface LivePeerTransport extends PeerTransport {
   /** Opens a live connection. Errors: `unavailable`, `unauthenticated`. */
   connect(signal: AbortSignal): Promise<PeerLink>
 }
@@ -25,7 +25,7 @@ export interface PeerAddress {
   /** POSTs JSON to a public method. */
   post(path: string, json: string, signal: AbortSignal): Promise<{ status: number; body: Uint8Array }>
   /** Returns an authenticated transport. `token` supplies the current token, or a new one when passed a rejected token. */
-  door(token: (refused?: string) => Promise<string>): LiveDoor
+  transport(token: (refused?: string) => Promise<string>): LivePeerTransport
 }
 
 /** A certificate authority for the user to verify: its root certificate (DER) and SHA-256 fingerprint. */

@@ -3,7 +3,7 @@ import type { Role, Source } from '../contract/content.ts'
 import type { ConversationId, ImportId, MessageId, NoteId, UnitId } from '../contract/ids.ts'
 
 /** Filters evaluated by the library. An absent filter matches everything. */
-export interface FoundFilter {
+export interface MatchFilter {
   source?: readonly Source[] | undefined
   /** The index filters messages by model itself. Titles and notes match if their conversation uses the model. */
   model?: readonly string[] | undefined
@@ -16,7 +16,7 @@ export interface FoundFilter {
   conversation?: ConversationId | undefined
 }
 /** A matched document's current content. */
-export interface FoundDocument {
+export interface MatchedDocument {
   conversation: { id: ConversationId; title: string | null; source: Source } | null
   kind: 'message' | 'title' | 'note'
   message?: MessageId
@@ -27,12 +27,12 @@ export interface FoundDocument {
   /** The unit that contains `excerpt`. */
   unitWith(excerpt: string): UnitId | undefined
 }
-export interface FoundTexts {
+export interface MatchSource {
   /**
    * Returns a predicate over local conversation ids (0: no conversation), or undefined if everything matches. Error:
    * `not-found` for an unknown conversation.
    */
-  allowed(account: number, filter: FoundFilter): Promise<((conversation: number) => boolean) | undefined>
+  allowed(account: number, filter: MatchFilter): Promise<((conversation: number) => boolean) | undefined>
   /** Undefined if the document has been deleted. */
-  document(account: number, place: { conversation: number; ordinal: number; role: number }): Promise<FoundDocument | undefined>
+  document(account: number, place: { conversation: number; ordinal: number; role: number }): Promise<MatchedDocument | undefined>
 }

@@ -52,7 +52,7 @@ export type Migration = { readonly version: number; readonly name: string } & (
 )
 
 /** Statistics for status, diagnostics and quotas. */
-export interface StorageFacts {
+export interface StorageStats {
   /** Bytes of all files of the store. */
   bytes: number
   /** Bytes free on its disk. */
@@ -64,7 +64,7 @@ export interface StorageFacts {
 
 /** A whole store, opened for writing by the one process that holds its lock. */
 export interface Storage extends Transactor, AsyncDisposable {
-  facts(): Promise<StorageFacts>
+  facts(): Promise<StorageStats>
   /** Runs the database integrity check and returns any problems. Slow on large stores. */
   check(signal?: AbortSignal): Promise<string[]>
   /** Releases free pages and truncates the write-ahead log, in steps that do not block writers. */

@@ -9,7 +9,7 @@ export interface Tls {
   /** The host names and addresses currently covered, in lower case. May include `*.` wildcards. */
   readonly names: readonly string[]
   /** Calls `changed` on each renewal, for the lifetime of the node. */
-  follow(changed: (pair: TlsPair) => void): void
+  onChange(changed: (pair: TlsPair) => void): void
   /** The root certificate for users to install; absent if the certificate was issued externally. */
   readonly root?: TlsRoot
 }

@@ -1,7 +1,7 @@
 /** Outbound HTTP requests. Adapter: `adapters/web/guarded.ts`. */
 
 /** A fully buffered response. */
-export interface WebAnswer {
+export interface WebResponse {
   /** The final URL after redirects. */
   readonly url: string
   readonly body: Uint8Array
@@ -11,11 +11,11 @@ export interface Web {
    * GETs an HTTPS URL. Errors: `bad-request` (not a plain HTTPS URL), `forbidden` (non-public address), `not-found` (status
    * other than 200), `too-large` (over `limit` bytes), `unavailable` (no response).
    */
-  get(url: string, options: { accept: string; limit: number; signal: AbortSignal }): Promise<WebAnswer>
+  get(url: string, options: { accept: string; limit: number; signal: AbortSignal }): Promise<WebResponse>
 }
 
 /** DNS resolution. */
-export interface Names {
+export interface DnsResolver {
   /** Every address of a host, IPv4 and IPv6; rejects where it has none. */
   addressesOf(host: string): Promise<string[]>
 }

@@ -4,22 +4,22 @@
  */
 
 /** `saving`: events sync, but file transfers and maintenance wait. `paused`: no work starts. */
-export type PaceLevel = 'normal' | 'saving' | 'paused'
-export interface PaceSet {
-  readonly level: PaceLevel
+export type WorkLevel = 'normal' | 'saving' | 'paused'
+export interface WorkPolicyState {
+  readonly level: WorkLevel
   /** False if the user paused sync. */
   readonly sync: boolean
 }
 
 /** `sync`: event exchange. `files`: file transfers. `upkeep`: maintenance. */
-export type PacedWork = 'sync' | 'files' | 'upkeep'
+export type BackgroundWorkKind = 'sync' | 'files' | 'upkeep'
 
-export interface Pace {
-  allows(work: PacedWork): boolean
+export interface WorkPolicy {
+  allows(work: BackgroundWorkKind): boolean
   /** Resolves as soon as the work is allowed or the signal aborts. */
-  when(work: PacedWork, signal: AbortSignal): Promise<void>
+  when(work: BackgroundWorkKind, signal: AbortSignal): Promise<void>
   /** Returns a signal that aborts as soon as the work is disallowed, possibly at once. */
-  during(work: PacedWork): AbortSignal
+  during(work: BackgroundWorkKind): AbortSignal
   /** Calls `listener` when peers should be polled immediately: after sleep or a network change. */
-  onLook(listener: () => void): void
+  onPollRequest(listener: () => void): void
 }

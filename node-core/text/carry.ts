@@ -2,9 +2,9 @@
 import { differences, type Edit } from './diff.ts'
 
 /** Applies the changes from `original` to `edited` onto `now`. On a conflict, returns `edited`. */
-export function carried(original: string, edited: string, now: string): string {
+export function rebaseEdits(original: string, edited: string, now: string): string {
   const [own, others] = [differences(original, edited), differences(original, now)]
-  if (own.some((one) => others.some((other) => meets(one, other)))) return edited
+  if (own.some((one) => others.some((other) => overlaps(one, other)))) return edited
   return own.reduceRight((text, { from, to, insert }) => {
     const shift = others
       .filter((other) => other.to <= from)
@@ -13,4 +13,4 @@ export function carried(original: string, edited: string, now: string): string {
   }, now)
 }
 
-const meets = (one: Edit, other: Edit): boolean => one.from < other.to && other.from < one.to
+const overlaps = (one: Edit, other: Edit): boolean => one.from < other.to && other.from < one.to

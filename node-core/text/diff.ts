@@ -12,12 +12,12 @@ export interface Edit {
 const word =
   /(?:(?![\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}])[\p{L}\p{M}\p{N}_])+|./gsu
 /** Above this many changed words, the whole changed span becomes one edit, to bound the running time. */
-const mostWords = 1000
+const MAX_CHANGED_WORDS = 1000
 
 /** Ordered, non-overlapping edits from `before` to `after`. Never splits a code point. */
 export function differences(before: string, after: string): Edit[] {
   const [old, fresh] = [before.match(word) ?? [], after.match(word) ?? []]
-  const [oldPlaces, freshPlaces] = [placesOf(old), placesOf(fresh)]
+  const [oldPlaces, freshPlaces] = [offsetsOf(old), offsetsOf(fresh)]
   return changedRuns(old, fresh).map(([from, to, freshFrom, freshTo]) =>
     narrowed(
       oldPlaces[from] ?? 0,
@@ -28,7 +28,7 @@ export function differences(before: string, after: string): Edit[] {
 }
 
 /** Where each word begins, and where the last one ends. */
-function placesOf(words: readonly string[]): number[] {
+function offsetsOf(words: readonly string[]): number[] {
   const places = [0]
   let end = 0
   for (const { length } of words) {
@@ -74,9 +74,9 @@ function changedRuns(old: readonly string[], fresh: readonly string[]): Run[] {
   return steps.map(([from, to, freshFrom, freshTo]) => [from + start, to + start, freshFrom + start, freshTo + start])
 }
 
-/** Returns undefined above {@link mostWords} changes. */
+/** Returns undefined above {@link MAX_CHANGED_WORDS} changes. */
 function stepsBetween(old: readonly string[], fresh: readonly string[]): Run[] | undefined {
-  const most = Math.min(old.length + fresh.length, mostWords)
+  const most = Math.min(old.length + fresh.length, MAX_CHANGED_WORDS)
   // The furthest old index reached on each diagonal (old index minus new index).
   const furthest = new Int32Array(2 * most + 3)
   const middle = most + 1

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Y from 'yjs'
 import { toBase32 } from '../contract/ids.ts'
-import { beginning, firstClient, firstWords } from './initial-update.ts'
+import { initialTextUpdate, firstClient, initialNoteUpdates } from './initial-update.ts'
 import { isTextUpdate, textName } from './update.ts'
 
 const client = fc.nat(0xffff_ffff)
@@ -27,7 +27,7 @@ describe('what a text begins with', () => {
         const doc = new Y.Doc()
         doc.clientID = who
         doc.getText(textName).insert(0, words)
-        expect(beginning(who, words)).toEqual(Y.encodeStateAsUpdate(doc))
+        expect(initialTextUpdate(who, words)).toEqual(Y.encodeStateAsUpdate(doc))
       }),
     )
   })
@@ -35,7 +35,7 @@ describe('what a text begins with', () => {
   it('is one text where two devices begin the same note, in whatever order it meets and whatever was written since', () => {
     fc.assert(
       fc.property(note, text, fc.infiniteStream(fc.nat()), fc.string({ maxLength: 20 }), (id, words, chance, more) => {
-        const [one, other] = [firstWords(id, words), firstWords(id, words)]
+        const [one, other] = [initialNoteUpdates(id, words), initialNoteUpdates(id, words)]
         for (const update of one) expect(isTextUpdate(update)).toBe(true)
         const whole = words.toWellFormed()
         // one of them has been written on since

@@ -3,22 +3,22 @@
  * does not duplicate the text. Also runs in browsers.
  */
 import { sha256 } from '@noble/hashes/sha2.js'
-import { joined, numberBytes, textBytes } from './bytes.ts'
-import { cutUpdate } from './split.ts'
+import { concatByteArrays, encodeVarUint, encodeVarString } from './bytes.ts'
+import { splitTextUpdate } from './split.ts'
 import { textName } from './update.ts'
 
 /** An update that inserts `text` as one item from `client`, a 32-bit id. */
-export const beginning = (client: number, text: string): Uint8Array =>
+export const initialTextUpdate = (client: number, text: string): Uint8Array =>
   // Items cannot be empty, so empty text is an empty update.
   text === ''
     ? Uint8Array.of(0, 0)
-    : joined([
+    : concatByteArrays([
         // One client with one item, at clock 0.
-        [1, 1, ...numberBytes(client), 0],
+        [1, 1, ...encodeVarUint(client), 0],
         // String content, whose parent is the named root text.
         [4, 1],
-        textBytes(textName),
-        textBytes(text),
+        encodeVarString(textName),
+        encodeVarString(text),
         // An empty delete set.
         [0],
       ])
@@ -30,4 +30,4 @@ export function firstClient(note: string, text: string): number {
 }
 
 /** A new note's initial text, split into updates that each fit a chunk. */
-export const firstWords = (note: string, text: string): Uint8Array[] => cutUpdate(beginning(firstClient(note, text), text))
+export const initialNoteUpdates = (note: string, text: string): Uint8Array[] => splitTextUpdate(initialTextUpdate(firstClient(note, text), text))

@@ -1,5 +1,5 @@
 /** Splits a large Yjs text update into updates that each fit a chunk. */
-import { joined, numberBytes, textBytes } from './bytes.ts'
+import { concatByteArrays, encodeVarUint, encodeVarString } from './bytes.ts'
 import { type CountLimits, isTextUpdate, readUpdate, type TextStruct, updateLimits } from './update.ts'
 
 /** Maximum UTF-16 units per run. Each takes at most three bytes. */
@@ -7,7 +7,7 @@ const PIECE = 32_000
 /** Half the limit, because a piece may overshoot by one run. */
 const FULL = updateLimits.bytes / 2
 /** Disables the limits of {@link readUpdate}, for locally created updates. */
-export const anySize: CountLimits = {
+export const NO_COUNT_LIMITS: CountLimits = {
   clients: Number.MAX_SAFE_INTEGER,
   structs: Number.MAX_SAFE_INTEGER,
   deletions: Number.MAX_SAFE_INTEGER,
@@ -17,9 +17,9 @@ export const anySize: CountLimits = {
  * Splits an update into pieces within the limits that merge, in any order, to the same result. Throws `RangeError` if it is
  * not a text update.
  */
-export function cutUpdate(update: Uint8Array): Uint8Array[] {
+export function splitTextUpdate(update: Uint8Array): Uint8Array[] {
   if (isTextUpdate(update)) return [update]
-  const { clients, deletions } = readUpdate(update, anySize)
+  const { clients, deletions } = readUpdate(update, NO_COUNT_LIMITS)
   const pieces: Uint8Array[] = []
   let piece = new Piece()
   const room = (bytes: number): void => {
@@ -65,11 +65,11 @@ function* runsOf(
         ? update.subarray(struct.from, struct.content)
         : new Uint8Array([
             0x80 | (right.length > 0 ? 0x40 : 0) | 4,
-            ...numberBytes(client),
-            ...numberBytes(struct.clock + at - 1),
+            ...encodeVarUint(client),
+            ...encodeVarUint(struct.clock + at - 1),
             ...right,
           ])
-    yield [struct.clock + at, end - at, joined([head, textBytes(text.slice(at, end))])]
+    yield [struct.clock + at, end - at, concatByteArrays([head, encodeVarString(text.slice(at, end))])]
     at = end
   }
 }
@@ -118,7 +118,7 @@ class Piece {
     if (this.#runs.at(-1)?.client !== client) this.#runs.push({ client, clock, end: clock, count: 0, bytes: [] })
     const last = this.#runs.at(-1) as Runs
     if (clock > last.end) {
-      last.bytes.push(new Uint8Array([10, ...numberBytes(clock - last.end)]))
+      last.bytes.push(new Uint8Array([10, ...encodeVarUint(clock - last.end)]))
       last.count++
     }
     last.bytes.push(bytes)
@@ -130,20 +130,20 @@ class Piece {
   addDeletion(client: number, clock: number, length: number): void {
     if (this.#deletions.at(-1)?.client !== client) this.#deletions.push({ client, count: 0, bytes: [] })
     const last = this.#deletions.at(-1) as Deletions
-    last.bytes.push(...numberBytes(clock), ...numberBytes(length))
+    last.bytes.push(...encodeVarUint(clock), ...encodeVarUint(length))
     last.count++
     this.#size += 16
     this.#count++
   }
   bytes(): Uint8Array {
-    return joined([
-      numberBytes(this.#runs.length),
+    return concatByteArrays([
+      encodeVarUint(this.#runs.length),
       ...this.#runs.flatMap(({ client, clock, count, bytes }) => [
-        [...numberBytes(count), ...numberBytes(client), ...numberBytes(clock)],
+        [...encodeVarUint(count), ...encodeVarUint(client), ...encodeVarUint(clock)],
         ...bytes,
       ]),
-      numberBytes(this.#deletions.length),
-      ...this.#deletions.flatMap(({ client, count, bytes }) => [numberBytes(client), numberBytes(count), bytes]),
+      encodeVarUint(this.#deletions.length),
+      ...this.#deletions.flatMap(({ client, count, bytes }) => [encodeVarUint(client), encodeVarUint(count), bytes]),
     ])
   }
 }

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Y from 'yjs'
-import { cutUpdate } from './split.ts'
+import { splitTextUpdate } from './split.ts'
 import { isTextUpdate, readUpdate, updateLimits } from './update.ts'
 
 /** A device's copy of a text, with what it has sent so far. */
@@ -126,7 +126,7 @@ describe('updates of a text', () => {
         doc.getText('note').insert(doc.getText('note').length >> 1, `${'x'.repeat(shift)}${letter.repeat(90_000)}`)
         doc.getText('note').delete(1000 + shift, 500)
         const whole = Y.encodeStateAsUpdate(doc)
-        const cut = cutUpdate(whole)
+        const cut = splitTextUpdate(whole)
         for (const one of cut) expect(isTextUpdate(one)).toBe(true)
         expect(textOf(cut)).toBe(doc.getText('note').toString())
         expect(textOf([Y.mergeUpdates([...cut].reverse())])).toBe(doc.getText('note').toString())
@@ -142,7 +142,7 @@ describe('updates of a text', () => {
       doc.getText('note').insert(client % 2 === 0 ? 0 : doc.getText('note').length, `${client} `)
       if (client % 3 === 0) doc.getText('note').delete(0, 1)
     }
-    const cut = cutUpdate(Y.encodeStateAsUpdate(doc))
+    const cut = splitTextUpdate(Y.encodeStateAsUpdate(doc))
     expect(cut.length).toBeGreaterThan(1)
     for (const one of cut) expect(isTextUpdate(one)).toBe(true)
     expect(textOf(cut)).toBe(doc.getText('note').toString())

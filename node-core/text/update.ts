@@ -34,8 +34,8 @@ export interface TextUpdate {
   }[]
 }
 
-const MOST_CLIENT = 0xffff_ffff
-const MOST_CLOCK = 0x7fff_ffff
+const MAX_CLIENT = 0xffff_ffff
+const MAX_CLOCK = 0x7fff_ffff
 const HAS_ORIGIN = 0x80
 const HAS_RIGHT_ORIGIN = 0x40
 const GONE = 1
@@ -62,12 +62,12 @@ export function readUpdate(bytes: Uint8Array, limits: CountLimits = updateLimits
     const count = reader.number(limits.structs - structs)
     if (count === 0) fault()
     structs += count
-    const client = reader.number(MOST_CLIENT)
+    const client = reader.number(MAX_CLIENT)
     return { client, structs: structsOf(reader, client, count) }
   })
   let ranges = 0
   const deletions = blocks(reader, limits.clients, () => {
-    const client = reader.number(MOST_CLIENT)
+    const client = reader.number(MAX_CLIENT)
     const count = reader.number(limits.deletions - ranges)
     if (count === 0) fault()
     ranges += count
@@ -81,7 +81,7 @@ export function readUpdate(bytes: Uint8Array, limits: CountLimits = updateLimits
 function blocks<T extends { client: number }>(reader: Reader, most: number, read: () => T): T[] {
   const count = reader.number(most)
   const found: T[] = []
-  for (let last = MOST_CLIENT + 1; found.length < count; ) {
+  for (let last = MAX_CLIENT + 1; found.length < count; ) {
     const block = read()
     if (block.client >= last) fault()
     last = block.client
@@ -92,11 +92,11 @@ function blocks<T extends { client: number }>(reader: Reader, most: number, read
 
 function structsOf(reader: Reader, client: number, count: number): TextStruct[] {
   const structs: TextStruct[] = []
-  let clock = reader.number(MOST_CLOCK)
+  let clock = reader.number(MAX_CLOCK)
   for (let n = 0; n < count; n++) {
     const from = reader.at
     const { kind, length, content } = structAt(reader, client, clock)
-    if (length === 0 || clock + length > MOST_CLOCK) fault()
+    if (length === 0 || clock + length > MAX_CLOCK) fault()
     structs.push({ clock, length, kind, from, to: reader.at, content })
     clock += length
   }
@@ -105,14 +105,14 @@ function structsOf(reader: Reader, client: number, count: number): TextStruct[] 
 
 function structAt(reader: Reader, client: number, clock: number): Pick<TextStruct, 'kind' | 'length' | 'content'> {
   const info = reader.byte()
-  if (info === SKIP) return { kind: 'skip', length: reader.number(MOST_CLOCK), content: 0 }
+  if (info === SKIP) return { kind: 'skip', length: reader.number(MAX_CLOCK), content: 0 }
   if (info & HAS_ORIGIN) reader.neighbour(client, clock)
   if (info & HAS_RIGHT_ORIGIN) reader.neighbour(client, clock)
   // Only an item without origins encodes its parent.
   if ((info & (HAS_ORIGIN | HAS_RIGHT_ORIGIN)) === 0 && (reader.number(ROOT) !== ROOT || reader.text() !== textName)) fault()
   switch (info & ~(HAS_ORIGIN | HAS_RIGHT_ORIGIN)) {
     case GONE:
-      return { kind: 'gone', length: reader.number(MOST_CLOCK), content: 0 }
+      return { kind: 'gone', length: reader.number(MAX_CLOCK), content: 0 }
     case TEXT: {
       const content = reader.at
       return { kind: 'text', length: reader.text().length, content }
@@ -125,9 +125,9 @@ function structAt(reader: Reader, client: number, clock: number): Pick<TextStruc
 function rangesOf(reader: Reader, count: number): [number, number][] {
   const ranges: [number, number][] = []
   for (let end = -1; ranges.length < count; ) {
-    const clock = reader.number(MOST_CLOCK)
-    const length = reader.number(MOST_CLOCK)
-    if (clock <= end || length === 0 || clock + length > MOST_CLOCK) fault()
+    const clock = reader.number(MAX_CLOCK)
+    const length = reader.number(MAX_CLOCK)
+    if (clock <= end || length === 0 || clock + length > MAX_CLOCK) fault()
     end = clock + length - 1
     ranges.push([clock, length])
   }
@@ -163,8 +163,8 @@ class Reader {
   }
   /** Reads an origin id. An origin from the same client must have an earlier clock. */
   neighbour(client: number, clock: number): void {
-    const other = this.number(MOST_CLIENT)
-    const place = this.number(MOST_CLOCK)
+    const other = this.number(MAX_CLIENT)
+    const place = this.number(MAX_CLOCK)
     if (other === client && place >= clock) fault()
   }
   text(): string {

@@ -9,7 +9,7 @@ const pending = { predicate: ({ state }: Query) => state.status === 'pending' }
  * Calls `begin` after `moment` ms without pending queries, so preloading never delays the first data. May call it more than
  * once.
  */
-export function useAhead(begin: () => Promise<unknown>, moment: number): void {
+export function usePreload(begin: () => Promise<unknown>, moment: number): void {
   const queries = useQueryClient()
   const waits = useIsFetching(pending) > 0
   // biome-ignore lint/correctness/useExhaustiveDependencies: `begin` always loads the same code.

@@ -5,7 +5,7 @@ import { Offline } from '../screens/gate/offline.tsx'
 import { SignedOut } from '../screens/gate/signed-out.tsx'
 import { Starting } from '../screens/gate/starting.tsx'
 import { AppBoundary } from './broken.tsx'
-import { ChanceProvider, type Random } from './chance.tsx'
+import { RandomProvider, type Random } from './chance.tsx'
 import { ClockProvider, type Now } from './clock.tsx'
 import type { Drafts } from './drafts.ts'
 import { DraftsProvider, useDrafts } from './drafts-context.tsx'
@@ -14,14 +14,14 @@ import { HostProvider } from './host-context.tsx'
 import { KeysGate } from './keys-gate.tsx'
 import { LanguageProvider } from './language.tsx'
 import { NodeGate } from './node-gate.tsx'
-import { type Held, OfflineProvider, useOfflineStanding } from './offline-context.tsx'
-import { applyPreferences, type PreferenceKeeper, usePreferences } from './preferences.ts'
+import { type OfflineServices, OfflineProvider, useOfflineState } from './offline-context.tsx'
+import { applyPreferences, type PreferenceManager, usePreferences } from './preferences.ts'
 import { PreferenceProvider } from './preferences-context.tsx'
 import type { Session } from './session.ts'
 import { SessionProvider } from './session-context.tsx'
 import { SignedIn } from './signed-in.tsx'
-import { forgetNumbers } from './tab-numbers.ts'
-import { useLate } from './use-late.ts'
+import { clearTabPositions } from './tab-numbers.ts'
+import { useSlow } from './use-late.ts'
 
 const Pair = lazy(() => import('../screens/pair/pair.tsx'))
 
@@ -30,9 +30,9 @@ export function App(props: {
   session: Session | undefined
   client: Client
   /** Undefined on desktop, where the node is local. */
-  offline: Held | undefined
+  offline: OfflineServices | undefined
   host: Host
-  keeper: PreferenceKeeper
+  keeper: PreferenceManager
   drafts: Drafts
   now: Now
   random: Random
@@ -42,7 +42,7 @@ export function App(props: {
   useEffect(() => applyPreferences(preferences, document.documentElement), [preferences])
   return (
     <ClockProvider value={now}>
-      <ChanceProvider value={random}>
+      <RandomProvider value={random}>
         <HostProvider value={host}>
           <PreferenceProvider value={keeper}>
             <LanguageProvider language={preferences.language}>
@@ -66,7 +66,7 @@ export function App(props: {
             </LanguageProvider>
           </PreferenceProvider>
         </HostProvider>
-      </ChanceProvider>
+      </RandomProvider>
     </ClockProvider>
   )
 }
@@ -75,14 +75,14 @@ export function App(props: {
 function Gate({ session, client }: { session: Session; client: Client }) {
   const standing = useSyncExternalStore(session.subscribe, () => session.standing)
   const again = () => void session.start()
-  const { state } = useOfflineStanding()
-  const late = useLate(standing.state === 'starting')
+  const { state } = useOfflineState()
+  const late = useSlow(standing.state === 'starting')
   // Clear in an effect, because screens save their position when they unmount.
   const left = standing.state === 'signed-out'
   const drafts = useDrafts()
   useEffect(() => {
     if (!left) return
-    forgetNumbers()
+    clearTabPositions()
     drafts.forget()
   }, [left, drafts])
   // Show the offline cache while the node is slow or unreachable.

@@ -1,13 +1,13 @@
 import { type ReactNode, useEffect } from 'react'
 import { useLocation, useSearch } from 'wouter'
-import { Boundary } from '../components/boundary.tsx'
+import { ErrorBoundary } from '../components/boundary.tsx'
 import { Button } from '../components/button.tsx'
 import { Page } from '../components/page.tsx'
 import { useToast } from '../components/toasts.tsx'
 import { Gate } from '../screens/gate/gate.tsx'
-import { handWords } from '../screens/search/handed.ts'
+import { setPendingQuery } from '../screens/search/handed.ts'
 import css from './broken.module.css'
-import { takeKeys } from './held-keys.ts'
+import { takeBufferedKeys } from './held-keys.ts'
 import { useText } from './language.tsx'
 
 /** Error boundary for one screen. Navigation stays usable. */
@@ -15,34 +15,34 @@ export function ScreenBoundary({ children }: { children: ReactNode }) {
   const [path] = useLocation()
   const search = useSearch()
   return (
-    <Boundary at={`${path}?${search}`} fallback={<BrokenScreen />}>
+    <ErrorBoundary at={`${path}?${search}`} fallback={<CrashScreen />}>
       {children}
-    </Boundary>
+    </ErrorBoundary>
   )
 }
 
 /** Error boundary for the whole app. */
 export const AppBoundary = ({ children }: { children: ReactNode }) => (
-  <Boundary
+  <ErrorBoundary
     fallback={
       <Gate>
-        <Broken />
+        <CrashMessage />
       </Gate>
     }
   >
     {children}
-  </Boundary>
+  </ErrorBoundary>
 )
 
-const BrokenScreen = () => (
+const CrashScreen = () => (
   <Page>
     <div className={css.broken} role="alert">
-      <Broken />
+      <CrashMessage />
     </div>
   </Page>
 )
 
-function Broken() {
+function CrashMessage() {
   const text = useText()
   const [, go] = useLocation()
   return (
@@ -61,14 +61,14 @@ function Broken() {
 }
 
 /** Falls back to the search screen when the palette fails. */
-export function BrokenPalette({ close }: { close: () => void }) {
+export function PaletteFallback({ close }: { close: () => void }) {
   const text = useText()
   const toast = useToast()
   const [, go] = useLocation()
   useEffect(() => {
     toast({ words: text('app.failed') })
-    const { words } = takeKeys()
-    if (words.trim() !== '') handWords(words)
+    const { words } = takeBufferedKeys()
+    if (words.trim() !== '') setPendingQuery(words)
     go('/search')
     close()
   }, [toast, text, go, close])

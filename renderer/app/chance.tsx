@@ -4,7 +4,7 @@ import { createContext, useContext } from 'react'
 export type Random = (length: number) => Uint8Array
 
 const Context = createContext<Random | undefined>(undefined)
-export const ChanceProvider = Context
+export const RandomProvider = Context
 
 export function useRandom(): Random {
   const random = useContext(Context)

@@ -1,7 +1,7 @@
 import { useLayoutEffect } from 'react'
 import { createRoot } from 'react-dom/client'
 import { expect, it, vi } from 'vitest'
-import { chunk } from './chunk.tsx'
+import { lazyComponent } from './chunk.tsx'
 
 /** As much of a document as React asks for where what it draws has no elements. */
 function emptyPlace(): HTMLElement {
@@ -22,7 +22,7 @@ function Ahead({ begin }: { begin: () => Promise<unknown> }) {
 
 it('shows a part whose code comes between its first drawing and its effects', async () => {
   const shown = vi.fn(() => null)
-  const { Part, begin } = chunk(async () => ({ default: shown }))
+  const { Part, begin } = lazyComponent(async () => ({ default: shown }))
   createRoot(emptyPlace()).render([<Part key="part" />, <Ahead key="ahead" begin={begin} />])
   await expect.poll(() => shown.mock.calls.length).toBeGreaterThan(0)
 })

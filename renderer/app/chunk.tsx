@@ -4,7 +4,7 @@ import { type ComponentType, createElement, type ReactNode, useEffect, useState 
  * A code-split component that shows `meanwhile` while loading and throws load errors during render.
  * Avoids React's `lazy`, because Suspense delays even a fast load by about 300 ms to prevent flicker.
  */
-export function chunk<Props extends object>(
+export function lazyComponent<Props extends object>(
   load: () => Promise<{ default: ComponentType<Props> }>,
 ): { readonly Part: ComponentType<Props & { meanwhile?: ReactNode }>; readonly begin: () => Promise<unknown> } {
   let loaded: ComponentType<Props> | undefined

@@ -3,22 +3,22 @@ import { createContext, useContext, useEffect, useRef } from 'react'
 import type { PageCommandId, SectionCommandId } from '../../node-core/contract/commands.ts'
 
 export type CommandId = PageCommandId | SectionCommandId
-export type Acts = Partial<Readonly<Record<CommandId, () => void>>>
+export type CommandHandlers = Partial<Readonly<Record<CommandId, () => void>>>
 
 export interface CommandRegistry {
   /** Commands that currently have a handler. */
   readonly enabled: readonly CommandId[]
   /** Registers handlers and returns a function that removes them. The latest handler wins. */
-  add(acts: Acts): () => void
+  add(acts: CommandHandlers): () => void
   /** Returns false if the command has no handler. */
   run(id: CommandId): boolean
   subscribe(changed: () => void): () => void
 }
 
 export function createRegistry(): CommandRegistry {
-  let parts: readonly Acts[] = []
+  let parts: readonly CommandHandlers[] = []
   const listeners = new Set<() => void>()
-  const change = (next: readonly Acts[]) => {
+  const change = (next: readonly CommandHandlers[]) => {
     parts = next
     for (const listener of [...listeners]) listener()
   }
@@ -46,7 +46,7 @@ const Context = createContext<CommandRegistry | undefined>(undefined)
 export const RegistryProvider = Context
 
 /** Registers command handlers while the component is mounted. Handlers may change between renders. */
-export function useCommands(acts: Acts): void {
+export function useCommands(acts: CommandHandlers): void {
   const registry = useContext(Context)
   const latest = useRef(acts)
   latest.current = acts

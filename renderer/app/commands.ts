@@ -27,31 +27,31 @@ export interface Command {
   readonly act: (context: CommandContext) => void
 }
 
-const to =
+const navigateTo =
   (address: string): Command['act'] =>
   ({ go }) =>
     go(address)
-const look =
+const setAppearance =
   (some: Partial<Preferences>): Command['act'] =>
   ({ change }) =>
     change(some)
 
 export const commands: readonly Command[] = [
-  { id: 'library', name: 'app.library', group: 'go', first: true, act: to('/') },
-  { id: 'search', name: 'app.search', group: 'go', first: true, act: to('/search') },
-  { id: 'notes', name: 'notes.title', group: 'go', words: 'commands.notes.words', act: to('/notes') },
-  { id: 'capture', name: 'capture.title', group: 'do', words: 'commands.capture.words', first: true, act: to('/capture') },
-  { id: 'import', name: 'commands.import', group: 'do', words: 'commands.import.words', first: true, act: to('/import') },
-  { id: 'export', name: 'commands.export', group: 'do', words: 'commands.export.words', act: to('/settings/storage') },
-  { id: 'backup', name: 'commands.backup', group: 'do', words: 'commands.backup.words', act: to('/settings/backup') },
-  { id: 'restore', name: 'restore.link', group: 'do', words: 'commands.restore.words', act: to('/restore') },
-  { id: 'light', name: 'commands.light', group: 'look', words: 'commands.theme.words', act: look({ theme: 'light' }) },
-  { id: 'dark', name: 'commands.dark', group: 'look', words: 'commands.theme.words', act: look({ theme: 'dark' }) },
-  { id: 'system', name: 'commands.system', group: 'look', words: 'commands.theme.words', act: look({ theme: 'system' }) },
-  { id: 'speak', name: 'commands.language', group: 'look', words: 'commands.language.words', act: to('/settings/language') },
-  { id: 'settings', name: 'app.settings', group: 'go', first: true, act: to('/settings') },
+  { id: 'library', name: 'app.library', group: 'go', first: true, act: navigateTo('/') },
+  { id: 'search', name: 'app.search', group: 'go', first: true, act: navigateTo('/search') },
+  { id: 'notes', name: 'notes.title', group: 'go', words: 'commands.notes.words', act: navigateTo('/notes') },
+  { id: 'capture', name: 'capture.title', group: 'do', words: 'commands.capture.words', first: true, act: navigateTo('/capture') },
+  { id: 'import', name: 'commands.import', group: 'do', words: 'commands.import.words', first: true, act: navigateTo('/import') },
+  { id: 'export', name: 'commands.export', group: 'do', words: 'commands.export.words', act: navigateTo('/settings/storage') },
+  { id: 'backup', name: 'commands.backup', group: 'do', words: 'commands.backup.words', act: navigateTo('/settings/backup') },
+  { id: 'restore', name: 'restore.link', group: 'do', words: 'commands.restore.words', act: navigateTo('/restore') },
+  { id: 'light', name: 'commands.light', group: 'look', words: 'commands.theme.words', act: setAppearance({ theme: 'light' }) },
+  { id: 'dark', name: 'commands.dark', group: 'look', words: 'commands.theme.words', act: setAppearance({ theme: 'dark' }) },
+  { id: 'system', name: 'commands.system', group: 'look', words: 'commands.theme.words', act: setAppearance({ theme: 'system' }) },
+  { id: 'speak', name: 'commands.language', group: 'look', words: 'commands.language.words', act: navigateTo('/settings/language') },
+  { id: 'settings', name: 'app.settings', group: 'go', first: true, act: navigateTo('/settings') },
   ...sectionIds.map(
-    (id): Command => ({ id: `settings-${id}`, name: sections[id].name, group: 'settings', act: to(`/settings/${id}`) }),
+    (id): Command => ({ id: `settings-${id}`, name: sections[id].name, group: 'settings', act: navigateTo(`/settings/${id}`) }),
   ),
   {
     id: 'keys',
@@ -59,9 +59,9 @@ export const commands: readonly Command[] = [
     group: 'go',
     words: 'commands.shortcuts.words',
     first: true,
-    act: to('/help#help-keys'),
+    act: navigateTo('/help#help-keys'),
   },
-  { id: 'help', name: 'app.help', group: 'go', words: 'commands.help.words', act: to('/help') },
+  { id: 'help', name: 'app.help', group: 'go', words: 'commands.help.words', act: navigateTo('/help') },
 ]
 
 /** Desktop-only commands, also available through native menus and shortcuts. */
@@ -75,9 +75,9 @@ export const appCommands: readonly (Command & { readonly id: AppCommandId })[] =
 }))
 
 /** Shortcut scopes. */
-export const shortcutPlaces = ['everywhere', 'library', 'search', 'reader'] as const
+export const shortcutScopes = ['everywhere', 'library', 'search', 'reader'] as const
 export interface Shortcut {
-  readonly place: (typeof shortcutPlaces)[number]
+  readonly place: (typeof shortcutScopes)[number]
   readonly name: MessageId
   /** Alternative key combinations. `Mod` is ⌘ on a Mac, Ctrl elsewhere. */
   readonly keys: readonly (readonly string[])[]

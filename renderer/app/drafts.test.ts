@@ -30,16 +30,16 @@ it('asks before the page goes with something that was not kept', () => {
   expect(goes()).toBe(true)
   drafts.write('note', 'half a thought')
   expect(goes()).toBe(false)
-  drafts.kept('note', 'half a thought')
+  drafts.markSaved('note', 'half a thought')
   expect(goes()).toBe(true)
 })
 
 it('leaves what was written while the rest was on its way to the node', () => {
   const drafts = createDrafts(browser, new EventTarget())
   drafts.write('note', 'Buy limes\nand call')
-  drafts.kept('note', 'Buy limes')
+  drafts.markSaved('note', 'Buy limes')
   expect(drafts.text('note')).toBe('and call')
-  drafts.kept('note', 'something else')
+  drafts.markSaved('note', 'something else')
   expect(drafts.text('note')).toBe('and call')
 })
 

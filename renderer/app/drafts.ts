@@ -2,7 +2,7 @@
  * Unsaved text, by key. Drafts survive navigation, and on desktop also reloads, because the main process has an in-memory
  * copy. They are never written to browser storage or disk.
  */
-import { longestDraft } from '../../node-core/contract/shell.ts'
+import { MAX_DRAFT_LENGTH } from '../../node-core/contract/shell.ts'
 import type { Host } from './host.ts'
 
 export interface Drafts {
@@ -11,7 +11,7 @@ export interface Drafts {
   /** An empty string removes the draft. */
   write(place: string, text: string): void
   /** Removes the saved `text` from the draft, keeping anything typed since. */
-  kept(place: string, text: string): void
+  markSaved(place: string, text: string): void
   /** Finds a draft key with this prefix and returns the rest of the key. */
   find(beginning: string): string | undefined
   /** Restores this window's drafts from the main process after unlock. */
@@ -28,7 +28,7 @@ export function createDrafts(host: Pick<Host, 'offers' | 'call'>, page: EventTar
   let shared = false
   const at = (place: string) => texts.get(place) ?? ''
   const tell = (place: string) => {
-    if (shared) void host.call('drafts.keep', { place, text: at(place).slice(0, longestDraft) }).catch(() => undefined)
+    if (shared) void host.call('drafts.keep', { place, text: at(place).slice(0, MAX_DRAFT_LENGTH) }).catch(() => undefined)
   }
   const write = (place: string, text: string) => {
     if (text === at(place)) return
@@ -43,7 +43,7 @@ export function createDrafts(host: Pick<Host, 'offers' | 'call'>, page: EventTar
   return {
     text: at,
     write,
-    kept(place, text) {
+    markSaved(place, text) {
       const now = at(place)
       if (now.startsWith(text)) write(place, now.slice(text.length).trimStart())
     },

@@ -6,7 +6,7 @@ import { useCallback, useRef, useState } from 'react'
 import { recentMap } from './recent-map.ts'
 
 /** Enough for a full browser history with several values per entry. */
-const kept = recentMap<unknown>(400)
+const statesByEntry = recentMap<unknown>(400)
 
 /** The key of the current history entry. */
 export const entryKey = (): string => window.navigation?.currentEntry?.key ?? location.pathname
@@ -14,10 +14,10 @@ export const entryKey = (): string => window.navigation?.currentEntry?.key ?? lo
 /** Like `useState`, but restored on returning to this history entry. `name` must be unique per screen. */
 export function useEntryState<T>(name: string, initial: T): [T, (next: T) => void] {
   const key = useRef(`${entryKey()} ${name}`).current
-  const [value, setValue] = useState<T>(() => (kept.has(key) ? (kept.get(key) as T) : initial))
+  const [value, setValue] = useState<T>(() => (statesByEntry.has(key) ? (statesByEntry.get(key) as T) : initial))
   const change = useCallback(
     (next: T) => {
-      kept.set(key, next)
+      statesByEntry.set(key, next)
       setValue(next)
     },
     [key],

@@ -1,8 +1,8 @@
 import { useEffect } from 'react'
 import { useLocation } from 'wouter'
-import { isAnywhere } from '../../node-core/contract/commands.ts'
-import { handWords } from '../screens/search/handed.ts'
-import { handNode } from '../screens/settings/handed-node.ts'
+import { isGlobalCommand } from '../../node-core/contract/commands.ts'
+import { setPendingQuery } from '../screens/search/handed.ts'
+import { setPendingNode } from '../screens/settings/handed-node.ts'
 import { sectionIdsFor, sections } from '../screens/settings/sections.ts'
 import { type CommandRegistry, useCommands } from './command-registry.ts'
 import { commands } from './commands.ts'
@@ -11,7 +11,7 @@ import { useText } from './language.tsx'
 import { usePreference } from './preferences-context.tsx'
 
 /** Handles events from the desktop host and reports the enabled commands to it. Not loaded in browsers. */
-export default function FollowHost({ registry }: { registry: CommandRegistry }) {
+export default function HostBridge({ registry }: { registry: CommandRegistry }) {
   const host = useHost()
   const text = useText()
   const [, go] = useLocation()
@@ -23,12 +23,12 @@ export default function FollowHost({ registry }: { registry: CommandRegistry }) 
         if (event.type === 'go') go(event.path)
         else if (event.type === 'command') {
           // An open dialog blocks commands, as it blocks shortcuts.
-          if (!isAsking() || isAnywhere(event.id)) registry.run(event.id)
+          if (!isDialogOpen() || isGlobalCommand(event.id)) registry.run(event.id)
         } else if (event.type === 'search') {
-          handWords(event.words)
+          setPendingQuery(event.words)
           go('/search')
         } else if (event.type === 'pair') {
-          handNode({ url: event.node, code: event.code })
+          setPendingNode({ url: event.node, code: event.code })
           go('/settings/devices')
         }
       }),
@@ -63,4 +63,4 @@ export default function FollowHost({ registry }: { registry: CommandRegistry }) 
   return null
 }
 
-const isAsking = (): boolean => document.querySelector('[role="dialog"]:not([hidden]), [role="alertdialog"]') !== null
+const isDialogOpen = (): boolean => document.querySelector('[role="dialog"]:not([hidden]), [role="alertdialog"]') !== null

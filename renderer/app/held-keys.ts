@@ -2,7 +2,7 @@
  * Buffers keystrokes until the palette's input has focus, so none are lost or trigger shortcuts. State is global because
  * there is one palette.
  */
-export interface HeldKeys {
+export interface BufferedKeys {
   readonly words: string
   /** Whether Enter followed the text. */
   readonly enter: boolean
@@ -13,7 +13,7 @@ let enter = false
 let end: (() => void) | undefined
 
 /** Starts buffering. Escape or the palette shortcut cancels and calls `giveUp`. */
-export function holdKeys(giveUp: () => void): void {
+export function bufferKeys(giveUp: () => void): void {
   if (end) return
   const press = (event: KeyboardEvent) => {
     // IME composition belongs to the field where it started.
@@ -25,7 +25,7 @@ export function holdKeys(giveUp: () => void): void {
     if (command && !again) return
     event.preventDefault()
     if (event.key === 'Escape' || again) {
-      releaseKeys()
+      clearKeyBuffer()
       giveUp()
     } else if (event.key === 'Backspace') {
       words = withoutLast(words)
@@ -43,14 +43,14 @@ export function holdKeys(giveUp: () => void): void {
 }
 
 /** Stops buffering and returns the input. */
-export function takeKeys(): HeldKeys {
+export function takeBufferedKeys(): BufferedKeys {
   const taken = { words, enter }
-  releaseKeys()
+  clearKeyBuffer()
   return taken
 }
 
 /** Stops buffering and discards the input. */
-export function releaseKeys(): void {
+export function clearKeyBuffer(): void {
   end?.()
   end = undefined
   words = ''

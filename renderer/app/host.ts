@@ -11,12 +11,12 @@ import {
   shellMethods,
 } from '../../node-core/contract/shell.ts'
 import type { ShellMethodName } from '../../node-core/contract/shell-names.ts'
-import type { Access } from '../client.ts'
+import type { TokenProvider } from '../client.ts'
 import { browserPreferences, type PreferenceStore } from './preferences.ts'
 
 export interface Host {
   /** Set on desktop, where the main process authenticates requests and the renderer has no session. */
-  readonly access: Access | undefined
+  readonly access: TokenProvider | undefined
   readonly preferences: PreferenceStore
   /** Whether the user has the `vivim` CLI. The desktop app does not include it. */
   readonly commandLine: boolean
@@ -103,4 +103,4 @@ function conversationLink(path: string): string {
 }
 
 /** No token: the main process authenticates requests. */
-const desktopAccess: Access = { token: () => undefined, renew: async () => false }
+const desktopAccess: TokenProvider = { token: () => undefined, renew: async () => false }

@@ -4,14 +4,14 @@ import { Opening } from '../screens/gate/opening.tsx'
 import { Starting } from '../screens/gate/starting.tsx'
 import { useDrafts } from './drafts-context.tsx'
 import type { Host } from './host.ts'
-import { useLate } from './use-late.ts'
+import { useSlow } from './use-late.ts'
 
 const Locked = lazy(() => import('../screens/locked/locked.tsx'))
 
 /** Renders the children unless the app is locked, needs a passphrase or cannot reach the keychain. */
 export function KeysGate({ host, children }: { host: Host; children: ReactNode }) {
   const state = useKeysState(host)
-  const late = useLate(state?.is === 'opening')
+  const late = useSlow(state?.is === 'opening')
   const drafts = useDrafts()
   const open = state?.is === 'open'
   useEffect(() => {

@@ -2,11 +2,11 @@ import { QueryClient } from '@tanstack/react-query'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { Client } from '../client.ts'
-import { followChanges } from './live.ts'
-import { type Pages, pagesOf } from './pages.ts'
+import { subscribeToChanges } from './live.ts'
+import { type TabGroup, createTabGroup } from './pages.ts'
 
 /** A browser whose locks and channels are those of this process, where both exist. */
-const host = globalThis as unknown as Parameters<typeof pagesOf>[0]
+const host = globalThis as unknown as Parameters<typeof createTabGroup>[0]
 let name = 0
 beforeEach(() => {
   name += 1
@@ -49,12 +49,12 @@ function fakeNode() {
   return { open, client }
 }
 /** A page; `stale` are the resources that it loads again. */
-function newPage(client: Client, pages: Pages = pagesOf(host, `test ${name}`)) {
+function newPage(client: Client, pages: TabGroup = createTabGroup(host, `test ${name}`)) {
   const stale: unknown[] = []
   const queries = new QueryClient()
   queries.invalidateQueries = async (filters) => void stale.push(filters?.queryKey?.[0])
   const abort = new AbortController()
-  const live = followChanges(client, queries, pages, abort.signal)
+  const live = subscribeToChanges(client, queries, pages, abort.signal)
   return { live, stale, close: () => abort.abort() }
 }
 
@@ -107,7 +107,7 @@ describe('the pages of a browser', () => {
 
   it('each listen alone where the browser has no locks', async () => {
     const { open, client } = fakeNode()
-    const pages = [1, 2].map(() => newPage(client, pagesOf({ navigator: {} }, 'alone')))
+    const pages = [1, 2].map(() => newPage(client, createTabGroup({ navigator: {} }, 'alone')))
     await vi.waitFor(() => expect(open).toHaveLength(2))
     for (const page of pages) page.close()
   })

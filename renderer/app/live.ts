@@ -4,19 +4,19 @@ import { z } from 'zod'
 import { store } from '../../node-core/contract/api/store.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Client } from '../client.ts'
-import type { Pages } from './pages.ts'
+import type { TabGroup } from './pages.ts'
 
 /** Maps an event type prefix to the query key prefixes it invalidates. */
-const touched: Readonly<Record<string, readonly string[]>> = {
+const invalidatedKeys: Readonly<Record<string, readonly string[]>> = {
   library: ['conversations', 'units', 'facets', 'notes', 'tags', 'status', 'search'],
   imports: ['imports', 'conversations', 'facets', 'status', 'storage', 'search'],
   account: ['account', 'status'],
   device: ['account', 'devices'],
 }
 /** Throttle in milliseconds. An import emits many events per second. */
-const pace = 1000
-const firstPause = 500
-const longestPause = 15_000
+const throttleMs = 1000
+const initialBackoffMs = 500
+const maxBackoffMs = 15_000
 
 export interface Live {
   /** Whether the node is responding. */
@@ -27,24 +27,24 @@ export interface Live {
 }
 
 /** Messages between the leader tab and the other tabs. */
-const told = z.discriminatedUnion('say', [
+const tabMessage = z.discriminatedUnion('say', [
   z.object({ say: z.literal('changed'), id: z.string().optional(), types: z.array(z.string()) }),
   z.object({ say: z.literal('reachable'), reachable: z.boolean() }),
   z.object({ say: z.enum(['asks', 'retry']) }),
 ])
-type Told = z.infer<typeof told>
+type TabMessage = z.infer<typeof tabMessage>
 
 /**
  * Subscribes to changes until `signal` aborts. One leader tab holds the stream, reconnects with backoff and relays events.
  * Another tab takes over when it closes.
  */
-export function followChanges(client: Client, queries: QueryClient, pages: Pages, signal: AbortSignal): Live {
+export function subscribeToChanges(client: Client, queries: QueryClient, pages: TabGroup, signal: AbortSignal): Live {
   let reachable = true
   let last: string | undefined
   let leads = false
   let wake = () => {}
   const listeners = new Set<() => void>()
-  const tell = (message: Told) => {
+  const tell = (message: TabMessage) => {
     if (!signal.aborted) pages.tell(message)
   }
   const become = (next: boolean) => {
@@ -61,9 +61,9 @@ export function followChanges(client: Client, queries: QueryClient, pages: Pages
     for (const resource of resources) void queries.invalidateQueries({ queryKey: [resource] })
   }
   const mark = (types: readonly string[]) => {
-    const groups = types.length === 0 ? Object.keys(touched) : types.map((type) => type.split('.')[0] ?? '')
-    for (const group of groups) for (const resource of touched[group] ?? []) waiting.add(resource)
-    if (waiting.size > 0) timer ??= setTimeout(refresh, pace)
+    const groups = types.length === 0 ? Object.keys(invalidatedKeys) : types.map((type) => type.split('.')[0] ?? '')
+    for (const group of groups) for (const resource of invalidatedKeys[group] ?? []) waiting.add(resource)
+    if (waiting.size > 0) timer ??= setTimeout(refresh, throttleMs)
   }
   const changed = (types: readonly string[]) => {
     mark(types)
@@ -75,7 +75,7 @@ export function followChanges(client: Client, queries: QueryClient, pages: Pages
   }
   const follow = async () => {
     leads = true
-    let pause = firstPause
+    let pause = initialBackoffMs
     while (!signal.aborted) {
       let open = false
       try {
@@ -84,7 +84,7 @@ export function followChanges(client: Client, queries: QueryClient, pages: Pages
           open = true
           if (!reachable) changed([])
           answers(true)
-          pause = firstPause
+          pause = initialBackoffMs
         }
         for await (const event of client.listen(store['events.stream'], from, signal, opened)) {
           last = event.id
@@ -101,11 +101,11 @@ export function followChanges(client: Client, queries: QueryClient, pages: Pages
         setTimeout(resolve, pause)
         signal.addEventListener('abort', () => resolve(), { once: true })
       })
-      pause = Math.min(pause * 2, longestPause)
+      pause = Math.min(pause * 2, maxBackoffMs)
     }
   }
   pages.hear((message) => {
-    const { data } = told.safeParse(message)
+    const { data } = tabMessage.safeParse(message)
     if (data?.say === 'changed') {
       last = data.id ?? last
       mark(data.types)

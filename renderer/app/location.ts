@@ -1,5 +1,5 @@
 /** Reads and removes secrets from the URL. */
-import type { Entry } from './session.ts'
+import type { UrlSecret } from './session.ts'
 
 const marks = { link: '#link=', pair: '#pair=' } as const
 
@@ -7,7 +7,7 @@ const marks = { link: '#link=', pair: '#pair=' } as const
 export function takeSecret(
   location: Pick<Location, 'hash' | 'pathname' | 'search'>,
   history: Pick<History, 'state' | 'replaceState'>,
-): Entry | undefined {
+): UrlSecret | undefined {
   const { hash, pathname, search } = location
   const kind = hash.startsWith(marks.link) ? 'link' : hash.startsWith(marks.pair) ? 'pair' : undefined
   if (!kind) return undefined

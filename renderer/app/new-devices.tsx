@@ -10,7 +10,7 @@ import { usePreference } from './preferences-context.tsx'
 import { useSession } from './session-context.tsx'
 
 /** Forks older than this many milliseconds are not reported. */
-const news = 14 * 24 * 3_600_000
+const forkWarningMs = 14 * 24 * 3_600_000
 
 /** Warns about newly authorized and forked devices until dismissed, so an intruder cannot join unnoticed. */
 export default function NewDevices() {
@@ -19,7 +19,7 @@ export default function NewDevices() {
   const [{ devicesKnown, devicesSeen }, change] = usePreference()
   const now = useClock()
   const { data } = useDevices()
-  const since = Math.max(devicesSeen, now() - news)
+  const since = Math.max(devicesSeen, now() - forkWarningMs)
   const fresh = unknownDevices(data ?? [], devicesKnown, own)
   const forked = (data ?? []).flatMap((one) =>
     one.forked !== null && one.forked > since ? [{ ...one, forked: one.forked }] : [],

@@ -1,13 +1,13 @@
 import { useEffect } from 'react'
 import { useToast } from '../components/toasts.tsx'
 import { useText } from './language.tsx'
-import { useHeld } from './offline-context.tsx'
+import { useOffline } from './offline-context.tsx'
 
 /** Offers to reload when a UI update has been downloaded. */
-export function NewerPage() {
+export function UpdatePrompt() {
   const text = useText()
   const toast = useToast()
-  const install = useHeld()?.install
+  const install = useOffline()?.install
   useEffect(() => {
     install?.onNewer((letIn) => toast({ words: text('app.newer'), action: { words: text('app.newer.load'), act: letIn } }))
   }, [install, toast, text])

@@ -1,24 +1,24 @@
 import { lazy, type ReactNode, Suspense, useEffect, useState } from 'react'
-import type { NodeStanding } from '../../node-core/contract/computer.ts'
+import type { NodeProcessState } from '../../node-core/contract/computer.ts'
 import { Starting } from '../screens/gate/starting.tsx'
 import type { Host } from './host.ts'
 
-const GivenUp = lazy(() => import('../screens/gate/given-up.tsx'))
+const NodeCrashed = lazy(() => import('../screens/gate/given-up.tsx'))
 
 /** Shows a recovery screen once the app stops restarting a repeatedly crashing node. */
 export function NodeGate({ host, children }: { host: Host; children: ReactNode }) {
-  const standing = useNodeStanding(host)
+  const standing = useNodeState(host)
   if (standing?.state !== 'given-up') return children
   return (
     <Suspense fallback={<Starting />}>
-      <GivenUp host={host} ends={standing.ends} />
+      <NodeCrashed host={host} ends={standing.ends} />
     </Suspense>
   )
 }
 
 /** Undefined until the host responds, and always in a browser. */
-function useNodeStanding(host: Host): NodeStanding | undefined {
-  const [standing, setStanding] = useState<NodeStanding>()
+function useNodeState(host: Host): NodeProcessState | undefined {
+  const [standing, setStanding] = useState<NodeProcessState>()
   useEffect(() => {
     if (!host.offers('node.standing')) return
     let told = false

@@ -1,22 +1,22 @@
 import { createContext, useContext, useSyncExternalStore } from 'react'
-import type { Install } from '../offline/install.ts'
-import type { Offline, Standing } from '../offline/offline.ts'
+import type { WorkerInstaller } from '../offline/install.ts'
+import type { Offline, OfflineState } from '../offline/offline.ts'
 
-export interface Held {
+export interface OfflineServices {
   readonly offline: Offline
-  readonly install: Install
+  readonly install: WorkerInstaller
 }
-const Context = createContext<Held | undefined>(undefined)
+const Context = createContext<OfflineServices | undefined>(undefined)
 export const OfflineProvider = Context
 
 /** Offline support for this browser. Undefined on desktop. */
-export const useHeld = (): Held | undefined => useContext(Context)
+export const useOffline = (): OfflineServices | undefined => useContext(Context)
 
-const nothing: Standing = { state: 'off', figures: undefined, version: 0, lost: [] }
+const nothing: OfflineState = { state: 'off', figures: undefined, version: 0, lost: [] }
 const never = () => () => {}
 
 /** The state of the offline cache. */
-export function useOfflineStanding(): Standing {
-  const held = useHeld()
+export function useOfflineState(): OfflineState {
+  const held = useOffline()
   return useSyncExternalStore(held?.offline.subscribe ?? never, () => held?.offline.standing ?? nothing)
 }

@@ -1,9 +1,9 @@
 /** Estimates transfer rate and remaining time from recent samples. */
 
 /** Sampling window in milliseconds, balancing stability and accuracy. */
-const lookBack = 8000
+const windowMs = 8000
 /** Minimum sampling time in milliseconds. */
-const sureAfter = 500
+const minSampleMs = 500
 
 export interface Sample {
   /** Milliseconds, by any clock. */
@@ -13,7 +13,7 @@ export interface Sample {
 
 /** Appends `next` and drops samples outside the window. */
 export const withSample = (samples: readonly Sample[], next: Sample): Sample[] => [
-  ...samples.filter(({ at }) => next.at - at <= lookBack),
+  ...samples.filter(({ at }) => next.at - at <= windowMs),
   next,
 ]
 
@@ -21,7 +21,7 @@ export const withSample = (samples: readonly Sample[], next: Sample): Sample[] =
 export function rateOf(samples: readonly Sample[]): number | null {
   const [first] = samples
   const last = samples.at(-1)
-  if (!first || !last || last.at - first.at < sureAfter || last.bytes <= first.bytes) return null
+  if (!first || !last || last.at - first.at < minSampleMs || last.bytes <= first.bytes) return null
   return ((last.bytes - first.bytes) / (last.at - first.at)) * 1000
 }
 

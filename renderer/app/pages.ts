@@ -2,7 +2,7 @@
  * Leader election and messaging between tabs. Browsers allow six connections per origin, so one stream per tab would starve
  * the seventh tab.
  */
-export interface Pages {
+export interface TabGroup {
   /** Runs `work` once this tab is the leader. Leadership ends when it finishes or `signal` aborts. */
   lead(work: () => Promise<void>, signal: AbortSignal): Promise<void>
   /** Broadcasts to the other tabs, in memory only. */
@@ -18,7 +18,7 @@ interface Host {
 }
 
 /** Coordinates the tabs that share `name`. Without the required APIs, every tab leads. */
-export function pagesOf(host: Host, name: string): Pages {
+export function createTabGroup(host: Host, name: string): TabGroup {
   const { locks } = host.navigator
   if (!locks || !host.BroadcastChannel) return { lead: (work) => work(), tell: () => {}, hear: () => {} }
   const channel = new host.BroadcastChannel(name)

@@ -16,8 +16,8 @@ export interface Picked {
 }
 
 /** Dot folders are skipped, except these, which contain chat sessions. */
-const kept = new Set(['.claude', '.codex'])
-const isSkipped = (name: string): boolean => name.startsWith('.') && !kept.has(name)
+const allowedDotFolders = new Set(['.claude', '.codex'])
+const isSkipped = (name: string): boolean => name.startsWith('.') && !allowedDotFolders.has(name)
 /** Matches the manifest of a multi-part export. */
 const partsManifest = /^manifest-.*\.json$/i
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { browserPreferences, keepPreferences } from './preferences.ts'
+import { browserPreferences, loadPreferences } from './preferences.ts'
 
 type Hear = Parameters<Parameters<typeof browserPreferences>[0]['addEventListener']>[1]
 
@@ -22,7 +22,7 @@ function browserOf(count: number) {
 }
 
 it('follows what another page changes, and leaves it as it is', async () => {
-  const [one, two] = await Promise.all(browserOf(2).map(keepPreferences))
+  const [one, two] = await Promise.all(browserOf(2).map(loadPreferences))
   if (!one || !two) throw new Error('a page is missing')
   one.change({ language: 'de' })
   expect(two.current.language).toBe('de')
@@ -33,8 +33,8 @@ it('follows what another page changes, and leaves it as it is', async () => {
 it('keeps what was changed alone, also where a page has not heard of the others yet', async () => {
   const [store] = browserOf(1)
   if (!store) throw new Error('a page is missing')
-  const [one, two] = [await keepPreferences(store), await keepPreferences({ ...store, follow: () => undefined })]
+  const [one, two] = [await loadPreferences(store), await loadPreferences({ ...store, follow: () => undefined })]
   one.change({ language: 'de' })
   two.change({ theme: 'dark' })
-  expect((await keepPreferences(store)).current).toMatchObject({ language: 'de', theme: 'dark' })
+  expect((await loadPreferences(store)).current).toMatchObject({ language: 'de', theme: 'dark' })
 })

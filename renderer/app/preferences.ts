@@ -32,14 +32,14 @@ export interface PreferenceStore {
   follow(hear: (text: string | null) => void): void
 }
 
-export interface PreferenceKeeper {
+export interface PreferenceManager {
   readonly current: Preferences
   change(some: Partial<Preferences>): void
   subscribe(changed: () => void): () => void
 }
 
 /** Loads preferences, using defaults for invalid values. */
-export async function keepPreferences(store: PreferenceStore): Promise<PreferenceKeeper> {
+export async function loadPreferences(store: PreferenceStore): Promise<PreferenceManager> {
   let current = shape.parse(readJson(await store.load()))
   const listeners = new Set<() => void>()
   const become = (next: Preferences) => {
@@ -62,19 +62,19 @@ export async function keepPreferences(store: PreferenceStore): Promise<Preferenc
   }
 }
 
-const place = 'preferences'
+const storageKey = 'preferences'
 
 /** The part of `Window` that preferences need. */
-interface KeepingPage {
+interface StorageWindow {
   readonly localStorage: Pick<Storage, 'getItem' | 'setItem'>
   addEventListener(type: 'storage', hear: (event: Pick<StorageEvent, 'key' | 'newValue'>) => void): void
 }
 
 /** Uses localStorage. If it is blocked, preferences last until the page closes. */
-export const browserPreferences = (page: KeepingPage): PreferenceStore => ({
+export const browserPreferences = (page: StorageWindow): PreferenceStore => ({
   async load() {
     try {
-      return page.localStorage.getItem(place)
+      return page.localStorage.getItem(storageKey)
     } catch {
       return null
     }
@@ -82,19 +82,19 @@ export const browserPreferences = (page: KeepingPage): PreferenceStore => ({
   save(some) {
     try {
       const { localStorage: storage } = page
-      storage.setItem(place, JSON.stringify({ ...readJson(storage.getItem(place)), ...some }))
+      storage.setItem(storageKey, JSON.stringify({ ...readJson(storage.getItem(storageKey)), ...some }))
     } catch {
       // Storage is blocked or full. The values stay in memory.
     }
   },
   follow(hear) {
     page.addEventListener('storage', ({ key, newValue }) => {
-      if (key === place) hear(newValue)
+      if (key === storageKey) hear(newValue)
     })
   },
 })
 
-export const usePreferences = (keeper: PreferenceKeeper): Preferences =>
+export const usePreferences = (keeper: PreferenceManager): Preferences =>
   useSyncExternalStore(keeper.subscribe, () => keeper.current)
 
 /** Sets the data attributes that the style sheets use. */

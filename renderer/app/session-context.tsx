@@ -9,7 +9,7 @@ export const SessionProvider = Context
 export const useSession = (): Session | undefined => useContext(Context)
 
 /** Whether the session has `capability`. Always true on desktop. */
-export function useMay(capability: Capability): boolean {
+export function useCapability(capability: Capability): boolean {
   const session = useSession()
   return session === undefined || session.may.includes(capability)
 }

@@ -8,7 +8,7 @@ import { toBase64url } from '../base64url.ts'
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256' } as const
 
 /** Session data persisted between visits. Excludes the access token. */
-export interface KeptSession {
+export interface StoredSession {
   session: SessionId
   /** The session's node. Challenges from other nodes are never signed. */
   instance: Did
@@ -22,7 +22,7 @@ export async function makeKey(): Promise<{ key: CryptoKey; publicKey: PublicKey 
 }
 
 /** Signs a challenge for `auth.renew`. Returns 64 bytes in base64url. */
-export async function signChallenge(kept: KeptSession, challenge: string): Promise<string> {
+export async function signChallenge(kept: StoredSession, challenge: string): Promise<string> {
   const text = ['vivim/v1/session', challenge, kept.instance, kept.session].join('\0')
   const signature = await crypto.subtle.sign({ name: 'ECDSA', hash: 'SHA-256' }, kept.key, new TextEncoder().encode(text))
   return toBase64url(new Uint8Array(signature))

@@ -3,9 +3,9 @@ import type { Did } from '../../node-core/contract/ids.ts'
 import type { Fetch } from '../client.ts'
 import { makeDeviceKeys, type PairedDevice } from '../device/key.ts'
 import type { PendingPairing } from '../device/pairing.ts'
-import { type Kept, keptInMemory } from '../kept.ts'
+import { type StoredValue, storeInMemory } from '../kept.ts'
 import { createSession } from './session.ts'
-import type { KeptSession } from './session-key.ts'
+import type { StoredSession } from './session-key.ts'
 
 const node = 'did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK'
 const otherNode = 'did:key:z6Mkfriq1MqLBoPWecGoDLjguo1sB9brj6wT3qZ5BxkKpuP6'
@@ -76,12 +76,12 @@ function door() {
 }
 
 /** A page with a browser of its own, as far as nothing is given. */
-const pageOf = (fetch: Fetch, kept: { store?: Kept<KeptSession>; device?: Kept<PairedDevice> } = {}) =>
+const pageOf = (fetch: Fetch, kept: { store?: StoredValue<StoredSession>; device?: StoredValue<PairedDevice> } = {}) =>
   createSession({
     fetch,
-    store: keptInMemory<KeptSession>(),
-    device: keptInMemory<PairedDevice>(),
-    pending: keptInMemory<PendingPairing>(),
+    store: storeInMemory<StoredSession>(),
+    device: storeInMemory<PairedDevice>(),
+    pending: storeInMemory<PendingPairing>(),
     name: 'test',
     ...kept,
   })
@@ -89,7 +89,7 @@ const pageOf = (fetch: Fetch, kept: { store?: Kept<KeptSession>; device?: Kept<P
 describe('the page’s session', () => {
   it('signs in by a link once and by proof of its key from then on', async () => {
     const { state, fetch } = door()
-    const store = keptInMemory<KeptSession>()
+    const store = storeInMemory<StoredSession>()
     const first = pageOf(fetch, { store })
     await first.start({ link: secret })
     expect(first.standing).toEqual({ state: 'signed-in' })
@@ -115,7 +115,7 @@ describe('the page’s session', () => {
 
   it('goes on with its session where the link was used already', async () => {
     const { fetch } = door()
-    const store = keptInMemory<KeptSession>()
+    const store = storeInMemory<StoredSession>()
     await pageOf(fetch, { store }).start({ link: secret })
     const again = pageOf(fetch, { store })
     await again.start({ link: secret })
@@ -155,7 +155,7 @@ describe('the page’s session', () => {
 
   it('forgets a session that the node has ended', async () => {
     const { state, fetch } = door()
-    const store = keptInMemory<KeptSession>()
+    const store = storeInMemory<StoredSession>()
     const page = pageOf(fetch, { store })
     await page.start({ link: secret })
     state.key = undefined
@@ -180,7 +180,7 @@ describe('the page’s session', () => {
 
   it('says of a device that another node answers than its own, and signs nothing there', async () => {
     const { state, fetch } = door()
-    const device = keptInMemory<PairedDevice>()
+    const device = storeInMemory<PairedDevice>()
     const keys = await makeDeviceKeys(crypto)
     if (!keys) throw new Error('no Ed25519 here')
     const account = otherNode as Did
@@ -203,7 +203,7 @@ describe('the page’s session', () => {
 
   it('says of a device that its key was in use twice, and keeps it for what waits', async () => {
     const { state, fetch } = door()
-    const device = keptInMemory<PairedDevice>()
+    const device = storeInMemory<PairedDevice>()
     const keys = await makeDeviceKeys(crypto)
     if (!keys) throw new Error('no Ed25519 here')
     await device.save({ ...keys, name: 'Phone', account: otherNode as Did, instance: node as Did, grant: undefined })
@@ -220,7 +220,7 @@ describe('the page’s session', () => {
 
   it('keeps the key that it got while the node still answered about the one before', async () => {
     const { state, fetch } = door()
-    const device = keptInMemory<PairedDevice>()
+    const device = storeInMemory<PairedDevice>()
     const [before, next] = [await makeDeviceKeys(crypto), await makeDeviceKeys(crypto)]
     if (!before || !next) throw new Error('no Ed25519 here')
     const paired = { name: 'Phone', account: otherNode as Did, instance: node as Did, grant: undefined }
@@ -245,7 +245,7 @@ describe('the page’s session', () => {
 
   it('ends at the node and forgets its key here when the person leaves, even where the token was too old', async () => {
     const { state, fetch } = door()
-    const store = keptInMemory<KeptSession>()
+    const store = storeInMemory<StoredSession>()
     const page = pageOf(fetch, { store })
     await page.start({ link: secret })
     state.tired = true
@@ -258,7 +258,7 @@ describe('the page’s session', () => {
 
   it('stays signed in where the node cannot be asked to end the session', async () => {
     const { state, fetch } = door()
-    const store = keptInMemory<KeptSession>()
+    const store = storeInMemory<StoredSession>()
     const page = pageOf(fetch, { store })
     await page.start({ link: secret })
     state.online = false

@@ -6,31 +6,31 @@ import { type AccessToken, auth } from '../../node-core/contract/api/auth.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import type { Capability, SessionId } from '../../node-core/contract/method.ts'
-import { type Access, ask, type Fetch } from '../client.ts'
+import { type TokenProvider, requestJson, type Fetch } from '../client.ts'
 import type { PairedDevice } from '../device/key.ts'
 import type { PairingDeps, PendingPairing } from '../device/pairing.ts'
-import type { Kept } from '../kept.ts'
-import { together } from '../together.ts'
-import { type KeptSession, makeKey, signChallenge } from './session-key.ts'
+import type { StoredValue } from '../kept.ts'
+import { singleFlight } from '../together.ts'
+import { type StoredSession, makeKey, signChallenge } from './session-key.ts'
 
 /**
  * `no-session`: none stored. `link-invalid`: link used or expired. `ended`: ended by the node. `left`: user signed out.
  * `revoked`: device permanently revoked. `forgotten`: user discarded the key to pair again.
  * `other-node`: a different node responded. `forked`: the key was used in two places and must be replaced.
  */
-export type SignedOutWhy = 'no-session' | 'link-invalid' | 'ended' | 'left' | 'revoked' | 'forgotten' | 'other-node' | 'forked'
+export type SignOutReason = 'no-session' | 'link-invalid' | 'ended' | 'left' | 'revoked' | 'forgotten' | 'other-node' | 'forked'
 
-export type Standing =
+export type SessionState =
   | { state: 'starting' }
   | { state: 'signed-in' }
-  | { state: 'signed-out'; why: SignedOutWhy }
+  | { state: 'signed-out'; why: SignOutReason }
   /** Pairing by link secret or typed code. */
   | { state: 'pairing'; secret: string | undefined }
   | { state: 'offline' }
   | { state: 'failed'; error: Error }
 
-export interface Session extends Access {
-  readonly standing: Standing
+export interface Session extends TokenProvider {
+  readonly standing: SessionState
   /** The session id, if any. Not a secret. */
   readonly id: SessionId | undefined
   /** Subscribes to state changes and returns an unsubscribe function. */
@@ -42,7 +42,7 @@ export interface Session extends Access {
   /** Dependencies for the pairing screen. */
   readonly pairing: PairingDeps
   /** Signs in with a link or stored credentials, or resumes pairing. Never throws; the result is in `standing`. */
-  start(entry?: Entry): Promise<void>
+  start(entry?: UrlSecret): Promise<void>
   /** Opens the pairing screen. */
   pair(secret?: string): void
   /** Call after pairing. Ends any link session and signs in as the device. */
@@ -54,22 +54,22 @@ export interface Session extends Access {
 }
 
 /** A sign-in or pairing secret from the URL. */
-export type Entry = { link: string } | { pair: string }
+export type UrlSecret = { link: string } | { pair: string }
 
 export interface SessionDeps {
   fetch: Fetch
   /** Stores the link session. */
-  store: Kept<KeptSession>
+  store: StoredValue<StoredSession>
   /** Stores the device credentials, which take precedence over a link session. */
-  device: Kept<PairedDevice>
+  device: StoredValue<PairedDevice>
   /** Stores a pairing in progress. */
-  pending: Kept<PendingPairing>
+  pending: StoredValue<PendingPairing>
   /** Name shown in the session list. */
   name: string
 }
 
 export function createSession({ fetch, store, device, pending, name }: SessionDeps): Session {
-  let standing: Standing = { state: 'starting' }
+  let standing: SessionState = { state: 'starting' }
   let token: string | undefined
   let id: SessionId | undefined
   /** The link secret, retained until the node responds. */
@@ -77,19 +77,19 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
   let may: readonly Capability[] = []
   let own: Did | undefined
   const listeners = new Set<() => void>()
-  const become = (next: Standing) => {
+  const become = (next: SessionState) => {
     standing = next
     for (const listener of listeners) listener()
   }
 
   /** A failed background request must not close the pairing screen. */
-  const end = (why: SignedOutWhy) => {
+  const end = (why: SignOutReason) => {
     if (standing.state !== 'pairing') become({ state: 'signed-out', why })
   }
 
   const exchange = async (secret: string): Promise<void> => {
     const { key, publicKey } = await makeKey()
-    const answer = await ask(fetch, auth['auth.link'], { secret, publicKey, name })
+    const answer = await requestJson(fetch, auth['auth.link'], { secret, publicKey, name })
     token = answer.accessToken
     id = answer.session
     may = answer.capabilities
@@ -150,9 +150,9 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
   /** Gets a new token by proof of key. Returns false if the session has ended. */
   const prove = async (signal?: AbortSignal): Promise<boolean> => (await proveDevice(signal)) ?? (await proveSession(signal))
   // Concurrent rejected requests share one renewal.
-  const proveOnce = together(prove)
+  const proveOnce = singleFlight(prove)
 
-  const start = async (entry?: Entry): Promise<void> => {
+  const start = async (entry?: UrlSecret): Promise<void> => {
     if (entry && 'pair' in entry) return become({ state: 'pairing', secret: entry.pair })
     unused = entry?.link ?? unused
     // Background retries keep the offline screen in place.
@@ -189,7 +189,7 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
     async paired() {
       become({ state: 'starting' })
       try {
-        if (await proveSession()) await ask(fetch, auth['auth.end'], {}, token)
+        if (await proveSession()) await requestJson(fetch, auth['auth.end'], {}, token)
       } catch {
         // Best effort: the session expires anyway and can be revoked manually.
       }
@@ -214,7 +214,7 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
       become({ state: 'signed-out', why: 'forgotten' })
     },
     async leave() {
-      const end = () => ask(fetch, auth['auth.end'], {}, token)
+      const end = () => requestJson(fetch, auth['auth.end'], {}, token)
       try {
         await end()
       } catch (error) {
@@ -243,9 +243,9 @@ async function accepted(exchange: Promise<void>): Promise<boolean> {
 }
 
 /** Returns undefined if a different node responds, since it could be relaying our node's challenge. */
-async function refresh(fetch: Fetch, kept: KeptSession, signal?: AbortSignal): Promise<AccessToken | undefined> {
-  const { challenge, audience } = await ask(fetch, auth['auth.renew-challenge'], { session: kept.session }, undefined, signal)
+async function refresh(fetch: Fetch, kept: StoredSession, signal?: AbortSignal): Promise<AccessToken | undefined> {
+  const { challenge, audience } = await requestJson(fetch, auth['auth.renew-challenge'], { session: kept.session }, undefined, signal)
   if (audience !== kept.instance) return undefined
   const signature = await signChallenge(kept, challenge)
-  return await ask(fetch, auth['auth.renew'], { session: kept.session, challenge, signature }, undefined, signal)
+  return await requestJson(fetch, auth['auth.renew'], { session: kept.session, challenge, signature }, undefined, signal)
 }

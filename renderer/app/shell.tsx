@@ -1,7 +1,7 @@
 import { CircleHelp, Download, LibraryBig, type LucideIcon, Search, Settings } from 'lucide-react'
 import { lazy, type ReactNode, Suspense } from 'react'
 import { Link, useLocation } from 'wouter'
-import { Boundary } from '../components/boundary.tsx'
+import { ErrorBoundary } from '../components/boundary.tsx'
 import { Loading } from '../components/loading.tsx'
 import type { MessageId } from '../messages/shape.ts'
 import { ScreenBoundary } from './broken.tsx'
@@ -12,9 +12,9 @@ import { useShortcuts } from './shortcuts.ts'
 import { StatusButton } from './status-button.tsx'
 
 const NewDevices = lazy(() => import('./new-devices.tsx'))
-const WaitsAtRisk = lazy(() => import('./waits-at-risk.tsx'))
+const UnsyncedWarning = lazy(() => import('./waits-at-risk.tsx'))
 
-interface Place {
+interface NavItem {
   readonly to: string
   readonly name: MessageId
   readonly icon: LucideIcon
@@ -22,7 +22,7 @@ interface Place {
   readonly holds: (path: string) => boolean
 }
 
-const places: readonly Place[] = [
+const navItems: readonly NavItem[] = [
   {
     to: '/',
     name: 'app.library',
@@ -59,7 +59,7 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
         <StatusButton />
       </header>
       <nav className={css.rail} aria-label={text('app.places')}>
-        {places.map(({ to, name, icon: Icon, holds }) => (
+        {navItems.map(({ to, name, icon: Icon, holds }) => (
           <Link key={to} href={to} className={css.place} aria-current={holds(path) ? 'page' : undefined}>
             <Icon size={20} strokeWidth={1.75} aria-hidden />
             <span>{text(name)}</span>
@@ -67,12 +67,12 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
         ))}
       </nav>
       <main id="main" className={css.main} tabIndex={-1}>
-        <Boundary fallback={null}>
+        <ErrorBoundary fallback={null}>
           <Suspense>
             <NewDevices />
-            <WaitsAtRisk />
+            <UnsyncedWarning />
           </Suspense>
-        </Boundary>
+        </ErrorBoundary>
         <ScreenBoundary>
           <Suspense fallback={<Loading />}>{children}</Suspense>
         </ScreenBoundary>

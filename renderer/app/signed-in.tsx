@@ -4,30 +4,30 @@ import { useLocation } from 'wouter'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import { captureWindowPath } from '../../node-core/contract/shell-capture.ts'
 import type { Client } from '../client.ts'
-import { Boundary } from '../components/boundary.tsx'
+import { ErrorBoundary } from '../components/boundary.tsx'
 import { ToastProvider } from '../components/toasts.tsx'
-import { useAhead } from './ahead.ts'
-import { BrokenPalette } from './broken.tsx'
-import { chunk } from './chunk.tsx'
+import { usePreload } from './ahead.ts'
+import { PaletteFallback } from './broken.tsx'
+import { lazyComponent } from './chunk.tsx'
 import { ClientProvider } from './client-context.tsx'
 import { createRegistry, RegistryProvider } from './command-registry.ts'
-import { holdKeys, releaseKeys } from './held-keys.ts'
+import { bufferKeys, clearKeyBuffer } from './held-keys.ts'
 import { useHost } from './host-context.tsx'
-import { followChanges, type Live } from './live.ts'
+import { subscribeToChanges, type Live } from './live.ts'
 import { LiveProvider } from './live-context.tsx'
-import { NewerPage } from './newer-page.tsx'
-import { useHeld, useOfflineStanding } from './offline-context.tsx'
-import { pagesOf } from './pages.ts'
+import { UpdatePrompt } from './newer-page.tsx'
+import { useOffline, useOfflineState } from './offline-context.tsx'
+import { createTabGroup } from './pages.ts'
 import { Routes } from './routes.tsx'
 import { useSession } from './session-context.tsx'
 import { Shell } from './shell.tsx'
 import { UploadsProvider } from './uploads-provider.tsx'
 
 const CaptureWindow = lazy(() => import('../screens/capture/capture-window.tsx'))
-const FollowHost = lazy(() => import('./follow-host.tsx'))
-const palettePart = chunk(() => import('../screens/search/palette.tsx'))
+const HostBridge = lazy(() => import('./follow-host.tsx'))
+const lazyPalette = lazyComponent(() => import('../screens/search/palette.tsx'))
 /** Idle time before preloading, in milliseconds. */
-const settled = 500
+const preloadDelayMs = 500
 
 /** Caches results until the node reports a change. Retries retryable errors twice unless offline (`away`). */
 const newQueries = (away: () => boolean): QueryClient =>
@@ -50,7 +50,7 @@ export function SignedIn({ client }: { client: Client }) {
   const { device, id } = useSession() ?? {}
   // Group tabs by device, since each tab of a paired browser has its own session.
   const session = device ?? id
-  const held = useHeld()
+  const held = useOffline()
   const [queries] = useState(() => newQueries(() => held?.offline.standing.figures?.away === true))
   const host = useHost()
   const [path] = useLocation()
@@ -61,7 +61,7 @@ export function SignedIn({ client }: { client: Client }) {
   const [palette, setPalette] = useState(false)
   const paletteOpen = useRef(false)
   const closePalette = useCallback(() => {
-    releaseKeys()
+    clearKeyBuffer()
     paletteOpen.current = false
     setPalette(false)
   }, [])
@@ -69,19 +69,19 @@ export function SignedIn({ client }: { client: Client }) {
     if (paletteOpen.current) return
     paletteOpen.current = true
     // Buffer keystrokes while the palette's code loads.
-    holdKeys(closePalette)
+    bufferKeys(closePalette)
     setPalette(true)
   }, [closePalette])
-  useEffect(() => releaseKeys, [])
+  useEffect(() => clearKeyBuffer, [])
 
   useEffect(() => {
     const abort = new AbortController()
-    setLive(followChanges(client, queries, pagesOf(window, `live ${session ?? ''}`), abort.signal))
+    setLive(subscribeToChanges(client, queries, createTabGroup(window, `live ${session ?? ''}`), abort.signal))
     return () => abort.abort()
   }, [client, queries, session])
 
   // Refetch when switching between the node and the offline cache.
-  const { version } = useOfflineStanding()
+  const { version } = useOfflineState()
   const shown = useRef(version)
   useEffect(() => {
     if (shown.current === version) return
@@ -96,8 +96,8 @@ export function SignedIn({ client }: { client: Client }) {
       <QueryClientProvider client={queries}>
         <LiveProvider value={live}>
           <ToastProvider>
-            {!alone && <PaletteAhead />}
-            <NewerPage />
+            {!alone && <PreloadPalette />}
+            <UpdatePrompt />
             <RegistryProvider value={registry}>
               <UploadsProvider>
                 {alone ? (
@@ -110,13 +110,13 @@ export function SignedIn({ client }: { client: Client }) {
                   </Shell>
                 )}
                 {palette && (
-                  <Boundary fallback={<BrokenPalette close={closePalette} />}>
-                    <palettePart.Part close={closePalette} />
-                  </Boundary>
+                  <ErrorBoundary fallback={<PaletteFallback close={closePalette} />}>
+                    <lazyPalette.Part close={closePalette} />
+                  </ErrorBoundary>
                 )}
                 {host.offers('commands.state') && !alone && (
                   <Suspense>
-                    <FollowHost registry={registry} />
+                    <HostBridge registry={registry} />
                   </Suspense>
                 )}
               </UploadsProvider>
@@ -129,7 +129,7 @@ export function SignedIn({ client }: { client: Client }) {
 }
 
 /** Preloads the palette so it opens instantly. */
-function PaletteAhead() {
-  useAhead(palettePart.begin, settled)
+function PreloadPalette() {
+  usePreload(lazyPalette.begin, preloadDelayMs)
   return null
 }

@@ -1,10 +1,10 @@
 import { CircleAlert, CloudOff } from 'lucide-react'
 import { Link } from 'wouter'
-import type { Figures } from '../offline/offline.ts'
+import type { CacheStats } from '../offline/offline.ts'
 import { useStatus } from '../queries/status.ts'
 import { useText } from './language.tsx'
 import { useReachable } from './live-context.tsx'
-import { useOfflineStanding } from './offline-context.tsx'
+import { useOfflineState } from './offline-context.tsx'
 import css from './status-button.module.css'
 
 /** One-line node status that links to the details. */
@@ -12,8 +12,8 @@ export function StatusButton() {
   const text = useText()
   const reachable = useReachable()
   const { data: status } = useStatus()
-  const { figures } = useOfflineStanding()
-  if (figures && (figures.away || figures.waiting + figures.refused.length > 0)) return <HeldStatus figures={figures} />
+  const { figures } = useOfflineState()
+  if (figures && (figures.away || figures.waiting + figures.refused.length > 0)) return <OfflineStatus figures={figures} />
   const state = !reachable
     ? 'offline'
     : status && (status.warnings.length > 0 || status.integrity.state === 'damaged')
@@ -25,7 +25,7 @@ export function StatusButton() {
           : 'local'
   return (
     <Link href={state === 'importing' ? '/import' : '/settings/status'} className={css.status} data-state={state}>
-      <Sign state={state} />
+      <StatusIcon state={state} />
       <span className={css.words} role="status">
         {text(`app.status.${state}`)}
       </span>
@@ -34,11 +34,11 @@ export function StatusButton() {
 }
 
 /** Offline status, with the number of pending or rejected changes. */
-function HeldStatus({ figures: { away, waiting, refused } }: { figures: Figures }) {
+function OfflineStatus({ figures: { away, waiting, refused } }: { figures: CacheStats }) {
   const text = useText()
   return (
     <Link href="/settings/offline" className={css.status} data-state={away ? 'offline' : 'trouble'}>
-      {away ? <span className={css.dot} aria-hidden /> : <Sign state="trouble" />}
+      {away ? <span className={css.dot} aria-hidden /> : <StatusIcon state="trouble" />}
       {away && (
         <span className={css.short} aria-hidden>
           {text('app.status.held.short')}
@@ -57,7 +57,7 @@ function HeldStatus({ figures: { away, waiting, refused } }: { figures: Figures 
 }
 
 /** A status dot, plus an icon for narrow layouts so that problems are not shown by colour alone. */
-function Sign({ state }: { state: string }) {
+function StatusIcon({ state }: { state: string }) {
   const Icon = state === 'trouble' ? CircleAlert : state === 'offline' ? CloudOff : undefined
   return (
     <>

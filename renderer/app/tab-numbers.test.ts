@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { forgetEntry, forgetNumbers, tabNumbers } from './tab-numbers.ts'
+import { clearEntryPositions, clearTabPositions, tabPositions } from './tab-numbers.ts'
 
 /** A tab's storage; `refused` throws at everything, as a browser does that keeps nothing. */
 function storageOf(items: Record<string, string> = {}): Storage {
@@ -24,7 +24,7 @@ let storage: Storage
 beforeEach(() => {
   storage = storageOf()
 })
-const load = (most = 3) => tabNumbers('reader', most, () => storage)
+const load = (most = 3) => tabPositions('reader', most, () => storage)
 
 describe('numbers of a tab', () => {
   it('are there again when the page is loaded again, the newest of them', () => {
@@ -43,7 +43,7 @@ describe('numbers of a tab', () => {
     map.set('a', [1])
     storage.setItem('numbers elsewhere', '{}')
     storage.setItem('other', 'stays')
-    forgetNumbers(() => storage)
+    clearTabPositions(() => storage)
     expect(map.get('a')).toBeUndefined()
     expect(storage.getItem('numbers reader')).toBeNull()
     expect(storage.getItem('numbers elsewhere')).toBeNull()
@@ -57,10 +57,10 @@ describe('numbers of a tab', () => {
     const map = load()
     map.set('here talk', [1])
     map.set('there talk', [2])
-    forgetEntry('here', () => storage)
+    clearEntryPositions('here', () => storage)
     expect(load().get('here talk')).toBeUndefined()
     expect(load().get('there talk')).toEqual([2])
-    expect(() => forgetEntry('here', refused)).not.toThrow()
+    expect(() => clearEntryPositions('here', refused)).not.toThrow()
   })
 
   it('are nothing where the storage holds anything else, and stay in memory where it is refused', () => {
@@ -83,9 +83,9 @@ describe('numbers of a tab', () => {
     expect(['a', 'b', 'd'].map((key) => map.get(key))).toEqual([undefined, undefined, [1, 2]])
     storage.setItem('numbers reader', '{"version":2,"entries":[["d",[1,2]]]}')
     expect(load().get('d')).toBeUndefined()
-    const only = tabNumbers('reader', 3, refused)
+    const only = tabPositions('reader', 3, refused)
     only.set('a', [1])
     expect(only.get('a')).toEqual([1])
-    expect(() => forgetNumbers(refused)).not.toThrow()
+    expect(() => clearTabPositions(refused)).not.toThrow()
   })
 })

@@ -9,16 +9,16 @@ const version = 1
 const prefix = 'numbers '
 
 type Numbers = readonly number[]
-export interface TabNumbers {
+export interface TabPositions {
   get(key: string): Numbers | undefined
   delete(key: string): void
   set(key: string, numbers: Numbers): void
 }
 
-const forgetting = new Set<() => void>()
+const clearCallbacks = new Set<() => void>()
 
 /** Holds up to `most` entries and evicts the least recently set. `storage` may throw if blocked. */
-export function tabNumbers(name: string, most: number, storage: () => Storage = () => window.sessionStorage): TabNumbers {
+export function tabPositions(name: string, most: number, storage: () => Storage = () => window.sessionStorage): TabPositions {
   const item = prefix + name
   let map = recentMap<Numbers>(most)
   let keys = new Set<string>()
@@ -37,7 +37,7 @@ export function tabNumbers(name: string, most: number, storage: () => Storage = 
       // Storage is full or blocked. The values stay in memory.
     }
   }
-  forgetting.add(() => {
+  clearCallbacks.add(() => {
     map = recentMap(most)
     keys = new Set()
     try {
@@ -64,8 +64,8 @@ export function tabNumbers(name: string, most: number, storage: () => Storage = 
 }
 
 /** Clears memory and storage, so the tab's next user cannot see what was read. */
-export function forgetNumbers(storage: () => Storage = () => window.sessionStorage): void {
-  for (const forget of forgetting) forget()
+export function clearTabPositions(storage: () => Storage = () => window.sessionStorage): void {
+  for (const forget of clearCallbacks) forget()
   try {
     const kept = storage()
     // Include entries from modules that are not loaded.
@@ -76,7 +76,7 @@ export function forgetNumbers(storage: () => Storage = () => window.sessionStora
 }
 
 /** Clears the values of one history entry. Call before the modules that own them load. */
-export function forgetEntry(entry: string, storage: () => Storage = () => window.sessionStorage): void {
+export function clearEntryPositions(entry: string, storage: () => Storage = () => window.sessionStorage): void {
   try {
     const kept = storage()
     for (const item of Object.keys(kept)) {

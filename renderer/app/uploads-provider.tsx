@@ -1,9 +1,9 @@
 import { type ReactNode, useEffect, useRef, useState } from 'react'
 import { useLocation } from 'wouter'
 import type { ImportId } from '../../node-core/contract/ids.ts'
-import { isGrownSession } from '../../node-core/contract/import-news.ts'
+import { isWatchedSessionImport } from '../../node-core/contract/import-news.ts'
 import { useToast } from '../components/toasts.tsx'
-import { type ImportRun, isUnderWay, useImports, useImportsChanged } from '../queries/imports.ts'
+import { type ImportRun, isInProgress, useImports, useImportsChanged } from '../queries/imports.ts'
 import { useClient } from './client-context.tsx'
 import { DropAnywhere } from './drop-anywhere.tsx'
 import { useHost } from './host-context.tsx'
@@ -26,8 +26,8 @@ export function UploadsProvider({ children }: { children: ReactNode }) {
   })
   return (
     <UploadsContext value={uploads}>
-      <StayOpen />
-      <SayEnds expected={expected} />
+      <UnloadGuard />
+      <ImportAnnouncer expected={expected} />
       {children}
       <DropAnywhere />
     </UploadsContext>
@@ -35,7 +35,7 @@ export function UploadsProvider({ children }: { children: ReactNode }) {
 }
 
 /** Prompts before closing the page during an upload. */
-function StayOpen() {
+function UnloadGuard() {
   const [uploads] = useUploads()
   const busy = uploads.some(({ state }) => state !== 'failed')
   useEffect(() => {
@@ -48,10 +48,10 @@ function StayOpen() {
 }
 
 /** Whether the screen shows this import's result. A row in the import list does not count. */
-const shows = (path: string, id: ImportId): boolean => path === `/import/${id}` || path === '/welcome'
+const showsImport = (path: string, id: ImportId): boolean => path === `/import/${id}` || path === '/welcome'
 
 /** Announces finished imports with a toast, or only to screen readers if the result is already visible. */
-function SayEnds({ expected }: { expected: Set<ImportId> }) {
+function ImportAnnouncer({ expected }: { expected: Set<ImportId> }) {
   const text = useText()
   const toast = useToast()
   const { runs } = useImports()
@@ -63,13 +63,13 @@ function SayEnds({ expected }: { expected: Set<ImportId> }) {
     const say = (run: ImportRun) => {
       const { id, name, state, conversations } = run
       if (state !== 'done' && state !== 'failed') return
-      if (state === 'done' && isGrownSession(run)) return
+      if (state === 'done' && isWatchedSessionImport(run)) return
       const words = text(`imports.toast.${state}`, { name, conversations })
-      if (shows(where.current, id)) setSaid(words)
+      if (showsImport(where.current, id)) setSaid(words)
       else toast({ words, link: { to: `/import/${id}`, words: text('imports.toast.report') } })
     }
     for (const run of runs ?? []) {
-      if (isUnderWay(run)) expected.add(run.id)
+      if (isInProgress(run)) expected.add(run.id)
       else if (expected.delete(run.id)) say(run)
     }
   }, [runs, expected, text, toast])

@@ -38,7 +38,7 @@ export interface Uploads {
 }
 
 /** Browsers limit connections per origin, and the UI needs some too. */
-const together = 2
+const maxConcurrent = 2
 const nameLimit = 200
 
 /**
@@ -68,7 +68,7 @@ export function createUploads(
   }
   const startWaiting = () => {
     for (const { id, state } of current) {
-      if (running.size >= together) return
+      if (running.size >= maxConcurrent) return
       if (state === 'waiting') void send(id)
     }
   }

@@ -1,14 +1,14 @@
 import { useEffect, useState } from 'react'
 
 /** Milliseconds before a wait counts as slow. */
-const patience = 1500
+const slowAfterMs = 1500
 
 /** Whether `going` has been true for longer than `patience`. */
-export function useLate(going: boolean): boolean {
+export function useSlow(going: boolean): boolean {
   const [late, setLate] = useState(false)
   useEffect(() => {
     if (!going) return setLate(false)
-    const timer = setTimeout(() => setLate(true), patience)
+    const timer = setTimeout(() => setLate(true), slowAfterMs)
     return () => clearTimeout(timer)
   }, [going])
   return going && late

@@ -2,12 +2,12 @@ import { renderToStaticMarkup } from 'react-dom/server'
 import { IntlProvider } from 'react-intl'
 import { expect, it } from 'vitest'
 import english from '../messages/en/index.ts'
-import { AtRisk } from './waits-at-risk.tsx'
+import { EvictionWarning } from './waits-at-risk.tsx'
 
 const shown = (waiting: number, persisted: boolean): string =>
   renderToStaticMarkup(
     <IntlProvider locale="en" messages={english}>
-      <AtRisk figures={{ waiting, persisted }} />
+      <EvictionWarning figures={{ waiting, persisted }} />
     </IntlProvider>,
   )
 

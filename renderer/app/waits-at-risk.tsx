@@ -1,17 +1,17 @@
 import { Notice } from '../components/notice.tsx'
-import type { Figures } from '../offline/offline.ts'
+import type { CacheStats } from '../offline/offline.ts'
 import { useText } from './language.tsx'
 import css from './new-devices.module.css'
-import { useOfflineStanding } from './offline-context.tsx'
+import { useOfflineState } from './offline-context.tsx'
 
 /** Warns when unsynced changes exist only in storage that the browser may evict. */
-export default function WaitsAtRisk() {
-  const { figures } = useOfflineStanding()
-  return figures && <AtRisk figures={figures} />
+export default function UnsyncedWarning() {
+  const { figures } = useOfflineState()
+  return figures && <EvictionWarning figures={figures} />
 }
 
 /** Renders nothing if no changes are pending or storage is persistent. */
-export function AtRisk({ figures: { waiting, persisted } }: { figures: Pick<Figures, 'waiting' | 'persisted'> }) {
+export function EvictionWarning({ figures: { waiting, persisted } }: { figures: Pick<CacheStats, 'waiting' | 'persisted'> }) {
   const text = useText()
   if (waiting === 0 || persisted) return null
   return (

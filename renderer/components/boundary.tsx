@@ -9,7 +9,7 @@ interface Props {
 }
 
 /** An error boundary. React requires a class for this. */
-export class Boundary extends Component<Props, { failed: boolean }> {
+export class ErrorBoundary extends Component<Props, { failed: boolean }> {
   override state = { failed: false }
 
   static getDerivedStateFromError(): { failed: boolean } {

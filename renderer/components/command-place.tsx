@@ -1,9 +1,9 @@
 import { useHost } from '../app/host-context.tsx'
 import { useText } from '../app/language.tsx'
-import { Soft } from './parts.tsx'
+import { HelpText } from './parts.tsx'
 
 /** Explains where to run the CLI commands shown above it. */
-export function CommandPlace() {
+export function CommandHint() {
   const text = useText()
-  return useHost().commandLine ? <Soft>{text('settings.commands')}</Soft> : null
+  return useHost().commandLine ? <HelpText>{text('settings.commands')}</HelpText> : null
 }

@@ -12,11 +12,11 @@ interface LineProps {
  * callers must also offer a button.
  */
 export function Command(props: LineProps) {
-  return useHost().commandLine ? <ExactLine {...props} /> : null
+  return useHost().commandLine ? <CodeLine {...props} /> : null
 }
 
 /** A literal value to copy, such as a path. */
-export function ExactLine({ line, hint, within }: LineProps) {
+export function CodeLine({ line, hint, within }: LineProps) {
   const [before, after] = hint && within ? hint.split(within) : [hint]
   return (
     <div className={css.command}>

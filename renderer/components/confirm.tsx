@@ -1,9 +1,9 @@
-import { chunk } from '../app/chunk.tsx'
+import { lazyComponent } from '../app/chunk.tsx'
 import type { ConfirmProps } from './confirm-dialog.tsx'
 
-const dialog = chunk(() => import('./confirm-dialog.tsx'))
+const dialog = lazyComponent(() => import('./confirm-dialog.tsx'))
 /** Preloads the dialog. */
-export const beginConfirm = dialog.begin
+export const preloadConfirm = dialog.begin
 
 /** Confirmation dialog for irreversible actions. */
 export const Confirm = (props: ConfirmProps) => <dialog.Part {...props} />

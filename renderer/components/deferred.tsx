@@ -18,10 +18,10 @@ interface DeferredRows {
 /** Defers a virtual list's first rows, which would otherwise render in the task that measures it. */
 export function useDeferredRows(): DeferredRows {
   const [filled, fill] = useReducer(() => true, false)
-  return { room: filled ? undefined : (height) => <Room height={height} fill={fill} />, fill }
+  return { room: filled ? undefined : (height) => <RowPlaceholder height={height} fill={fill} />, fill }
 }
 
-function Room({ height, fill }: { height: number | undefined; fill: () => void }) {
+function RowPlaceholder({ height, fill }: { height: number | undefined; fill: () => void }) {
   useEffect(() => startTransition(fill), [fill])
   return <div style={{ blockSize: height }} />
 }

@@ -1,5 +1,5 @@
 /** Highlights search matches. `marks` are sorted [from, to) ranges in UTF-16 code units. */
-export function Marked({ text, marks }: { text: string; marks: readonly (readonly [number, number])[] }) {
+export function Highlighted({ text, marks }: { text: string; marks: readonly (readonly [number, number])[] }) {
   const pieces: React.ReactNode[] = []
   let end = 0
   for (const [from, to] of marks) {

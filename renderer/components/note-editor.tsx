@@ -1,6 +1,6 @@
 import { useRef, useState } from 'react'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
-import { chunk } from '../app/chunk.tsx'
+import { lazyComponent } from '../app/chunk.tsx'
 import { useDrafts } from '../app/drafts-context.tsx'
 import { useText } from '../app/language.tsx'
 import { type Note, type Target, useNoteSaved, useWriteNote } from '../queries/notes.ts'
@@ -9,7 +9,7 @@ import css from './note-editor.module.css'
 import { errorText } from './notice.tsx'
 import type { TextHandle } from './text-editor/text-editor.tsx'
 
-const editor = chunk(() => import('./text-editor/text-editor.tsx'))
+const editor = lazyComponent(() => import('./text-editor/text-editor.tsx'))
 
 /** The draft key of a new note. Without a target, the prefix of all the conversation's note drafts. */
 export const noteDraft = (conversation: ConversationId | undefined, target: Target | '' = '') =>
@@ -64,7 +64,7 @@ export function NoteEditor({ target, note: given, label, conversation, close, an
       if (form.current) close(document.activeElement === document.body || form.current.contains(document.activeElement))
     }
     const kept = () => {
-      if (!note) drafts.kept(draft, written)
+      if (!note) drafts.markSaved(draft, written)
       leave()
     }
     done.then(kept, (error: unknown) => {

@@ -11,7 +11,7 @@ export const Page = ({ title, lead, children }: { title: string; lead?: ReactNod
   </div>
 )
 
-export function Part({ title, children }: { title: string; children: ReactNode }) {
+export function PageSection({ title, children }: { title: string; children: ReactNode }) {
   const heading = useId()
   return (
     <section className={css.part} aria-labelledby={heading}>
@@ -63,4 +63,4 @@ export const EntryFact = ({ children }: { children: ReactNode }) => <span classN
 /** A row of buttons. */
 export const Actions = ({ children }: { children: ReactNode }) => <div className={css.actions}>{children}</div>
 /** Muted helper text. */
-export const Soft = ({ children }: { children: ReactNode }) => <p className={css.soft}>{children}</p>
+export const HelpText = ({ children }: { children: ReactNode }) => <p className={css.soft}>{children}</p>

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { plainWords } from './plain-words.ts'
+import { stripMarkdown } from './plain-words.ts'
 
-const plain = (text: string): string => plainWords({ text, marks: [] }).text
+const plain = (text: string): string => stripMarkdown({ text, marks: [] }).text
 
 describe('a snippet without signs', () => {
   it.each([
@@ -42,7 +42,7 @@ describe('a snippet without signs', () => {
   it('keeps what was found, also where it stands in a sign', () => {
     const text = 'see [the page](https://example.org/quince) **there**'
     const at = text.indexOf('quince')
-    expect(plainWords({ text, marks: [[at, at + 6]] })).toEqual({
+    expect(stripMarkdown({ text, marks: [[at, at + 6]] })).toEqual({
       text: 'see [the page](https://example.org/quince) there',
       marks: [[at, at + 6]],
     })
@@ -76,7 +76,7 @@ describe('a snippet without signs', () => {
         const marks = sorted.flatMap((from, n) =>
           n % 2 === 0 && sorted[n + 1] !== undefined ? [[from, Number(sorted[n + 1])] as const] : [],
         )
-        const found = plainWords({ text, marks })
+        const found = stripMarkdown({ text, marks })
         // Every character of the result stands in the text, in the same order.
         let at = 0
         for (const one of found.text) {

@@ -7,7 +7,7 @@ export interface Snippet {
 }
 
 /** Patterns to remove, keeping any capture group. Conservative: ambiguous text such as `2**3` and `__init__` stays. */
-const signs: readonly RegExp[] = [
+const syntaxPatterns: readonly RegExp[] = [
   // Fences, headings, quotes and table separators
   /^[ \t]*(?:```|~~~)[\w+-]*[ \t]*\n?/gm,
   /^ {0,3}#{1,6}[ \t]+/gm,
@@ -24,12 +24,12 @@ const signs: readonly RegExp[] = [
 ]
 
 /** Strips syntax, preserving matched text and adjusting its ranges. */
-export function plainWords({ text, marks }: Snippet): Snippet {
+export function stripMarkdown({ text, marks }: Snippet): Snippet {
   const out = new Uint8Array(text.length)
   const take = (from: number, to: number) => {
     if (!marks.some(([start, end]) => start < to && end > from)) out.fill(1, from, to)
   }
-  for (const sign of signs)
+  for (const sign of syntaxPatterns)
     for (const { 0: whole, 1: kept, index } of text.matchAll(sign)) {
       const from = kept === undefined ? -1 : index + whole.indexOf(kept)
       if (kept === undefined) take(index, index + whole.length)

@@ -6,7 +6,7 @@ interface Saver {
 }
 const saverOf = (host: object): Saver | undefined => ('showSaveFilePicker' in host ? (host as Saver) : undefined)
 
-export interface Saving {
+export interface SaveOptions {
   readonly signal: AbortSignal
   /** Reports bytes received and the total, if known. */
   readonly onProgress?: (bytes: number, total: number | undefined) => void
@@ -20,7 +20,7 @@ export interface Saving {
 export async function saveFile(
   suggested: string,
   download: (signal: AbortSignal) => Promise<Response>,
-  { signal, onProgress }: Saving,
+  { signal, onProgress }: SaveOptions,
 ): Promise<boolean> {
   const target = await chosenTarget(suggested)
   if (target === 'cancelled') return false
@@ -40,12 +40,12 @@ export async function saveFile(
     await body.pipeTo(await target.createWritable(), { signal })
     return true
   }
-  offer(await new Response(body).blob(), nameIn(response.headers.get('content-disposition')) ?? suggested)
+  downloadBlob(await new Response(body).blob(), parseFileName(response.headers.get('content-disposition')) ?? suggested)
   return true
 }
 
 /** Downloads a blob. */
-export function offer(blob: Blob, name: string): void {
+export function downloadBlob(blob: Blob, name: string): void {
   const address = URL.createObjectURL(blob)
   const link = document.createElement('a')
   link.href = address
@@ -68,7 +68,7 @@ async function chosenTarget(suggestedName: string): Promise<Target | 'cancelled'
 }
 
 /** The file name from Content-Disposition (RFC 6266). */
-export function nameIn(disposition: string | null): string | undefined {
+export function parseFileName(disposition: string | null): string | undefined {
   const whole = /filename\*=UTF-8''([^;]+)/i.exec(disposition ?? '')?.[1]
   try {
     if (whole) return decodeURIComponent(whole)

@@ -4,7 +4,7 @@ import { ChevronRight } from 'lucide-react'
 import type { Source } from '../../node-core/contract/content.ts'
 import { useText } from '../app/language.tsx'
 import type { MessageId } from '../messages/shape.ts'
-import { ExactLine } from './command.tsx'
+import { CodeLine } from './command.tsx'
 import css from './service-steps.module.css'
 import { sourceNames } from './source-name.ts'
 
@@ -91,7 +91,7 @@ export function ServiceSteps() {
                   <li key={step}>{text(step)}</li>
                 ))}
               </ol>
-              {folder && <ExactLine line={folder[isWindows ? 1 : 0]} />}
+              {folder && <CodeLine line={folder[isWindows ? 1 : 0]} />}
               {page && (
                 <p>
                   <a href={page} target="_blank" rel="noopener noreferrer">

@@ -3,7 +3,7 @@ import { useNow } from '../app/clock.tsx'
 import { relativeTime } from './relative-time.ts'
 
 /** A relative time such as “3 hours ago”, with the exact time as a tooltip. */
-export function SpokenTime({ time }: { time: number }) {
+export function TimeAgo({ time }: { time: number }) {
   const intl = useIntl()
   const now = useNow(30_000)
   return (

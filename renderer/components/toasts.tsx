@@ -14,7 +14,7 @@ export interface Toast {
 }
 
 /** Display time in milliseconds, unless hovered or focused. A toast must never be the only source of information. */
-const shownFor = 12_000
+const durationMs = 12_000
 
 const Context = createContext<(toast: Toast) => void>(() => {})
 /** Returns a function that shows a toast. */
@@ -34,21 +34,21 @@ export function ToastProvider({ children }: { children: ReactNode }) {
       {children}
       <div className={css.toasts} role="status">
         {shown.map(({ id, ...toast }) => (
-          <Shown key={id} toast={toast} close={() => close(id)} />
+          <ToastItem key={id} toast={toast} close={() => close(id)} />
         ))}
       </div>
     </Context>
   )
 }
 
-function Shown({ toast: { words, link, action }, close }: { toast: Toast; close: () => void }) {
+function ToastItem({ toast: { words, link, action }, close }: { toast: Toast; close: () => void }) {
   const text = useText()
   const [held, setHeld] = useState(false)
   const closing = useRef(close)
   closing.current = close
   useEffect(() => {
     if (held || action) return
-    const timer = setTimeout(() => closing.current(), shownFor)
+    const timer = setTimeout(() => closing.current(), durationMs)
     return () => clearTimeout(timer)
   }, [held, action])
   return (

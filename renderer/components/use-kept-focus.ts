@@ -4,7 +4,7 @@ import { type FocusEvent, type RefObject, useLayoutEffect, useRef } from 'react'
  * Focuses `instead` when the focused element is removed. Put the returned handlers on a container that re-renders with its
  * children.
  */
-export function useKeptFocus(instead: RefObject<HTMLElement | null>) {
+export function useFocusFallback(instead: RefObject<HTMLElement | null>) {
   const had = useRef<Element>(undefined)
   useLayoutEffect(() => {
     if (!had.current || had.current.isConnected) return

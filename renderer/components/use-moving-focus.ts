@@ -1,9 +1,9 @@
 import { type KeyboardEvent, type RefObject, useCallback, useEffect, useRef } from 'react'
 
 /** Frames to wait for a row to become focusable. */
-const patience = 60
+const maxFrames = 60
 
-interface MovingFocus {
+interface RowFocus {
   /** Focuses the matching row once it is rendered. */
   readonly moveTo: (selector: string) => void
   /** Activates the row on Enter while its focus is pending. Returns whether the key was handled. */
@@ -14,7 +14,7 @@ interface MovingFocus {
  * Focuses a virtual list row that may not be rendered yet. The list (`tabIndex={-1}`) takes focus in the meantime, so no
  * keystroke is lost.
  */
-export function useMovingFocus(list: RefObject<HTMLElement | null>): MovingFocus {
+export function useRowFocus(list: RefObject<HTMLElement | null>): RowFocus {
   const frame = useRef(0)
   useEffect(() => () => cancelAnimationFrame(frame.current), [])
   const moveTo = useCallback(
@@ -25,9 +25,9 @@ export function useMovingFocus(list: RefObject<HTMLElement | null>): MovingFocus
         row?.focus({ preventScroll: true })
         if (row && document.activeElement === row) return
         list.current?.focus({ preventScroll: true })
-        if (left > 0) frame.current = requestAnimationFrame(() => isHeld(list.current) && attempt(left - 1))
+        if (left > 0) frame.current = requestAnimationFrame(() => isFocusPending(list.current) && attempt(left - 1))
       }
-      attempt(patience)
+      attempt(maxFrames)
     },
     [list],
   )
@@ -46,4 +46,4 @@ export function useMovingFocus(list: RefObject<HTMLElement | null>): MovingFocus
 }
 
 /** False once the user has moved focus out of the list. */
-const isHeld = (list: HTMLElement | null) => document.activeElement === list || document.activeElement === document.body
+const isFocusPending = (list: HTMLElement | null) => document.activeElement === list || document.activeElement === document.body

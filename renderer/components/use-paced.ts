@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'react'
 
 /** Throttles `value` with leading and trailing updates. */
-export function usePaced<T>(value: T, milliseconds: number): T {
+export function useThrottled<T>(value: T, milliseconds: number): T {
   const [paced, setPaced] = useState(value)
   const latest = useRef(value)
   latest.current = value

@@ -7,8 +7,8 @@ import { pairings } from '../../node-core/contract/api/pairings.ts'
 import { isVivimError, VivimError } from '../../node-core/contract/errors.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { toBase64url } from '../base64url.ts'
-import { ask, type Fetch } from '../client.ts'
-import type { Kept } from '../kept.ts'
+import { requestJson, type Fetch } from '../client.ts'
+import type { StoredValue } from '../kept.ts'
 import { type DeviceKeys, type PairedDevice, sign } from './key.ts'
 import { signInDevice } from './sign-in.ts'
 
@@ -25,12 +25,12 @@ export interface PendingPairing {
 
 export interface PairingDeps {
   readonly fetch: Fetch
-  readonly pending: Kept<PendingPairing>
-  readonly device: Kept<PairedDevice>
+  readonly pending: StoredValue<PendingPairing>
+  readonly device: StoredValue<PairedDevice>
 }
 
 /** Polling interval in milliseconds. */
-const pace = 1500
+const pollIntervalMs = 1500
 
 /**
  * Claims the pairing. Idempotent per device.
@@ -43,7 +43,7 @@ export async function claim({ fetch, pending, device: known }: PairingDeps, aske
   await pending.save(asked)
   const signature = toBase64url(await sign(keys, 'pairing', encode([secret, device, encryption, name, kind])))
   try {
-    const answer = await ask(fetch, pairings['pairings.claim'], { secret, device, encryption, name, kind, signature })
+    const answer = await requestJson(fetch, pairings['pairings.claim'], { secret, device, encryption, name, kind, signature })
     const { ticket, account, instance } = answer
     const before = await known.load()
     if (before && before.account !== account) throw new VivimError('other-account', 'This browser is a device of that one.')
@@ -64,7 +64,7 @@ export async function claim({ fetch, pending, device: known }: PairingDeps, aske
  * Polls until the pairing is confirmed or refused, and stores the device if confirmed. `heard` reports reachability.
  * Errors: `pairing-invalid` if it has ended; the signal's reason.
  */
-export async function follow(
+export async function awaitConfirmation(
   parts: PairingDeps,
   asked: PendingPairing & Required<Pick<PendingPairing, 'claimed'>>,
   heard: (answers: boolean) => void,
@@ -80,7 +80,7 @@ export async function follow(
   }
   for (;;) {
     try {
-      const { state, grant } = await ask(fetch, pairings['pairings.progress'], { ticket }, undefined, signal)
+      const { state, grant } = await requestJson(fetch, pairings['pairings.progress'], { ticket }, undefined, signal)
       heard(true)
       if (state === 'confirmed') return await admit(grant)
       if (state === 'refused') {
@@ -90,18 +90,18 @@ export async function follow(
     } catch (error) {
       if (isVivimError(error, 'pairing-invalid')) {
         // Either expired or confirmed while the tab was suspended. Try signing in to find out.
-        if (await letIn(fetch, { ...keys, name, account, instance, grant: undefined }, signal)) return await admit(undefined)
+        if (await isAuthorized(fetch, { ...keys, name, account, instance, grant: undefined }, signal)) return await admit(undefined)
         await pending.clear()
         throw error
       }
       if (!isVivimError(error, 'unavailable')) throw error
       heard(false)
     }
-    await pause(pace, signal)
+    await pause(pollIntervalMs, signal)
   }
 }
 
-async function letIn(fetch: Fetch, device: PairedDevice, signal: AbortSignal): Promise<boolean> {
+async function isAuthorized(fetch: Fetch, device: PairedDevice, signal: AbortSignal): Promise<boolean> {
   try {
     return (await signInDevice(fetch, device, undefined, signal)) !== undefined
   } catch (error) {

@@ -3,7 +3,7 @@ import { encode } from '@ipld/dag-cbor'
 import { auth, type DeviceToken } from '../../node-core/contract/api/auth.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import { toBase64url } from '../base64url.ts'
-import { ask, type Fetch } from '../client.ts'
+import { requestJson, type Fetch } from '../client.ts'
 import { type PairedDevice, sign } from './key.ts'
 
 /**
@@ -19,7 +19,7 @@ export async function signInDevice(
 ): Promise<DeviceToken | undefined> {
   if (last !== undefined) {
     try {
-      return await ask(fetch, auth['auth.refresh'], { refreshToken: last }, undefined, signal)
+      return await requestJson(fetch, auth['auth.refresh'], { refreshToken: last }, undefined, signal)
     } catch (error) {
       // The session ended, but the device may still be valid. Fall back to its key.
       if (!isVivimError(error, 'session-expired', 'unauthenticated')) throw error
@@ -30,8 +30,8 @@ export async function signInDevice(
 
 async function prove(fetch: Fetch, device: PairedDevice, signal?: AbortSignal): Promise<DeviceToken | undefined> {
   const { did, account } = device
-  const { challenge, audience } = await ask(fetch, auth['auth.challenge'], { did: account }, undefined, signal)
+  const { challenge, audience } = await requestJson(fetch, auth['auth.challenge'], { did: account }, undefined, signal)
   if (audience !== device.instance) return undefined
   const signature = toBase64url(await sign(device, 'challenge', encode([challenge, audience, account])))
-  return await ask(fetch, auth['auth.session'], { did: account, device: did, challenge, signature }, undefined, signal)
+  return await requestJson(fetch, auth['auth.session'], { did: account, device: did, challenge, signature }, undefined, signal)
 }

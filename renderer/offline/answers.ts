@@ -8,55 +8,55 @@ import { search } from '../../node-core/contract/api/search.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { ConversationId, MessageId } from '../../node-core/contract/ids.ts'
 import type { Method, Output } from '../../node-core/contract/method.ts'
-import { alone, type Held, type Note, type Path } from './held.ts'
-import { cursorFor, facetsOf, listed, offsetIn } from './listing.ts'
-import { searched } from './searched.ts'
+import { standaloneKey, type OfflineCache, type Note, type Path } from './held.ts'
+import { cursorFor, facetsOf, listCached, offsetIn } from './listing.ts'
+import { searchCached } from './searched.ts'
 
 /** An offline handler. Throws `not-found` as the node would, or `unavailable` on a cache miss. */
-export type Answer = (input: unknown) => Promise<unknown>
+export type OfflineHandler = (input: unknown) => Promise<unknown>
 
 /** Account-wide responses cached verbatim, by method. Lists cache only their first page. */
-export const keptAsTheyCome: ReadonlyMap<Method, string> = new Map<Method, string>([
+export const cachedVerbatim: ReadonlyMap<Method, string> = new Map<Method, string>([
   [accounts['account.get'], 'account'],
   [accounts['status.get'], 'status'],
   [imports['imports.list'], 'imports'],
 ])
 
-export const notHeld = (): VivimError => new VivimError('unavailable', 'That is not held here.')
+export const notCached = (): VivimError => new VivimError('unavailable', 'That is not held here.')
 
 /** Builds the offline read handlers. */
-export function answersOf(held: Held): ReadonlyMap<Method, Answer> {
-  const answers = new Map<Method, Answer>()
+export function createReadHandlers(held: OfflineCache): ReadonlyMap<Method, OfflineHandler> {
+  const answers = new Map<Method, OfflineHandler>()
   const add = <M extends Method>(method: M, answer: (input: z.output<M['input']>) => Promise<Output<M>>) =>
     answers.set(method, async (input) => await answer(method.input.parse(input) as z.output<M['input']>))
 
   const headOf = async (conversation: ConversationId) => {
     const head = await held.part(conversation, 'head')
-    if (!head) throw notHeld()
+    if (!head) throw notCached()
     return head
   }
-  add(conversations['conversations.list'], async (input) => listed(await held.heads(), input))
+  add(conversations['conversations.list'], async (input) => listCached(await held.heads(), input))
   add(conversations['conversations.get'], ({ conversation }) => headOf(conversation))
   add(conversations['facets.get'], async () => facetsOf(await held.heads()))
   add(conversations['conversations.units'], async (input) => {
     const path = await held.part(input.conversation, 'path')
-    if (!path || !leadsThrough(path, input.leaf)) throw notHeld()
+    if (!path || !containsMessage(path, input.leaf)) throw notCached()
     return unitsOf(path, input)
   })
   add(conversations['conversations.outline'], async ({ conversation, leaf }) => {
     const [path, items] = await Promise.all([held.part(conversation, 'path'), held.part(conversation, 'outline')])
-    if (!path || !items || !leadsThrough(path, leaf)) throw notHeld()
+    if (!path || !items || !containsMessage(path, leaf)) throw notCached()
     return { items: [...items], next: null }
   })
   add(conversations['units.get'], async ({ unit }) => {
     const path = await held.part(conversationOf(unit), 'path')
     const found = path?.units.find(({ id }) => id === unit)
-    if (!found) throw notHeld()
+    if (!found) throw notCached()
     return found
   })
   add(notes['notes.get'], async ({ note }) => {
     const found = (await allNotes(held)).find(({ id }) => id === note)
-    if (!found) throw notHeld()
+    if (!found) throw notCached()
     return found
   })
   add(notes['notes.list'], async ({ target, alone: single, cursor, limit }) => {
@@ -65,9 +65,9 @@ export function answersOf(held: Held): ReadonlyMap<Method, Answer> {
     return { items: all.slice(from, from + limit), next: from + limit < all.length ? cursorFor(from + limit) : null }
   })
   add(notes['tags.list'], async ({ target, within, tag, cursor, limit }) => {
-    if (!target) throw notHeld()
+    if (!target) throw notCached()
     const tags = await held.part(conversationOf(target), 'tags')
-    if (!tags) throw notHeld()
+    if (!tags) throw notCached()
     const all = tags.filter(
       (one) =>
         (one.target === target || (within === true && one.target.startsWith(`${target}-`))) &&
@@ -76,11 +76,11 @@ export function answersOf(held: Held): ReadonlyMap<Method, Answer> {
     const from = offsetIn(cursor)
     return { items: all.slice(from, from + limit), next: from + limit < all.length ? cursorFor(from + limit) : null }
   })
-  add(search['search.find'], (input) => searched(held, input))
-  for (const [method, name] of keptAsTheyCome)
+  add(search['search.find'], (input) => searchCached(held, input))
+  for (const [method, name] of cachedVerbatim)
     answers.set(method, async (input) => {
       const kept = method.output.safeParse(await held.global(name))
-      if (!kept.success || !isFirstPage(input)) throw notHeld()
+      if (!kept.success || !isFirstPage(input)) throw notCached()
       return kept.data
     })
   return answers
@@ -93,19 +93,19 @@ export const isFirstPage = (input: unknown): boolean =>
 /** Extracts the conversation id from a message or unit id. */
 export const conversationOf = (id: string): ConversationId => id.slice(0, 26) as ConversationId
 
-async function notesOn(held: Held, target: string): Promise<Note[]> {
+async function notesOn(held: OfflineCache, target: string): Promise<Note[]> {
   const all = await held.part(conversationOf(target), 'notes')
-  if (!all) throw notHeld()
+  if (!all) throw notCached()
   return all.filter((note) => note.target === target || note.target?.startsWith(`${target}-`) === true)
 }
 
-async function allNotes(held: Held): Promise<Note[]> {
-  const holders = [alone, ...(await held.rows()).map(({ id }) => id)] as const
+async function allNotes(held: OfflineCache): Promise<Note[]> {
+  const holders = [standaloneKey, ...(await held.rows()).map(({ id }) => id)] as const
   const all = await Promise.all(holders.map((holder) => held.part(holder, 'notes')))
   return all.flatMap((notes) => notes ?? []).sort((a, b) => b.updated - a.updated)
 }
 
-const leadsThrough = ({ leaf, units }: Path, wanted: MessageId | undefined): boolean =>
+const containsMessage = ({ leaf, units }: Path, wanted: MessageId | undefined): boolean =>
   wanted === undefined || wanted === leaf || units.some(({ message }) => message === wanted)
 
 type UnitsMethod = (typeof conversations)['conversations.units']
@@ -113,7 +113,7 @@ type UnitsMethod = (typeof conversations)['conversations.units']
 /** One page of a path. Error: `not-found` if the path does not contain `start`. */
 function unitsOf({ leaf, units }: Path, input: z.output<UnitsMethod['input']>): Output<UnitsMethod> {
   const { cursor, start, at, limit } = input
-  const from = cursor ? offsetIn(cursor) : start ? placeOf(units, start) : (at ?? 0)
+  const from = cursor ? offsetIn(cursor) : start ? findUnitIndex(units, start) : (at ?? 0)
   const to = from + limit
   return {
     items: units.slice(from, to),
@@ -125,7 +125,7 @@ function unitsOf({ leaf, units }: Path, input: z.output<UnitsMethod['input']>): 
   }
 }
 
-function placeOf(units: Path['units'], start: string): number {
+function findUnitIndex(units: Path['units'], start: string): number {
   const at = units.findIndex(({ id, message }) => id === start || message === start)
   if (at < 0) throw new VivimError('not-found')
   return at

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { type Attempts, attemptsOf } from './attempts.ts'
+import { type SyncScheduler, createSyncScheduler } from './attempts.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
@@ -10,7 +10,7 @@ function tried(fail = false) {
   const begun: number[] = []
   const asked: AbortSignal[] = []
   let end = (_: boolean) => {}
-  const attempts: Attempts = attemptsOf((signal) => {
+  const attempts: SyncScheduler = createSyncScheduler((signal) => {
     begun.push((Date.now() - started) / 1000)
     asked.push(signal)
     return new Promise((resolve) => {

@@ -3,7 +3,7 @@
  * after it.
  */
 
-export interface Attempts {
+export interface SyncScheduler {
   /** Tries immediately and resets the backoff. */
   now(): void
   /** Tries after the current backoff. */
@@ -14,16 +14,16 @@ export interface Attempts {
 }
 
 /** In milliseconds. */
-const firstPause = 2000
-const longestPause = 30_000
-const quiet = 1000
+const initialBackoffMs = 2000
+const maxBackoffMs = 30_000
+const debounceMs = 1000
 
 /** `attempt` resolves to whether it finished and never rejects. Its signal aborts when another attempt is due. */
-export function attemptsOf(attempt: (asked: AbortSignal) => Promise<boolean>): Attempts {
+export function createSyncScheduler(attempt: (asked: AbortSignal) => Promise<boolean>): SyncScheduler {
   const timers = new Set<ReturnType<typeof setTimeout>>()
   let settling: ReturnType<typeof setTimeout> | undefined
   let running: AbortController | undefined
-  let pause = firstPause
+  let pause = initialBackoffMs
   let closed = false
 
   const clear = () => {
@@ -45,16 +45,16 @@ export function attemptsOf(attempt: (asked: AbortSignal) => Promise<boolean>): A
     } while (asked.signal.aborted && !closed)
     running = undefined
     if (!done) within(pause)
-    pause = done ? firstPause : Math.min(pause * 2, longestPause)
+    pause = done ? initialBackoffMs : Math.min(pause * 2, maxBackoffMs)
   }
   const whenQuiet = () => {
     clearTimeout(settling)
     // Remote changes wait for the running attempt instead of aborting it.
-    if (!closed) settling = setTimeout(() => (running ? whenQuiet() : void begin()), quiet)
+    if (!closed) settling = setTimeout(() => (running ? whenQuiet() : void begin()), debounceMs)
   }
   return {
     now() {
-      pause = firstPause
+      pause = initialBackoffMs
       within(0)
     },
     soon: () => within(pause),

@@ -4,7 +4,7 @@ import type { EventType } from '../../node-core/contract/events.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import vectors from '../../node-core/contract/vectors/envelope.json' with { type: 'json' }
 import { fromBase64url, toBase64url } from '../base64url.ts'
-import { type Intent, nothingSeen, type Signer, type Standing, signNext } from './chain.ts'
+import { type Intent, initialSyncState, type Signer, type SyncState, signNext } from './chain.ts'
 
 const bytes = (hex: string) => Uint8Array.from(hex.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16))
 const hex = (base64url: string) => Array.from(fromBase64url(base64url), (byte) => byte.toString(16).padStart(2, '0')).join('')
@@ -37,8 +37,8 @@ const randomOf = (vector: Vector) => () => bytes(vector.chunk).slice(2, 18)
 describe('events that a page signs', () => {
   it('are the bytes that a node writes', async () => {
     const device = await signer()
-    const seen: Standing = {
-      ...nothingSeen,
+    const seen: SyncState = {
+      ...initialSyncState,
       heads: { [vectors.owner]: { seq: 1, id: toBase64url(bytes(genesis.digest)) } },
       time: [genesis.time[0] ?? 0, genesis.time[1] ?? 0],
     }
@@ -52,14 +52,14 @@ describe('events that a page signs', () => {
   })
 
   it('are later than everything that was seen, whatever the clock shows', async () => {
-    const seen: Standing = { ...nothingSeen, time: [9_000_000, 4] }
+    const seen: SyncState = { ...initialSyncState, time: [9_000_000, 4] }
     const { standing } = await signNext(await signer(), seen, intentOf(contribution), 5, randomOf(contribution))
     expect(standing.time).toEqual([9_000_000, 5])
   })
 
   it('name a cause once', async () => {
     const device = await signer()
-    const seen: Standing = { ...nothingSeen, heads: { [vectors.owner]: { seq: 1, id: toBase64url(bytes(genesis.digest)) } } }
+    const seen: SyncState = { ...initialSyncState, heads: { [vectors.owner]: { seq: 1, id: toBase64url(bytes(genesis.digest)) } } }
     const first = await signNext(device, seen, intentOf(granted), 1, randomOf(granted))
     expect(first.standing.named).toEqual({ [vectors.owner]: 1 })
     const second = await signNext(device, first.standing, intentOf(contribution), 2, randomOf(contribution))
@@ -72,7 +72,7 @@ describe('events that a page signs', () => {
     const [before, one, other] = ids.map((id, n) => ({ seq: n + 1, id: toBase64url(bytes(id)) }))
     if (!before || !one || !other) throw new Error('The vectors have changed.')
     const heads = { [did]: before, [`${did}#one`]: one, [`${did}#other`]: other }
-    const { event, standing } = await signNext(device, { ...nothingSeen, heads }, intentOf(granted), 1, randomOf(granted))
+    const { event, standing } = await signNext(device, { ...initialSyncState, heads }, intentOf(granted), 1, randomOf(granted))
     const { deps } = decode(fromBase64url(event.envelope)) as { deps: [string, number, { multihash: { digest: Uint8Array } }][] }
     expect(deps.map(([cause, seq, { multihash }]) => [cause, seq, toBase64url(multihash.digest)])).toEqual([[did, 3, other.id]])
     expect(standing.named).toEqual({ [did]: 1, [`${did}#one`]: 2, [`${did}#other`]: 3 })
@@ -80,7 +80,7 @@ describe('events that a page signs', () => {
 
   it('are refused where a part is too large for any event', async () => {
     const large: Intent = { ...intentOf(contribution), parts: [toBase64url(encode('x'.repeat(256 * 1024)))] }
-    await expect(signNext(await signer(), nothingSeen, large, 1, randomOf(contribution))).rejects.toMatchObject({
+    await expect(signNext(await signer(), initialSyncState, large, 1, randomOf(contribution))).rejects.toMatchObject({
       code: 'event-too-large',
     })
   })

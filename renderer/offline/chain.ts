@@ -24,10 +24,10 @@ export interface Intent {
   readonly type: EventType
   /** DAG-CBOR of each part, in base64url. */
   readonly parts: readonly string[]
-  readonly shown: Shown
+  readonly shown: ChangeSummary
 }
 /** Display summary of a pending or rejected change. */
-export interface Shown {
+export interface ChangeSummary {
   /** `nothing` marks the initial grant, or a change whose subject was deleted. */
   readonly kind: 'note' | 'snippet' | 'tag' | 'untag' | 'edit' | 'nothing'
   /** Empty if there is no conversation. */
@@ -44,10 +44,10 @@ export interface ChainEvent extends Intent {
 }
 /** Whether the event is a user's change. */
 export const isChange = ({ shown }: Pick<Intent, 'shown'>): boolean => shown.kind !== 'nothing'
-export const shownNothing: Shown = { kind: 'nothing', conversation: '', text: '' }
+export const emptySummary: ChangeSummary = { kind: 'nothing', conversation: '', text: '' }
 
 /** Sync state, persisted between syncs. */
-export interface Standing {
+export interface SyncState {
   /** The key that signed `own` and the pending events, if any. */
   readonly by?: Did
   /** This browser's retired keys. */
@@ -71,7 +71,7 @@ export interface Standing {
    */
   readonly lookFrom?: number | undefined
 }
-export const nothingSeen: Standing = { heads: {}, named: {}, time: [0, 0], seen: [0, 0], own: null, ahead: 0, cursor: null }
+export const initialSyncState: SyncState = { heads: {}, named: {}, time: [0, 0], seen: [0, 0], own: null, ahead: 0, cursor: null }
 
 export const encoded = (value: unknown): string => toBase64url(encode(value))
 
@@ -81,11 +81,11 @@ export const encoded = (value: unknown): string => toBase64url(encode(value))
  */
 export async function signNext(
   signer: Signer,
-  standing: Standing,
+  standing: SyncState,
   intent: Intent,
   now: number,
   random: (length: number) => Uint8Array,
-): Promise<{ event: ChainEvent; standing: Standing }> {
+): Promise<{ event: ChainEvent; standing: SyncState }> {
   const chunks = intent.parts.map((part) => chunkBytes(fromBase64url(part), random(16)))
   if (chunks.some(({ length }) => length > limits.chunkBytes) || chunks.length > limits.chunks)
     throw new VivimError('event-too-large')
@@ -97,7 +97,7 @@ export async function signNext(
     device: signer.did,
     seq: (own?.seq ?? 0) + 1,
     prev: own ? fromBase64url(own.id) : null,
-    deps: causesIn(seen),
+    deps: dependenciesOf(seen),
     time,
     type: intent.type,
     chunks: chunks.map((chunk) => sha256(chunk)),
@@ -113,7 +113,7 @@ export async function signNext(
     envelope: toBase64url(encode({ ...fields, sig })),
     chunks: chunks.map(toBase64url),
   }
-  const next: Standing = {
+  const next: SyncState = {
     ...standing,
     time,
     by: signer.did,
@@ -124,7 +124,7 @@ export async function signNext(
 }
 
 /** Cites one branch head per forked device. The fork event references all of them. */
-function causesIn(seen: readonly [string, { readonly seq: number; readonly id: string }][]): Envelope['deps'] {
+function dependenciesOf(seen: readonly [string, { readonly seq: number; readonly id: string }][]): Envelope['deps'] {
   const causes = new Map<string, { seq: number; id: string }>()
   for (const [chain, head] of seen) {
     const [device = chain] = chain.split('#')
@@ -136,10 +136,10 @@ function causesIn(seen: readonly [string, { readonly seq: number; readonly id: s
 }
 
 /** Whether the stored chain was signed by a previous key. */
-export const isForeign = ({ by }: Standing, { did }: Signer): boolean => by !== undefined && by !== did
+export const hasKeyChanged = ({ by }: SyncState, { did }: Signer): boolean => by !== undefined && by !== did
 
 /** The first change of a chain. Error: `unavailable` if the grant is missing. */
 export function grantIntent({ grant }: Signer): Intent {
   if (grant === undefined) throw new VivimError('unavailable', 'This device’s grant is not here.')
-  return { type: 'device.granted', parts: [grant], shown: shownNothing }
+  return { type: 'device.granted', parts: [grant], shown: emptySummary }
 }

@@ -10,7 +10,7 @@ export interface PieceRow {
   readonly sealed: Uint8Array
 }
 /** A cached conversation. */
-export interface HeldRow {
+export interface CacheRow {
   readonly id: ConversationId
   /** Last read or change (Unix ms), for LRU eviction. */
   readonly used: number
@@ -36,7 +36,7 @@ export interface RefusedRow {
 
 export interface Database {
   readonly pieces: Table<PieceRow, string>
-  readonly held: Table<HeldRow, ConversationId>
+  readonly held: Table<CacheRow, ConversationId>
   readonly chain: Table<ChainRow, number>
   readonly refused: Table<RefusedRow, number>
   readonly sealer: Sealer

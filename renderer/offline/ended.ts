@@ -8,11 +8,11 @@ import { fromBase64url, toBase64url } from '../base64url.ts'
 import type { ChainEvent, Intent } from './chain.ts'
 
 /** Maps a deleted subject to the time before which its events are deleted too. */
-export type Ended = Map<string, Hlc>
+export type Deletions = Map<string, Hlc>
 
 const bytes = z.instanceof(Uint8Array)
 const place = z.looseObject({ conversation: bytes, incarnation: z.int().default(0) })
-const said = z.looseObject({
+const subjectSchema = z.looseObject({
   ...place.partial().shape,
   target: place.nullish(),
   note: bytes.optional(),
@@ -20,11 +20,11 @@ const said = z.looseObject({
   on: z.boolean().optional(),
 })
 /** A contribution's first element identifies its subject. */
-const part = z.union([z.tuple([said], z.unknown()).transform(([first]) => first), said])
-type Said = z.output<typeof part>
+const part = z.union([z.tuple([subjectSchema], z.unknown()).transform(([first]) => first), subjectSchema])
+type EventSubject = z.output<typeof part>
 
 /** The subjects of a part, broadest first. */
-function subjectsOf({ conversation, incarnation = 0, target, note, tag }: Said): string[] {
+function subjectsOf({ conversation, incarnation = 0, target, note, tag }: EventSubject): string[] {
   const whole = target ?? (conversation && { conversation, incarnation })
   return [
     ...(whole ? [`conversation ${toBase32(whole.conversation)} ${whole.incarnation}`] : []),
@@ -40,7 +40,7 @@ function subjectsOf({ conversation, incarnation = 0, target, note, tag }: Said):
 const always: Hlc = [Number.MAX_SAFE_INTEGER, 0]
 
 /** Records the conversations, notes and tags that a remote event removes. */
-export function noteEnds(ended: Ended, type: string, time: Hlc, chunks: SignedEvent['chunks']): void {
+export function recordDeletions(ended: Deletions, type: string, time: Hlc, chunks: SignedEvent['chunks']): void {
   const deletes = type === 'library.conversation-deleted' || type === 'library.note-deleted'
   if (!deletes && type !== 'library.tagged') return
   for (const chunk of chunks) {
@@ -51,19 +51,19 @@ export function noteEnds(ended: Ended, type: string, time: Hlc, chunks: SignedEv
 }
 
 const timed = z.looseObject({ time: z.tuple([z.int(), z.int()]) })
-const saidIn = ({ parts }: Intent): Said[] =>
+const parseSubjects = ({ parts }: Intent): EventSubject[] =>
   parts.map((one) => part.safeParse(decode(fromBase64url(one))).data).filter((value) => value !== undefined)
 
 /** Whether the subject of an own event was deleted. */
-export function hasEnded(event: ChainEvent, ended: Ended): boolean {
+export function isDeleted(event: ChainEvent, ended: Deletions): boolean {
   const { time } = timed.parse(decode(fromBase64url(event.envelope)))
-  return saidIn(event)
+  return parseSubjects(event)
     .flatMap(subjectsOf)
     .some((subject) => compareHlc(time, ended.get(subject) ?? [0, 0]) < 0)
 }
 
 /** The note that an own event writes. */
 export const noteIn = (event: Intent): NoteId | undefined => {
-  const [first] = saidIn(event)
+  const [first] = parseSubjects(event)
   return first?.note && (toBase32(first.note) as NoteId)
 }

@@ -7,8 +7,8 @@ import { fromBase32, type NoteId, toBase32 } from '../../node-core/contract/ids.
 import type { Method } from '../../node-core/contract/method.ts'
 import { signFor } from '../../node-core/crypto/signing.ts'
 import { createDispatch } from '../../node-core/dispatch.ts'
-import { compactNotes, dropLate } from '../../node-core/features/notes/compaction.ts'
-import { firstWords } from '../../node-core/text/initial-update.ts'
+import { compactNotes, eraseLateNoteWrites } from '../../node-core/features/notes/compaction.ts'
+import { initialNoteUpdates } from '../../node-core/text/initial-update.ts'
 import { handlersOf } from '../../tests/kit/in-step.ts'
 import { otherDevice } from '../../tests/kit/other-device.ts'
 import { secondNode } from '../../tests/kit/second-node.ts'
@@ -17,15 +17,15 @@ import type { Call } from '../client.ts'
 import { encoded, grantIntent, type Signer, signNext } from './chain.ts'
 import { type Database, openDatabase, removeDatabase } from './database.ts'
 import { exchange } from './exchange.ts'
-import { type Held, heldOf } from './held.ts'
-import { type Outbox, outboxOf } from './outbox.ts'
+import { type OfflineCache, createOfflineCache } from './held.ts'
+import { type Outbox, createOutbox } from './outbox.ts'
 
 const random = (length: number) => crypto.getRandomValues(new Uint8Array(length))
 const { signal } = new AbortController()
 
 let store: TestStore
 let database: Database
-let held: Held
+let held: OfflineCache
 let outbox: Outbox
 let signer: Signer
 beforeEach(async () => {
@@ -34,8 +34,8 @@ beforeEach(async () => {
   const grant = encoded(grantPart[0])
   signer = { account: store.account.did, did, grant, sign: async (bytes) => new Uint8Array(signFor('event', bytes, key)) }
   database = await openDatabase(random)
-  held = heldOf(database)
-  outbox = outboxOf(database, held)
+  held = createOfflineCache(database)
+  outbox = createOutbox(database, held)
   await meet()
 })
 afterEach(async () => {
@@ -73,7 +73,7 @@ async function write(type: EventType, ...parts: readonly object[]) {
 async function writeNote(target: object | null, text = 'secret'): Promise<NoteId> {
   const note = random(16)
   const id = toBase32(note) as NoteId
-  await write('library.note-written', ...firstWords(id, text).map((update) => ({ note, target, update })))
+  await write('library.note-written', ...initialNoteUpdates(id, text).map((update) => ({ note, target, update })))
   return id
 }
 /** What is kept of own changes, by their type: null for what was erased. */
@@ -136,14 +136,14 @@ describe('what a device keeps of its own events', () => {
     const note = await writeNote(null)
     await meet()
     await store.call('notes.delete', { note })
-    await write('library.note-written', { note: fromBase32(note), target: null, update: firstWords(note, 'more')[0] })
+    await write('library.note-written', { note: fromBase32(note), target: null, update: initialNoteUpdates(note, 'more')[0] })
     expect(await kept()).toEqual(['library.note-written', 'library.note-written'])
     await meet()
     expect(await kept()).toEqual([null, null])
     // from a page that shows it still: the node makes a further tombstone
-    await write('library.note-written', { note: fromBase32(note), target: null, update: firstWords(note, 'late')[0] })
+    await write('library.note-written', { note: fromBase32(note), target: null, update: initialNoteUpdates(note, 'late')[0] })
     await meet()
-    await dropLate(parts(), store.account.id)
+    await eraseLateNoteWrites(parts(), store.account.id)
     await meet()
     expect(await kept()).toEqual([null, null, null])
   })

@@ -7,7 +7,7 @@ import type { SignedEvent } from '../../node-core/contract/api/sync.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Call } from '../client.ts'
 import type { ChainEvent, Signer } from './chain.ts'
-import { type Ended, hasEnded, noteEnds, noteIn } from './ended.ts'
+import { type Deletions, isDeleted, recordDeletions, noteIn } from './ended.ts'
 import { readEvent } from './incoming.ts'
 import type { Outbox } from './outbox.ts'
 
@@ -19,23 +19,23 @@ export interface EraseDeps {
 }
 
 /** Erases own events that `events` delete, or whose parts the node has dropped. Throws the node's errors. */
-export async function eraseEnded(parts: EraseDeps, events: readonly SignedEvent[]): Promise<void> {
+export async function eraseDeleted(parts: EraseDeps, events: readonly SignedEvent[]): Promise<void> {
   const { outbox, signer } = parts
-  const ended: Ended = new Map()
+  const ended: Deletions = new Map()
   const gone = new Set<number>()
   for (const event of events) {
     const { device, seq, type, time } = readEvent(event)
-    if (device !== signer.did) noteEnds(ended, type, time, event.chunks)
+    if (device !== signer.did) recordDeletions(ended, type, time, event.chunks)
     else if (event.chunks.includes(null)) {
       const own = await outbox.at(seq)
-      if (own && !(await isSaidElsewhere(parts, own))) gone.add(seq)
+      if (own && !(await noteStillExists(parts, own))) gone.add(seq)
     }
   }
-  if (ended.size + gone.size > 0) await outbox.erase((event) => gone.has(event.seq) || hasEnded(event, ended))
+  if (ended.size + gone.size > 0) await outbox.erase((event) => gone.has(event.seq) || isDeleted(event, ended))
 }
 
 /** The node also drops note parts that another event duplicates. Keep those, in case it loses that event. */
-async function isSaidElsewhere({ call, signal }: EraseDeps, event: ChainEvent): Promise<boolean> {
+async function noteStillExists({ call, signal }: EraseDeps, event: ChainEvent): Promise<boolean> {
   const note = noteIn(event)
   if (!note) return false
   try {

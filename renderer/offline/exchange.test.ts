@@ -8,11 +8,11 @@ import { fromBase64url } from '../base64url.ts'
 import type { Call } from '../client.ts'
 import { makeDeviceKeys, sign } from '../device/key.ts'
 import { append } from './append.ts'
-import { encoded, grantIntent, type Intent, nothingSeen, type Signer, type Standing, signNext } from './chain.ts'
+import { encoded, grantIntent, type Intent, initialSyncState, type Signer, type SyncState, signNext } from './chain.ts'
 import { openDatabase } from './database.ts'
 import { exchange } from './exchange.ts'
-import { heldOf } from './held.ts'
-import { outboxOf } from './outbox.ts'
+import { createOfflineCache } from './held.ts'
+import { createOutbox } from './outbox.ts'
 
 const account = 'did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK' as Did
 const random = (length: number) => crypto.getRandomValues(new Uint8Array(length))
@@ -34,13 +34,13 @@ beforeEach(() => {
 /** What this browser keeps, as a page opens it. */
 async function opened() {
   const database = await openDatabase(random)
-  const held = heldOf(database)
-  return { database, held, outbox: outboxOf(database, held) }
+  const held = createOfflineCache(database)
+  return { database, held, outbox: createOutbox(database, held) }
 }
 type Opened = Awaited<ReturnType<typeof opened>>
 
 /** Changes that wait, signed by `signer` at `now`. */
-async function waits({ outbox }: Opened, signer: Signer, from: Standing, intents: readonly Intent[], now: number) {
+async function waits({ outbox }: Opened, signer: Signer, from: SyncState, intents: readonly Intent[], now: number) {
   let standing = from
   for (const intent of intents) {
     const made = await signNext(signer, standing, intent, now, random)
@@ -55,7 +55,7 @@ describe('a browser that got a new key', () => {
     const [old, fresh] = [await newSigner(), await newSigner()]
     const page = await opened()
     const { held, outbox } = page
-    const standing = { ...nothingSeen, own: { seq: 4, id: encoded('before') } }
+    const standing = { ...initialSyncState, own: { seq: 4, id: encoded('before') } }
     const before = await waits(page, old, standing, ['one', 'two', 'three'].map(tagged), 5)
     const [kept] = before
     if (!kept) throw new Error('nothing waits')
@@ -109,7 +109,7 @@ describe('changes that are ahead of the node’s time', () => {
     const cursor = { epoch: encoded(1), seq: 1 }
     const words = ['one', 'two', 'three', 'four']
     const first = await opened()
-    await waits(first, signer, { ...nothingSeen, cursor }, [grantIntent(signer), ...words.map(tagged)], hour)
+    await waits(first, signer, { ...initialSyncState, cursor }, [grantIntent(signer), ...words.map(tagged)], hour)
     first.database.close()
     for (let last = 1; last <= words.length + 1; last++) {
       const { database, held, outbox } = await opened()

@@ -3,21 +3,21 @@
  * not the log, so after a long absence it skips to the latest events and refetches everything.
  */
 import { CID } from 'multiformats/cid'
-import { type SyncAnswer, type SyncHeads, sync } from '../../node-core/contract/api/sync.ts'
+import { type SyncResponse, type SyncHeads, sync } from '../../node-core/contract/api/sync.ts'
 import { compareHlc, limits } from '../../node-core/contract/envelope.ts'
 import { catalogue, VivimError } from '../../node-core/contract/errors.ts'
 import type { ConversationId, EventId, NoteId } from '../../node-core/contract/ids.ts'
 import { toBase64url } from '../base64url.ts'
 import type { Call } from '../client.ts'
-import { type ChainEvent, grantIntent, type Intent, isChange, isForeign, type Signer, type Standing, signNext } from './chain.ts'
-import { eraseEnded } from './erase.ts'
-import { alone, type Held, type Holder } from './held.ts'
+import { type ChainEvent, grantIntent, type Intent, isChange, hasKeyChanged, type Signer, type SyncState, signNext } from './chain.ts'
+import { eraseDeleted } from './erase.ts'
+import { standaloneKey, type OfflineCache, type CacheKey } from './held.ts'
 import { readEvent, rootOf } from './incoming.ts'
 import type { Outbox } from './outbox.ts'
 
 export interface ExchangeDeps {
   readonly call: Call
-  readonly held: Held
+  readonly held: OfflineCache
   readonly outbox: Outbox
   readonly signer: Signer
   /** Milliseconds by this browser's clock. */
@@ -25,7 +25,7 @@ export interface ExchangeDeps {
   readonly random: (length: number) => Uint8Array<ArrayBuffer>
   readonly signal: AbortSignal
 }
-export interface Exchanged {
+export interface ExchangeResult {
   readonly sent: number
   readonly refused: number
   /** Whether standalone notes may have changed. */
@@ -35,32 +35,32 @@ export interface Exchanged {
 /** Held while signing or syncing, so tabs cannot fork the chain. */
 export const exchangeLock = 'vivim-held-exchange'
 /** Broadcasts cache changes to other tabs. The message is true if visible data changed. */
-export const heldChannel = 'vivim-held'
+export const cacheChannel = 'vivim-held'
 /** Pages of remote events to read before refetching everything instead. */
-const mostPages = 4
+const maxPages = 4
 /** Changes per request. */
-const mostChanges = 200
+const maxChanges = 200
 /** Re-signing attempts before a rejected change is dropped. */
-const mostRounds = 5
+const maxRounds = 5
 
 /**
  * Runs one sync, in one tab at a time. Throws the node's errors, or `device-forked` if it rejects this key. Pending events
  * stay queued on error.
  */
-export async function exchange(parts: ExchangeDeps): Promise<Exchanged> {
+export async function exchange(parts: ExchangeDeps): Promise<ExchangeResult> {
   const { call, held, outbox, signer, signal } = parts
-  const touched = new Set<Holder>()
+  const touched = new Set<CacheKey>()
   let everything = false
   let sent = 0
   let refused = 0
   let standing = await outbox.standing()
   // Another tab has a new key and will re-sign the pending events.
   if (standing.former?.includes(signer.did)) throw new VivimError('device-forked')
-  if (isForeign(standing, signer)) standing = await signAnew(parts, standing)
+  if (hasKeyChanged(standing, signer)) standing = await resignWithNewKey(parts, standing)
   let clock = clockOf(standing)
   let begun = false
   const begin = async () => {
-    const fresh = await beginning(parts, standing)
+    const fresh = await skipToLatest(parts, standing)
     standing = fresh.standing
     clock = fresh.clock
     everything = true
@@ -69,16 +69,16 @@ export async function exchange(parts: ExchangeDeps): Promise<Exchanged> {
   if (standing.cursor === null) await begin()
   for (let pages = 0, rounds = 0; ; pages++) {
     signal.throwIfAborted()
-    const changes = (await outbox.waiting()).slice(0, mostChanges)
+    const changes = (await outbox.waiting()).slice(0, maxChanges)
     const request = { ...requestOf(standing, clock, changes, signer.did), now: parts.now() }
     const answer = await call(sync['sync.exchange'], request, signal)
-    if (isDatedAnew(standing, answer)) {
-      standing = await goOnAnew(parts, standing, answer.newest)
+    if (wasRedated(standing, answer)) {
+      standing = await resumeAfterRedate(parts, standing, answer.newest)
       clock = clockOf(standing)
       everything = true
       continue
     }
-    standing = followed(standing, answer, signer.did)
+    standing = advanceState(standing, answer, signer.did)
     clock = { ...clock, ...clockOf(standing) }
     const unplaced = new Set<NoteId>()
     for (const event of answer.events) {
@@ -91,19 +91,19 @@ export async function exchange(parts: ExchangeDeps): Promise<Exchanged> {
     for (const id of await held.holdersOf(unplaced)) touched.add(id)
     const bad = answer.rejected[0]
     const taken = bad ? changes.slice(0, bad.change) : changes
-    const changed = taken.map(({ shown }) => (shown.conversation as ConversationId) || alone)
+    const changed = taken.map(({ shown }) => (shown.conversation as ConversationId) || standaloneKey)
     await outbox.taken(
       taken.map(({ seq }) => seq),
       changed,
     )
     // Erase before advancing the cursor.
-    await eraseEnded(parts, answer.events)
+    await eraseDeleted(parts, answer.events)
     await outbox.setStanding(standing, everything ? 'all' : [...touched])
     for (const id of changed) touched.add(id)
     sent += taken.length
     if (bad) {
       rounds += 1
-      if (rounds > mostRounds * 4) throw new VivimError(bad.code, bad.detail)
+      if (rounds > maxRounds * 4) throw new VivimError(bad.code, bad.detail)
       const failed = changes[bad.change]
       if (failed && bad.code === 'event-fork') {
         const shared = await sharedUpTo(parts, failed.seq - 1)
@@ -112,7 +112,7 @@ export async function exchange(parts: ExchangeDeps): Promise<Exchanged> {
         await outbox.holdsUpTo(shared)
         continue
       }
-      if (failed && (await amend(parts, failed, bad, answer.now, rounds > mostRounds))) refused += 1
+      if (failed && (await handleRejection(parts, failed, bad, answer.now, rounds > maxRounds))) refused += 1
       standing = await outbox.standing()
       if (standing.cursor === null) {
         everything = true
@@ -122,26 +122,26 @@ export async function exchange(parts: ExchangeDeps): Promise<Exchanged> {
     }
     // A node restored from backup lacks events it had accepted. Resend them.
     const holds = answer.vectorClock[signer.did] ?? 0
-    if (holds < (standing.own?.seq ?? 0) && (await outbox.waiting()).length === 0 && rounds++ < mostRounds) {
+    if (holds < (standing.own?.seq ?? 0) && (await outbox.waiting()).length === 0 && rounds++ < maxRounds) {
       await outbox.holdsUpTo(holds)
       if ((await outbox.waiting()).length > 0) continue
     }
     if (answer.more) {
-      if (pages >= mostPages && !begun) await begin()
+      if (pages >= maxPages && !begun) await begin()
       continue
     }
-    if ((await outbox.waiting()).length > 0 && rounds < mostRounds) continue
+    if ((await outbox.waiting()).length > 0 && rounds < maxRounds) continue
     else if (!equal(rootOf(standing, signer.did), answer.merkleRoot) && !begun) await begin()
     else break
   }
-  return { sent, refused, notes: everything || touched.has(alone) }
+  return { sent, refused, notes: everything || touched.has(standaloneKey) }
 }
 
 /** The vector clock of other devices' chains. */
-const clockOf = ({ heads }: Standing): Record<string, number> =>
+const clockOf = ({ heads }: SyncState): Record<string, number> =>
   Object.fromEntries(Object.entries(heads).map(([device, { seq }]) => [device, seq]))
 
-function requestOf(standing: Standing, clock: Record<string, number>, changes: readonly ChainEvent[], device: string) {
+function requestOf(standing: SyncState, clock: Record<string, number>, changes: readonly ChainEvent[], device: string) {
   const first = Math.min(changes[0]?.seq ?? (standing.own?.seq ?? 0) + 1, standing.lookFrom ?? Number.POSITIVE_INFINITY)
   return {
     cursor: standing.cursor && { epoch: standing.cursor.epoch, seq: standing.cursor.seq },
@@ -150,7 +150,7 @@ function requestOf(standing: Standing, clock: Record<string, number>, changes: r
   }
 }
 
-function followed(before: Standing, answer: SyncAnswer, own: string): Standing {
+function advanceState(before: SyncState, answer: SyncResponse, own: string): SyncState {
   const heads = { ...before.heads }
   let { time, seen: latest } = before
   for (const event of answer.events) {
@@ -169,10 +169,10 @@ function followed(before: Standing, answer: SyncAnswer, own: string): Standing {
  * Skips to the latest events, requesting each device's last one for its id and time. Keeps the local head of this device's
  * chain, or adopts the node's.
  */
-async function beginning(
+async function skipToLatest(
   { call, outbox, signer, signal }: ExchangeDeps,
-  before: Standing,
-): Promise<{ standing: Standing; clock: Record<string, number> }> {
+  before: SyncState,
+): Promise<{ standing: SyncState; clock: Record<string, number> }> {
   const { heads } = await call(sync['sync.heads'], {}, signal)
   const mine = heads.find(({ device }) => device === signer.did)
   const clock = heads.filter(({ device, seq }) => device !== signer.did && seq > 1).map(({ device, seq }) => [device, seq - 1])
@@ -185,7 +185,7 @@ async function beginning(
  * Re-signs pending events after a key change. Note and tag ids stay the same, so events that did arrive create no
  * duplicates. Error: `unavailable` if the new grant is missing.
  */
-async function signAnew(parts: ExchangeDeps, before: Standing): Promise<Standing> {
+async function resignWithNewKey(parts: ExchangeDeps, before: SyncState): Promise<SyncState> {
   const { call, outbox, signer, signal } = parts
   const { heads } = await call(sync['sync.heads'], {}, signal)
   const there = new Set(heads.map(({ id }) => digestIn(id)))
@@ -201,7 +201,7 @@ async function signAnew(parts: ExchangeDeps, before: Standing): Promise<Standing
 }
 
 /** Signs changes in order, starting a new chain with its grant. */
-async function signAll({ signer, now, random }: ExchangeDeps, from: Standing, changes: readonly Intent[]) {
+async function signAll({ signer, now, random }: ExchangeDeps, from: SyncState, changes: readonly Intent[]) {
   const events: ChainEvent[] = []
   let standing = from
   for (const { type, parts, shown } of from.own || changes.length === 0 ? changes : [grantIntent(signer), ...changes]) {
@@ -216,25 +216,25 @@ async function signAll({ signer, now, random }: ExchangeDeps, from: Standing, ch
  * Whether the node re-signed future-dated events (PROTOCOL.md, Events): this browser has seen timestamps beyond both the
  * node's clock and its newest event.
  */
-const isDatedAnew = ({ seen: [seen] }: Standing, answer: SyncAnswer): answer is SyncAnswer & { newest: number } =>
+const wasRedated = ({ seen: [seen] }: SyncState, answer: SyncResponse): answer is SyncResponse & { newest: number } =>
   answer.now !== undefined && seen > answer.now + limits.clockAheadMs && answer.newest !== undefined && seen > answer.newest
 
 /**
  * Resumes from the node's heads after it re-signed events, including this device's. Pending events are re-signed to drop
  * their future timestamps.
  */
-async function goOnAnew(parts: ExchangeDeps, before: Standing, newest: number): Promise<Standing> {
+async function resumeAfterRedate(parts: ExchangeDeps, before: SyncState, newest: number): Promise<SyncState> {
   const { call, outbox, signer, signal } = parts
   const { heads } = await call(sync['sync.heads'], {}, signal)
   const waiting = (await outbox.waiting()).filter(isChange)
-  const from: Standing = { ...before, ...placesIn(heads, signer.did), time: [newest + 1, 0], seen: [newest, 0] }
+  const from: SyncState = { ...before, ...chainPositions(heads, signer.did), time: [newest + 1, 0], seen: [newest, 0] }
   const { events, standing } = await signAll(parts, from, waiting)
   await outbox.replace(from.own?.seq ?? 0, events, standing)
   return standing
 }
 
 /** Chain positions according to the node. */
-function placesIn(heads: SyncHeads['heads'], own: string): Pick<Standing, 'heads' | 'own' | 'named' | 'cursor'> {
+function chainPositions(heads: SyncHeads['heads'], own: string): Pick<SyncState, 'heads' | 'own' | 'named' | 'cursor'> {
   const places = Object.fromEntries(heads.map(({ device, seq, id }) => [device, { seq, id: digestIn(id) }]))
   const { [own]: mine = null, ...others } = places
   return { heads: others, own: mine, named: {}, cursor: null }
@@ -261,10 +261,10 @@ const digestIn = (id: EventId): string => toBase64url(CID.parse(id).multihash.di
  * Handles a rejected event by re-signing it and its successors. If that cannot help, drops it, records the reason and
  * re-signs the rest. Returns whether it was dropped. Throws retryable errors.
  */
-async function amend(
+async function handleRejection(
   parts: ExchangeDeps,
   failed: ChainEvent,
-  { code, detail }: SyncAnswer['rejected'][number],
+  { code, detail }: SyncResponse['rejected'][number],
   nodeTime: number | undefined,
   giveUp: boolean,
 ): Promise<boolean> {
@@ -276,8 +276,8 @@ async function amend(
   const lost = !anew || giveUp
   const { heads } = await call(sync['sync.heads'], {}, signal)
   const before = await outbox.standing()
-  const { own, ...others } = placesIn(heads, signer.did)
-  const from: Standing = {
+  const { own, ...others } = chainPositions(heads, signer.did)
+  const from: SyncState = {
     ...before,
     // The node was restored from backup. Do not depend on events it lost.
     ...(code === 'event-missing-cause' ? others : { named: {} }),

@@ -6,16 +6,16 @@ import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { NoteId } from '../../node-core/contract/ids.ts'
 import type { Method, Output } from '../../node-core/contract/method.ts'
 import type { Client } from '../client.ts'
-import type { Answer } from './answers.ts'
-import type { Held } from './held.ts'
-import { followed } from './held-note.ts'
-import { inTime } from './in-time.ts'
+import type { OfflineHandler } from './answers.ts'
+import type { OfflineCache } from './held.ts'
+import { streamCachedNote } from './held-note.ts'
+import { withTimeout } from './in-time.ts'
 
 export interface FallbackDeps {
   readonly base: Client
-  readonly held: Held
+  readonly held: OfflineCache
   /** Offline handlers, by method. */
-  readonly here: ReadonlyMap<Method, Answer>
+  readonly here: ReadonlyMap<Method, OfflineHandler>
   readonly isAway: () => boolean
   /** The node did not answer. */
   readonly missed: () => void
@@ -27,7 +27,7 @@ export interface FallbackDeps {
 }
 
 /** Milliseconds to wait for the node before using the cache. */
-export const patience = 5000
+export const fallbackTimeoutMs = 5000
 
 export function withFallback({ base, held, here, isAway, ...told }: FallbackDeps): Client {
   return {
@@ -38,7 +38,7 @@ export function withFallback({ base, held, here, isAway, ...told }: FallbackDeps
       if (local && isAway()) return await local(input)
       try {
         const ask = (limited?: AbortSignal) => base.call(method, input, limited)
-        const answer = await (local ? inTime(patience, signal, ask) : ask(signal))
+        const answer = await (local ? withTimeout(fallbackTimeoutMs, signal, ask) : ask(signal))
         told.answered(method, input, answer)
         return answer
       } catch (error) {
@@ -54,10 +54,10 @@ export function withFallback({ base, held, here, isAway, ...told }: FallbackDeps
       const follow = liveNotes['notes.follow']
       const note = method.http === follow.http ? follow.input.parse(input).note : undefined
       // The cast is safe: only `notes.follow` reaches this.
-      const fromHere = (id: NoteId) => followed(held, id) as AsyncGenerator<Output<typeof method>>
+      const fromHere = (id: NoteId) => streamCachedNote(held, id) as AsyncGenerator<Output<typeof method>>
       if (note && isAway()) return yield* fromHere(note)
       const late = new AbortController()
-      const wait = note && setTimeout(() => late.abort(), patience)
+      const wait = note && setTimeout(() => late.abort(), fallbackTimeoutMs)
       let answered = false
       const heard = () => {
         answered = true

@@ -1,14 +1,14 @@
 /** Offline cache statistics for the UI. */
 import { isChange } from './chain.ts'
-import type { Held } from './held.ts'
-import type { Outbox, Refused } from './outbox.ts'
+import type { OfflineCache } from './held.ts'
+import type { Outbox, RejectedChange } from './outbox.ts'
 
-export interface Figures {
+export interface CacheStats {
   /** Whether responses come from the cache. */
   readonly away: boolean
   /** Changes that the node does not have yet. */
   readonly waiting: number
-  readonly refused: readonly Refused[]
+  readonly refused: readonly RejectedChange[]
   readonly conversations: number
   /** Cache size and limit, in bytes. */
   readonly size: number
@@ -20,15 +20,15 @@ export interface Figures {
 }
 
 /** Cache limits: in bytes, and as a share of the browser's quota. */
-const mostHeld = 256 * 1024 * 1024
+const maxCacheBytes = 256 * 1024 * 1024
 const share = 0.5
 
 /** The cache limit in bytes. */
 export const budgetOf = async (storage: StorageManager): Promise<number> =>
-  Math.min(mostHeld, ((await storage.estimate()).quota ?? mostHeld) * share)
+  Math.min(maxCacheBytes, ((await storage.estimate()).quota ?? maxCacheBytes) * share)
 
 /** Reads the current statistics. */
-export async function countHeld(held: Held, outbox: Outbox, storage: StorageManager): Promise<Omit<Figures, 'away' | 'evicted'>> {
+export async function readCacheStats(held: OfflineCache, outbox: Outbox, storage: StorageManager): Promise<Omit<CacheStats, 'away' | 'evicted'>> {
   const rows = await held.rows()
   return {
     waiting: (await outbox.waiting()).filter(isChange).length,

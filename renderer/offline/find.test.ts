@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { marksIn, queryOf, snippetOf } from './find.ts'
+import { findMatches, queryOf, snippetOf } from './find.ts'
 
 const found = (text: string, words: string, prefix = false) =>
-  marksIn(text, queryOf(words, prefix))?.map(([from, to]) => text.slice(from, to))
+  findMatches(text, queryOf(words, prefix))?.map(([from, to]) => text.slice(from, to))
 
 describe('finding in a text', () => {
   it('takes all words, in any order, without case and accents', () => {
@@ -37,7 +37,7 @@ describe('finding in a text', () => {
         fc.string({ unit: 'grapheme', minLength: 1 }),
         fc.boolean(),
         (text, words, prefix) => {
-          for (const [from, to] of marksIn(`${words} ${text}`, queryOf(words, prefix)) ?? []) {
+          for (const [from, to] of findMatches(`${words} ${text}`, queryOf(words, prefix)) ?? []) {
             expect(from).toBeLessThan(to)
             expect(to).toBeLessThanOrEqual(words.length + 1 + text.length)
           }
@@ -48,7 +48,7 @@ describe('finding in a text', () => {
 
   it('shows the passage around the first word, with its marks where the words are', () => {
     const text = `${'a '.repeat(200)}needle ${'b '.repeat(200)}`
-    const { text: shown, marks } = snippetOf(text, marksIn(text, queryOf('needle', false)) ?? [])
+    const { text: shown, marks } = snippetOf(text, findMatches(text, queryOf('needle', false)) ?? [])
     expect(marks.map(([from, to]) => shown.slice(from, to))).toEqual(['needle'])
     expect(shown.length).toBeLessThan(250)
   })

@@ -43,16 +43,16 @@ export function queryOf(text: string, prefix: boolean): Query {
 }
 
 /** Returns the match ranges, or undefined. Non-matching text takes a fast path. */
-export function marksIn(text: string, { terms, without }: Query): Mark[] | undefined {
+export function findMatches(text: string, { terms, without }: Query): Mark[] | undefined {
   if (terms.length === 0) return undefined
   const plain = fold(text)
   const first = (term: Term) => term.text.split(' ', 1)[0] ?? ''
   if (!terms.every((term) => plain.includes(first(term)))) return undefined
-  const { folded, starts, ends } = mapped(text)
-  if (without.some((term) => places(folded, term).length > 0)) return undefined
+  const { folded, starts, ends } = normalizeWithOffsets(text)
+  if (without.some((term) => findTerm(folded, term).length > 0)) return undefined
   const marks: Mark[] = []
   for (const term of terms) {
-    const at = places(folded, term)
+    const at = findTerm(folded, term)
     if (at.length === 0) return undefined
     for (const [from, to] of at) marks.push([starts[from] ?? 0, ends[to - 1] ?? text.length])
   }
@@ -60,7 +60,7 @@ export function marksIn(text: string, { terms, without }: Query): Mark[] | undef
 }
 
 /** Normalizes text, collapses separators and maps each code unit to its original offsets. */
-function mapped(text: string): { folded: string; starts: number[]; ends: number[] } {
+function normalizeWithOffsets(text: string): { folded: string; starts: number[]; ends: number[] } {
   let folded = ''
   const starts: number[] = []
   const ends: number[] = []
@@ -80,7 +80,7 @@ function mapped(text: string): { folded: string; starts: number[]; ends: number[
   return { folded, starts, ends }
 }
 
-function places(folded: string, { text, begun }: Term): Mark[] {
+function findTerm(folded: string, { text, begun }: Term): Mark[] {
   const found: Mark[] = []
   const anywhere = isIdeograph(text)
   for (let at = folded.indexOf(text); at >= 0; at = folded.indexOf(text, at + 1)) {
@@ -103,8 +103,8 @@ const behind = 140
 /** The passage around the first mark, on one line. */
 export function snippetOf(text: string, marks: readonly Mark[]): { text: string; marks: Mark[] } {
   const first = marks[0]?.[0] ?? 0
-  const start = beginning(text, Math.max(0, first - before))
-  const end = beginning(text, Math.min(text.length, first + behind))
+  const start = codePointStart(text, Math.max(0, first - before))
+  const end = codePointStart(text, Math.min(text.length, first + behind))
   const lead = start > 0 ? '…' : ''
   const shift = lead.length - start
   return {
@@ -114,7 +114,7 @@ export function snippetOf(text: string, marks: readonly Mark[]): { text: string;
 }
 
 /** Moves an offset so it does not split a surrogate pair. */
-const beginning = (text: string, at: number): number => {
+const codePointStart = (text: string, at: number): number => {
   const unit = text.charCodeAt(at)
   return unit >= 0xdc00 && unit <= 0xdfff ? at - 1 : at
 }

@@ -4,14 +4,14 @@ import { conversations } from '../../node-core/contract/api/conversations.ts'
 import { notes } from '../../node-core/contract/api/notes.ts'
 import { search } from '../../node-core/contract/api/search.ts'
 import type { ConversationId, MessageId, NoteId } from '../../node-core/contract/ids.ts'
-import { answersOf } from './answers.ts'
+import { createReadHandlers } from './answers.ts'
 import { type Database, openDatabase, removeDatabase } from './database.ts'
-import { type Head, type Held, heldOf, type Whole } from './held.ts'
+import { type Head, type OfflineCache, createOfflineCache, type CachedConversation } from './held.ts'
 
 const random = (length: number) => crypto.getRandomValues(new Uint8Array(length))
 const idOf = (n: number) => `${'abcdefghij'[n]}${'a'.repeat(25)}` as ConversationId
 const messageOf = (n: number) => `${idOf(n)}-${'a'.repeat(13)}` as MessageId
-const wholeOf = (n: number, fields: Partial<Head> = {}, words = `secret words of ${n}`): Whole => ({
+const wholeOf = (n: number, fields: Partial<Head> = {}, words = `secret words of ${n}`): CachedConversation => ({
   head: {
     id: idOf(n),
     source: 'chatgpt',
@@ -48,23 +48,23 @@ const wholeOf = (n: number, fields: Partial<Head> = {}, words = `secret words of
 })
 
 let database: Database
-let held: Held
+let held: OfflineCache
 beforeEach(async () => {
   database = await openDatabase(random)
-  held = heldOf(database)
+  held = createOfflineCache(database)
 })
 afterEach(async () => {
   database.close()
   await removeDatabase()
 })
-const answer = (method: Parameters<ReturnType<typeof answersOf>['get']>[0], input: unknown) =>
-  answersOf(held).get(method)?.(input)
+const answer = (method: Parameters<ReturnType<typeof createReadHandlers>['get']>[0], input: unknown) =>
+  createReadHandlers(held).get(method)?.(input)
 
 describe('what is held', () => {
   it('is read as it was put, by another page as well', async () => {
     await held.put(wholeOf(1), 1)
     const other = await openDatabase(random)
-    expect(await heldOf(other).part(idOf(1), 'path')).toEqual(wholeOf(1).path)
+    expect(await createOfflineCache(other).part(idOf(1), 'path')).toEqual(wholeOf(1).path)
     expect(other.fresh).toBe(false)
     other.close()
   })
@@ -84,7 +84,7 @@ describe('what is held', () => {
     const begun = vi.spyOn(IDBDatabase.prototype, 'transaction')
     const other = await openDatabase(random)
     try {
-      await heldOf(other).put(wholeOf(1), 1)
+      await createOfflineCache(other).put(wholeOf(1), 1)
       const writes = begun.mock.calls.filter(([, mode]) => mode === 'readwrite')
       expect(writes.length).toBeGreaterThan(0)
       expect(writes.at(-1)?.[2]).toEqual({ durability: 'strict' })
@@ -107,7 +107,7 @@ describe('what is held', () => {
   it('keeps both of two changes that are made at once', async () => {
     await held.put(wholeOf(1), 1)
     const tags = ['one', 'two', 'three'].map((tag) => ({ target: idOf(1), tag, time: 1 }))
-    await Promise.all(tags.map((tag) => heldOf(database).change(idOf(1), 'tags', (all) => [...all, tag])))
+    await Promise.all(tags.map((tag) => createOfflineCache(database).change(idOf(1), 'tags', (all) => [...all, tag])))
     expect((await held.part(idOf(1), 'tags'))?.map(({ tag }) => tag).sort()).toEqual(['one', 'three', 'two'])
   })
 

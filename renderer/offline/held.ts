@@ -4,7 +4,7 @@ import type { conversations, unit } from '../../node-core/contract/api/conversat
 import type { notes } from '../../node-core/contract/api/notes.ts'
 import type { ConversationId, MessageId, NoteId } from '../../node-core/contract/ids.ts'
 import type { Output } from '../../node-core/contract/method.ts'
-import type { Database, HeldRow, PieceRow } from './database.ts'
+import type { Database, CacheRow, PieceRow } from './database.ts'
 
 export type Head = Output<(typeof conversations)['conversations.get']>
 export type Unit = z.output<typeof unit>
@@ -17,7 +17,7 @@ export interface Path {
   readonly units: readonly Unit[]
 }
 /** All cached data of a conversation. */
-export interface Whole {
+export interface CachedConversation {
   readonly head: Head
   readonly path: Path
   readonly outline: Outline
@@ -26,34 +26,34 @@ export interface Whole {
   readonly documents: Readonly<Record<string, string>>
   readonly tags: readonly Tag[]
 }
-export type PartName = keyof Whole
+export type PartName = keyof CachedConversation
 /** The pseudo conversation id under which standalone notes are cached. */
-export const alone = 'alone'
+export const standaloneKey = 'alone'
 /** The cache key of a group of notes. */
-export type Holder = ConversationId | typeof alone
+export type CacheKey = ConversationId | typeof standaloneKey
 const partNames = ['head', 'path', 'outline', 'notes', 'documents', 'tags'] as const satisfies readonly PartName[]
 
-export interface Held {
+export interface OfflineCache {
   /** Metadata of all cached conversations. */
-  rows(): Promise<HeldRow[]>
+  rows(): Promise<CacheRow[]>
   /** Headers of all cached conversations, unordered. */
   heads(): Promise<Head[]>
-  part<P extends PartName>(of: Holder, part: P): Promise<Whole[P] | undefined>
+  part<P extends PartName>(of: CacheKey, part: P): Promise<CachedConversation[P] | undefined>
   /** The cache keys that contain any of these notes. */
-  holdersOf(notes: ReadonlySet<NoteId>): Promise<Holder[]>
+  holdersOf(notes: ReadonlySet<NoteId>): Promise<CacheKey[]>
   /**
    * Stores or replaces a conversation. `heard` is its invalidation count when the fetch began, so later invalidations leave
    * it stale.
    */
-  put(whole: Whole, used: number, heard?: number): Promise<void>
+  put(whole: CachedConversation, used: number, heard?: number): Promise<void>
   /** Replaces the standalone notes. */
-  putAlone(whole: Pick<Whole, 'notes' | 'documents'>): Promise<void>
+  putAlone(whole: Pick<CachedConversation, 'notes' | 'documents'>): Promise<void>
   /** Updates a part if it is cached. Calls `change` again if another tab wrote first. */
-  change<P extends PartName>(of: Holder, part: P, change: (now: Whole[P]) => Whole[P]): Promise<void>
+  change<P extends PartName>(of: CacheKey, part: P, change: (now: CachedConversation[P]) => CachedConversation[P]): Promise<void>
   /** Marks it as read now. */
   use(conversation: ConversationId, now: number): Promise<void>
   /** Marks entries as stale. */
-  outdate(of: readonly Holder[] | 'all'): Promise<void>
+  outdate(of: readonly CacheKey[] | 'all'): Promise<void>
   drop(conversations: readonly ConversationId[]): Promise<void>
   /** Evicts least recently used entries, except `kept`, down to `budget` bytes. Returns the evicted ids. */
   makeRoom(budget: number, kept: ReadonlySet<string>): Promise<ConversationId[]>
@@ -68,7 +68,7 @@ const pieceId = (conversation: string, part: string): string => `c/${conversatio
 const toBytes = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(value))
 const fromBytes = (bytes: Uint8Array): unknown => JSON.parse(new TextDecoder().decode(bytes))
 
-export function heldOf(database: Database): Held {
+export function createOfflineCache(database: Database): OfflineCache {
   const { pieces, held, sealer, write } = database
   const sealed = async (id: string, conversation: string, value: unknown): Promise<PieceRow> => ({
     id,
@@ -98,10 +98,10 @@ export function heldOf(database: Database): Held {
     },
     part: async (of, part) => opened(await pieces.get(pieceId(of, part))),
     async holdersOf(notes) {
-      const found: Holder[] = []
+      const found: CacheKey[] = []
       if (notes.size === 0) return found
-      for (const holder of [alone, ...(await rows()).map(({ id }) => id)] as const) {
-        const written = await opened<Whole['notes']>(await pieces.get(pieceId(holder, 'notes')))
+      for (const holder of [standaloneKey, ...(await rows()).map(({ id }) => id)] as const) {
+        const written = await opened<CachedConversation['notes']>(await pieces.get(pieceId(holder, 'notes')))
         if (written?.some(({ id }) => notes.has(id))) found.push(holder)
       }
       return found
@@ -119,7 +119,7 @@ export function heldOf(database: Database): Held {
     },
     async putAlone(whole) {
       const all = await Promise.all(
-        (['notes', 'documents'] as const).map((part) => sealed(pieceId(alone, part), alone, whole[part])),
+        (['notes', 'documents'] as const).map((part) => sealed(pieceId(standaloneKey, part), standaloneKey, whole[part])),
       )
       await write(() => pieces.bulkPut(all))
     },
@@ -142,7 +142,7 @@ export function heldOf(database: Database): Held {
       await held.update(conversation, { used: now })
     },
     async outdate(of) {
-      const isConversation = (one: Holder): one is ConversationId => one !== alone
+      const isConversation = (one: CacheKey): one is ConversationId => one !== standaloneKey
       const ids = of === 'all' ? (await rows()).map(({ id }) => id) : of.filter(isConversation)
       await write(() =>
         held

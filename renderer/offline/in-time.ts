@@ -3,10 +3,10 @@ import { VivimError } from '../../node-core/contract/errors.ts'
 import type { Call } from '../client.ts'
 
 /** Request timeout in milliseconds. */
-export const longestAnswer = 30_000
+export const requestTimeoutMs = 30_000
 
 /** Runs `ask` and throws `unavailable` if it times out. */
-export async function inTime<T>(
+export async function withTimeout<T>(
   milliseconds: number,
   signal: AbortSignal | undefined,
   ask: (signal: AbortSignal) => Promise<T>,
@@ -23,7 +23,7 @@ export async function inTime<T>(
 }
 
 /** Adds the default timeout to every call. */
-export const patient =
+export const withRequestTimeout =
   (call: Call): Call =>
   (method, input, signal) =>
-    inTime(longestAnswer, signal, (limited) => call(method, input, limited))
+    withTimeout(requestTimeoutMs, signal, (limited) => call(method, input, limited))

@@ -6,8 +6,8 @@ import type { SignedEvent } from '../../node-core/contract/api/sync.ts'
 import { cidOf, type Hlc } from '../../node-core/contract/envelope.ts'
 import { type ConversationId, didPattern, type NoteId, toBase32 } from '../../node-core/contract/ids.ts'
 import { fromBase64url } from '../base64url.ts'
-import type { Standing } from './chain.ts'
-import { alone, type Holder } from './held.ts'
+import type { SyncState } from './chain.ts'
+import { standaloneKey, type CacheKey } from './held.ts'
 
 const count = z.int().min(0)
 const envelopeShape = z.looseObject({
@@ -20,7 +20,7 @@ const envelopeShape = z.looseObject({
 })
 
 /** Summary of a remote event. */
-export interface Seen {
+export interface RemoteEvent {
   readonly device: string
   /** The device's chain, or a branch of it after a fork. */
   readonly chain: string
@@ -30,13 +30,13 @@ export interface Seen {
   /** SHA-256 of the bytes that were signed. */
   readonly id: Uint8Array
   /** Affected cache entries, or `all` if unknown. */
-  readonly touched: readonly Holder[] | 'all'
+  readonly touched: readonly CacheKey[] | 'all'
   /** Affected notes whose conversation the event does not name. */
   readonly notes: readonly NoteId[]
 }
 
 /** Parses an event that the node has already verified. Throws if it is malformed. */
-export function readEvent({ envelope, chunks, chain }: SignedEvent): Seen {
+export function readEvent({ envelope, chunks, chain }: SignedEvent): RemoteEvent {
   const { sig, ...fields } = envelopeShape.parse(decode(envelope))
   return {
     device: fields.device,
@@ -50,11 +50,11 @@ export function readEvent({ envelope, chunks, chain }: SignedEvent): Seen {
 }
 
 /** Event types that do not affect conversations. */
-const elsewhere = ['account.', 'device.', 'imports.started', 'imports.completed']
+const unrelatedTypes = ['account.', 'device.', 'imports.started', 'imports.completed']
 
-function changedBy(type: string, chunks: SignedEvent['chunks']): Pick<Seen, 'touched' | 'notes'> {
-  if (elsewhere.some((prefix) => type.startsWith(prefix))) return { touched: [], notes: [] }
-  const touched = new Set<Holder>()
+function changedBy(type: string, chunks: SignedEvent['chunks']): Pick<RemoteEvent, 'touched' | 'notes'> {
+  if (unrelatedTypes.some((prefix) => type.startsWith(prefix))) return { touched: [], notes: [] }
+  const touched = new Set<CacheKey>()
   const notes = new Set<NoteId>()
   for (const chunk of chunks) {
     // A separate deletion event covers the erased note content.
@@ -62,7 +62,7 @@ function changedBy(type: string, chunks: SignedEvent['chunks']): Pick<Seen, 'tou
     const about = chunk && z.tuple([z.unknown(), part]).safeParse(decode(chunk)).data?.[1]
     if (!about) return { touched: 'all', notes: [] }
     if ('note' in about) notes.add(toBase32(about.note) as NoteId)
-    else touched.add(about.conversation ? (toBase32(about.conversation) as ConversationId) : alone)
+    else touched.add(about.conversation ? (toBase32(about.conversation) as ConversationId) : standaloneKey)
   }
   return { touched: [...touched], notes: [...notes] }
 }
@@ -79,7 +79,7 @@ const part = z.union([
 ])
 
 /** The tree hash of RFC 6962 over the newest event of each chain, as the node's `merkleRoot` (PROTOCOL.md, Sync). */
-export function rootOf({ heads, own }: Standing, device: string): Uint8Array {
+export function rootOf({ heads, own }: SyncState, device: string): Uint8Array {
   const all = { ...heads, ...(own ? { [device]: own } : {}) }
   const leaves = Object.entries(all)
     .sort(([a], [b]) => (a < b ? -1 : 1))

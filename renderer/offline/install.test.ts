@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest'
 import { takeOver } from '../worker/messages.ts'
-import { installOf } from './install.ts'
+import { createWorkerInstaller } from './install.ts'
 
 /** What of a browser's workers the page uses. */
 class Worker extends EventTarget {
@@ -36,7 +36,7 @@ describe('a newer page', () => {
   it('is offered once it is fetched, and takes over when the person says so', async () => {
     const { registration, workers, container } = browser(true)
     const reload = vi.fn()
-    const install = installOf(container, reload)
+    const install = createWorkerInstaller(container, reload)
     const letIns: (() => void)[] = []
     install.onNewer((letIn) => letIns.push(letIn))
     await install.begin()
@@ -56,7 +56,7 @@ describe('a newer page', () => {
   it('that waits since an earlier visit is offered too, whoever asks first', async () => {
     const { registration, container } = browser(true)
     registration.waiting = new Worker()
-    const install = installOf(container, () => {})
+    const install = createWorkerInstaller(container, () => {})
     await install.begin()
     const ready = vi.fn()
     install.onNewer(ready)
@@ -65,7 +65,7 @@ describe('a newer page', () => {
 
   it('is none where the first worker of all is put in', async () => {
     const { registration, container } = browser(false)
-    const install = installOf(container, () => {})
+    const install = createWorkerInstaller(container, () => {})
     const ready = vi.fn()
     install.onNewer(ready)
     await install.begin()
@@ -76,9 +76,9 @@ describe('a newer page', () => {
   })
 
   it('leaves the page as it is where the browser has no workers, or forbids them', async () => {
-    await installOf(undefined, () => {}).begin()
+    await createWorkerInstaller(undefined, () => {}).begin()
     const { workers, container } = browser(true)
     workers.register.mockRejectedValue(new DOMException('no', 'SecurityError'))
-    await installOf(container, () => {}).begin()
+    await createWorkerInstaller(container, () => {}).begin()
   })
 })

@@ -1,7 +1,7 @@
 /** Registers, removes and updates the service worker. */
 import { outboxTag, takeOver } from '../worker/messages.ts'
 
-export interface Install {
+export interface WorkerInstaller {
   begin(): Promise<void>
   end(): Promise<void>
   /** Requests a background sync of the outbox, if the browser supports it. */
@@ -13,7 +13,7 @@ export interface Install {
 const script = '/service-worker.js'
 
 /** `workers` is undefined in insecure contexts, where nothing is registered. */
-export function installOf(workers: ServiceWorkerContainer | undefined, reload: () => void): Install {
+export function createWorkerInstaller(workers: ServiceWorkerContainer | undefined, reload: () => void): WorkerInstaller {
   let ready: ((letIn: () => void) => void) | undefined
   let newer: ServiceWorker | undefined
   const offer = (worker: ServiceWorker | null) => {

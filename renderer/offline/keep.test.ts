@@ -16,9 +16,9 @@ import type { Call, Client } from '../client.ts'
 import { encoded, grantIntent, type Signer, signNext } from './chain.ts'
 import { type Database, openDatabase, removeDatabase } from './database.ts'
 import { exchange } from './exchange.ts'
-import { type Held, heldOf } from './held.ts'
-import { keepUp } from './keep.ts'
-import { type Outbox, outboxOf } from './outbox.ts'
+import { type OfflineCache, createOfflineCache } from './held.ts'
+import { refreshCache } from './keep.ts'
+import { type Outbox, createOutbox } from './outbox.ts'
 
 const random = (length: number) => crypto.getRandomValues(new Uint8Array(length))
 const { signal } = new AbortController()
@@ -32,7 +32,7 @@ const [one, other] = [talkOf('one'), talkOf('other')]
 let store: TestStore
 let signer: Signer
 let database: Database
-let held: Held
+let held: OfflineCache
 let outbox: Outbox
 /** Conversations that were fetched. */
 let fetched: string[]
@@ -54,8 +54,8 @@ afterEach(async () => {
 
 async function open() {
   database = await openDatabase(random)
-  held = heldOf(database)
-  outbox = outboxOf(database, held)
+  held = createOfflineCache(database)
+  outbox = createOutbox(database, held)
 }
 const nameIn = (methods: Readonly<Record<string, Method>>, method: Method) =>
   Object.keys(methods).find((name) => methods[name] === method)
@@ -78,7 +78,7 @@ const meet = (by: Outbox = outbox) => exchange({ call, held, outbox: by, signer,
 /** Answers which conversations were brought. */
 async function fetch(by = listen) {
   fetched = []
-  await keepUp({ call, listen: by, held, budget: 1e9, kept: new Set(), read: new Map(), notes: false, signal })
+  await refreshCache({ call, listen: by, held, budget: 1e9, kept: new Set(), read: new Map(), notes: false, signal })
   return fetched
 }
 /** The page is gone, and opened once more. */

@@ -7,20 +7,20 @@ import type { ConversationId, Cursor } from '../../node-core/contract/ids.ts'
 import { fromBase64url, toBase64url } from '../base64url.ts'
 import type { Call, Client } from '../client.ts'
 import type { Summary } from '../queries/listing.ts'
-import { alone, type Held, type Holder, type Note, type Path, type Tag, type Unit, type Whole } from './held.ts'
-import { inTime, longestAnswer } from './in-time.ts'
-import { merged } from './note-document.ts'
+import { standaloneKey, type OfflineCache, type CacheKey, type Note, type Path, type Tag, type Unit, type CachedConversation } from './held.ts'
+import { withTimeout, requestTimeoutMs } from './in-time.ts'
+import { mergeNoteUpdates } from './note-document.ts'
 
 /** Number of recent conversations to prefetch. */
 const newest = 60
-const pinnedAtMost = 200
+const maxPinned = 200
 /** Longer conversations are not cached. */
-const mostUnits = 20_000
+const maxUnits = 20_000
 
-export interface KeepDeps {
+export interface RefreshDeps {
   readonly call: Call
   readonly listen: Client['listen']
-  readonly held: Held
+  readonly held: OfflineCache
   /** Cache limit in bytes. */
   readonly budget: number
   /** Conversations with pending changes, which are never evicted. */
@@ -33,11 +33,11 @@ export interface KeepDeps {
 }
 
 /** Fetches missing and stale entries and returns whether anything changed. Throws the node's errors. */
-export async function keepUp(parts: KeepDeps): Promise<boolean> {
+export async function refreshCache(parts: RefreshDeps): Promise<boolean> {
   const { call, listen, held, budget, kept, read, signal } = parts
-  if (parts.notes) await keepAlone(parts)
+  if (parts.notes) await refreshStandaloneNotes(parts)
   const list = (input: { starred?: true; limit: number }) => call(conversations['conversations.list'], input, signal)
-  const [starred, recent] = [await list({ starred: true, limit: pinnedAtMost }), await list({ limit: newest })]
+  const [starred, recent] = [await list({ starred: true, limit: maxPinned }), await list({ limit: newest })]
   const rows = new Map((await held.rows()).map((row) => [row.id, row]))
   const wanted = new Map<ConversationId, Summary | undefined>()
   for (const summary of [...starred.items, ...recent.items]) wanted.set(summary.id, summary)
@@ -50,14 +50,14 @@ export async function keepUp(parts: KeepDeps): Promise<boolean> {
     if (row?.stale === 0 && !(summary && (await differs(held, summary)))) continue
     // Prefetch only while there is room. Starred and read conversations may evict others.
     if (!row && size >= budget && !summary?.starred && !read.has(id)) continue
-    const whole = await fetchWhole({ call, listen, held, signal }, id)
+    const whole = await fetchConversation({ call, listen, held, signal }, id)
     if (whole) {
       try {
         await held.put(whole, Math.max(whole.head.updated ?? 0, read.get(id) ?? 0), row?.stale)
       } catch (error) {
         if (!isFull(error)) throw error
         // The real quota is below the estimate. Free some space, including for offline writes.
-        return (await held.makeRoom(size * spare, kept)).length > 0 || changed
+        return (await held.makeRoom(size * retainedFraction, kept)).length > 0 || changed
       }
       size += row ? 0 : ((await held.rows()).find((one) => one.id === id)?.size ?? 0)
     } else if (row) await held.drop([id])
@@ -67,29 +67,29 @@ export async function keepUp(parts: KeepDeps): Promise<boolean> {
 }
 
 /** Caches all standalone notes, since there are few. */
-async function keepAlone(parts: FetchDeps): Promise<void> {
-  const written = await all((more) => parts.call(notes['notes.list'], { alone: true, limit: 200, ...more }, parts.signal))
-  const documents = await fetchDocuments(parts, alone, written)
+async function refreshStandaloneNotes(parts: FetchDeps): Promise<void> {
+  const written = await fetchAllPages((more) => parts.call(notes['notes.list'], { alone: true, limit: 200, ...more }, parts.signal))
+  const documents = await fetchDocuments(parts, standaloneKey, written)
   await parts.held.putAlone({ notes: written, documents }).catch((error: unknown) => {
     if (!isFull(error)) throw error
   })
 }
 
 /** Fraction of the cache to keep after a quota error. */
-const spare = 0.75
+const retainedFraction = 0.75
 const isFull = (error: unknown): boolean => error instanceof Error && /QuotaExceeded/.test(`${error.name} ${error.message}`)
 
-async function differs(held: Held, summary: Summary): Promise<boolean> {
+async function differs(held: OfflineCache, summary: Summary): Promise<boolean> {
   const head = await held.part(summary.id, 'head')
   if (!head) return true
   const shown = Object.fromEntries(Object.keys(summary).map((name) => [name, Reflect.get(head, name)]))
   return JSON.stringify(shown) !== JSON.stringify(summary)
 }
 
-type FetchDeps = Pick<KeepDeps, 'call' | 'listen' | 'held' | 'signal'>
+type FetchDeps = Pick<RefreshDeps, 'call' | 'listen' | 'held' | 'signal'>
 
 /** Fetches a conversation's active branch. Undefined if deleted or too long. */
-async function fetchWhole(parts: FetchDeps, id: ConversationId): Promise<Whole | undefined> {
+async function fetchConversation(parts: FetchDeps, id: ConversationId): Promise<CachedConversation | undefined> {
   const { call, signal } = parts
   try {
     const head = await call(conversations['conversations.get'], { conversation: id }, signal)
@@ -106,17 +106,17 @@ async function fetchWhole(parts: FetchDeps, id: ConversationId): Promise<Whole |
 }
 
 /** Number of most recently changed notes per cache entry that can be edited offline. */
-const mostDocuments = 50
+const maxDocuments = 50
 
 async function fetchDocuments(
   { listen, held, signal }: FetchDeps,
-  of: Holder,
+  of: CacheKey,
   written: readonly Note[],
-): Promise<Whole['documents']> {
+): Promise<CachedConversation['documents']> {
   const [before, documents] = await Promise.all([held.part(of, 'notes'), held.part(of, 'documents')])
   const known = new Map((before ?? []).map((note) => [note.id, note.revision]))
   const found: Record<string, string> = {}
-  for (const note of written.slice(0, mostDocuments)) {
+  for (const note of written.slice(0, maxDocuments)) {
     const kept = known.get(note.id) === note.revision ? documents?.[note.id] : undefined
     found[note.id] = kept ?? (await fetchDocument(listen, note, signal))
   }
@@ -127,7 +127,7 @@ async function fetchDocuments(
 async function fetchDocument(listen: Client['listen'], { id }: Note, signal: AbortSignal): Promise<string> {
   const enough = new AbortController()
   const updates: Uint8Array[] = []
-  await inTime(longestAnswer, signal, async (limited) => {
+  await withTimeout(requestTimeoutMs, signal, async (limited) => {
     try {
       for await (const letter of listen(liveNotes['notes.follow'], { note: id }, AbortSignal.any([limited, enough.signal]))) {
         if (letter.event === 'opened') break
@@ -137,7 +137,7 @@ async function fetchDocument(listen: Client['listen'], { id }: Note, signal: Abo
       enough.abort()
     }
   })
-  return toBase64url(merged(updates))
+  return toBase64url(mergeNoteUpdates(updates))
 }
 
 async function fetchPath(call: Call, conversation: ConversationId, signal: AbortSignal): Promise<Path | undefined> {
@@ -145,20 +145,20 @@ async function fetchPath(call: Call, conversation: ConversationId, signal: Abort
   for (;;) {
     const input = { conversation, at: units.length, limit: 200 }
     const page = await call(conversations['conversations.units'], input, signal)
-    if (page.total > mostUnits) return undefined
+    if (page.total > maxUnits) return undefined
     units.push(...page.items)
     if (page.next === null || page.items.length === 0) return { leaf: page.leaf, units }
   }
 }
 
 async function fetchNotes(call: Call, target: ConversationId, signal: AbortSignal): Promise<Note[]> {
-  return await all((more) => call(notes['notes.list'], { target, limit: 200, ...more }, signal))
+  return await fetchAllPages((more) => call(notes['notes.list'], { target, limit: 200, ...more }, signal))
 }
 async function fetchTags(call: Call, target: ConversationId, signal: AbortSignal): Promise<Tag[]> {
-  return await all((more) => call(notes['tags.list'], { target, within: true, limit: 200, ...more }, signal))
+  return await fetchAllPages((more) => call(notes['tags.list'], { target, within: true, limit: 200, ...more }, signal))
 }
 
-async function all<T>(ask: (more: { cursor?: Cursor }) => Promise<{ items: T[]; next: Cursor | null }>): Promise<T[]> {
+async function fetchAllPages<T>(ask: (more: { cursor?: Cursor }) => Promise<{ items: T[]; next: Cursor | null }>): Promise<T[]> {
   const items: T[] = []
   for (let cursor: Cursor | null | undefined; cursor !== null; ) {
     const page = await ask(cursor ? { cursor } : {})

@@ -12,8 +12,8 @@ import { phoneIn, type SyncMethod } from '../../tests/kit/phone-page.ts'
 import { type TestStore, testStore } from '../../tests/kit/store.ts'
 import type { Client } from '../client.ts'
 import { removeDatabase } from './database.ts'
-import { heldChannel } from './exchange.ts'
-import type { Figures } from './figures.ts'
+import { cacheChannel } from './exchange.ts'
+import type { CacheStats } from './figures.ts'
 import { type Layer, openLayer } from './layer.ts'
 
 const methods: Readonly<Record<string, Method>> = { ...accounts, ...conversations, ...imports, ...notes, ...sync }
@@ -21,7 +21,7 @@ const random = (length: number) => crypto.getRandomValues(new Uint8Array(length)
 
 let store: TestStore
 let layer: Layer
-let figures: Figures | undefined
+let figures: CacheStats | undefined
 /** What the node was asked, by the names of the methods. */
 let asked: string[]
 /** Called before the node does what it is asked: it may take its time, or not answer. */
@@ -197,7 +197,7 @@ it('looks for notes that changed where an exchange broke off, or another had one
   meanwhile = () => {}
   expect(await brought()).toBe(true)
   expect(await brought()).toBe(false)
-  const worker = new BroadcastChannel(heldChannel)
+  const worker = new BroadcastChannel(cacheChannel)
   const told = figures
   worker.postMessage(true)
   await until(() => figures !== told)

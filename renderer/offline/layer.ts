@@ -12,19 +12,19 @@ import type { Method } from '../../node-core/contract/method.ts'
 import { fromBase64url } from '../base64url.ts'
 import type { Client } from '../client.ts'
 import { type PairedDevice, sign } from '../device/key.ts'
-import { answersOf, isFirstPage, keptAsTheyCome } from './answers.ts'
+import { createReadHandlers, isFirstPage, cachedVerbatim } from './answers.ts'
 import { append } from './append.ts'
-import { attemptsOf } from './attempts.ts'
-import { type Intent, isChange, type Shown, type Signer } from './chain.ts'
+import { createSyncScheduler } from './attempts.ts'
+import { type Intent, isChange, type ChangeSummary, type Signer } from './chain.ts'
 import { openDatabase } from './database.ts'
-import { exchange, exchangeLock, heldChannel } from './exchange.ts'
-import { patience, withFallback } from './fallback.ts'
-import { budgetOf, countHeld, type Figures } from './figures.ts'
-import { heldOf } from './held.ts'
-import { patient } from './in-time.ts'
-import { keepUp } from './keep.ts'
-import { outboxOf, type Refused } from './outbox.ts'
-import { writesOf } from './writes.ts'
+import { exchange, exchangeLock, cacheChannel } from './exchange.ts'
+import { fallbackTimeoutMs, withFallback } from './fallback.ts'
+import { budgetOf, readCacheStats, type CacheStats } from './figures.ts'
+import { createOfflineCache } from './held.ts'
+import { withRequestTimeout } from './in-time.ts'
+import { refreshCache } from './keep.ts'
+import { createOutbox, type RejectedChange } from './outbox.ts'
+import { createWriteHandlers } from './writes.ts'
 
 export interface LayerDeps {
   readonly base: Client
@@ -38,7 +38,7 @@ export interface LayerDeps {
   /** Whether a cache existed before. */
   readonly before: boolean
   /** Called when statistics change. `content` is true if cached data changed too. */
-  readonly told: (figures: Figures, content: boolean) => void
+  readonly told: (figures: CacheStats, content: boolean) => void
 }
 export interface Layer {
   readonly client: Client
@@ -47,27 +47,27 @@ export interface Layer {
   /** Tries to reach the node now. */
   retry(): void
   /** Gives a refused change another try. */
-  again(refused: Refused): Promise<void>
-  forget(refused: Refused): Promise<void>
+  again(refused: RejectedChange): Promise<void>
+  forget(refused: RejectedChange): Promise<void>
   /** Changes that exist only in this browser. */
-  unsent(): Promise<Shown[]>
+  unsent(): Promise<ChangeSummary[]>
   /** Requests persistent storage. */
   persist(): Promise<void>
   close(): void
 }
 
 /** Ensures that one tab refreshes the cache at a time. */
-const keepLock = 'vivim-held-keep'
+const refreshLock = 'vivim-held-keep'
 
 export async function openLayer(parts: LayerDeps): Promise<Layer> {
   const { base, device, now, random, storage, locks, sendLater, before, told } = parts
   const database = await openDatabase(random)
-  const held = heldOf(database)
-  const outbox = outboxOf(database, held)
+  const held = createOfflineCache(database)
+  const outbox = createOutbox(database, held)
   const signer: Signer = { ...device, sign: (bytes) => sign(device, 'event', bytes) }
   const closing = new AbortController()
-  const channel = new BroadcastChannel(heldChannel)
-  const call = patient(base.call)
+  const channel = new BroadcastChannel(cacheChannel)
+  const call = withRequestTimeout(base.call)
   const read = new Map<ConversationId, number>()
   let away = false
   /** Whether the node has responded since the last failure. */
@@ -77,7 +77,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
 
   const tell = async (content: boolean) => {
     if (closing.signal.aborted) return
-    told({ ...(await countHeld(held, outbox, storage)), away, evicted: before && database.fresh }, content)
+    told({ ...(await readCacheStats(held, outbox, storage)), away, evicted: before && database.fresh }, content)
   }
   const tellAll = async (content: boolean) => {
     if (!closing.signal.aborted) channel.postMessage(content)
@@ -116,8 +116,8 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
     notesOld = false
     let changed = true
     try {
-      changed = await locked(keepLock, signal, async () =>
-        keepUp({
+      changed = await locked(refreshLock, signal, async () =>
+        refreshCache({
           call,
           listen: base.listen,
           held,
@@ -136,7 +136,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
       if (changed) await tellAll(false)
     }
     for (const [id, at] of readNow) if (read.get(id) === at) read.delete(id)
-    for (const [method, name] of keptAsTheyCome) await held.setGlobal(name, await call(method, {}, signal))
+    for (const [method, name] of cachedVerbatim) await held.setGlobal(name, await call(method, {}, signal))
   }
   const attempt = async (asked: AbortSignal): Promise<boolean> => {
     const signal = AbortSignal.any([closing.signal, asked])
@@ -160,7 +160,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
       return false
     }
   }
-  const attempts = attemptsOf(attempt)
+  const attempts = createSyncScheduler(attempt)
   const leave = () => {
     heard = false
     // While offline, an attempt is always scheduled or running. Further failures do not affect it.
@@ -172,14 +172,14 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
 
   const appendNext = (intents: readonly Intent[]) => {
     // If a stalled sync holds the lock, abort it and restart after this write.
-    const waited = setTimeout(attempts.now, patience)
+    const waited = setTimeout(attempts.now, fallbackTimeoutMs)
     return locked(exchangeLock, closing.signal, () => append({ outbox, signer, now, random }, intents)).finally(() =>
       clearTimeout(waited),
     )
   }
-  const here = new Map(answersOf(held))
+  const here = new Map(createReadHandlers(held))
   if (mayWrite(device))
-    for (const [method, write] of writesOf({ account: device.account, held, append: appendNext, now, random }))
+    for (const [method, write] of createWriteHandlers({ account: device.account, held, append: appendNext, now, random }))
       here.set(method, async (input) => {
         const answer = await write(input)
         // The node came back while this write waited for the lock, so trigger its sync.
@@ -191,7 +191,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
         return answer
       })
   const answered = (method: Method, input: unknown, answer: unknown) => {
-    const name = keptAsTheyCome.get(method)
+    const name = cachedVerbatim.get(method)
     if (name && isFirstPage(input)) void held.setGlobal(name, answer).catch(() => {})
     if (method !== conversations['conversations.get']) return
     const id = conversations['conversations.get'].input.safeParse(input).data?.conversation

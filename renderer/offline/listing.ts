@@ -9,7 +9,7 @@ type List = (typeof conversations)['conversations.list']
 export type Filters = Omit<z.output<List['input']>, 'order' | 'cursor' | 'limit'>
 
 /** Whether a conversation matches all filters. */
-export function isChosen(head: Head, filters: Filters): boolean {
+export function matchesFilters(head: Head, filters: Filters): boolean {
   const { source, model, project, tag, from, to } = filters
   const any = (wanted: readonly string[] | undefined, has: readonly string[]) =>
     !wanted || wanted.some((one) => has.some((other) => folded(one) === folded(other)))
@@ -27,9 +27,9 @@ export function isChosen(head: Head, filters: Filters): boolean {
 const folded = (name: string): string => name.normalize('NFKC').toLowerCase()
 
 /** A page of cached conversations, newest first. */
-export function listed(heads: readonly Head[], input: z.output<List['input']>): Output<List> {
+export function listCached(heads: readonly Head[], input: z.output<List['input']>): Output<List> {
   const { order, cursor, limit, ...filters } = input
-  const chosen = heads.filter((head) => head.kind === null && isChosen(head, filters))
+  const chosen = heads.filter((head) => head.kind === null && matchesFilters(head, filters))
   chosen.sort((a, b) => (b[order] ?? 0) - (a[order] ?? 0) || (a.id < b.id ? 1 : -1))
   const from = offsetIn(cursor)
   return { items: chosen.slice(from, from + limit), next: from + limit < chosen.length ? cursorFor(from + limit) : null }

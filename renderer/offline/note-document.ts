@@ -2,13 +2,13 @@
 import * as Y from 'yjs'
 import { textName } from '../../node-core/text/update.ts'
 
-export const merged = (updates: readonly Uint8Array[]): Uint8Array => Y.mergeUpdates([...updates])
+export const mergeNoteUpdates = (updates: readonly Uint8Array[]): Uint8Array => Y.mergeUpdates([...updates])
 
 /**
  * Applies an update and returns the new state, text and delta. Returns undefined if dependencies are missing. `added` is
  * undefined if the update was already applied.
  */
-export function joined(
+export function applyNoteUpdate(
   state: Uint8Array | undefined,
   update: Uint8Array,
 ): { added: Uint8Array | undefined; state: Uint8Array; text: string } | undefined {
@@ -20,7 +20,7 @@ export function joined(
     Y.applyUpdate(doc, update)
     if (doc.store.pendingStructs || doc.store.pendingDs) return undefined
     return {
-      added: added.length > 0 ? merged(added) : undefined,
+      added: added.length > 0 ? mergeNoteUpdates(added) : undefined,
       state: Y.encodeStateAsUpdate(doc),
       text: doc.getText(textName).toString(),
     }

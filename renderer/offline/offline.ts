@@ -5,26 +5,26 @@
 import type { Did } from '../../node-core/contract/ids.ts'
 import type { Client } from '../client.ts'
 import type { PairedDevice } from '../device/key.ts'
-import type { Kept } from '../kept.ts'
-import type { Shown } from './chain.ts'
-import type { Figures } from './figures.ts'
+import type { StoredValue } from '../kept.ts'
+import type { ChangeSummary } from './chain.ts'
+import type { CacheStats } from './figures.ts'
 import type { Layer } from './layer.ts'
-import type { Refused } from './outbox.ts'
+import type { RejectedChange } from './outbox.ts'
 
-export interface Standing {
+export interface OfflineState {
   /** `off`: no cache. `opening`: the cache is loading. */
   readonly state: 'off' | 'opening' | 'on'
-  readonly figures: Figures | undefined
+  readonly figures: CacheStats | undefined
   /** Incremented when displayed data may have changed. */
   readonly version: number
   /** Changes that were unsent when this device was revoked. Kept only in memory. */
-  readonly lost: readonly Shown[]
+  readonly lost: readonly ChangeSummary[]
 }
 
 export interface Offline {
   /** The API client with offline fallback. */
   readonly client: Client
-  readonly standing: Standing
+  readonly standing: OfflineState
   subscribe(changed: () => void): () => void
   /** Opens the cache if this browser is paired. Idempotent. `as` is the current device id. */
   open(as?: Did): Promise<void>
@@ -32,14 +32,14 @@ export interface Offline {
   remove(lost: boolean): Promise<void>
   readonly layer: () => Promise<Layer | undefined>
 }
-export type { Figures, Refused, Shown }
+export type { CacheStats, RejectedChange, ChangeSummary }
 
 export interface OfflineDeps {
   readonly base: Client
-  readonly device: Kept<PairedDevice>
+  readonly device: StoredValue<PairedDevice>
   /** Whether the user has enabled offline storage. */
   readonly wanted: () => boolean
-  readonly load: (device: PairedDevice, told: (figures: Figures, content: boolean) => void) => Promise<Layer>
+  readonly load: (device: PairedDevice, told: (figures: CacheStats, content: boolean) => void) => Promise<Layer>
   /** Registers and removes the service worker. */
   readonly install: { begin(): Promise<void>; end(): Promise<void> }
   /** Deletes the cache. */
@@ -47,14 +47,14 @@ export interface OfflineDeps {
 }
 
 export function createOffline({ base, device, wanted, load, install, erase }: OfflineDeps): Offline {
-  let standing: Standing = { state: 'off', figures: undefined, version: 0, lost: [] }
+  let standing: OfflineState = { state: 'off', figures: undefined, version: 0, lost: [] }
   let layer: Promise<Layer | undefined> = Promise.resolve(undefined)
   const listeners = new Set<() => void>()
-  const become = (next: Partial<Standing>) => {
+  const become = (next: Partial<OfflineState>) => {
     standing = { ...standing, ...next }
     for (const listener of listeners) listener()
   }
-  const told = (figures: Figures, content: boolean) => {
+  const told = (figures: CacheStats, content: boolean) => {
     const moved = content || figures.away !== (standing.figures?.away ?? false)
     become({ figures, version: standing.version + (moved ? 1 : 0) })
   }

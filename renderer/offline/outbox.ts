@@ -1,34 +1,34 @@
 /** Stores this device's signed events awaiting sync, and changes that the node rejected. */
 import { z } from 'zod'
 import { catalogue, type ErrorCode } from '../../node-core/contract/errors.ts'
-import { type ChainEvent, type Intent, isChange, nothingSeen, type Shown, type Standing, shownNothing } from './chain.ts'
+import { type ChainEvent, type Intent, isChange, initialSyncState, type ChangeSummary, type SyncState, emptySummary } from './chain.ts'
 import type { Database } from './database.ts'
-import type { Held, Holder } from './held.ts'
+import type { OfflineCache, CacheKey } from './held.ts'
 
 /** A rejected change and the reason. */
-export interface Refused {
+export interface RejectedChange {
   readonly id: number
   readonly code: ErrorCode
-  readonly shown: Shown
+  readonly shown: ChangeSummary
   readonly intent: Intent
 }
 
 /** A change being dropped from the chain and the reason. */
-export interface GivenUp {
+export interface DroppedChange {
   readonly intent: Intent
   readonly code: ErrorCode
 }
 
 export interface Outbox {
-  standing(): Promise<Standing>
+  standing(): Promise<SyncState>
   /** Saves sync state and stale marks atomically, since the page may close before refetching. */
-  setStanding(standing: Standing, outdated: readonly Holder[] | 'all'): Promise<void>
+  setStanding(standing: SyncState, outdated: readonly CacheKey[] | 'all'): Promise<void>
   /** Appends an event and saves sync state atomically. */
-  add(event: ChainEvent, standing: Standing): Promise<void>
+  add(event: ChainEvent, standing: SyncState): Promise<void>
   /** Events that the node does not have, in their order. */
   waiting(): Promise<ChainEvent[]>
   /** Marks events as accepted and the affected cache entries as stale. */
-  taken(seqs: readonly number[], outdated: readonly Holder[]): Promise<void>
+  taken(seqs: readonly number[], outdated: readonly CacheKey[]): Promise<void>
   /** Marks events up to `seq` as accepted and later ones as pending. */
   holdsUpTo(seq: number): Promise<void>
   /** Looks up a stored event, accepted or pending. */
@@ -43,8 +43,8 @@ export interface Outbox {
    * Replaces events after `seq`, saves sync state and records any dropped change. Atomic, so closing the page cannot lose a
    * change.
    */
-  replace(seq: number, events: readonly ChainEvent[], standing: Standing, givenUp?: GivenUp): Promise<void>
-  refused(): Promise<Refused[]>
+  replace(seq: number, events: readonly ChainEvent[], standing: SyncState, givenUp?: DroppedChange): Promise<void>
+  refused(): Promise<RejectedChange[]>
   forget(id: number): Promise<void>
 }
 
@@ -55,9 +55,9 @@ const shownShape = z.object({
 })
 const intentShape = z.looseObject({ type: z.string(), parts: z.array(z.string()), shown: shownShape })
 /** Number of accepted events retained in case the node is restored from backup. */
-const keptOfChain = 500
+const retainedEvents = 500
 
-export function outboxOf(database: Database, held: Held): Outbox {
+export function createOutbox(database: Database, held: OfflineCache): Outbox {
   const { chain, refused, sealer, write } = database
   const seal = (place: string, value: unknown) => sealer.seal(place, new TextEncoder().encode(JSON.stringify(value)))
   const open = async (place: string, sealed: Uint8Array): Promise<unknown> => {
@@ -68,7 +68,7 @@ export function outboxOf(database: Database, held: Held): Outbox {
     // No validation needed, since this module wrote the data.
     (await Promise.all(rows.map(({ seq, sealed }) => open(`chain/${seq}`, sealed)))) as ChainEvent[]
   return {
-    standing: async () => ((await held.global('standing')) as Standing | undefined) ?? nothingSeen,
+    standing: async () => ((await held.global('standing')) as SyncState | undefined) ?? initialSyncState,
     async setStanding(standing, outdated) {
       const piece = await held.globalPiece('standing', standing)
       await write(async () => {
@@ -95,7 +95,7 @@ export function outboxOf(database: Database, held: Held): Outbox {
         const newest = Math.max(0, ...seqs)
         await chain
           .where('seq')
-          .below(newest - keptOfChain)
+          .below(newest - retainedEvents)
           .delete()
       }),
     holdsUpTo: (seq) =>
@@ -112,7 +112,7 @@ export function outboxOf(database: Database, held: Held): Outbox {
       for (const event of await eventsOf(await chain.where('taken').equals(1).toArray())) {
         if (!isChange(event) || !which(event)) continue
         const { type, seq, id, envelope } = event
-        const left: ChainEvent = { type, seq, id, envelope, parts: [], chunks: event.chunks.map(() => null), shown: shownNothing }
+        const left: ChainEvent = { type, seq, id, envelope, parts: [], chunks: event.chunks.map(() => null), shown: emptySummary }
         await chain.update(seq, { sealed: await seal(`chain/${seq}`, left) })
       }
     },
@@ -122,7 +122,7 @@ export function outboxOf(database: Database, held: Held): Outbox {
         events.map(async (event) => ({ seq: event.seq, taken: 0 as const, sealed: await seal(`chain/${event.seq}`, event) })),
       )
       const piece = await held.globalPiece('standing', standing)
-      const lost = givenUp && (await seal('refused', givenUpRow(givenUp)))
+      const lost = givenUp && (await seal('refused', droppedRow(givenUp)))
       await write(async () => {
         await chain.where('seq').above(seq).delete()
         await chain.bulkPut(rows)
@@ -133,7 +133,7 @@ export function outboxOf(database: Database, held: Held): Outbox {
     async refused() {
       const rows = await refused.toArray()
       const found = await Promise.all(
-        rows.map(async ({ id = 0, sealed }): Promise<Refused | undefined> => {
+        rows.map(async ({ id = 0, sealed }): Promise<RejectedChange | undefined> => {
           const value = z.object({ code: z.string(), intent: intentShape }).safeParse(await open('refused', sealed))
           if (!value.success) return undefined
           const { code, intent } = value.data
@@ -152,4 +152,4 @@ export function outboxOf(database: Database, held: Held): Outbox {
 }
 
 /** Keeps only the change, because its signed event was discarded. */
-const givenUpRow = ({ code, intent: { type, parts, shown } }: GivenUp) => ({ code, intent: { type, parts, shown } })
+const droppedRow = ({ code, intent: { type, parts, shown } }: DroppedChange) => ({ code, intent: { type, parts, shown } })

@@ -2,26 +2,26 @@
 import type { z } from 'zod'
 import type { search } from '../../node-core/contract/api/search.ts'
 import type { Output } from '../../node-core/contract/method.ts'
-import { type Mark, marksIn, type Query, queryOf, snippetOf } from './find.ts'
-import { alone, type Head, type Held, type Note, type Unit } from './held.ts'
-import { cursorFor, isChosen, offsetIn } from './listing.ts'
+import { type Mark, findMatches, type Query, queryOf, snippetOf } from './find.ts'
+import { standaloneKey, type Head, type OfflineCache, type Note, type Unit } from './held.ts'
+import { cursorFor, matchesFilters, offsetIn } from './listing.ts'
 
 type Find = (typeof search)['search.find']
 type Input = z.output<Find['input']>
 type Hit = Output<Find>['items'][number]
 
 /** One page of hits, the best or the newest first. */
-export async function searched(held: Held, input: Input): Promise<Output<Find>> {
+export async function searchCached(held: OfflineCache, input: Input): Promise<Output<Find>> {
   const { q, prefix, order, cursor, limit, kind, role, ...filters } = input
   const query = queryOf(q, prefix)
   const hits: Hit[] = []
   for (const head of await held.heads()) {
-    if (input.conversation ? head.id !== input.conversation : !isChosen(head, input)) continue
+    if (input.conversation ? head.id !== input.conversation : !matchesFilters(head, input)) continue
     hits.push(...(await hitsIn(held, head, query, input)))
   }
   // Standalone notes cannot match conversation filters.
   if (Object.values(filters).every((value) => value === undefined) && (kind ? kind.includes('note') : !role))
-    hits.push(...noteHits((await held.part(alone, 'notes')) ?? [], query, null))
+    hits.push(...noteHits((await held.part(standaloneKey, 'notes')) ?? [], query, null))
   const newest = (a: Hit, b: Hit) => (b.time ?? 0) - (a.time ?? 0)
   hits.sort(order === 'newest' ? newest : (a, b) => b.score - a.score || newest(a, b))
   const from = offsetIn(cursor)
@@ -32,11 +32,11 @@ export async function searched(held: Held, input: Input): Promise<Output<Find>> 
   }
 }
 
-async function hitsIn(held: Held, head: Head, query: Query, { kind, role }: Input): Promise<Hit[]> {
+async function hitsIn(held: OfflineCache, head: Head, query: Query, { kind, role }: Input): Promise<Hit[]> {
   const wants = (one: 'message' | 'title' | 'note') => (kind ? kind.includes(one) : !role || one === 'message')
   const conversation = { id: head.id, title: head.title, source: head.source }
   const hits: Hit[] = []
-  const titleMarks = wants('title') && head.title !== null ? marksIn(head.title, query) : undefined
+  const titleMarks = wants('title') && head.title !== null ? findMatches(head.title, query) : undefined
   if (titleMarks && head.title !== null)
     hits.push({
       conversation,
@@ -61,7 +61,7 @@ async function hitsIn(held: Held, head: Head, query: Query, { kind, role }: Inpu
 
 function noteHits(notes: readonly Note[], query: Query, conversation: Hit['conversation']): Hit[] {
   return notes.flatMap(({ id, target, text, updated }) => {
-    const marks = marksIn(text, query)
+    const marks = findMatches(text, query)
     if (!marks) return []
     const unit = target?.split('-').length === 3 ? (target as NonNullable<Hit['unit']>) : undefined
     const about = { conversation, kind: 'note', note: id, ...(unit ? { unit } : {}), role: null, time: updated } as const
@@ -83,7 +83,7 @@ function messagesOf(units: readonly Unit[]): Unit[][] {
 /** All terms must occur in the message. The hit points to the unit with the first match. */
 function hitIn(units: readonly Unit[], query: Query): Pick<Hit, 'unit' | 'snippet' | 'score'> | undefined {
   const text = units.map((unit) => unit.text).join('\n')
-  const marks = marksIn(text, query)
+  const marks = findMatches(text, query)
   const first = marks?.[0]
   if (!marks || !first) return undefined
   let start = 0

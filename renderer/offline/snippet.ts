@@ -2,7 +2,7 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { type ConversationId, type Did, messageIdOf, toBase32, unitIdOf } from '../../node-core/contract/ids.ts'
 import { conversationSeed, messageSeed, snippet } from '../../node-core/contract/snippet.ts'
-import type { Whole } from './held.ts'
+import type { CachedConversation } from './held.ts'
 
 const digest = (seed: string, length: number): Uint8Array => sha256(new TextEncoder().encode(seed)).subarray(0, length)
 
@@ -10,12 +10,12 @@ export const snippetId = (owner: Did, key: string): Uint8Array =>
   digest(conversationSeed(owner, snippet.source, `${snippet.beginning}${key}`), 16)
 
 /** Builds a single-unit conversation, used until the node splits the text. */
-export function heldSnippet(
+export function cachedSnippet(
   name: Uint8Array,
   key: string,
   { text, title, tags }: { text: string; title?: string | undefined; tags: readonly string[] },
   time: number,
-): Whole {
+): CachedConversation {
   const id = toBase32(name) as ConversationId
   const message = messageIdOf(id, digest(messageSeed(snippet.message), 8))
   return {

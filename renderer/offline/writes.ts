@@ -20,19 +20,19 @@ import {
 } from '../../node-core/contract/ids.ts'
 import type { Method, Output } from '../../node-core/contract/method.ts'
 import { snippetPart } from '../../node-core/contract/snippet.ts'
-import { firstWords } from '../../node-core/text/initial-update.ts'
-import { cutUpdate } from '../../node-core/text/split.ts'
+import { initialNoteUpdates } from '../../node-core/text/initial-update.ts'
+import { splitTextUpdate } from '../../node-core/text/split.ts'
 import { fromBase64url, toBase64url } from '../base64url.ts'
-import { type Answer, conversationOf, notHeld } from './answers.ts'
+import { type OfflineHandler, conversationOf, notCached } from './answers.ts'
 import { encoded, type Intent } from './chain.ts'
-import { alone, type Head, type Held, type Holder, type Note, type Whole } from './held.ts'
+import { standaloneKey, type Head, type OfflineCache, type CacheKey, type Note, type CachedConversation } from './held.ts'
 import { findNote } from './held-note.ts'
-import { joined, merged } from './note-document.ts'
-import { heldSnippet, snippetId } from './snippet.ts'
+import { applyNoteUpdate, mergeNoteUpdates } from './note-document.ts'
+import { cachedSnippet, snippetId } from './snippet.ts'
 
 export interface WriteDeps {
   readonly account: Did
-  readonly held: Held
+  readonly held: OfflineCache
   /** Signs changes and queues them in the outbox. */
   readonly append: (intents: readonly Intent[]) => Promise<void>
   readonly now: () => number
@@ -41,14 +41,14 @@ export interface WriteDeps {
 type TargetId = ConversationId | MessageId | UnitId
 
 /** Builds the offline write handlers. Other methods, such as deletion, need the node. */
-export function writesOf({ account, held, append, now, random }: WriteDeps): ReadonlyMap<Method, Answer> {
-  const writes = new Map<Method, Answer>()
+export function createWriteHandlers({ account, held, append, now, random }: WriteDeps): ReadonlyMap<Method, OfflineHandler> {
+  const writes = new Map<Method, OfflineHandler>()
   const add = <M extends Method>(method: M, write: (input: z.output<M['input']>) => Promise<Output<M>>) =>
     writes.set(method, async (input) => await write(method.input.parse(input) as z.output<M['input']>))
 
   const headOf = async (id: ConversationId): Promise<Head> => {
     const head = await held.part(id, 'head')
-    if (!head) throw notHeld()
+    if (!head) throw notCached()
     return head
   }
   /** Builds an event target. The conversation must be cached. */
@@ -59,13 +59,13 @@ export function writesOf({ account, held, append, now, random }: WriteDeps): Rea
 
   // Idempotent, because the node may already have this note if only its response was lost.
   add(notes['notes.create'], async ({ id: given, target, text }) => {
-    const holder = target ? conversationOf(target) : alone
+    const holder = target ? conversationOf(target) : standaloneKey
     const on = target ? await targetOf(target) : null
     // Refuse a note that could not be displayed, since it would appear lost.
-    if (!(await held.part(holder, 'notes'))) throw notHeld()
+    if (!(await held.part(holder, 'notes'))) throw notCached()
     const id = given ?? (toBase32(random(16)) as NoteId)
     const note = fromBase32(id)
-    const updates = firstWords(id, text)
+    const updates = initialNoteUpdates(id, text)
     await append([
       {
         type: 'library.note-written',
@@ -74,28 +74,28 @@ export function writesOf({ account, held, append, now, random }: WriteDeps): Rea
       },
     ])
     const written: Note = { id, target: target ?? null, text, revision: 'waits', created: now(), updated: now() }
-    await keepNote(held, holder, written, merged(updates))
+    await cacheNote(held, holder, written, mergeNoteUpdates(updates))
     return written
   })
 
   // Receives an open editor's document. Idempotent.
   add(liveNotes['notes.change'], async ({ note, update, save }) => {
     // Individual keystrokes stay in the editor until it saves or closes.
-    if (update === undefined || save !== true) throw notHeld()
+    if (update === undefined || save !== true) throw notCached()
     const found = await findNote(held, note)
-    const after = joined(found.state, fromBase64url(update))
-    if (!after) throw notHeld()
+    const after = applyNoteUpdate(found.state, fromBase64url(update))
+    if (!after) throw notCached()
     if (after.added) {
       const target = found.note.target && (await targetOf(found.note.target))
       const bytes = fromBase32(note)
       await append([
         {
           type: 'library.note-written',
-          parts: cutUpdate(after.added).map((one) => encoded({ note: bytes, target, update: one })),
-          shown: { kind: 'note', conversation: found.holder === alone ? '' : found.holder, text: after.text },
+          parts: splitTextUpdate(after.added).map((one) => encoded({ note: bytes, target, update: one })),
+          shown: { kind: 'note', conversation: found.holder === standaloneKey ? '' : found.holder, text: after.text },
         },
       ])
-      await keepNote(held, found.holder, { ...found.note, text: after.text, updated: now() }, after.state)
+      await cacheNote(held, found.holder, { ...found.note, text: after.text, updated: now() }, after.state)
     }
     return {}
   })
@@ -121,7 +121,7 @@ export function writesOf({ account, held, append, now, random }: WriteDeps): Rea
         }),
       ),
     ])
-    const whole = heldSnippet(name, key, written, time)
+    const whole = cachedSnippet(name, key, written, time)
     await held.put(whole, time)
     return whole.head
   })
@@ -150,7 +150,7 @@ export function writesOf({ account, held, append, now, random }: WriteDeps): Rea
   add(conversations['conversations.edit'], async ({ conversation, title, archived, starred }) => {
     const head = await headOf(conversation)
     // Only the node knows the imported values, so reverting to them needs a connection.
-    if (title === null || archived === null || starred === null) throw notHeld()
+    if (title === null || archived === null || starred === null) throw notCached()
     const said = {
       ...(title !== undefined ? { title } : {}),
       ...(archived !== undefined ? { archived } : {}),
@@ -166,13 +166,13 @@ export function writesOf({ account, held, append, now, random }: WriteDeps): Rea
   return writes
 }
 
-async function keepNote(held: Held, holder: Holder, note: Note, state: Uint8Array): Promise<void> {
+async function cacheNote(held: OfflineCache, holder: CacheKey, note: Note, state: Uint8Array): Promise<void> {
   await held.change(holder, 'documents', (all) => ({ ...all, [note.id]: toBase64url(state) }))
   await held.change(holder, 'notes', (all) => [note, ...all.filter(({ id }) => id !== note.id)])
 }
 
 /** A conversation's listed tags: the existing ones plus `added`. */
-function tagsShown(head: Head, left: Whole['tags'], added: string | undefined): string[] {
+function tagsShown(head: Head, left: CachedConversation['tags'], added: string | undefined): string[] {
   const folded = new Set(left.map(({ tag }) => tag.toLowerCase()))
   const kept = head.tags.filter((tag) => tag.toLowerCase() !== added?.toLowerCase())
   return added !== undefined && folded.has(added.toLowerCase()) ? [...kept, added] : kept

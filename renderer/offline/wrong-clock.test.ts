@@ -14,8 +14,8 @@ import { sign } from '../device/key.ts'
 import { encoded, grantIntent, type Intent, type Signer, signNext } from './chain.ts'
 import { openDatabase } from './database.ts'
 import { exchange } from './exchange.ts'
-import { heldOf } from './held.ts'
-import { outboxOf } from './outbox.ts'
+import { createOfflineCache } from './held.ts'
+import { createOutbox } from './outbox.ts'
 
 const DAY = 86_400_000
 const { signal } = new AbortController()
@@ -39,8 +39,8 @@ async function phoneOf(store: TestStore) {
   const call = ((method: object, input: object) =>
     ask(method === sync['sync.heads'] ? 'sync.heads' : 'sync.exchange', input)) as Call
   const database = await openDatabase(random)
-  const held = heldOf(database)
-  const outbox = outboxOf(database, held)
+  const held = createOfflineCache(database)
+  const outbox = createOutbox(database, held)
   const clock = fakeClock()
   return {
     /** Writes a tag while the node is out of reach. */

@@ -5,7 +5,7 @@ import type { Input, Output } from '../../node-core/contract/method.ts'
 import { useClient } from '../app/client-context.tsx'
 import { type SavingState, useSaving } from './saving.ts'
 
-export type OwnBackups = Output<(typeof backups)['backups.schedule']>
+export type ScheduledBackups = Output<(typeof backups)['backups.schedule']>
 const key = ['own-backups']
 
 /** Downloads an encrypted backup. */
@@ -16,7 +16,7 @@ export function useBackup(): { standing: SavingState; start: (name: string) => v
 }
 
 /** Scheduled backup status. Polled, because backups emit no log events. */
-export function useOwnBackups() {
+export function useScheduledBackups() {
   const { call } = useClient()
   return useQuery({
     queryKey: key,
@@ -28,7 +28,7 @@ export function useOwnBackups() {
 }
 
 /** Sets the backup folder, interval and retention count. */
-export function useSetOwnBackups() {
+export function useSetBackupSchedule() {
   const { call } = useClient()
   const queries = useQueryClient()
   return useMutation({

@@ -8,13 +8,13 @@ import { useClient } from '../app/client-context.tsx'
 export type InertType = (typeof inertTypes)[number]
 
 /** Milliseconds to cache an unused blob. */
-const kept = 30_000
+const cacheTimeMs = 30_000
 
 /**
  * Fetches a blob when `wanted` and returns an object URL, revoked on unmount. The bytes stay in memory and get the
  * allowlisted `type`, never the file's declared type.
  */
-export function useBlobAddress(blob: BlobId | undefined, type: InertType | undefined, wanted: boolean) {
+export function useBlobUrl(blob: BlobId | undefined, type: InertType | undefined, wanted: boolean) {
   const { download } = useClient()
   const query = useQuery({
     queryKey: ['blobs', blob, type],
@@ -23,7 +23,7 @@ export function useBlobAddress(blob: BlobId | undefined, type: InertType | undef
       return new Blob([await response.arrayBuffer()], { type: type ?? 'application/octet-stream' })
     },
     enabled: wanted && blob !== undefined && type !== undefined,
-    gcTime: kept,
+    gcTime: cacheTimeMs,
     staleTime: Number.POSITIVE_INFINITY,
   })
   const [address, setAddress] = useState<string>()

@@ -15,10 +15,10 @@ const pageSize = 200
 /** A little over one screenful, so the first page loads quickly. */
 const firstPage = 60
 /** Maximum pages to fetch when looking for overlap with the loaded list. */
-const mostPages = 5
+const maxPages = 5
 const listKey = ['conversations', 'list'] as const
 /** Serializes conversation mutations. Parallel requests could be reordered, letting “archive” override its “undo”. */
-export const inOrder = { id: 'conversations' } as const
+export const serialScope = { id: 'conversations' } as const
 
 export interface ConversationList {
   /** Undefined until the first answer. */
@@ -100,7 +100,7 @@ async function load(
     call(conversations['conversations.list'], { ...input, order, limit, ...(cursor && { cursor }) }, signal)
   if (!before) return newListing(await pageAt(undefined, firstPage))
   let page = await pageAt()
-  for (let pages = 1; pages < mostPages && page.next && !overlaps(before, page.items, 0); pages++) {
+  for (let pages = 1; pages < maxPages && page.next && !overlaps(before, page.items, 0); pages++) {
     const next = await pageAt(page.next)
     page = { items: [...page.items, ...next.items], next: next.next }
   }
@@ -110,7 +110,7 @@ async function load(
 }
 
 /** Whether a list is on its first load. Used to defer less important requests. */
-export const useListWaits = (): boolean =>
+export const useListPending = (): boolean =>
   useIsFetching({ queryKey: listKey, predicate: ({ state }) => state.status === 'pending' }) > 0
 
 /** Fetches one conversation's summary. */
@@ -123,7 +123,7 @@ export function useSummary(id: ConversationId) {
 }
 
 /** Looks up a summary in the query cache. */
-export function summaryIn(queries: QueryClient, id: ConversationId): Summary | undefined {
+export function cachedSummary(queries: QueryClient, id: ConversationId): Summary | undefined {
   const one = queries.getQueryData<Summary>(['conversations', 'one', id])
   if (one) return one
   for (const [, listing] of queries.getQueriesData<Listing>({ queryKey: listKey })) {
@@ -134,20 +134,20 @@ export function summaryIn(queries: QueryClient, id: ConversationId): Summary | u
 }
 
 /** Applies a change to every cached copy of a conversation. */
-function show(queries: QueryClient, id: ConversationId, change: (one: Summary) => Summary | undefined): void {
+function updateCached(queries: QueryClient, id: ConversationId, change: (one: Summary) => Summary | undefined): void {
   queries.setQueriesData<Listing>({ queryKey: listKey }, (listing) => listing && edited(listing, id, change))
   queries.setQueriesData<Summary>({ queryKey: ['conversations', 'one', id] }, (one) => one && change(one))
 }
 
 /** Optimistically stars or archives a conversation. */
-export function useMark() {
+export function useSetFlags() {
   const { call } = useClient()
   const queries = useQueryClient()
   return useMutation({
-    scope: inOrder,
+    scope: serialScope,
     mutationFn: ({ id, ...marks }: { id: ConversationId; starred?: boolean; archived?: boolean }) =>
       call(conversations['conversations.edit'], { conversation: id, ...marks }),
-    onMutate: ({ id, ...marks }) => show(queries, id, (one) => ({ ...one, ...marks })),
+    onMutate: ({ id, ...marks }) => updateCached(queries, id, (one) => ({ ...one, ...marks })),
     onSettled: () => queries.invalidateQueries({ queryKey: ['conversations'] }),
   })
 }
@@ -157,9 +157,9 @@ export function useDelete() {
   const { call } = useClient()
   const queries = useQueryClient()
   return useMutation({
-    scope: inOrder,
+    scope: serialScope,
     mutationFn: (id: ConversationId) => call(conversations['conversations.delete'], { conversation: id }),
-    onSuccess: (_, id) => show(queries, id, () => undefined),
+    onSuccess: (_, id) => updateCached(queries, id, () => undefined),
     onSettled: () => queries.invalidateQueries({ queryKey: ['conversations'] }),
   })
 }

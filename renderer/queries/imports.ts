@@ -11,9 +11,9 @@ export type ImportState = ImportRun['state']
 export type ImportFinding = ImportReport['warnings'][number]
 export type ImportReport = Output<(typeof imports)['imports.report']>
 
-const underWay: readonly ImportState[] = ['receiving', 'waiting', 'checking', 'importing']
+const activeStates: readonly ImportState[] = ['receiving', 'waiting', 'checking', 'importing']
 /** Whether an import is queued or running. */
-export const isUnderWay = ({ state }: { readonly state: ImportState }): boolean => underWay.includes(state)
+export const isInProgress = ({ state }: { readonly state: ImportState }): boolean => activeStates.includes(state)
 
 /** Every import, newest first, a page at a time. */
 export function useImports() {
@@ -63,11 +63,11 @@ export function useImportedConversations(id: ImportId, enabled: boolean) {
 }
 
 /** Query keys that an import can affect. */
-const touched = ['imports', 'conversations', 'facets', 'status', 'storage', 'search']
+const invalidatedKeys = ['imports', 'conversations', 'facets', 'status', 'storage', 'search']
 /** Returns a function that invalidates those queries. */
 export function useImportsChanged(): () => Promise<unknown> {
   const queries = useQueryClient()
-  return () => Promise.all(touched.map((resource) => queries.invalidateQueries({ queryKey: [resource] })))
+  return () => Promise.all(invalidatedKeys.map((resource) => queries.invalidateQueries({ queryKey: [resource] })))
 }
 
 export const useCancelImport = () => useChange('imports.cancel')

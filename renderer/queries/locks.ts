@@ -3,7 +3,7 @@ import type { LockSettings } from '../../node-core/contract/shell-keys.ts'
 import { useHost } from '../app/host-context.tsx'
 
 /** Where the desktop node stores its keys. Null while unknown. */
-export function useKeysAbout() {
+export function useKeyStorageInfo() {
   const host = useHost()
   return useQuery({ queryKey: ['keys-about'], queryFn: () => host.call('keys.about', undefined) })
 }
@@ -39,7 +39,7 @@ export function useConfirmPhrase(): (phrase: string) => Promise<void> {
 }
 
 /** Stores the root key on the desktop node, without caching the phrase. Errors: see `phrase.keep-root`. */
-export function useKeepRoot(): (phrase: string) => Promise<void> {
+export function useStoreRootKey(): (phrase: string) => Promise<void> {
   const host = useHost()
   const queries = useQueryClient()
   return async (phrase) => {

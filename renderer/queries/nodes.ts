@@ -38,7 +38,7 @@ export interface NodeRequest {
   readonly changes?: RevokedChanges
 }
 /** State of the add-node flow. */
-export type Adding =
+export type AddNodeState =
   | { readonly step: 'form'; readonly error?: unknown }
   | { readonly step: 'asking' }
   /** The certificate is untrusted, so the user must verify its fingerprint. */
@@ -53,7 +53,7 @@ export type Adding =
 export function useAddNode() {
   const { listen } = useClient()
   const queries = useQueryClient()
-  const [adding, setAdding] = useState<Adding>({ step: 'form' })
+  const [adding, setAdding] = useState<AddNodeState>({ step: 'form' })
   const stop = useRef<AbortController>(undefined)
   useEffect(() => () => stop.current?.abort(), [])
 

@@ -4,7 +4,7 @@ import { notes } from '../../node-core/contract/api/notes.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
 import { useUploads } from '../app/uploads-context.tsx'
-import { type ImportRun, isUnderWay, useImports, useUndoImport } from './imports.ts'
+import { type ImportRun, isInProgress, useImports, useUndoImport } from './imports.ts'
 
 /** The sample import's name. Not translated. */
 export const sampleName = 'VIVIM sample'
@@ -29,7 +29,7 @@ export function useSample(): Sample {
   const run = named?.find(({ state }) => state === 'done')
   return {
     run,
-    busy: loading || undo.isPending || uploads.some(({ name }) => name === sampleName) || (named?.some(isUnderWay) ?? false),
+    busy: loading || undo.isPending || uploads.some(({ name }) => name === sampleName) || (named?.some(isInProgress) ?? false),
     error: undo.error,
     async add() {
       setLoading(true)

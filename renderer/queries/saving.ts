@@ -16,7 +16,7 @@ export interface Saving {
 
 const none: SavingState = { state: 'none' }
 /** Bytes between progress updates. */
-const pace = 256 * 1024
+const progressStepBytes = 256 * 1024
 
 /** Runs one download per kind. It continues across navigation. */
 export function useSaving(kind: 'export' | 'backup'): Saving {
@@ -39,7 +39,7 @@ export function useSaving(kind: 'export' | 'backup'): Saving {
       const saved = await saveFile(name, download, {
         signal: abort.signal,
         onProgress(next) {
-          const moves = Math.floor(next / pace) > Math.floor(bytes / pace)
+          const moves = Math.floor(next / progressStepBytes) > Math.floor(bytes / progressStepBytes)
           bytes = next
           if (moves) become({ state: 'running', bytes, stop })
         },

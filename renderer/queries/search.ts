@@ -12,7 +12,7 @@ export type Hit = SearchPage['items'][number]
 export type SearchInput = Omit<z.input<(typeof find)['input']>, 'cursor' | 'limit'>
 
 /** Maximum query length. */
-export const longestQuery = 1000
+export const maxQueryLength = 1000
 
 /** Paginated search. Keeps previous results while loading and aborts superseded requests. An empty `q` sends nothing. */
 export function useHits(input: SearchInput, limit: number) {

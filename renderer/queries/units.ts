@@ -17,7 +17,7 @@ export interface UnitPath {
 /** Units of one page: few enough to be parsed between two frames of scrolling. */
 export const pageSize = 40
 /** Concurrent page requests when loading a range. */
-const together = 4
+const maxConcurrent = 4
 
 const input = ({ conversation, leaf }: UnitPath) => ({ conversation, ...(leaf ? { leaf } : {}) })
 const keyOf = ({ conversation, leaf }: UnitPath, page: number) => ['units', conversation, leaf ?? null, page] as const
@@ -99,9 +99,9 @@ export async function loadUnits(
 ): Promise<Unit[]> {
   const units: Unit[] = []
   const last = Math.floor(Math.max(to - 1, 0) / pageSize)
-  for (let page = Math.floor(from / pageSize); page <= last; page += together) {
+  for (let page = Math.floor(from / pageSize); page <= last; page += maxConcurrent) {
     signal?.throwIfAborted()
-    const some = Array.from({ length: Math.min(together, last - page + 1) }, (_, n) => page + n)
+    const some = Array.from({ length: Math.min(maxConcurrent, last - page + 1) }, (_, n) => page + n)
     for (const { items, offset } of await loadPages(queries, client, path, some)) {
       const start = Math.max(from, offset)
       const wanted = items.slice(start - offset, to - offset)
@@ -114,7 +114,7 @@ export async function loadUnits(
 }
 
 /** A unit's index in the path. Error: `not-found` if it is not on the path. */
-export async function placeOf({ call }: Client, path: UnitPath, unit: UnitId, signal?: AbortSignal): Promise<number> {
+export async function fetchUnitIndex({ call }: Client, path: UnitPath, unit: UnitId, signal?: AbortSignal): Promise<number> {
   const { offset } = await call(conversations['conversations.units'], { ...input(path), start: unit, limit: 1 }, signal)
   return offset
 }

@@ -4,27 +4,27 @@ import { VivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
 
 /** State of a maintenance task. `share` is the current step's progress, if known. */
-export type UpkeepState =
+export type MaintenanceState =
   | { state: 'none' }
   | { state: 'running'; share: number | undefined; stop: () => void }
   | { state: 'done'; found: readonly { where: string; what: string }[] }
   | { state: 'failed'; error: unknown }
 
-const none: UpkeepState = { state: 'none' }
+const none: MaintenanceState = { state: 'none' }
 
 /** Verifies the store or rebuilds derived data. Continues across navigation. */
-export function useUpkeep(kind: 'verify' | 'rebuild'): { standing: UpkeepState; start: () => void } {
+export function useMaintenance(kind: 'verify' | 'rebuild'): { standing: MaintenanceState; start: () => void } {
   const { listen } = useClient()
   const queries = useQueryClient()
   const key = ['upkeep', kind]
-  const { data: standing = none } = useQuery<UpkeepState>({
+  const { data: standing = none } = useQuery<MaintenanceState>({
     queryKey: key,
     queryFn: () => none,
     enabled: false,
     initialData: none,
     gcTime: Number.POSITIVE_INFINITY,
   })
-  const become = (next: UpkeepState) => queries.setQueryData<UpkeepState>(key, next)
+  const become = (next: MaintenanceState) => queries.setQueryData<MaintenanceState>(key, next)
   const run = async () => {
     const abort = new AbortController()
     const running = (share?: number) => become({ state: 'running', share, stop: () => abort.abort() })

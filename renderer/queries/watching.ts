@@ -8,7 +8,7 @@ export type { FolderSuggestion, WatchedFolder }
 
 /** Under `imports`, so import events invalidate these queries too. */
 const key = ['imports', 'watched']
-const patient = {
+const retryOptions = {
   retry: (failures: number, error: Error) => failures < 3 && !isVivimError(error, 'forbidden'),
   refetchOnMount: 'always',
 } as const
@@ -17,7 +17,7 @@ const patient = {
 export function useWatchedFolders() {
   const { call } = useClient()
   return useQuery({
-    ...patient,
+    ...retryOptions,
     queryKey: [...key, 'folders'],
     queryFn: async ({ signal }) => (await call(watching['watching.list'], {}, signal)).items,
     refetchInterval: 5000,
@@ -28,7 +28,7 @@ export function useWatchedFolders() {
 export function useFolderSuggestions() {
   const { call } = useClient()
   return useQuery({
-    ...patient,
+    ...retryOptions,
     queryKey: [...key, 'suggestions'],
     queryFn: async ({ signal }) => (await call(watching['watching.suggest'], {}, signal)).items,
   })

@@ -10,7 +10,7 @@ export interface BuiltFile {
 export const pageFile = '/index.html'
 
 /** First path segments that belong to the node, not the UI. */
-const ofTheNode = ['api', 'actor', 'healthz', 'readyz', 'metrics', '.well-known', 'ws', 'pds', 'link']
+const serverPrefixes = ['api', 'actor', 'healthz', 'readyz', 'metrics', '.well-known', 'ws', 'pds', 'link']
 
 /** The file that serves a request, or undefined to use the network. Matches only same-origin GETs, never API requests. */
 export function fileFor(
@@ -23,6 +23,6 @@ export function fileFor(
   const { pathname } = address
   if (mode !== 'navigate') return files.has(pathname) ? pathname : undefined
   const [first = ''] = pathname.slice(1).split('/')
-  const isScreen = !ofTheNode.includes(first) && !(pathname.split('/').at(-1) ?? '').includes('.')
+  const isScreen = !serverPrefixes.includes(first) && !(pathname.split('/').at(-1) ?? '').includes('.')
   return isScreen && files.has(pageFile) ? pageFile : undefined
 }

@@ -2,14 +2,14 @@
 import { createClient, type Fetch } from '../client.ts'
 import { type PairedDevice, sign } from '../device/key.ts'
 import { signInDevice } from '../device/sign-in.ts'
-import { keptInBrowser } from '../kept.ts'
+import { storeInIndexedDb } from '../kept.ts'
 import { openDatabase } from '../offline/database.ts'
-import { exchange, exchangeLock, heldChannel } from '../offline/exchange.ts'
-import { heldOf } from '../offline/held.ts'
-import { patient } from '../offline/in-time.ts'
-import { outboxOf } from '../offline/outbox.ts'
+import { exchange, exchangeLock, cacheChannel } from '../offline/exchange.ts'
+import { createOfflineCache } from '../offline/held.ts'
+import { withRequestTimeout } from '../offline/in-time.ts'
+import { createOutbox } from '../offline/outbox.ts'
 
-export interface Outside {
+export interface SyncOutboxDeps {
   readonly fetch: Fetch
   /** Milliseconds since 1970. */
   readonly now: () => number
@@ -17,13 +17,13 @@ export interface Outside {
 }
 
 /** Rejects if the node is unreachable, so the browser retries. Revoked and signed-out devices send nothing. */
-export async function sendWaiting({ fetch, now, random }: Outside): Promise<void> {
-  const device = await keptInBrowser<PairedDevice>(indexedDB, 'vivim-device', 'device').load()
+export async function syncOutbox({ fetch, now, random }: SyncOutboxDeps): Promise<void> {
+  const device = await storeInIndexedDb<PairedDevice>(indexedDB, 'vivim-device', 'device').load()
   if (!device || device.forked) return
   const database = await openDatabase(random)
   try {
-    const held = heldOf(database)
-    const outbox = outboxOf(database, held)
+    const held = createOfflineCache(database)
+    const outbox = createOutbox(database, held)
     if ((await outbox.waiting()).length === 0) return
     const token = (await signInDevice(fetch, device))?.accessToken
     if (token === undefined) return
@@ -34,9 +34,9 @@ export async function sendWaiting({ fetch, now, random }: Outside): Promise<void
     await navigator.locks.request(exchangeLock, async () => {
       const signer = { ...device, sign: (bytes: Uint8Array) => sign(device, 'event', bytes) }
       const { signal } = new AbortController()
-      await exchange({ call: patient(call), held, outbox, signer, now, random, signal })
+      await exchange({ call: withRequestTimeout(call), held, outbox, signer, now, random, signal })
     })
-    const channel = new BroadcastChannel(heldChannel)
+    const channel = new BroadcastChannel(cacheChannel)
     channel.postMessage(true)
     channel.close()
   } finally {

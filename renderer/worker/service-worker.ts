@@ -5,7 +5,7 @@
 import './jitless.ts'
 import { type BuiltFile, fileFor, pageFile } from './files.ts'
 import { outboxTag, takeOver } from './messages.ts'
-import { sendWaiting } from './send-waiting.ts'
+import { syncOutbox } from './send-waiting.ts'
 
 declare const self: ServiceWorkerGlobalScope
 /** Injected at build time: the file list and build id. */
@@ -22,18 +22,18 @@ const own = `${prefix}${BUILD}`
 const paths = new Set(BUILT_FILES.map(({ path }) => path))
 
 self.addEventListener('install', (event) => event.waitUntil(fetchAll()))
-self.addEventListener('activate', (event) => event.waitUntil(Promise.all([forgetOld(), self.clients.claim()])))
+self.addEventListener('activate', (event) => event.waitUntil(Promise.all([deleteOldCaches(), self.clients.claim()])))
 self.addEventListener('message', ({ data }) => {
   if (data === takeOver) void self.skipWaiting()
 })
 // TypeScript has no types for background sync.
 self.addEventListener('sync' as 'push', (event) => {
-  if (Reflect.get(event, 'tag') === outboxTag) event.waitUntil(sendWaiting(outside))
+  if (Reflect.get(event, 'tag') === outboxTag) event.waitUntil(syncOutbox(outside))
 })
 self.addEventListener('fetch', (event) => {
   const path = fileFor(event.request, self.location.origin, paths)
   if (path !== undefined) event.respondWith(fileOf(path, event.request))
-  else if (isAsset(event.request)) event.respondWith(assetOfOld(event.request))
+  else if (isAsset(event.request)) event.respondWith(previousBuildAsset(event.request))
 })
 
 /** Caches the entire build or fails, so a partial build never activates. */
@@ -55,7 +55,7 @@ async function digestOf(answer: Response): Promise<string> {
 }
 
 /** Deletes old builds, except the previous one, which open tabs may use. */
-async function forgetOld(): Promise<void> {
+async function deleteOldCaches(): Promise<void> {
   const others = (await caches.keys()).filter((name) => name.startsWith(prefix) && name !== own)
   for (const name of others.slice(0, -1)) await caches.delete(name)
 }
@@ -70,4 +70,4 @@ const isAsset = ({ method, url }: Request): boolean => {
   const { origin, pathname } = new URL(url)
   return method === 'GET' && origin === self.location.origin && pathname.startsWith('/assets/')
 }
-const assetOfOld = async (request: Request): Promise<Response> => (await caches.match(request.url)) ?? (await fetch(request))
+const previousBuildAsset = async (request: Request): Promise<Response> => (await caches.match(request.url)) ?? (await fetch(request))

@@ -6,7 +6,7 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type OutboundDeps, syncOnce, unknownPeer } from '../../node-core/features/sync/outbound.ts'
-import type { Incoming } from '../../node-core/log/accept-check.ts'
+import type { IncomingEvent } from '../../node-core/log/accept-check.ts'
 import { runFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
@@ -55,7 +55,7 @@ printFigures({
 async function pulled(source: SyncSource, directory: string) {
   await using node = await openSyncing(source, directory)
   const { accept } = node.parts
-  const events: Incoming[] = []
+  const events: IncomingEvent[] = []
   const parts: OutboundDeps = {
     ...node.parts,
     async accept(...call) {

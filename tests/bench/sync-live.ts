@@ -6,8 +6,8 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { decode } from '@ipld/dag-cbor'
 import { grantSchema } from '../../node-core/contract/events.ts'
-import { followPeer } from '../../node-core/features/sync/outbound.ts'
-import { liveMeanwhile } from '../../node-core/features/sync/replicate-live.ts'
+import { runSyncLoop } from '../../node-core/features/sync/outbound.ts'
+import { liveSyncStep } from '../../node-core/features/sync/replicate-live.ts'
 import { createWakeups } from '../../node-core/log/consumer.ts'
 import { runFolder } from './kit/exports.ts'
 import { percentile, printFigures, rounded, say } from './kit/figures.ts'
@@ -49,7 +49,7 @@ try {
     onLive: (open: boolean) => open && live.resolve(),
     onError: (error: unknown) => say(String(error)),
   }
-  const following = followPeer(node.parts, { ...pacing, meanwhile: liveMeanwhile(node.parts, pacing, stop.signal) }, stop.signal)
+  const following = runSyncLoop(node.parts, { ...pacing, meanwhile: liveSyncStep(node.parts, pacing, stop.signal) }, stop.signal)
   await live.promise
   const seqOf = async (device: string): Promise<number> =>
     (await reader.get<{ seq: number }>('SELECT seq FROM device WHERE account = ? AND did = ?', [opened.id, device]))?.seq ?? 0

@@ -5,7 +5,7 @@
 import { rm } from 'node:fs/promises'
 import { decode, encode } from '@ipld/dag-cbor'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
-import { type SyncAnswer, sync } from '../../node-core/contract/api/sync.ts'
+import { type SyncResponse, sync } from '../../node-core/contract/api/sync.ts'
 import { capabilities, type SessionId } from '../../node-core/contract/method.ts'
 import { createDispatch } from '../../node-core/dispatch.ts'
 import { createKeyring } from '../../node-core/features/identity/keyring.ts'
@@ -68,7 +68,7 @@ try {
     }
     const rows = await reader.all<{ did: string; seq: number }>('SELECT did, seq FROM device WHERE account = ?', [account.id])
     const vectorClock = Object.fromEntries(rows.map(({ did, seq }) => [did, seq]))
-    const answer = decode<SyncAnswer>(await exchange(encode({ cursor: null, vectorClock, changes: [] })))
+    const answer = decode<SyncResponse>(await exchange(encode({ cursor: null, vectorClock, changes: [] })))
     if (answer.events.length > 0 || answer.more) throw new Error('There was something new.')
     await measured({ vectorClock })
     costs[length] = {

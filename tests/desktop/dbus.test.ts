@@ -5,7 +5,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { askBus, busSocket, messageOf, takeMessage } from '../../main/lifetime/dbus.ts'
+import { callBus, busSocket, encodeCall, decodeMessage } from '../../main/lifetime/dbus.ts'
 import { hasTrayHost, isMetered, isOnBattery } from '../../main/lifetime/linux.ts'
 import { requires } from '../kit/requires.ts'
 import { startSystemBus } from '../kit/system-bus.ts'
@@ -45,9 +45,9 @@ describe('a question to a bus', () => {
     })
     started.push(daemon)
     await once(daemon.stdout, 'data')
-    expect(await askBus(socket, nameHasOwner('org.freedesktop.DBus'), 5000)).toBe(true)
-    expect(await askBus(socket, nameHasOwner('org.example.Nobody'), 5000)).toBe(false)
-    expect(await askBus(socket, { ...nameHasOwner('x'), member: 'NoSuchMethod' }, 5000)).toBeUndefined()
+    expect(await callBus(socket, nameHasOwner('org.freedesktop.DBus'), 5000)).toBe(true)
+    expect(await callBus(socket, nameHasOwner('org.example.Nobody'), 5000)).toBe(false)
+    expect(await callBus(socket, { ...nameHasOwner('x'), member: 'NoSuchMethod' }, 5000)).toBeUndefined()
     const address = `unix:path=${socket}`
     expect(await hasTrayHost(address)).toBe(false)
     expect(await isMetered(address)).toBeUndefined()
@@ -65,7 +65,7 @@ describe('a question to a bus', () => {
 
   it('is undefined where nobody answers, or something else does', async (test) => {
     await requires(test, 'posix')
-    expect(await askBus(join(folder, 'none'), nameHasOwner('x'), 1000)).toBeUndefined()
+    expect(await callBus(join(folder, 'none'), nameHasOwner('x'), 1000)).toBeUndefined()
     for (const answer of ['HTTP/1.1 400 Bad Request\r\n\r\n', 'REJECTED EXTERNAL\r\n', `OK 1\r\n${'x'.repeat(40)}`, '']) {
       const path = join(folder, 'odd')
       const server = createServer((socket) => {
@@ -73,14 +73,14 @@ describe('a question to a bus', () => {
         socket.resume().end(answer)
       }).listen(path)
       await once(server, 'listening')
-      expect(await askBus(path, nameHasOwner('x'), 2000), answer).toBeUndefined()
+      expect(await callBus(path, nameHasOwner('x'), 2000), answer).toBeUndefined()
       await new Promise((resolve) => server.close(resolve))
     }
   })
 
   it('reads its own writing as a message without a value, and no piece of it as one', () => {
-    const bytes = messageOf(nameHasOwner('org.example'), 7)
-    for (let cut = 0; cut < bytes.length; cut++) expect(takeMessage(bytes.subarray(0, cut))).toBeUndefined()
-    expect(takeMessage(bytes)).toEqual({ size: bytes.length, replyTo: undefined, value: undefined })
+    const bytes = encodeCall(nameHasOwner('org.example'), 7)
+    for (let cut = 0; cut < bytes.length; cut++) expect(decodeMessage(bytes.subarray(0, cut))).toBeUndefined()
+    expect(decodeMessage(bytes)).toEqual({ size: bytes.length, replyTo: undefined, value: undefined })
   })
 })

@@ -8,7 +8,7 @@ import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { systemClock } from '../../node-core/adapters/clock.ts'
 import { openFileKeychain } from '../../node-core/adapters/keychain-file/keychain.ts'
-import { bringBack } from '../../node-core/app/restore/restore-in-place.ts'
+import { stageRestore } from '../../node-core/app/restore/restore-in-place.ts'
 import { passphraseBytes } from '../../node-core/crypto/passphrase.ts'
 import { newPhrase } from '../../node-core/crypto/phrase.ts'
 import { desktopMissing, launchApp } from '../electron/launch-app.ts'
@@ -277,7 +277,7 @@ it('says where the library of before is, also where a power cut and a passphrase
   await app.quit()
   const keychain = await openFileKeychain({ directory: app.data, passphrase: passphraseBytes(secret), random: randomBytes })
   const device = { name: 'this one', kind: 'desktop' } as const
-  await bringBack({ dataDirectory: app.data, phrase: words, keychain, clock: systemClock, random: randomBytes, device }, backup)
+  await stageRestore({ dataDirectory: app.data, phrase: words, keychain, clock: systemClock, random: randomBytes, device }, backup)
   for (const seen of [false, true]) {
     await using next = await launchApp({ ...options, folder: app.folder })
     const window = await next.firstWindow()

@@ -4,7 +4,7 @@ import { request } from 'node:https'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { makeLeaf, makeRoot } from '../../node-core/adapters/x509/certificates.ts'
-import { openRecord } from '../../node-core/features/identity/account-record.ts'
+import { verifyRecord } from '../../node-core/features/identity/account-record.ts'
 import { seededRandom } from '../kit/clock.ts'
 import { newMachine } from '../kit/product.ts'
 
@@ -85,7 +85,7 @@ describe('vivim serve', () => {
     const [account] = (await machine.done(['account', 'list', '--json'])).json().items
     const host = { host: 'vivim.example.org' }
     const { record } = JSON.parse((await get(port, `/.well-known/vivim?did=${account.did}`, host)).text)
-    const signed = openRecord(Buffer.from(record, 'base64url'), account.did, Date.now())
+    const signed = verifyRecord(Buffer.from(record, 'base64url'), account.did, Date.now())
     expect(signed.pds).toEqual([url])
     for (const path of ['/.well-known/did.json', `/actor/${account.did}/did.json`])
       expect(JSON.parse((await get(port, path, host)).text).service).toMatchObject([{ type: 'VivimNode', serviceEndpoint: url }])

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
-import { openRecord } from '../../node-core/features/identity/account-record.ts'
+import { verifyRecord } from '../../node-core/features/identity/account-record.ts'
 import { carry } from '../kit/carry.ts'
 import { contentOf } from '../kit/content.ts'
 import { followNode, patient } from '../kit/paired-nodes.ts'
@@ -115,7 +115,7 @@ describe('an empty machine', () => {
     expect((await found()).status).toBe(404)
     await empty.done(['account', 'publish', '--name', 'Hanna'])
     const { record } = (await (await found()).json()) as { record: string }
-    const opened = openRecord(Buffer.from(record, 'base64url'), b.account as Did, Date.now())
+    const opened = verifyRecord(Buffer.from(record, 'base64url'), b.account as Did, Date.now())
     expect(opened).toMatchObject({ name: 'Hanna', roots: { successions: [{ replaces: b.account }] } })
     expect(opened.keys.length).toBe(2)
     expect((await fetch(`${here.origin}/.well-known/vivim`)).status).toBe(404)

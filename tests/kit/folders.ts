@@ -1,7 +1,7 @@
 /** Watched folders over a test store, in a time that a test owns. */
 import { lstat } from 'node:fs/promises'
 import { VivimError } from '../../node-core/contract/errors.ts'
-import { createPace } from '../../node-core/features/admin/work-policy.ts'
+import { createWorkPolicy } from '../../node-core/features/admin/work-policy.ts'
 import type { StartImport } from '../../node-core/features/imports/job.ts'
 import type { ImportJobs } from '../../node-core/features/imports/jobs.ts'
 import { listImports } from '../../node-core/features/imports/records.ts'
@@ -41,7 +41,7 @@ export function turn(id: string, n: number, question: string, more: { uuid?: str
 export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, options: FolderKitOptions = {}) {
   const timers = new Set<{ at: number; run(): void }>()
   const errors: unknown[] = []
-  const pace = createPace()
+  const pace = createWorkPolicy()
   const watching = createWatching({
     reader: store.reader,
     keysOf: store.keyring.keysOf,

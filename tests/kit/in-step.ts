@@ -12,13 +12,13 @@ import { awaitedFiles } from '../../node-core/features/library/files/awaited-fil
 import { createScopes } from '../../node-core/features/library/scopes.ts'
 import type { Acknowledged } from '../../node-core/features/sync/acknowledged.ts'
 import { type Clocks, createClocks } from '../../node-core/features/sync/clocks.ts'
-import { createFiller, type Filler } from '../../node-core/features/sync/fill.ts'
+import { createBackfiller, type Backfiller } from '../../node-core/features/sync/fill.ts'
 import type { FillPeerDeps } from '../../node-core/features/sync/fill-peer.ts'
 import { syncHandlers } from '../../node-core/features/sync/handlers.ts'
 import { merkleRoot } from '../../node-core/features/sync/merkle.ts'
 import type { OutboundDeps } from '../../node-core/features/sync/outbound.ts'
 import { syncPeer } from '../../node-core/features/sync/peer.ts'
-import { readHeld } from '../../node-core/features/sync/read.ts'
+import { readLogSnapshot } from '../../node-core/features/sync/read.ts'
 import type { PeerTransport } from '../../node-core/ports/peer-transport.ts'
 import type { TestStore } from './store.ts'
 
@@ -60,13 +60,13 @@ export function clocksOf(store: TestStore): Clocks {
 /** What lies in a scope of a store’s conversations. */
 export const scopesOf = ({ reader, keyring }: TestStore) => createScopes({ reader, keysOf: keyring.keysOf })
 
-const fillers = new WeakMap<TestStore['writer'], Filler>()
+const fillers = new WeakMap<TestStore['writer'], Backfiller>()
 /** What a store fetches and gives of parts and files. */
-export function fillerOf(store: TestStore): Filler {
+export function fillerOf(store: TestStore): Backfiller {
   const { reader, keyring, blobs, random, writer } = store
   const known = fillers.get(writer)
   const files = awaitedFiles({ reader, keysOf: keyring.keysOf, writer })
-  const filler = known ?? createFiller({ reader, keysOf: keyring.keysOf, blobs, files, random, writer })
+  const filler = known ?? createBackfiller({ reader, keysOf: keyring.keysOf, blobs, files, random, writer })
   fillers.set(writer, filler)
   return filler
 }
@@ -128,4 +128,4 @@ export const outboundOf = (store: TestStore, door: PeerTransport): OutboundDeps 
 })
 
 export const rootOf = async (store: TestStore): Promise<string> =>
-  Buffer.from(merkleRoot((await readHeld(store.reader, store.account.id)).heads)).toString('hex')
+  Buffer.from(merkleRoot((await readLogSnapshot(store.reader, store.account.id)).heads)).toString('hex')

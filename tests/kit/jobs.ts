@@ -4,7 +4,7 @@ import { openStaging } from '../../node-core/app/files.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { ExportSource } from '../../node-core/features/imports/formats/format.ts'
 import { createIntake } from '../../node-core/features/imports/intake/intake.ts'
-import { countItems, isTakenBack } from '../../node-core/features/imports/intake/reads.ts'
+import { countItems, isImportUndone } from '../../node-core/features/imports/intake/reads.ts'
 import type { StartImport } from '../../node-core/features/imports/job.ts'
 import { createImportJobs, type ImportJobs } from '../../node-core/features/imports/jobs.ts'
 import { openSource } from '../../node-core/features/imports/reading/source.ts'
@@ -67,7 +67,7 @@ export function testJobs(store: TestStore, { directory, sources = {}, gate }: Te
     clock: store.clock,
     random: store.random,
     counts: (account, importId) => countItems(store.reader, account, importId),
-    takenBack: (account, importId) => isTakenBack(store.reader, account, importId),
+    isUndone: (account, importId) => isImportUndone(store.reader, account, importId),
     onEnd: (account) => void ends.push(account),
     onError: (error) => void errors.push(error),
   })

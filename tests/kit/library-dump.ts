@@ -5,7 +5,7 @@
 import type { ConversationId, Cursor } from '../../node-core/contract/ids.ts'
 import { toBase32 } from '../../node-core/contract/ids.ts'
 import { openNames } from '../../node-core/features/library/facets/facets.ts'
-import { usedIn } from '../../node-core/features/library/files/blob-uses.ts'
+import { blobsOfConversation } from '../../node-core/features/library/files/blob-uses.ts'
 import { openHead, openTree } from '../../node-core/features/library/store/rows.ts'
 import { states } from '../../node-core/features/library/store/tables.ts'
 import type { TestStore } from './store.ts'
@@ -223,7 +223,7 @@ export async function dumpRows(store: TestStore) {
     ),
     blobs: sorted(
       (
-        await Promise.all([...names].map(async ([id, name]) => [name, sorted(await usedIn(reader, account.id, keys, id))]))
+        await Promise.all([...names].map(async ([id, name]) => [name, sorted(await blobsOfConversation(reader, account.id, keys, id))]))
       ).filter(([, used]) => used && used.length > 0),
     ),
   }

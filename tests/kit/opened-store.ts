@@ -11,7 +11,7 @@ import { systemRandom } from '../../node-core/adapters/clock.ts'
 import { openFileKeychain } from '../../node-core/adapters/keychain-file/keychain.ts'
 import { did as didType } from '../../node-core/contract/api/fields.ts'
 import { passphraseBytes } from '../../node-core/crypto/passphrase.ts'
-import { decodeBundle, entryOf } from '../../node-core/features/identity/bundle.ts'
+import { decodeBundle, keychainEntryName } from '../../node-core/features/identity/bundle.ts'
 import { type DataKeyRow, openDataKeys } from '../../node-core/features/identity/data-keys.ts'
 
 export interface OpenedCell {
@@ -52,7 +52,7 @@ export async function openedStore(data: string, passphraseFile: string): Promise
       .prepare<[], { id: number; did: string; device: string }>('SELECT id, did, device FROM account')
       .all()) {
       const account = didType.parse(did)
-      const stored = await keychain.get(entryOf(didType.parse(device)))
+      const stored = await keychain.get(keychainEntryName(didType.parse(device)))
       if (!stored) throw new Error(`the keychain holds nothing for ${did}`)
       const rows = db
         .prepare<[number], DataKeyRow>('SELECT kind, number, by_keychain, by_recovery, sealed FROM data_key WHERE account = ?')

@@ -5,14 +5,14 @@ import { didOf, privateKeyOf } from '../../node-core/crypto/ed25519.ts'
 import { signGrant } from '../../node-core/crypto/grants.ts'
 import { deriveSeed, seedOf } from '../../node-core/crypto/phrase.ts'
 import { phraseOf } from '../../node-core/features/identity/accounts.ts'
-import type { Incoming } from '../../node-core/log/accept-check.ts'
+import type { IncomingEvent } from '../../node-core/log/accept-check.ts'
 import { chunkOf, encodeValue } from '../../node-core/log/chunk.ts'
 import { digestOf } from '../../node-core/log/cid.ts'
 import { type Envelope, type SignedEnvelope, signEnvelope } from '../../node-core/log/envelope.ts'
 import { seededRandom } from './clock.ts'
 import type { TestStore } from './store.ts'
 
-export interface MadeEvent extends Incoming {
+export interface MadeEvent extends IncomingEvent {
   readonly signed: SignedEnvelope
 }
 

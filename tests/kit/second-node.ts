@@ -3,16 +3,16 @@ import { createSecretKey } from 'node:crypto'
 import { MemoryBlobs } from '../../node-core/adapters/blobs-memory/blobs.ts'
 import { MemoryKeychain } from '../../node-core/adapters/keychain-memory/keychain.ts'
 import { openMemoryStorage } from '../../node-core/adapters/storage-memory/storage.ts'
-import { readWhole } from '../../node-core/app/files.ts'
+import { readWholeBlob } from '../../node-core/app/files.ts'
 import { migrations } from '../../node-core/app/migrations.ts'
 import { createWriter } from '../../node-core/app/workers/writer-core.ts'
 import { didOf, privateKeyOf, publicBytesOf } from '../../node-core/crypto/ed25519.ts'
 import { deriveSeed, seedOf } from '../../node-core/crypto/phrase.ts'
 import { x25519Of } from '../../node-core/crypto/x25519.ts'
 import { dataKeysOf, phraseOf } from '../../node-core/features/identity/accounts.ts'
-import { encodeBundle, entryOf } from '../../node-core/features/identity/bundle.ts'
+import { encodeBundle, keychainEntryName } from '../../node-core/features/identity/bundle.ts'
 import { dataKeyKinds, newDataKey, openDataKeys } from '../../node-core/features/identity/data-keys.ts'
-import { readHeld, readLacking } from '../../node-core/features/sync/read.ts'
+import { readLogSnapshot, readMissingEvents } from '../../node-core/features/sync/read.ts'
 import { digestOf } from '../../node-core/log/cid.ts'
 import { type FakeClock, seededRandom } from './clock.ts'
 import { type TestStore, testStore } from './store.ts'
@@ -22,8 +22,8 @@ export async function eventsOf(store: TestStore, clock: Record<string, number> =
   const events = []
   const known = { ...clock }
   for (let floor = 0; ; ) {
-    const held = await readHeld(store.reader, store.account.id)
-    const page = await readLacking(store.reader, { id: store.account.id, sealer: store.keys.sealer }, held, known, floor)
+    const held = await readLogSnapshot(store.reader, store.account.id)
+    const page = await readMissingEvents(store.reader, { id: store.account.id, sealer: store.keys.sealer }, held, known, floor)
     events.push(...page.events)
     if (!page.more) return events
     floor = page.position
@@ -47,7 +47,7 @@ export async function secondNode(first: TestStore, seed: string, clock: FakeCloc
   const deviceKey = privateKeyOf(bundle.device)
   const device = didOf(deviceKey)
   const keychain = new MemoryKeychain()
-  await keychain.set(entryOf(device), encodeBundle(bundle))
+  await keychain.set(keychainEntryName(device), encodeBundle(bundle))
   const storage = await openMemoryStorage({ migrations })
   // files are its own: they do not come with the events
   const blobs = new MemoryBlobs()
@@ -55,7 +55,7 @@ export async function secondNode(first: TestStore, seed: string, clock: FakeCloc
     storage,
     clock,
     random,
-    readBlob: (owner, id) => readWhole(blobs, owner, id),
+    readBlob: (owner, id) => readWholeBlob(blobs, owner, id),
     onCommit: () => {},
   })
   const kek = createSecretKey(bundle.kek)

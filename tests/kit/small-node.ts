@@ -1,6 +1,6 @@
 /** A node without threads and doors, for tests of what it keeps: store, account, blobs, library and intake. */
 
-import { readWhole } from '../../node-core/app/files.ts'
+import { readWholeBlob } from '../../node-core/app/files.ts'
 import { createWriter } from '../../node-core/app/workers/writer-core.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { type AccountDeps, createAccount, openAccounts } from '../../node-core/features/identity/accounts.ts'
@@ -26,7 +26,7 @@ export async function smallNode({ storage, keychain, random, blobs: open }: Smal
   const clock = fakeClock()
   const keyring = createKeyring(random)
   const blobs = await open((did) => keyring.get(did))
-  const readBlob = (owner: Did, id: string) => readWhole(blobs, owner, id)
+  const readBlob = (owner: Did, id: string) => readWholeBlob(blobs, owner, id)
   const writer = createWriter({ storage, clock, random, readBlob, onCommit: () => {} })
   const parts: AccountDeps = { reader: storage, writer, keychain, clock, random, device: { name: 'test', kind: 'server' } }
   const { opened } = await openAccounts(parts)

@@ -2,7 +2,7 @@
 import { MemoryBlobs } from '../../node-core/adapters/blobs-memory/blobs.ts'
 import { MemoryKeychain } from '../../node-core/adapters/keychain-memory/keychain.ts'
 import { openMemoryStorage } from '../../node-core/adapters/storage-memory/storage.ts'
-import { readWhole } from '../../node-core/app/files.ts'
+import { readWholeBlob } from '../../node-core/app/files.ts'
 import { migrations } from '../../node-core/app/migrations.ts'
 import { createWriter } from '../../node-core/app/workers/writer-core.ts'
 import { conversations } from '../../node-core/contract/api/conversations.ts'
@@ -22,7 +22,7 @@ import { runImport } from '../../node-core/features/imports/run.ts'
 import { libraryHandlers } from '../../node-core/features/library/handlers.ts'
 import { conversationIdFor } from '../../node-core/features/library/ids.ts'
 import { createLibrary } from '../../node-core/features/library/reading/read.ts'
-import { foundTexts } from '../../node-core/features/library/reading/search-results.ts'
+import { createHitResolver } from '../../node-core/features/library/reading/search-results.ts'
 import { snippetHandlers } from '../../node-core/features/library/snippets.ts'
 import { noteHandlers } from '../../node-core/features/notes/handlers.ts'
 import { BlockCache } from '../../node-core/features/search/cache.ts'
@@ -58,7 +58,7 @@ export async function testStore(options: TestStoreOptions = {}) {
   const keychain = options.keychain ?? new MemoryKeychain()
   const blobs = options.blobs ?? new MemoryBlobs()
   const keyring = createKeyring(random)
-  const readBlob = (owner: Did, id: string) => readWhole(blobs, owner, id)
+  const readBlob = (owner: Did, id: string) => readWholeBlob(blobs, owner, id)
   let commits = 0
   const listeners: (() => void)[] = []
   const onCommit = (): void => {
@@ -76,7 +76,7 @@ export async function testStore(options: TestStoreOptions = {}) {
   const library = createLibrary({ reader, keysOf: keyring.keysOf, readBlob, cacheBytes: 4 << 20 })
   const accountOf = (did: Did) => keyring.get(did)
   const append: Writer['append'] = (id, changes) => writer.append(id, changes)
-  const texts = foundTexts(
+  const texts = createHitResolver(
     library,
     (id) => keyring.get(id),
     () => commits,

@@ -12,8 +12,8 @@ import { rootKeyOf } from '../../node-core/features/identity/accounts.ts'
 import { renewDevice } from '../../node-core/features/identity/renew-device.ts'
 import { erasableImports } from '../../node-core/features/library/deletion/erasable.ts'
 import { leftoverTombstones } from '../../node-core/features/library/deletion/leftover.ts'
-import { compactNotes, dropLate } from '../../node-core/features/notes/compaction.ts'
-import { fillOnce } from '../../node-core/features/sync/fill-peer.ts'
+import { compactNotes, eraseLateNoteWrites } from '../../node-core/features/notes/compaction.ts'
+import { backfillOnce } from '../../node-core/features/sync/fill-peer.ts'
 import { type SyncReport, syncOnce, unknownPeer } from '../../node-core/features/sync/outbound.ts'
 import { limits } from '../../node-core/log/envelope.ts'
 import { isForked } from '../../node-core/log/forks.ts'
@@ -71,7 +71,7 @@ export async function runSchedule(family: Family, seed: number, { devices: count
       done.push(`${nameOf(one)} <> ${nameOf(other)}`)
       const door = badDoor(doorOf(other.store, undefined, one.store.account.device), chance)
       await syncOnce(outboundOf(one.store, door), unknownPeer(), signal).catch(onlyNetwork)
-      if (chance.once(2)) await fillOnce(fillOf(one.store, door), signal).catch(onlyNetwork)
+      if (chance.once(2)) await backfillOnce(fillOf(one.store, door), signal).catch(onlyNetwork)
       for (const device of [one, other]) await settle(device.store)
       for (const device of [one, other]) await renewed(device, family)
     } else if (what === 20) {
@@ -168,7 +168,7 @@ async function heal([hub, ...others]: Device[], family: Family): Promise<SyncRep
       const door = doorOf(hub.store, undefined, store.account.device)
       const report = await syncOnce(outboundOf(store, door), unknownPeer(), signal)
       const lacking = report.lacks + (await fillerOf(store).count(store.account.id))
-      if (lacking > 0) moved += (await fillOnce(fillOf(store, door), signal)).pushed
+      if (lacking > 0) moved += (await backfillOnce(fillOf(store, door), signal)).pushed
       for (const both of [hub, device]) {
         await settle(both.store)
         // its new key is said after this sync: the others have yet to hear of it
@@ -211,7 +211,7 @@ async function tidy(store: TestStore): Promise<void> {
   const { reader, account, keyring } = store
   const left = await leftoverTombstones(reader, account.id, store.keys)
   if (left.length > 0) await store.writer.append(account.id, left).catch(onlyRevoked)
-  await dropLate({ reader, keysOf: keyring.keysOf, append: appendTo(store) }, account.id).catch(onlyRevoked)
+  await eraseLateNoteWrites({ reader, keysOf: keyring.keysOf, append: appendTo(store) }, account.id).catch(onlyRevoked)
 }
 
 /** The first device holds the root's key. */

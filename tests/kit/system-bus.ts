@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { takeMessage } from '../../main/lifetime/dbus.ts'
+import { decodeMessage } from '../../main/lifetime/dbus.ts'
 
 export interface SystemBus extends AsyncDisposable {
   readonly address: string
@@ -45,7 +45,7 @@ function serve(socket: Socket, properties: Readonly<Record<string, boolean>>): v
       greeted = true
       read = read.subarray(at + begin.length)
     }
-    for (let message = takeMessage(read); message; message = takeMessage(read)) {
+    for (let message = decodeMessage(read); message; message = decodeMessage(read)) {
       const call = read.subarray(0, message.size)
       read = read.subarray(message.size)
       const name = Object.keys(properties).find((one) => call.includes(`${one}\0`))

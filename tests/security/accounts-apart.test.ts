@@ -8,7 +8,7 @@ import { systemRandom } from '../../node-core/adapters/clock.ts'
 import { openFileKeychain } from '../../node-core/adapters/keychain-file/keychain.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { passphraseBytes } from '../../node-core/crypto/passphrase.ts'
-import { entryOf } from '../../node-core/features/identity/bundle.ts'
+import { keychainEntryName } from '../../node-core/features/identity/bundle.ts'
 import { contentOf } from '../kit/content.ts'
 import { columnsOf, lookInto } from '../kit/opened-store.ts'
 import { importEnds, type PlainHttp, signIn } from '../kit/plain-http.ts'
@@ -84,7 +84,7 @@ describe('accounts of one node', () => {
     db.close()
     const passphrase = passphraseBytes('correct horse battery staple')
     const keychain = await openFileKeychain({ directory: machine.data, passphrase, random: systemRandom })
-    await keychain.delete(entryOf(device))
+    await keychain.delete(keychainEntryName(device))
     node = await machine.serve()
     a = await signInTo(a.account)
     expect(await contentOf(a)).toEqual(before)

@@ -5,10 +5,10 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { isPublicAddress } from '../../node-core/adapters/web/addresses.ts'
-import { createGuardedWeb, systemNames } from '../../node-core/adapters/web/guarded.ts'
+import { createGuardedWeb, systemResolver } from '../../node-core/adapters/web/guarded.ts'
 import { didWebOf, keyDocument, keysIn, webDocument } from '../../node-core/contract/did-document.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
-import { leadsHere } from '../../node-core/features/identity/public-address.ts'
+import { probePublicUrl } from '../../node-core/features/identity/public-address.ts'
 import { addressOfDidWeb, resolveDid } from '../../node-core/features/identity/resolve.ts'
 import { newDid } from '../kit/door.ts'
 
@@ -106,7 +106,7 @@ describe('a request to what others name', () => {
       'https://2130706434/',
     ])
       expect(await codeOf(get(web, url)), url).toBe('forbidden')
-    expect(await codeOf(get(createGuardedWeb({ names: systemNames }), 'https://localhost/'))).toBe('forbidden')
+    expect(await codeOf(get(createGuardedWeb({ names: systemResolver }), 'https://localhost/'))).toBe('forbidden')
     expect(await codeOf(get(web, 'https://none.example/'))).toBe('unavailable')
     expect(await codeOf(get(web, 'https://unknown.example/'))).toBe('unavailable')
   })
@@ -195,14 +195,14 @@ describe('a DID', () => {
     const url = `https://good.example:${port}`
     const web = webOf({ 'good.example': ['127.0.0.1'] })
     answers.set('/.well-known/did.json', { body: JSON.stringify(webDocument(`good.example:${port}`, did)) })
-    expect(await leadsHere(web, url, did, signal)).toBe('here')
-    expect(await leadsHere(web, url, newDid(), signal)).toBe('other')
+    expect(await probePublicUrl(web, url, did, signal)).toBe('here')
+    expect(await probePublicUrl(web, url, newDid(), signal)).toBe('other')
     answers.delete('/.well-known/did.json')
-    expect(await leadsHere(web, url, did, signal)).toBe('silent')
+    expect(await probePublicUrl(web, url, did, signal)).toBe('silent')
     // a home network is not asked
     const home = createGuardedWeb({ names: { addressesOf: async () => ['192.168.1.5'] } })
     for (const one of ['https://node.example', 'https://192.168.1.5:4747', 'https://shelf.local:4747', 'http://127.0.0.1:4747'])
-      expect(await leadsHere(home, one, did, signal), one).toBe('unknown')
+      expect(await probePublicUrl(home, one, did, signal), one).toBe('unknown')
   })
 
   it('of a host has the address that did:web gives it', () => {

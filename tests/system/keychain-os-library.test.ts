@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { expect, it } from 'vitest'
 import { openOsKeychain } from '../../node-core/adapters/keychain-os/keychain.ts'
-import { troubleOf } from '../../node-core/adapters/keychain-os/trouble.ts'
+import { classifyKeychainError } from '../../node-core/adapters/keychain-os/trouble.ts'
 
 it('is no keychain, and says why', async () => {
   process.env['NAPI_RS_NATIVE_LIBRARY_PATH'] = '/nonexistent/keyring.node'
@@ -11,5 +11,5 @@ it('is no keychain, and says why', async () => {
     code: 'keychain-unavailable',
     detail: 'The native keychain module is missing for this processor.',
   })
-  expect(troubleOf(error)).toBe('none')
+  expect(classifyKeychainError(error)).toBe('none')
 })

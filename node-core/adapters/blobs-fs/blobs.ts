@@ -41,7 +41,7 @@ export async function openFsBlobs({ directory, keys, random }: FsBlobsOptions): 
 }
 
 /** Blobs up to this size are hashed in memory first, so duplicates are not rewritten. */
-const HELD = 1 << 20
+const MAX_BUFFERED_BYTES = 1 << 20
 
 class FsBlobs implements Blobs {
   readonly #directory: string
@@ -73,7 +73,7 @@ class FsBlobs implements Blobs {
     }
     const source = counted()
     try {
-      const { held, whole, all } = await gather(source, HELD)
+      const { held, whole, all } = await gather(source, MAX_BUFFERED_BYTES)
       if (whole) {
         const id = blobIdOf(hash.copy().digest())
         if (await this.#intact(account, id, held)) return { id, size, added: 0 }
@@ -96,7 +96,7 @@ class FsBlobs implements Blobs {
     try {
       const file = await open(aside, 'wx', 0o600)
       try {
-        const place = () => placeOf(nameOf(keys, hash.copy().digest()))
+        const place = () => associatedData(nameOf(keys, hash.copy().digest()))
         for await (const piece of sealFrames(bytes, { keys: keys.seal, random: this.#random, place }))
           await file.appendFile(piece)
         await file.sync()
@@ -194,7 +194,7 @@ class FsBlobs implements Blobs {
       throw isMissing(error) ? new VivimError('blob-not-found') : error
     })
     try {
-      return await FrameReader.open(access, keys.seal, placeOf(nameOf(keys, digestOfBlob(id))))
+      return await FrameReader.open(access, keys.seal, associatedData(nameOf(keys, digestOfBlob(id))))
     } catch (error) {
       await access.close()
       throw damaged(error)
@@ -234,7 +234,7 @@ class FsBlobs implements Blobs {
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 const nameOf = (keys: BlobKeys, digest: Uint8Array): string => hex(keys.name('blob', digest))
-const placeOf = (name: string): string => `blob/${name}`
+const associatedData = (name: string): string => `blob/${name}`
 
 const damaged = (error: unknown): unknown =>
   isVivimError(error, 'seal-broken') ? new VivimError('storage-corrupt', 'A stored file is damaged.', { cause: error }) : error

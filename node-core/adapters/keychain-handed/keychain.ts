@@ -14,18 +14,18 @@ export interface KeychainHolder extends Omit<Keychain, 'name'> {
   open(): Promise<string>
 }
 
-export interface HandedKeychainOptions {
+export interface DelegatedKeychainOptions {
   readonly holder: KeychainHolder
   /** Secrets passed at startup. The keychain takes ownership of these buffers. */
   readonly held: ReadonlyMap<string, Uint8Array>
 }
 
 /** Error: `keychain-unavailable`. */
-export async function openHandedKeychain({ holder, held }: HandedKeychainOptions): Promise<HandedKeychain> {
-  return new HandedKeychain(await holder.open(), holder, held)
+export async function openDelegatedKeychain({ holder, held }: DelegatedKeychainOptions): Promise<DelegatedKeychain> {
+  return new DelegatedKeychain(await holder.open(), holder, held)
 }
 
-export class HandedKeychain implements Keychain {
+export class DelegatedKeychain implements Keychain {
   readonly name: string
   readonly #holder: KeychainHolder
   readonly #held: Map<string, Uint8Array>

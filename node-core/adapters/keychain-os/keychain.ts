@@ -7,7 +7,7 @@ import type { AsyncEntry } from '@napi-rs/keyring'
 import { VivimError } from '../../contract/errors.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Keychain } from '../../ports/keychain.ts'
-import { greetSessionBus } from './session-bus.ts'
+import { probeSessionBus } from './session-bus.ts'
 
 const LIMIT = 2048
 const options = { linux: { store: 'secret-service' } } as const
@@ -95,7 +95,7 @@ class OsKeychain implements Keychain {
   }
 
   async #ask<T>(entry: string, question: (backend: AsyncEntry, signal: AbortSignal) => Promise<T>): Promise<T> {
-    if (process.platform === 'linux') await greetSessionBus(process.env['DBUS_SESSION_BUS_ADDRESS'], this.#timeoutMs)
+    if (process.platform === 'linux') await probeSessionBus(process.env['DBUS_SESSION_BUS_ADDRESS'], this.#timeoutMs)
     const signal = AbortSignal.timeout(this.#timeoutMs)
     const { promise: late, reject } = Promise.withResolvers<never>()
     late.catch(() => undefined)

@@ -6,7 +6,7 @@ import { connect } from 'node:net'
 import { VivimError } from '../../contract/errors.ts'
 
 /** Resolves if the bus at `addresses` (`DBUS_SESSION_BUS_ADDRESS`) authenticates this user. Error: `keychain-unavailable`. */
-export async function greetSessionBus(addresses: string | undefined, timeoutMs: number): Promise<void> {
+export async function probeSessionBus(addresses: string | undefined, timeoutMs: number): Promise<void> {
   const path = socketOf(addresses)
   if (path === undefined)
     throw new VivimError('keychain-unavailable', 'There is no session bus configured (DBUS_SESSION_BUS_ADDRESS).')

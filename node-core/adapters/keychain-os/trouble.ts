@@ -3,16 +3,16 @@
 import { VivimError } from '../../contract/errors.ts'
 
 /** `none`: no keychain is installed. `locked`: it was not unlocked. `silent`: a timeout or unrecognized error. */
-export type Trouble = 'none' | 'locked' | 'silent'
+export type KeychainFailure = 'none' | 'locked' | 'silent'
 
-const signs: readonly (readonly [RegExp, Trouble])[] = [
+const signs: readonly (readonly [RegExp, KeychainFailure])[] = [
   [/missing for this processor|no session bus|not provided by any|ServiceUnknown|NameHasNoOwner/, 'none'],
   // GNOME and KDE messages, then macOS messages for a disallowed or cancelled prompt.
   [/dismissed|is locked|interaction is not allowed|user canceled|user name or passphrase/i, 'locked'],
 ]
 
 /** @param error the keychain error, including its cause chain */
-export function troubleOf(error: unknown): Trouble {
+export function classifyKeychainError(error: unknown): KeychainFailure {
   for (let at: unknown = error; at instanceof Error; at = at.cause) {
     // Match only the detail, because the generic title mentions every kind of failure.
     const message = at instanceof VivimError ? (at.detail ?? '') : at.message

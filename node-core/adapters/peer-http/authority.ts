@@ -6,26 +6,26 @@ import { VivimError } from '../../contract/errors.ts'
 import type { PeerAuthority } from '../../ports/peer-transport.ts'
 
 /** TLS handshake timeout, in milliseconds. */
-const TIME = 15_000
+const HANDSHAKE_TIMEOUT_MS = 15_000
 /** Maximum certificate chain length. */
-const LONGEST = 10
+const MAX_CHAIN_LENGTH = 10
 
 export const pemOf = (certificate: Uint8Array): string => new X509Certificate(certificate).toString()
 
 /** OpenSSL and Node error codes for an untrusted chain or a host name mismatch. */
-const ofCertificates =
+const certificateErrorCodes =
   /^(UNABLE_TO_|DEPTH_ZERO_SELF_SIGNED_CERT|SELF_SIGNED_CERT_IN_CHAIN|CERT_|ERR_TLS_CERT_ALTNAME_INVALID|INVALID_CA|HOSTNAME_MISMATCH|PERMITTED_VIOLATION|EXCLUDED_VIOLATION)/
 
 /** Maps a connection failure to a `VivimError`. */
-export function unreached(cause: unknown, signal: AbortSignal): VivimError {
+export function connectionError(cause: unknown, signal: AbortSignal): VivimError {
   if (signal.aborted) return new VivimError('cancelled', 'The other node cannot be reached.', { cause })
   const code = cause instanceof Error && 'code' in cause && typeof cause.code === 'string' ? cause.code : ''
-  return ofCertificates.test(code)
-    ? new VivimError('certificate-unknown', wordsOf(code), { cause })
+  return certificateErrorCodes.test(code)
+    ? new VivimError('certificate-unknown', certificateErrorDetail(code), { cause })
     : new VivimError('unavailable', 'The other node cannot be reached.', { cause })
 }
 
-function wordsOf(code: string): string {
+function certificateErrorDetail(code: string): string {
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID' || code === 'HOSTNAME_MISMATCH')
     return 'The certificate is not valid for this address.'
   if (code === 'CERT_HAS_EXPIRED') return 'The certificate has expired.'
@@ -38,11 +38,11 @@ export async function authorityAt(origin: string, signal: AbortSignal): Promise<
   const url = new URL(origin)
   if (url.protocol !== 'https:') return undefined
   const host = url.hostname.replace(/^\[(.*)\]$/, '$1')
-  const time = AbortSignal.any([signal, AbortSignal.timeout(TIME)])
+  const time = AbortSignal.any([signal, AbortSignal.timeout(HANDSHAKE_TIMEOUT_MS)])
   return await new Promise((resolve, reject) => {
     const failed = (cause: unknown): void => {
       socket.destroy()
-      reject(cause instanceof VivimError ? cause : unreached(cause, signal))
+      reject(cause instanceof VivimError ? cause : connectionError(cause, signal))
     }
     // Verification is off because no data is sent. The certificate is only shown to the user for approval.
     const socket = connect({
@@ -74,7 +74,7 @@ export async function authorityAt(origin: string, signal: AbortSignal): Promise<
 /** The chain's self-signed root, if present. */
 function rootOf(shown: DetailedPeerCertificate): X509Certificate | undefined {
   let at: DetailedPeerCertificate | undefined = shown
-  for (let n = 0; n < LONGEST && at?.raw; n++) {
+  for (let n = 0; n < MAX_CHAIN_LENGTH && at?.raw; n++) {
     const certificate = new X509Certificate(at.raw)
     if (certificate.checkIssued(certificate) && certificate.verify(certificate.publicKey)) return certificate
     at = at.issuerCertificate

@@ -2,20 +2,20 @@
 import WebSocket from 'ws'
 import { VivimError } from '../../contract/errors.ts'
 import type { PeerLink } from '../../ports/peer-transport.ts'
-import { unreached } from './authority.ts'
+import { connectionError } from './authority.ts'
 
 /** These must match the server (PROTOCOL.md, Live). */
 const PATH = '/ws'
 const PROTOCOL = 'vivim.v1.cbor'
-const MOST = 4 * 1024 * 1024
+const MAX_MESSAGE_BYTES = 4 * 1024 * 1024
 /** Idle timeout, in milliseconds. The server pings every 30 seconds. */
-const SILENCE = 75_000
+const IDLE_TIMEOUT_MS = 75_000
 /** Handshake timeout, in milliseconds. */
-const OPENING = 20_000
+const HANDSHAKE_TIMEOUT_MS = 20_000
 /** Messages to buffer before pausing the socket. */
-const AHEAD = 4
+const READ_AHEAD = 4
 /** Send buffer limit: two maximum-size messages. */
-const MOST_UNSENT = 2 * MOST
+const MAX_BUFFERED_BYTES = 2 * MAX_MESSAGE_BYTES
 
 /**
  * Resolves once connected. `ca` is the only trusted authority, as PEM.
@@ -27,8 +27,8 @@ export function openLink(origin: string, token: string, signal: AbortSignal, ca:
   const socket = new WebSocket(url, PROTOCOL, {
     headers: { authorization: `Bearer ${token}` },
     perMessageDeflate: false,
-    maxPayload: MOST,
-    handshakeTimeout: OPENING,
+    maxPayload: MAX_MESSAGE_BYTES,
+    handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
     ...(ca === undefined ? {} : { ca }),
   })
   const read: Uint8Array[] = []
@@ -37,7 +37,7 @@ export function openLink(origin: string, token: string, signal: AbortSignal, ca:
   let silence: NodeJS.Timeout | undefined
   const alive = (): void => {
     clearTimeout(silence)
-    silence = setTimeout(() => socket.terminate(), SILENCE).unref()
+    silence = setTimeout(() => socket.terminate(), IDLE_TIMEOUT_MS).unref()
   }
   const close = (): void => socket.terminate()
   signal.addEventListener('abort', close, { once: true })
@@ -50,7 +50,7 @@ export function openLink(origin: string, token: string, signal: AbortSignal, ca:
       return
     }
     read.push(data)
-    if (read.length >= AHEAD) socket.pause()
+    if (read.length >= READ_AHEAD) socket.pause()
   })
   socket.on('close', () => {
     clearTimeout(silence)
@@ -62,7 +62,7 @@ export function openLink(origin: string, token: string, signal: AbortSignal, ca:
   return new Promise((resolve, reject) => {
     const failed = (cause?: unknown) => {
       socket.terminate()
-      reject(unreached(cause, signal))
+      reject(connectionError(cause, signal))
     }
     // After the socket opens, errors only close it.
     socket.on('error', failed)
@@ -77,12 +77,12 @@ export function openLink(origin: string, token: string, signal: AbortSignal, ca:
       resolve({
         send(message) {
           socket.send(message, { binary: true })
-          if (socket.bufferedAmount > MOST_UNSENT) close()
+          if (socket.bufferedAmount > MAX_BUFFERED_BYTES) close()
         },
         async next() {
           const first = read.shift()
           if (first) {
-            if (read.length < AHEAD && socket.isPaused) socket.resume()
+            if (read.length < READ_AHEAD && socket.isPaused) socket.resume()
             return first
           }
           if (gone.signal.aborted) return undefined

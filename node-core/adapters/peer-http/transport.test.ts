@@ -54,7 +54,7 @@ describe('an authority that this machine does not know', () => {
     const named = new Uint8Array(root.certificate.raw)
     await expect(httpPeers.at(foreign, named).post('/x', '{}', signal)).rejects.toMatchObject({ code: 'certificate-unknown' })
     await expect(httpPeers.at(foreign).post('/x', '{}', signal)).rejects.toMatchObject({ code: 'certificate-unknown' })
-    const live = httpPeers.at(foreign, named).door(async () => 'token')
+    const live = httpPeers.at(foreign, named).transport(async () => 'token')
     await expect(live.connect(signal)).rejects.toMatchObject({ code: 'certificate-unknown' })
     expect(heard).toEqual([])
     expect(await httpPeers.at(url, named).post('/x', '{}', signal)).toMatchObject({ status: 200 })
@@ -117,12 +117,12 @@ describe('another node', () => {
       expect(await httpPeer(url).post('/x', '{}', signal)).toMatchObject({ status })
       expect(
         await httpPeer(url)
-          .door(async () => 'token')
+          .transport(async () => 'token')
           .ask('/x', undefined, signal),
       ).toMatchObject({ status })
       await expect(
         httpPeer(url)
-          .door(async () => 'token')
+          .transport(async () => 'token')
           .connect(signal),
       ).rejects.toMatchObject({ code: 'unavailable' })
     }

@@ -2,51 +2,51 @@
 import { Agent as PlainAgent, request as plainRequest } from 'node:http'
 import { Agent, request as secureRequest } from 'node:https'
 import { VivimError } from '../../contract/errors.ts'
-import type { LiveDoor, PeerAddress, Peers } from '../../ports/peer-transport.ts'
-import { authorityAt, pemOf, unreached } from './authority.ts'
+import type { LivePeerTransport, PeerAddress, Peers } from '../../ports/peer-transport.ts'
+import { authorityAt, pemOf, connectionError } from './authority.ts'
 import { openLink } from './link.ts'
 
 /** Maximum response size in bytes, enough for the largest event. */
-const MOST = 272 * 1024 * 1024
+const MAX_RESPONSE_BYTES = 272 * 1024 * 1024
 /** Keep-alive timeout in milliseconds, shorter than the server's. */
-const KEPT = 15_000
+const KEEP_ALIVE_MS = 15_000
 
-interface Answer {
+interface HttpResponse {
   status: number
   body: Uint8Array
 }
-interface Question {
+interface HttpRequest {
   method: 'GET' | 'POST'
   headers: Record<string, string>
   body?: string | Uint8Array
 }
 /** Sends one request, without retrying or following redirects. */
-type Ask = (path: string, question: Question, signal: AbortSignal) => Promise<Answer>
+type SendRequest = (path: string, question: HttpRequest, signal: AbortSignal) => Promise<HttpResponse>
 
 export const httpPeers: Peers = { at: (url, authority) => httpPeer(url, authority), authorityAt }
 
 /** `origin` is `http://host:port`. `authority` is the only trusted root certificate, as DER. */
 export function httpPeer(origin: string, authority?: Uint8Array): PeerAddress {
-  const ask = asks(origin, authority)
+  const ask = createRequester(origin, authority)
   return {
     post: (path, json, signal) =>
       ask(path, { method: 'POST', body: json, headers: { 'content-type': 'application/json' } }, signal),
-    door: (token) => doorOf(origin, authority, ask, token),
+    transport: (token) => createTransport(origin, authority, ask, token),
   }
 }
 
 /** `token` returns the current access token. Given a rejected token, it tries to refresh it. */
-export const httpPeerDoor = (origin: string, token: (refused?: string) => Promise<string>): LiveDoor =>
-  doorOf(origin, undefined, asks(origin, undefined), token)
+export const httpPeerTransport = (origin: string, token: (refused?: string) => Promise<string>): LivePeerTransport =>
+  createTransport(origin, undefined, createRequester(origin, undefined), token)
 
-const doorOf = (
+const createTransport = (
   origin: string,
   authority: Uint8Array | undefined,
-  ask: Ask,
+  ask: SendRequest,
   token: (refused?: string) => Promise<string>,
-): LiveDoor => ({
+): LivePeerTransport => ({
   async ask(path, body, signal) {
-    const once = (present: string): Promise<Answer> => {
+    const once = (present: string): Promise<HttpResponse> => {
       const headers = { authorization: `Bearer ${present}`, ...(body ? { 'content-type': 'application/cbor' } : {}) }
       return ask(path, body ? { method: 'POST', headers, body } : { method: 'GET', headers }, signal)
     }
@@ -59,13 +59,13 @@ const doorOf = (
   connect: async (signal) => openLink(origin, await token(), signal, authority && pemOf(authority)),
 })
 
-function asks(origin: string, authority: Uint8Array | undefined): Ask {
+function createRequester(origin: string, authority: Uint8Array | undefined): SendRequest {
   const secure = new URL(origin).protocol === 'https:'
-  const kept = { keepAlive: true, timeout: KEPT }
+  const kept = { keepAlive: true, timeout: KEEP_ALIVE_MS }
   const agent = secure ? new Agent({ ...kept, ...(authority ? { ca: pemOf(authority) } : {}) }) : new PlainAgent(kept)
   return (path, { method, headers, body }, signal) =>
     new Promise((resolve, reject) => {
-      const fail = (cause: unknown): void => reject(cause instanceof VivimError ? cause : unreached(cause, signal))
+      const fail = (cause: unknown): void => reject(cause instanceof VivimError ? cause : connectionError(cause, signal))
       if (signal.aborted) return fail(signal.reason)
       const length = body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) }
       const asking = (secure ? secureRequest : plainRequest)(new URL(path, origin), {
@@ -80,7 +80,7 @@ function asks(origin: string, authority: Uint8Array | undefined): Ask {
         answer.on('data', (part: Uint8Array) => {
           size += part.length
           parts.push(part)
-          if (size <= MOST) return
+          if (size <= MAX_RESPONSE_BYTES) return
           fail(new VivimError('too-large', 'The other node’s response is too large.'))
           answer.destroy()
         })

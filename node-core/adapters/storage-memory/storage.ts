@@ -3,10 +3,10 @@
  * queued transactions.
  */
 import { VivimError } from '../../contract/errors.ts'
-import type { Migration, Storage, StorageFacts, Transaction, Value } from '../../ports/storage.ts'
+import type { Migration, Storage, StorageStats, Transaction, Value } from '../../ports/storage.ts'
 import type { Connection } from '../storage-sqlite/connection.ts'
 import { makeCopy } from '../storage-sqlite/copy.ts'
-import { damagesOf } from '../storage-sqlite/damages.ts'
+import { integrityErrors } from '../storage-sqlite/damages.ts'
 import { migrate, schemaVersion } from '../storage-sqlite/migrate.ts'
 import { openInMemory } from '../storage-sqlite/open.ts'
 import { copyInto } from '../storage-sqlite/pages.ts'
@@ -61,7 +61,7 @@ export class MemoryStorage implements Storage {
     }
   }
 
-  async facts(): Promise<StorageFacts> {
+  async facts(): Promise<StorageStats> {
     return this.#queue.run(() => ({
       bytes: this.#bytes(),
       free: Number.MAX_SAFE_INTEGER,
@@ -72,7 +72,7 @@ export class MemoryStorage implements Storage {
 
   async check(signal?: AbortSignal): Promise<string[]> {
     if (signal?.aborted) throw new VivimError('cancelled')
-    return this.#queue.run(() => [...damagesOf(this.#connection, 'quick'), ...damagesOf(this.#connection, 'full')])
+    return this.#queue.run(() => [...integrityErrors(this.#connection, 'quick'), ...integrityErrors(this.#connection, 'full')])
   }
 
   async shrink(signal?: AbortSignal): Promise<void> {

@@ -7,7 +7,7 @@ import { toStorageError } from './errors.ts'
  * table at a time, to keep snapshots short.
  * Invariant: messages identify tables, rows and pages but never include content.
  */
-export function damagesOf(connection: Connection, stage: 'quick' | 'full'): string[] {
+export function integrityErrors(connection: Connection, stage: 'quick' | 'full'): string[] {
   try {
     if (stage === 'quick') return found(connection, 'SELECT quick_check AS damage FROM pragma_quick_check')
     const tables = connection.all<{ name: string }>("SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0")

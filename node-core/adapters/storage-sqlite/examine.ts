@@ -1,7 +1,7 @@
 /** Diagnoses a database file that fails to open. */
 import { open } from 'node:fs/promises'
 import { isVivimError } from '../../contract/errors.ts'
-import { damagesOf } from './damages.ts'
+import { integrityErrors } from './damages.ts'
 import { sizeOf, storeFiles } from './files.ts'
 import { applicationId, openReadOnly } from './open.ts'
 
@@ -43,7 +43,7 @@ function pageDamages(file: string, directory: string): string[] {
   try {
     const connection = openReadOnly(file, directory)
     try {
-      const found = damagesOf(connection, 'quick')
+      const found = integrityErrors(connection, 'quick')
       const more = found.length - shownDamages
       return [
         ...found.slice(0, shownDamages).map((damage) => `has damaged pages: ${damage}`),

@@ -14,7 +14,7 @@ const timeout = 2000
 /** 8 KiB pages read a typical 3–16 KB chunk 20% faster than 4 KiB, for 10% more disk. 16 KiB was no faster. */
 const pageSize = 8192
 
-/** WAL pages (4 MiB) that trigger an idle checkpoint in {@link restWriter}. */
+/** WAL pages (4 MiB) that trigger an idle checkpoint in {@link checkpointWhenIdle}. */
 const checkpointPages = 512
 /** Auto-checkpoint threshold for a busy writer. Set high because imports and initial syncs rewrite the same pages repeatedly. */
 const fullPages = 4 * checkpointPages
@@ -51,7 +51,7 @@ export function openWriter(path: string, directory: string): Connection {
 }
 
 /** Checkpoints a large WAL so that no commit has to, and frees the page cache. */
-export function restWriter(writer: Connection): void {
+export function checkpointWhenIdle(writer: Connection): void {
   const [state] = writer.all<{ log: number; checkpointed: number }>('PRAGMA wal_checkpoint(NOOP)')
   if (state && state.log - state.checkpointed >= checkpointPages) writer.pragma('wal_checkpoint(PASSIVE)')
   writer.exec('PRAGMA shrink_memory')

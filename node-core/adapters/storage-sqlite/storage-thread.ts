@@ -1,7 +1,7 @@
 /** Worker entry point for `job.ts`. */
 import { dirname } from 'node:path'
 import { parentPort, workerData } from 'node:worker_threads'
-import { damagesOf } from './damages.ts'
+import { integrityErrors } from './damages.ts'
 import { toStorageError } from './errors.ts'
 import type { Job, JobMessage } from './job.ts'
 import { openReadOnly } from './open.ts'
@@ -14,7 +14,7 @@ try {
   const connection = openReadOnly(job.store, dirname(job.store))
   try {
     if (job.kind === 'copy') await copyInto(connection, job.to)
-    else for (const stage of ['quick', 'full'] as const) post({ found: { stage, damages: damagesOf(connection, stage) } })
+    else for (const stage of ['quick', 'full'] as const) post({ found: { stage, damages: integrityErrors(connection, stage) } })
   } finally {
     connection.close()
   }

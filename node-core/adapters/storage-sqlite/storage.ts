@@ -3,7 +3,7 @@
  * connections and see only committed data.
  */
 import { VivimError } from '../../contract/errors.ts'
-import type { Migration, Storage, StorageFacts, Transaction, Value } from '../../ports/storage.ts'
+import type { Migration, Storage, StorageStats, Transaction, Value } from '../../ports/storage.ts'
 import type { Connection } from './connection.ts'
 import { copyBeforeMigration, copyStore } from './copy.ts'
 import { toStorageError } from './errors.ts'
@@ -12,7 +12,7 @@ import { freeBytes } from './free-disk.ts'
 import { type CheckStage, checkStore } from './job.ts'
 import { type DirectoryLock, lockDirectory } from './lock.ts'
 import { migrate, newestVersion, schemaVersion } from './migrate.ts'
-import { openWriter, restWriter } from './open.ts'
+import { openWriter, checkpointWhenIdle } from './open.ts'
 import { Queue } from './queue.ts'
 import { openSqliteReader, type SqliteReader } from './reader.ts'
 import { runTransaction } from './transaction.ts'
@@ -20,7 +20,7 @@ import { runTransaction } from './transaction.ts'
 /** Pages per incremental vacuum step: 2 MiB, a few milliseconds. */
 const shrinkPages = 256
 /** Milliseconds without a transaction before the idle checkpoint. */
-const restsAfter = 1000
+const IDLE_AFTER_MS = 1000
 
 export interface SqliteOptions {
   /** The data directory. Created with mode 0700 if missing. */
@@ -69,7 +69,7 @@ async function openMigrated(directory: string, migrations: readonly Migration[])
   }
 }
 
-interface Parts {
+interface StorageDeps {
   readonly directory: string
   readonly lock: DirectoryLock
   readonly writer: Connection
@@ -87,11 +87,11 @@ export class SqliteStorage implements Storage {
   /** Checks and copies under way. */
   readonly #jobs = new Set<Promise<void>>()
   /** Idle timer, reset by each transaction. */
-  readonly #rest = setTimeout(() => void this.#queue.run(() => restWriter(this.#writer)).catch(nothing), restsAfter).unref()
+  readonly #rest = setTimeout(() => void this.#queue.run(() => checkpointWhenIdle(this.#writer)).catch(nothing), IDLE_AFTER_MS).unref()
   #closed: Promise<void> | undefined
 
   /** Use {@link openSqliteStorage}. */
-  constructor({ directory, lock, writer, readers }: Parts, onIntegrity?: (found: CheckStage) => void) {
+  constructor({ directory, lock, writer, readers }: StorageDeps, onIntegrity?: (found: CheckStage) => void) {
     this.#directory = directory
     this.#store = storeFiles(directory).store
     this.#lock = lock
@@ -116,7 +116,7 @@ export class SqliteStorage implements Storage {
     return this.#readers.iterate<Row>(sql, parameters)
   }
 
-  async facts(): Promise<StorageFacts> {
+  async facts(): Promise<StorageStats> {
     const sizes = await Promise.all(['', '-wal', '-shm'].map((end) => sizeOf(this.#store + end)))
     return {
       bytes: sizes.reduce<number>((sum, size) => sum + (size ?? 0), 0),
@@ -143,7 +143,7 @@ export class SqliteStorage implements Storage {
       left = now
       await nextTurn()
     }
-    await this.#queue.run(() => emptyLog(this.#writer))
+    await this.#queue.run(() => truncateWal(this.#writer))
   }
 
   copyTo(path: string, signal?: AbortSignal): Promise<void> {
@@ -162,7 +162,7 @@ export class SqliteStorage implements Storage {
     clearTimeout(this.#rest)
     await Promise.allSettled(this.#jobs)
     await this.#readers[Symbol.asyncDispose]()
-    await this.#lock.release(tidyUp(this.#writer))
+    await this.#lock.release(closeWriter(this.#writer))
   }
 
   async #checkInBackground(onIntegrity: (found: CheckStage) => void): Promise<void> {
@@ -188,10 +188,10 @@ export class SqliteStorage implements Storage {
 }
 
 /** Closes the writer and returns whether it closed cleanly. A failure only triggers a check at the next start. */
-function tidyUp(writer: Connection): boolean {
+function closeWriter(writer: Connection): boolean {
   try {
     writer.exec('PRAGMA optimize')
-    emptyLog(writer)
+    truncateWal(writer)
     return true
   } catch {
     return false
@@ -201,7 +201,7 @@ function tidyUp(writer: Connection): boolean {
 }
 
 /** Checkpoints and truncates the WAL, unless a reader on another thread still needs it. */
-function emptyLog(writer: Connection): void {
+function truncateWal(writer: Connection): void {
   writer.pragma('busy_timeout = 0')
   try {
     writer.pragma('wal_checkpoint(TRUNCATE)')

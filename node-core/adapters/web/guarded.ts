@@ -7,11 +7,11 @@ import { lookup } from 'node:dns/promises'
 import { request } from 'node:https'
 import { isIP } from 'node:net'
 import { VivimError } from '../../contract/errors.ts'
-import type { Names, Web, WebAnswer } from '../../ports/web.ts'
+import type { DnsResolver, Web, WebResponse } from '../../ports/web.ts'
 import { isPublicAddress } from './addresses.ts'
 
 export interface GuardedDeps {
-  names: Names
+  names: DnsResolver
   /** Address policy. Defaults to public addresses; tests override it for local servers. */
   allows?: (address: string) => boolean
   /** Trusted CA certificates, as PEM. */
@@ -20,11 +20,11 @@ export interface GuardedDeps {
   time?: number
 }
 const REDIRECTS = 5
-const TIME = 10_000
-const again = new Set([301, 302, 303, 307, 308])
+const TIMEOUT_MS = 10_000
+const redirectStatuses = new Set([301, 302, 303, 307, 308])
 
 /** The system DNS resolver. */
-export const systemNames: Names = {
+export const systemResolver: DnsResolver = {
   addressesOf: async (host) => (await lookup(host, { all: true })).map(({ address }) => address),
 }
 
@@ -67,7 +67,7 @@ export function createGuardedWeb({ names, allows = isPublicAddress, authorities,
             answer.destroy()
             fail(error)
           }
-          if (again.has(statusCode)) {
+          if (redirectStatuses.has(statusCode)) {
             answer.destroy()
             if (headers.location === undefined) fail(new VivimError('not-found'))
             else resolve({ location: headers.location })
@@ -90,15 +90,15 @@ export function createGuardedWeb({ names, allows = isPublicAddress, authorities,
   }
 
   return {
-    async get(text, { accept, limit, signal }): Promise<WebAnswer> {
+    async get(text, { accept, limit, signal }): Promise<WebResponse> {
       const whole = AbortSignal.any([signal, AbortSignal.timeout(time)])
       const seen = new Set<string>()
-      for (let url = plain(text); seen.size <= REDIRECTS; ) {
+      for (let url = parseHttpsUrl(text); seen.size <= REDIRECTS; ) {
         if (seen.has(url.href)) break
         seen.add(url.href)
         const answer = await once(url, await addressOf(url), accept, limit, whole)
         if ('body' in answer) return { url: url.href, body: answer.body }
-        url = plain(answer.location, url)
+        url = parseHttpsUrl(answer.location, url)
       }
       throw new VivimError('unavailable', 'Too many redirects.')
     },
@@ -106,7 +106,7 @@ export function createGuardedWeb({ names, allows = isPublicAddress, authorities,
 }
 
 /** Parses an HTTPS URL that has no credentials. Error: `bad-request`. */
-function plain(text: string, base?: URL): URL {
+function parseHttpsUrl(text: string, base?: URL): URL {
   const url = URL.parse(text, base?.href)
   if (url?.protocol !== 'https:' || url.username !== '' || url.password !== '')
     throw new VivimError('bad-request', 'Only HTTPS URLs without credentials are supported.')

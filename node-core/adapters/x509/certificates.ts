@@ -43,7 +43,7 @@ import type { RandomBytes } from '../../ports/clock.ts'
 import { day, leafLifetime, permitted, rootLifetime } from './policy.ts'
 
 /** Backdates certificates to tolerate clock skew on phones. */
-const early = day
+const clockSkew = day
 
 export interface Root {
   readonly key: KeyObject
@@ -68,7 +68,7 @@ export function makeRoot(name: string, now: number, random: RandomBytes): Root {
     publicKey,
     by: privateKey,
     serial: random(16),
-    validity: new Validity({ notBefore: new Date(now - early), notAfter: new Date(now + rootLifetime) }),
+    validity: new Validity({ notBefore: new Date(now - clockSkew), notAfter: new Date(now + rootLifetime) }),
     extensions: [
       extension(id_ce_basicConstraints, true, new BasicConstraints({ cA: true, pathLenConstraint: 0 })),
       extension(id_ce_keyUsage, true, new KeyUsage(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign)),
@@ -90,7 +90,7 @@ export function makeLeaf(root: Root, names: readonly string[], now: number, rand
     publicKey,
     by: root.key,
     serial: random(16),
-    validity: new Validity({ notBefore: new Date(now - early), notAfter: new Date(now + leafLifetime) }),
+    validity: new Validity({ notBefore: new Date(now - clockSkew), notAfter: new Date(now + leafLifetime) }),
     extensions: [
       extension(id_ce_basicConstraints, true, new BasicConstraints({ cA: false })),
       extension(id_ce_keyUsage, true, new KeyUsage(KeyUsageFlags.digitalSignature)),
@@ -123,7 +123,7 @@ export function unpackRoot(bytes: Uint8Array): Root {
   return { key, certificate }
 }
 
-interface Parts {
+interface CertificateFields {
   issuer: Name
   subject: Name
   publicKey: KeyObject
@@ -132,7 +132,7 @@ interface Parts {
   validity: Validity
   extensions: Extension[]
 }
-function issue({ issuer, subject, publicKey, by, serial, validity, extensions }: Parts): X509Certificate {
+function issue({ issuer, subject, publicKey, by, serial, validity, extensions }: CertificateFields): X509Certificate {
   const algorithm = new AlgorithmIdentifier({ algorithm: ecdsaWithSha256 })
   const body = new TBSCertificate({
     version: Version.v3,

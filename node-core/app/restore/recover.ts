@@ -5,7 +5,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { parsePhrase } from '../../crypto/phrase.ts'
 import { storeMember } from '../../features/backup/format.ts'
-import { isThere } from '../../features/backup/members.ts'
+import { pathExists } from '../../features/backup/members.ts'
 import { type AccountDeps, createAccount } from '../../features/identity/accounts.ts'
 import { recoverAccount } from '../../features/identity/recover-account.ts'
 import type { Transactor } from '../../ports/storage.ts'
@@ -35,7 +35,7 @@ export async function recoverStore(
   before?: (storage: Transactor) => Promise<void>,
 ): Promise<Recovered> {
   // Validate first, so an invalid phrase does not leave an empty store behind.
-  if (!(await isThere(join(directory, storeMember)))) parsePhrase(phrase)
+  if (!(await pathExists(join(directory, storeMember)))) parsePhrase(phrase)
   await using storage = await openSqliteStorage({ directory, migrations })
   await before?.(storage)
   const writer = createWriter({

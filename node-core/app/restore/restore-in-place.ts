@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { diskError, makeFolder, replaceFile, syncFolder } from '../../adapters/durable-file.ts'
 import { lockDirectory } from '../../adapters/storage-sqlite/lock.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { news, stages } from '../../features/backup/arrival.ts'
+import { restoreNoticeFile, restoreStages } from '../../features/backup/arrival.ts'
 import { recoverStore } from './recover.ts'
 import { type RestoreDeps, restoreBackup } from './restore.ts'
 
@@ -13,8 +13,8 @@ import { type RestoreDeps, restoreBackup } from './restore.ts'
  * keychain.
  * Errors: `store-locked`, and those of {@link restoreBackup} and {@link recoverStore}.
  */
-export async function bringBack(parts: RestoreDeps, backup: string | undefined): Promise<void> {
-  const { arriving, arrived } = stages(parts.dataDirectory)
+export async function stageRestore(parts: RestoreDeps, backup: string | undefined): Promise<void> {
+  const { arriving, arrived } = restoreStages(parts.dataDirectory)
   await makeFolder(parts.dataDirectory)
   const lock = await lockDirectory(parts.dataDirectory)
   try {
@@ -23,7 +23,7 @@ export async function bringBack(parts: RestoreDeps, backup: string | undefined):
     if (backup === undefined) await recoverStore(arriving, parts.phrase, parts)
     else await restoreBackup(backup, { ...parts, dataDirectory: arriving })
     const time = new Date(parts.clock.now()).toISOString().slice(0, 19).replaceAll(':', '-')
-    await replaceFile(join(arriving, news), Buffer.from(`before-restore-${time}`))
+    await replaceFile(join(arriving, restoreNoticeFile), Buffer.from(`before-restore-${time}`))
     // Honor a cancellation that arrived after the last byte was unpacked.
     if (parts.signal?.aborted) throw new VivimError('cancelled')
     await rename(arriving, arrived)

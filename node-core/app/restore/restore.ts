@@ -50,7 +50,7 @@ export async function restoreBackup(path: string, parts: RestoreDeps): Promise<R
   try {
     await clearUnfinished(dataDirectory, stage)
     for (const name of storeParts) {
-      if (await isThere(join(dataDirectory, name)))
+      if (await pathExists(join(dataDirectory, name)))
         throw new VivimError(
           'store-exists',
           `${dataDirectory} already contains “${name}”. Restore into another directory (--data DIR), or move this one first.`,
@@ -58,7 +58,7 @@ export async function restoreBackup(path: string, parts: RestoreDeps): Promise<R
     }
     await ensureFree(dataDirectory, Math.ceil(chain.size * 1.05))
     await unpackChain(chain, stage, parts.onProgress, signal)
-    const { did: account } = await recoverStore(stage, parts.phrase, parts, (storage) => beginAnew(storage, parts.random))
+    const { did: account } = await recoverStore(stage, parts.phrase, parts, (storage) => resetMachineState(storage, parts.random))
     await moveIntoPlace(stage, dataDirectory)
     const { accounts, created } = chain.newest.manifest
     return { account, others: accounts.filter((did) => did !== account), created, bytes: chain.size }
@@ -72,13 +72,13 @@ export async function restoreBackup(path: string, parts: RestoreDeps): Promise<R
 
 /** Cleans up an interrupted restore, including blobs that were moved into place without their database. */
 async function clearUnfinished(dataDirectory: string, stage: string): Promise<void> {
-  if (!(await isThere(stage))) return
-  if (!(await isThere(join(dataDirectory, storeMember)))) await rm(join(dataDirectory, 'blobs'), { recursive: true, force: true })
+  if (!(await pathExists(stage))) return
+  if (!(await pathExists(join(dataDirectory, storeMember)))) await rm(join(dataDirectory, 'blobs'), { recursive: true, force: true })
   await rm(stage, { recursive: true })
 }
 
 /** Resets state that must not survive a restore: sync cursors, sessions and watched folders. */
-async function beginAnew(storage: Transactor, random: RandomBytes): Promise<void> {
+async function resetMachineState(storage: Transactor, random: RandomBytes): Promise<void> {
   await storage.transaction(async (tx) => {
     for (const { id } of await tx.all<{ id: number }>('SELECT id FROM account')) {
       // Clear the device until the account is recovered. Writing as the old device would fork its chain.
@@ -94,7 +94,7 @@ async function moveIntoPlace(stage: string, dataDirectory: string): Promise<void
   if (log && log.size > 0) throw new VivimError('storage-corrupt', 'The restored store could not be closed.')
   const blobs = join(dataDirectory, 'blobs')
   try {
-    if (await isThere(join(stage, 'blobs'))) await rename(join(stage, 'blobs'), blobs)
+    if (await pathExists(join(stage, 'blobs'))) await rename(join(stage, 'blobs'), blobs)
     await syncFolder(dataDirectory)
     await rename(join(stage, storeMember), join(dataDirectory, storeMember))
   } catch (error) {
@@ -104,7 +104,7 @@ async function moveIntoPlace(stage: string, dataDirectory: string): Promise<void
   await syncFolder(dataDirectory)
 }
 
-async function isThere(path: string): Promise<boolean> {
+async function pathExists(path: string): Promise<boolean> {
   try {
     await stat(path)
     return true

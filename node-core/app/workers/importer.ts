@@ -27,7 +27,7 @@ export interface ImporterData {
   /** Local paths, selected files in one folder, or a staged upload with its original name. */
   input: StartImport['input']
 }
-export type ImporterNews =
+export type ImporterNotification =
   | { news: 'format'; format: string }
   | { news: 'progress'; progress: RunProgress; seals: ReturnType<ReturnType<typeof createKeyring>['takeUsed']> }
 export interface ImporterThread {
@@ -41,7 +41,7 @@ const MARGIN = 64 * 1024 * 1024
 const data = workerData as ImporterData
 const port = parentPort as MessagePort
 const cancelling = new AbortController()
-const tell = (news: ImporterNews): void => {
+const notify = (news: ImporterNotification): void => {
   port.postMessage(news)
 }
 
@@ -80,10 +80,10 @@ async function run(): Promise<RunReport> {
       store: files.store,
       clock: systemClock,
       onFormat: (format) => {
-        tell({ news: 'format', format })
+        notify({ news: 'format', format })
       },
       onProgress: (progress) => {
-        tell({ news: 'progress', progress, seals: keyring.takeUsed() })
+        notify({ news: 'progress', progress, seals: keyring.takeUsed() })
       },
     },
     cancelling.signal,

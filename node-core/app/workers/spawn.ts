@@ -6,7 +6,7 @@ import type { OpenAccount } from '../../features/identity/keyring.ts'
 import type { RunningImport, StartImport } from '../../features/imports/job.ts'
 import type { Recognised } from '../../features/imports/watching/take.ts'
 import { threadEntry } from './entry.ts'
-import type { ImporterData, ImporterNews, ImporterThread } from './importer.ts'
+import type { ImporterData, ImporterNotification, ImporterThread } from './importer.ts'
 import type { RecogniserData, RecogniserThread } from './recogniser.ts'
 import { connect } from './rpc.ts'
 import type { WriterData, WriterNotification, WriterThread } from './writer.ts'
@@ -44,7 +44,7 @@ export async function startWriter(
     crash = error
   })
   worker.on('message', (message: unknown) => {
-    if (isNews<WriterNotification>(message)) onNews(message)
+    if (isNotification<WriterNotification>(message)) onNews(message)
   })
   const writer = connect<WriterThread>(worker, closed)
   try {
@@ -62,7 +62,7 @@ export function startImporter(
   account: OpenAccount,
   writer: WriterThread,
   run: StartImport,
-  onSeals: (seals: (ImporterNews & { news: 'progress' })['seals']) => void,
+  onSeals: (seals: (ImporterNotification & { news: 'progress' })['seals']) => void,
 ): RunningImport {
   const { port1, port2 } = new MessageChannel()
   const linked = writer.connect(port1)
@@ -82,7 +82,7 @@ export function startImporter(
     crash = error
   })
   worker.on('message', (message: unknown) => {
-    if (!isNews<ImporterNews>(message)) return
+    if (!isNotification<ImporterNotification>(message)) return
     if (message.news === 'format') run.onFormat(message.format)
     else {
       run.onProgress(message.progress)
@@ -133,5 +133,5 @@ export async function recogniseFiles(folder: string, paths: readonly string[]): 
   }
 }
 
-const isNews = <N extends { news: string }>(message: unknown): message is N =>
+const isNotification = <N extends { news: string }>(message: unknown): message is N =>
   typeof message === 'object' && message !== null && 'news' in message

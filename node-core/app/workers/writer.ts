@@ -5,7 +5,7 @@ import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { OpenAccount } from '../../features/identity/keyring.ts'
 import type { Writer } from '../../features/writer.ts'
-import { openBlobs, readWhole } from '../files.ts'
+import { openBlobs, readWholeBlob } from '../files.ts'
 import { migrations } from '../migrations.ts'
 import { expose } from './rpc.ts'
 import { createWriter } from './writer-core.ts'
@@ -23,7 +23,7 @@ export type WriterNotification =
 
 const { dataDirectory } = workerData as WriterData
 const port = parentPort as MessagePort
-const tell = (news: WriterNotification): void => {
+const notify = (news: WriterNotification): void => {
   port.postMessage(news)
 }
 
@@ -32,7 +32,7 @@ const opened = (async (): Promise<Writer> => {
     directory: dataDirectory,
     migrations,
     onIntegrity: ({ stage, damages: [...damages] }) => {
-      tell({ news: 'integrity', stage, damages })
+      notify({ news: 'integrity', stage, damages })
     },
   })
   const accounts = new Map<Did, OpenAccount>()
@@ -41,15 +41,15 @@ const opened = (async (): Promise<Writer> => {
     storage,
     clock: systemClock,
     random: systemRandom,
-    readBlob: (owner, id) => readWhole(blobs, owner, id),
+    readBlob: (owner, id) => readWholeBlob(blobs, owner, id),
     onCommit: (account) => {
-      tell({ news: 'commit', account })
+      notify({ news: 'commit', account })
     },
     onFork: (account) => {
-      tell({ news: 'fork', account })
+      notify({ news: 'fork', account })
     },
     onRebuild: (projection, position) => {
-      tell({ news: 'rebuild', projection, position })
+      notify({ news: 'rebuild', projection, position })
     },
   })
   return {

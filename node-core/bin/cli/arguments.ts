@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util'
 import { VivimError } from '../../contract/errors.ts'
 import type { Context } from './context.ts'
 import { type Globals, globals, type Options, type Values } from './options.ts'
-import { mustTake } from './takes.ts'
+import { validateArgument } from './takes.ts'
 
 /** 0 done, 1 failed, 2 wrong use, 3 partly done. */
 export type ExitCode = 0 | 1 | 2 | 3
@@ -26,11 +26,11 @@ interface Definition<O extends Options> {
 }
 export type Command = Omit<Required<Definition<Options>>, 'run' | 'more'> & {
   readonly more: string | undefined
-  run(given: Given, context: Context): Promise<ExitCode>
+  run(given: RawArguments, context: Context): Promise<ExitCode>
 }
 
 /** What was given for options and words, as the parser left it. */
-export interface Given {
+export interface RawArguments {
   readonly values: Readonly<Record<string, unknown>>
   readonly words: readonly string[]
 }
@@ -49,7 +49,7 @@ export function command<const O extends Options = Record<never, never>>(definiti
   }
 }
 
-const complete = (options: Options, values: Given['values']): Record<string, unknown> =>
+const complete = (options: Options, values: RawArguments['values']): Record<string, unknown> =>
   Object.fromEntries(
     Object.entries(options).map(([name, { type, multiple }]) => [
       name,
@@ -58,7 +58,7 @@ const complete = (options: Options, values: Given['values']): Record<string, unk
   )
 
 export type Parsed =
-  | { readonly kind: 'run'; readonly command: Command; readonly given: Given; readonly globals: Globals }
+  | { readonly kind: 'run'; readonly command: Command; readonly given: RawArguments; readonly globals: Globals }
   /** `topic` is a command, the first word of several, or absent for the overview. */
   | { readonly kind: 'help'; readonly topic: readonly Command[] | undefined }
   | { readonly kind: 'version' }
@@ -70,7 +70,7 @@ export function parseLine(args: readonly string[], commands: readonly Command[])
   const [first, second] = named
   if (!first) {
     if (args.some((arg) => arg === '--version' || arg === '-V')) return { kind: 'version' }
-    strictly(args, globals)
+    parseStrict(args, globals)
     return { kind: 'help', topic: undefined }
   }
   const asksHelp = tokens.some((token) => token.kind === 'option' && token.name === 'help')
@@ -85,19 +85,19 @@ export function parseLine(args: readonly string[], commands: readonly Command[])
   const double = commands.find(({ name }) => name === `${first.value} ${second?.value}`)
   const found = double ?? commands.find(({ name }) => name === first.value)
   if (asksHelp) return { kind: 'help', topic: topicOf([double?.name ?? first.value], commands) }
-  if (!found) return lost(first.value, commands)
+  if (!found) return throwUnknownCommand(first.value, commands)
   const own = double && second ? [first.index, second.index] : [first.index]
-  const { values, positionals } = strictly(
+  const { values, positionals } = parseStrict(
     args.filter((_, index) => !own.includes(index)),
     { ...globals, ...found.options },
     `vivim ${found.name}`,
   )
-  checkWords(found, positionals)
+  checkPositionals(found, positionals)
   return { kind: 'run', command: found, given: { values, words: positionals }, globals: complete(globals, values) as Globals }
 }
 
 /** For words that are no command by themselves. */
-function lost(first: string, commands: readonly Command[]): never {
+function throwUnknownCommand(first: string, commands: readonly Command[]): never {
   const group = commands.filter(({ name }) => name.startsWith(`${first} `)).map(({ name }) => name.slice(first.length + 1))
   if (group.length > 0) throw new VivimError('bad-request', `“vivim ${first}” goes on with one of: ${group.join(', ')}.`)
   throw new VivimError('bad-request', `There is no command “${first}”. “vivim help” lists them.`)
@@ -108,29 +108,29 @@ function topicOf(words: readonly string[], commands: readonly Command[]): readon
   if (asked === '') return undefined
   const exact = commands.filter(({ name }) => name === asked || name.startsWith(`${asked} `))
   const topic = exact.length > 0 ? exact : commands.filter(({ name }) => name === words[0] || name.startsWith(`${words[0]} `))
-  return topic.length > 0 ? topic : lost(words[0] ?? '', commands)
+  return topic.length > 0 ? topic : throwUnknownCommand(words[0] ?? '', commands)
 }
 
 /** Options and words, every value looked at. Error: `bad-request`. */
-function strictly(args: readonly string[], options: Options, of = 'vivim') {
+function parseStrict(args: readonly string[], options: Options, of = 'vivim') {
   let parsed: ReturnType<typeof parseArgs>
   try {
     parsed = parseArgs({ args: [...args], options: plain(options), strict: true, allowPositionals: true })
   } catch (cause) {
-    throw new VivimError('bad-request', faultOf(cause, options, of), { cause })
+    throw new VivimError('bad-request', usageMessage(cause, options, of), { cause })
   }
   for (const [name, option] of Object.entries(options)) {
     if (option.type !== 'string') continue
     const texts = [parsed.values[name] ?? []].flat()
     if (texts.length > (option.most ?? texts.length))
       throw new VivimError('bad-request', `--${name} may be given ${option.most} times, not ${texts.length}.`)
-    for (const text of texts) if (typeof text === 'string') mustTake(`--${name}`, option.takes, text)
+    for (const text of texts) if (typeof text === 'string') validateArgument(`--${name}`, option.takes, text)
   }
   return parsed
 }
 
 /** The parser's complaint in our words. */
-function faultOf(cause: unknown, options: Options, of: string): string {
+function usageMessage(cause: unknown, options: Options, of: string): string {
   const said = cause instanceof Error ? cause.message : ''
   const given = /'(-[^\s'=,]*)/.exec(said)?.[1] ?? ''
   const name = Object.keys(options).find((one) => given === `--${one}` || given === `-${options[one]?.short}`)
@@ -148,7 +148,7 @@ const plain = (options: Options) =>
     ]),
   )
 
-function checkWords({ name, words, least, most }: Command, given: readonly string[]): void {
+function checkPositionals({ name, words, least, most }: Command, given: readonly string[]): void {
   if (given.length >= least && given.length <= most) return
   const wanted = words === '' ? 'nothing behind it' : words
   throw new VivimError('bad-request', `“vivim ${name}” takes ${wanted}. “vivim ${name} --help” shows examples.`)

@@ -11,7 +11,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import type { Terminal } from './terminal.ts'
 
 /** Milliseconds that a browser may take to start and read the file. */
-const patience = 30_000
+const redirectFileLifetimeMs = 30_000
 
 /** Opens `link`; where there is no screen it says nothing, as the link was printed. Waits for nothing. */
 export async function openInBrowser(link: string, { say }: Pick<Terminal, 'say'>, signal: AbortSignal): Promise<void> {
@@ -28,7 +28,7 @@ export async function openInBrowser(link: string, { say }: Pick<Terminal, 'say'>
   const child = spawn(program.command, [...program.args, path], { stdio: 'ignore', detached: true })
   child.once('error', () => say('The browser could not be opened; use the link.'))
   child.unref()
-  const gone = wait(patience, undefined, { signal, ref: false })
+  const gone = wait(redirectFileLifetimeMs, undefined, { signal, ref: false })
     .catch(() => undefined)
     .then(() => rm(path, { force: true }))
   gone.catch(() => undefined)

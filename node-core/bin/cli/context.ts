@@ -12,8 +12,8 @@ import { findPage, findVersion } from './installed.ts'
 import type { Globals } from './options.ts'
 import type { Terminal } from './terminal.ts'
 
-export type Given = Partial<Record<keyof Settings, unknown>>
-export interface KeychainWishes {
+export type SettingOverrides = Partial<Record<keyof Settings, unknown>>
+export interface OpenKeychainOptions {
   /** Make a passphrase where there is no keychain and nobody to ask. */
   readonly generate?: boolean
   /** The keys come back with the phrase: a keychain that is gone does not matter. */
@@ -35,15 +35,15 @@ export interface Context {
   readonly account: Did | undefined
   readonly dataDirectory: string
   /** The configuration; options given win over the file. Error: `bad-request`. */
-  config(given?: Given): Config
+  config(given?: SettingOverrides): Config
   /** The running node, else one opened in this process. */
-  connect(wishes?: KeychainWishes): Promise<NodeClient>
+  connect(wishes?: OpenKeychainOptions): Promise<NodeClient>
   /** The keychain of the data directory. */
-  keychain(config: Config, wishes?: KeychainWishes): Promise<OpenStoreKeychain>
+  keychain(config: Config, wishes?: OpenKeychainOptions): Promise<OpenStoreKeychain>
   /** Opens the node in this process. */
-  open(config: Config, wishes?: KeychainWishes): Promise<VivimNode>
+  open(config: Config, wishes?: OpenKeychainOptions): Promise<VivimNode>
   /** The same, with the keychain that it opened with. */
-  openWith(config: Config, wishes?: KeychainWishes): Promise<{ node: VivimNode; keychain: StoreKeychain }>
+  openWith(config: Config, wishes?: OpenKeychainOptions): Promise<{ node: VivimNode; keychain: StoreKeychain }>
 }
 
 export function createContext(needs: {
@@ -79,13 +79,13 @@ export function createContext(needs: {
     },
     async keychain({ dataDirectory, configDirectory, credentialsDirectory }, { generate = false, anew = false, typed } = {}) {
       // Only what opens a store loads what that takes; a command to a running node starts at once.
-      const { openKeychain, openKeychainAnew } = await import('../secrets/keychain.ts')
+      const { openKeychain, openKeychainForRecovery } = await import('../secrets/keychain.ts')
       const { finishMove } = await import('../secrets/move.ts')
       const { StoreKeychain } = await import('../secrets/store-keychain.ts')
       const { systemRandom: random } = await import('../../adapters/clock.ts')
       const openOs =
         desktop?.openOs ?? (async () => (await import('../../adapters/keychain-os/keychain.ts')).openOsKeychain({ random }))
-      const opened = await (anew ? openKeychainAnew : openKeychain)({
+      const opened = await (anew ? openKeychainForRecovery : openKeychain)({
         directory: dataDirectory,
         configDirectory,
         credentialsDirectory,
@@ -111,10 +111,10 @@ export function createContext(needs: {
       const { createNode } = await import('../../app/node.ts')
       const { openLog } = await import('./log.ts')
       const { refuseLostStore } = await import('../secrets/lost-store.ts')
-      const { settleArrival } = await import('../../features/backup/arrival.ts')
+      const { applyStagedRestore } = await import('../../features/backup/arrival.ts')
       const { copyGenerated } = await import('../secrets/generated.ts')
       const { dataDirectory, configDirectory } = config
-      const aside = await settleArrival(dataDirectory, (kept) => copyGenerated(configDirectory, dataDirectory, kept))
+      const aside = await applyStagedRestore(dataDirectory, (kept) => copyGenerated(configDirectory, dataDirectory, kept))
       if (aside !== undefined)
         terminal.say(`The library that was brought back is in its place; the one before it is in ${aside}.`)
       await refuseLostStore(dataDirectory)

@@ -2,7 +2,7 @@
 import { VivimError } from '../../contract/errors.ts'
 import { dateOf, edgeOf } from './dates.ts'
 import type { Options, Values } from './options.ts'
-import { takes } from './takes.ts'
+import { validators } from './takes.ts'
 
 export const filterOptions = {
   'source': {
@@ -10,39 +10,39 @@ export const filterOptions = {
     multiple: true,
     most: 20,
     value: 'NAME',
-    takes: takes.service,
+    takes: validators.service,
     summary: 'only of this service: chatgpt, claude, gemini …',
   },
-  'model': { type: 'string', multiple: true, most: 20, value: 'NAME', takes: takes.name, summary: 'only with this model' },
-  'project': { type: 'string', multiple: true, most: 20, value: 'NAME', takes: takes.name, summary: 'only of this project' },
+  'model': { type: 'string', multiple: true, most: 20, value: 'NAME', takes: validators.name, summary: 'only with this model' },
+  'project': { type: 'string', multiple: true, most: 20, value: 'NAME', takes: validators.name, summary: 'only of this project' },
   'tag': {
     type: 'string',
     multiple: true,
     most: 20,
     value: 'TAG',
-    takes: takes.tag,
+    takes: validators.tag,
     summary: 'only with this tag, in whatever case',
   },
   'from': {
     type: 'string',
     value: 'DATE',
-    takes: takes.date,
+    takes: validators.date,
     summary: 'not before this day, month or year: 2024-03-01, 2024-03, 2024',
   },
-  'to': { type: 'string', value: 'DATE', takes: takes.date, summary: 'not after this day, month or year' },
+  'to': { type: 'string', value: 'DATE', takes: validators.date, summary: 'not after this day, month or year' },
 } as const satisfies Options
 
 /** The filters that were given, as the methods take them; those parse the values further. Error: `bad-request`. */
 export function filtersOf({ source, model, project, tag, from, to }: Values<typeof filterOptions>) {
   return {
-    ...given({ source, model, project, tag }),
+    ...nonEmptyLists({ source, model, project, tag }),
     ...(from === undefined ? {} : { from: edge(from, 'start') }),
     ...(to === undefined ? {} : { to: edge(to, 'end') }),
   }
 }
 
 /** Those of `lists` that are not empty. */
-export const given = <T extends Record<string, readonly string[]>>(lists: T): Partial<T> =>
+export const nonEmptyLists = <T extends Record<string, readonly string[]>>(lists: T): Partial<T> =>
   Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0)) as Partial<T>
 
 /** The edge of a date that was looked at already. */

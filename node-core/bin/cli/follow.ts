@@ -4,7 +4,7 @@ import type { ImportId } from '../../contract/ids.ts'
 import type { NodeClient, OutputOf } from '../client/client.ts'
 import type { ExitCode } from './arguments.ts'
 import type { Context } from './context.ts'
-import { bytes, counted, duration, number } from './format.ts'
+import { bytes, pluralize, duration, number } from './format.ts'
 import type { Step } from './progress.ts'
 import { reportLines } from './report.ts'
 
@@ -14,7 +14,7 @@ type Progressed = Extract<OutputOf<'imports.events'>, { event: 'progress' }>['da
 const running = new Set(['receiving', 'waiting', 'checking', 'importing'])
 
 /** Shows an import's progress, then its report. Ctrl-C cancels the import, whose end is waited for. Answers the exit code. */
-export async function followImport({ terminal, signal }: Context, node: NodeClient, id: ImportId): Promise<ExitCode> {
+export async function trackImport({ terminal, signal }: Context, node: NodeClient, id: ImportId): Promise<ExitCode> {
   const progress = terminal.progress()
   const cancel = () => {
     progress.end()
@@ -37,11 +37,11 @@ export async function followImport({ terminal, signal }: Context, node: NodeClie
   ended ??= await node.call('imports.get', { import: id })
   if (running.has(ended.state))
     throw new VivimError('unavailable', `The node stopped before the import ended. “vivim imports resume ${id}” goes on with it.`)
-  return await tell({ terminal }, node, ended)
+  return await printResult({ terminal }, node, ended)
 }
 
 /** Prints the report of an import that has ended. */
-async function tell({ terminal }: Pick<Context, 'terminal'>, node: NodeClient, { id, state }: Run): Promise<ExitCode> {
+async function printResult({ terminal }: Pick<Context, 'terminal'>, node: NodeClient, { id, state }: Run): Promise<ExitCode> {
   const report = await node.call('imports.report', { import: id })
   if (terminal.json) terminal.printJson(report)
   else {
@@ -70,7 +70,7 @@ const stages: Partial<Record<Progressed['phase'], string>> = {
 }
 
 function stepOf({ phase, bytes: done, totalBytes, conversations, messages, rate, secondsLeft }: Progressed): Step {
-  const counts = conversations > 0 ? [counted(conversations, 'conversation'), counted(messages, 'message')] : []
+  const counts = conversations > 0 ? [pluralize(conversations, 'conversation'), pluralize(messages, 'message')] : []
   const speed = rate <= 0 ? [] : [phase === 'importing' ? `${number(Math.round(rate))}/s` : `${bytes(rate)}/s`]
   const left = secondsLeft === null ? [] : [`${duration(Math.ceil(secondsLeft))} left`]
   return { stage: stages[phase] ?? phase, done, total: totalBytes, detail: [...counts, ...speed, ...left].join(' · ') }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { dateOf, edgeOf } from './dates.ts'
-import { bytes, day, duration, harmless, oneLine, shortened } from './format.ts'
+import { bytes, day, duration, escapeControls, oneLine, truncate } from './format.ts'
 import { sizeOf } from './sizes.ts'
 
 describe('figures', () => {
@@ -21,13 +21,13 @@ describe('figures', () => {
 
 describe('text from outside', () => {
   it('cannot move the cursor, colour, ring or answer', () => {
-    expect(harmless('a\x1b[2Jb\x07\x00\x9b31m\r\nc\td\x7f')).toBe('a␛[2Jb␇␀\ufffd31m\nc\td\ufffd')
-    expect(harmless('over\rwritten')).toBe('over␍written')
+    expect(escapeControls('a\x1b[2Jb\x07\x00\x9b31m\r\nc\td\x7f')).toBe('a␛[2Jb␇␀\ufffd31m\nc\td\ufffd')
+    expect(escapeControls('over\rwritten')).toBe('over␍written')
     expect(oneLine('  a\n\n b\u2028c ')).toBe('a b c')
   })
   it('is shortened by characters', () => {
-    expect(shortened('👩‍🚀abc', 10)).toBe('👩‍🚀abc')
-    expect(shortened('abcdef', 4)).toBe('abc…')
+    expect(truncate('👩‍🚀abc', 10)).toBe('👩‍🚀abc')
+    expect(truncate('abcdef', 4)).toBe('abc…')
   })
 })
 

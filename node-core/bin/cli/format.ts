@@ -4,7 +4,7 @@
 export const number = (value: number): string => value.toLocaleString('en-US')
 
 /** `1 conversation`, `12 conversations` */
-export const counted = (value: number, one: string, several = `${one}s`): string =>
+export const pluralize = (value: number, one: string, several = `${one}s`): string =>
   `${number(value)} ${value === 1 ? one : several}`
 
 /** `3.4 MB`, in powers of 1,000. */
@@ -30,7 +30,7 @@ export function duration(seconds: number): string {
 }
 
 /** `2024-03-01 17:05` of this machine's time zone; of milliseconds since 1970. */
-export function moment(time: number): string {
+export function formatDateTime(time: number): string {
   const date = new Date(time)
   return `${day(time)} ${two(date.getHours())}:${two(date.getMinutes())}`
 }
@@ -45,7 +45,7 @@ const two = (value: number): string => String(value).padStart(2, '0')
  * Text from outside, harmless to a terminal: control characters, which could move the cursor, hide words or answer
  * in the person's name, are shown as symbols. Line ends and tabs stay.
  */
-export const harmless = (text: string): string =>
+export const escapeControls = (text: string): string =>
   text
     .replaceAll('\r\n', '\n')
     .replaceAll(/\p{Cc}/gu, (c) =>
@@ -53,10 +53,10 @@ export const harmless = (text: string): string =>
     )
 
 /** The same on one line: a title, a name. */
-export const oneLine = (text: string): string => harmless(text.replaceAll(/\s+/g, ' ').trim())
+export const oneLine = (text: string): string => escapeControls(text.replaceAll(/\s+/g, ' ').trim())
 
 /** At most `length` characters, an ellipsis for the rest. */
-export function shortened(text: string, length: number): string {
+export function truncate(text: string, length: number): string {
   const characters = [...text]
   return characters.length <= length
     ? text

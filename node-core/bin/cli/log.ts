@@ -5,14 +5,14 @@ import type { Logger as NodeLogger } from '../../http/problems.ts'
 
 export function openLog({ logRequests }: Pick<Settings, 'logRequests'>): NodeLogger {
   const logger: Logger = pino(
-    { level: logRequests ? 'info' : 'warn', base: null, serializers: { err: whereOf } },
+    { level: logRequests ? 'info' : 'warn', base: null, serializers: { err: serializeError } },
     pino.destination({ dest: 2, sync: true }),
   )
   return { info: (facts, message) => logger.info(facts, message), error: (facts, message) => logger.error(facts, message) }
 }
 
 /** An error's kinds and places, down its causes; messages may quote what a person wrote. */
-function whereOf(error: unknown): object[] {
+function serializeError(error: unknown): object[] {
   const chain: object[] = []
   for (let at = error; at instanceof Error && chain.length < 5; at = at.cause) {
     const code = 'code' in at && typeof at.code === 'string' ? { code: at.code } : {}

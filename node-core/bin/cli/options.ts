@@ -1,5 +1,5 @@
 /** Options of commands as data, and those that every command takes. */
-import { type Takes, takes } from './takes.ts'
+import { type Validator, validators } from './takes.ts'
 
 interface Common {
   /** May be given several times. */
@@ -11,16 +11,16 @@ export interface Switch extends Common {
   readonly type: 'boolean'
   readonly value?: never
 }
-export interface Valued extends Common {
+export interface ValueOption extends Common {
   readonly type: 'string'
   /** What stands for its value in the help: FILE, DATE. */
   readonly value: string
   /** What the value must be: looked at before the command runs. */
-  readonly takes: Takes
+  readonly takes: Validator
   /** How often it may be given, where it may be several times. */
   readonly most?: number
 }
-export type Option = Switch | Valued
+export type Option = Switch | ValueOption
 export type Options = Readonly<Record<string, Option>>
 
 type Value<O extends Option> = O['type'] extends 'boolean'
@@ -36,14 +36,14 @@ export const globals = {
   'data': {
     type: 'string',
     value: 'DIR',
-    takes: takes.directory,
+    takes: validators.directory,
     summary: 'the data directory (else VIVIM_DATA, else the system’s usual place)',
   },
-  'account': { type: 'string', value: 'DID', takes: takes.account, summary: 'which account, where the node hosts several' },
+  'account': { type: 'string', value: 'DID', takes: validators.account, summary: 'which account, where the node hosts several' },
   'passphrase-file': {
     type: 'string',
     value: 'FILE',
-    takes: takes.file,
+    takes: validators.file,
     summary: 'holds the passphrase of the key file, where there is no keychain',
   },
   'json': { type: 'boolean', summary: 'answers as JSON, for programs' },

@@ -7,7 +7,7 @@ interface Page<T> {
 }
 
 /** So many entries of a listing in pages of at most 200, and where it goes on. */
-export async function gather<T>(
+export async function collectPages<T>(
   limit: number,
   ask: (page: { limit: number; cursor: Cursor | undefined }) => Promise<Page<T>>,
   from?: Cursor,

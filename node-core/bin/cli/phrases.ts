@@ -2,15 +2,15 @@
 import { readFile } from 'node:fs/promises'
 import { VivimError } from '../../contract/errors.ts'
 import type { Options } from './options.ts'
-import { takes } from './takes.ts'
+import { validators } from './takes.ts'
 import type { Terminal } from './terminal.ts'
 
 export const phraseOption = {
-  'phrase-file': { type: 'string', value: 'FILE', takes: takes.file, summary: 'holds the 24 words, where nobody can type them' },
+  'phrase-file': { type: 'string', value: 'FILE', takes: validators.file, summary: 'holds the 24 words, where nobody can type them' },
 } as const satisfies Options
 
 /** The words as they were given. Errors: `bad-request` where there is neither a terminal nor a file. */
-export async function takePhrase(terminal: Terminal, file: string | undefined, signal: AbortSignal): Promise<string> {
+export async function readRecoveryPhrase(terminal: Terminal, file: string | undefined, signal: AbortSignal): Promise<string> {
   if (file !== undefined) {
     try {
       return tidy(await readFile(file, 'utf8'))

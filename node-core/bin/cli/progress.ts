@@ -19,7 +19,7 @@ export interface Progress {
 
 const barWidth = 24
 /** Milliseconds between two states that are shown. */
-const pace = { animated: 100, plain: 5000 }
+const throttleMs = { animated: 100, plain: 5000 }
 
 export function createProgress(
   errors: Writable & { readonly columns?: number },
@@ -30,7 +30,7 @@ export function createProgress(
   return {
     show(step) {
       const now = monotonic()
-      if (last?.stage === step.stage && now - last.at < (animated ? pace.animated : pace.plain)) return
+      if (last?.stage === step.stage && now - last.at < (animated ? throttleMs.animated : throttleMs.plain)) return
       last = { stage: step.stage, at: now }
       if (animated) errors.write(`\r\x1b[2K${[...barOf(step)].slice(0, (errors.columns ?? 80) - 1).join('')}`)
       else errors.write(`${lineOf(step)}\n`)

@@ -6,20 +6,20 @@ export interface Keyboard {
   readonly isTTY?: boolean
   setRawMode(on: boolean): unknown
 }
-interface Asked {
+interface PromptStreams {
   readonly input: Readable & Partial<Keyboard>
   readonly errors: Writable
 }
 
 /** Asks for a line and echoes it. Error: `cancelled` at Ctrl-C, Ctrl-D or the end of the input. */
-export const askLine = (asked: Asked, question: string, signal?: AbortSignal): Promise<string> =>
+export const askLine = (asked: PromptStreams, question: string, signal?: AbortSignal): Promise<string> =>
   ask(asked, question, true, signal)
 /** Asks for a line that is not shown. Error: `cancelled`. */
-export const askHidden = (asked: Asked, question: string, signal?: AbortSignal): Promise<string> =>
+export const askHidden = (asked: PromptStreams, question: string, signal?: AbortSignal): Promise<string> =>
   ask(asked, question, false, signal)
 
 /** Raw mode throughout, so that no key is ever echoed by the system. */
-function ask({ input, errors }: Asked, question: string, echo: boolean, signal?: AbortSignal): Promise<string> {
+function ask({ input, errors }: PromptStreams, question: string, echo: boolean, signal?: AbortSignal): Promise<string> {
   return new Promise((resolve, reject) => {
     const line: string[] = []
     const decoder = new TextDecoder()

@@ -1,12 +1,12 @@
 /** Units as text: the Markdown as it was written, what surrounds the talk folded into a line each. */
 import type { OutputOf } from '../client/client.ts'
-import { bytes, harmless, moment, oneLine, shortened } from './format.ts'
+import { bytes, escapeControls, formatDateTime, oneLine, truncate } from './format.ts'
 import type { Terminal } from './terminal.ts'
 
 export type UnitView = OutputOf<'units.get'>
 /** Puts the person's version in the place of a unit's text; `edited` says so. */
-export type AsEdited = (unit: UnitView) => { unit: UnitView; edited: boolean }
-type Look = Pick<Terminal, 'bold' | 'dim'>
+export type ApplyEdits = (unit: UnitView) => { unit: UnitView; edited: boolean }
+type TextStyle = Pick<Terminal, 'bold' | 'dim'>
 
 export interface Reader {
   /** Lines to print for one more unit. */
@@ -22,8 +22,8 @@ export interface Reader {
  * @param asEdited puts the person's own versions in place of the texts
  */
 export function createReader(
-  look: Look,
-  { all, mark, asEdited }: { all: boolean; mark?: string | undefined; asEdited?: AsEdited },
+  look: TextStyle,
+  { all, mark, asEdited }: { all: boolean; mark?: string | undefined; asEdited?: ApplyEdits },
 ): Reader {
   let passedOver = 0
   let skipping = false
@@ -61,10 +61,10 @@ export function createReader(
   }
 }
 
-function headOf({ role, author, time, model, siblings, message, hidden, folded }: UnitView, look: Look, marked: boolean): string {
+function headOf({ role, author, time, model, siblings, message, hidden, folded }: UnitView, look: TextStyle, marked: boolean): string {
   const facts = [
     author ? oneLine(author) : undefined,
-    time === undefined ? undefined : moment(time),
+    time === undefined ? undefined : formatDateTime(time),
     model ? oneLine(model) : undefined,
     hidden ? 'hidden' : folded ? 'folded' : undefined,
     siblings ? `‹${siblings.index + 1}/${siblings.count}›` : undefined,
@@ -85,19 +85,19 @@ function headOf({ role, author, time, model, siblings, message, hidden, folded }
 }
 
 /** A text with a word below it that it is the person's own. */
-function marked(body: string, look: Look): string {
+function marked(body: string, look: TextStyle): string {
   const end = body.trimEnd().length
   return `${body.slice(0, end)}\n${look.dim('(Your version; --original shows what it was.)')}\n${body.slice(end).replace('\n', '')}`
 }
 
 /** One unit's text. */
-export function bodyOf(unit: UnitView, look: Look, all: boolean): string {
+export function bodyOf(unit: UnitView, look: TextStyle, all: boolean): string {
   const { kind, text, name, title, file, data, error } = unit
   const label = oneLine(title ?? name ?? '')
   const folded = (what: string, full: string): string => {
     const head = `[${what}${label ? ` ${label}` : ''}]`
-    if (all) return `${look.dim(head)}\n${look.dim(harmless(full))}\n`
-    return `${look.dim(`${head} ${shortened(oneLine(full), 100)}`.trimEnd())}\n`
+    if (all) return `${look.dim(head)}\n${look.dim(escapeControls(full))}\n`
+    return `${look.dim(`${head} ${truncate(oneLine(full), 100)}`.trimEnd())}\n`
   }
   switch (kind) {
     case 'reasoning':
@@ -109,7 +109,7 @@ export function bodyOf(unit: UnitView, look: Look, all: boolean): string {
     case 'unknown':
       return folded('of unknown type', data === undefined ? text : JSON.stringify(data))
     case 'artifact':
-      return `${look.dim(`[document ${label}]`)}\n${endingLine(harmless(text))}`
+      return `${look.dim(`[document ${label}]`)}\n${endingLine(escapeControls(text))}`
     case 'attachment': {
       const facts = file
         ? [file.mime, file.size === undefined ? undefined : bytes(file.size), file.blob ?? 'not in the export']
@@ -117,7 +117,7 @@ export function bodyOf(unit: UnitView, look: Look, all: boolean): string {
       return `${look.dim(`[${file?.kind ?? 'file'} ${label}: ${facts.filter(Boolean).join(', ')}]`)}\n`
     }
     default:
-      return harmless(text)
+      return escapeControls(text)
   }
 }
 

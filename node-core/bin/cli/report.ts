@@ -1,6 +1,6 @@
 /** An import's report as text. */
 import type { ImportReport } from '../../contract/api/imports.ts'
-import { counted, duration, harmless, number, oneLine } from './format.ts'
+import { pluralize, duration, escapeControls, number, oneLine } from './format.ts'
 import type { Terminal } from './terminal.ts'
 
 /** Unreadable conversations that are listed; the JSON has more. */
@@ -31,11 +31,11 @@ export function reportLines(report: ImportReport, look: Pick<Terminal, 'bold'>):
       ? [`  Attachments    ${listed([`${number(attachments.stored)} stored`, some(attachments.missing, 'not in the export')])}`]
       : []),
     ...(documents > 0
-      ? [`  Documents      ${counted(documents, 'project, memory or the like', 'projects, memories and the like')}`]
+      ? [`  Documents      ${pluralize(documents, 'project, memory or the like', 'projects, memories and the like')}`]
       : []),
     ...warnings.map(({ ref, reason }) => `  Note: ${oneLine(ref === '' ? reason : `${ref}: ${reason}`)}`),
     ...(unreadableTotal > 0 ? ['  Could not be read:'] : []),
-    ...unreadable.slice(0, shownUnreadable).map(({ ref, reason }) => `    ${harmless(ref)}: ${oneLine(reason)}`),
+    ...unreadable.slice(0, shownUnreadable).map(({ ref, reason }) => `    ${escapeControls(ref)}: ${oneLine(reason)}`),
     ...(more > 0 ? [`    … and ${number(more)} more; --json lists the first 1,000.`] : []),
     ...(report.error
       ? [

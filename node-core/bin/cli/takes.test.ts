@@ -2,14 +2,14 @@
 import { describe, expect, it } from 'vitest'
 import { commands } from '../commands/index.ts'
 import { parseLine } from './arguments.ts'
-import { globals, type Valued } from './options.ts'
-import { type Takes, takes } from './takes.ts'
+import { globals, type ValueOption } from './options.ts'
+import { type Validator, validators } from './takes.ts'
 
 const id = 'a'.repeat(26)
 const account = 'did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK'
 const long = 'x'.repeat(201)
 /** What each takes and does not take; a new kind of value must be listed here. */
-const examples: Record<keyof typeof takes, { good: string[]; bad: string[] }> = {
+const examples: Record<keyof typeof validators, { good: string[]; bad: string[] }> = {
   code: { good: ['ABCD-EFGH', 'abcdefgh', 'ab cd ef g2'], bad: ['', 'ABCD', 'ABCD-EFG9', 'ABCD-EFGHI'] },
   revokedChanges: { good: ['bring', 'leave'], bad: ['', 'yes'] },
   fingerprint: {
@@ -37,12 +37,12 @@ const examples: Record<keyof typeof takes, { good: string[]; bad: string[] }> = 
   proxy: { good: ['10.0.0.1', 'fd00::/8'], bad: ['proxy', '10.0.0.0/99'] },
   directory: { good: ['a', '/b c'], bad: [''] },
 }
-const nameOf = (wanted: Takes) =>
-  Object.keys(takes).find((name): name is keyof typeof takes => takes[name as keyof typeof takes] === wanted)
+const nameOf = (wanted: Validator) =>
+  Object.keys(validators).find((name): name is keyof typeof validators => validators[name as keyof typeof validators] === wanted)
 
 const all = commands.flatMap((command) =>
   Object.entries({ ...globals, ...command.options }).flatMap(([name, option]) =>
-    option.type === 'string' ? [[`vivim ${command.name} --${name}`, command, name, option as Valued] as const] : [],
+    option.type === 'string' ? [[`vivim ${command.name} --${name}`, command, name, option as ValueOption] as const] : [],
   ),
 )
 const words = (least: number) => Array.from({ length: least }, () => 'word')

@@ -8,8 +8,8 @@ import type { Did, NoteId } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { createDispatch } from '../../dispatch.ts'
 import type { NodeClient } from './client.ts'
-import { insideClient } from './inside.ts'
-import { answers, socketClient } from './socket.ts'
+import { inProcessClient } from './inside.ts'
+import { isResponding, socketClient } from './socket.ts'
 
 const [one, two] = [newDid(), newDid()]
 const note = 'a'.repeat(26) as NoteId
@@ -85,7 +85,7 @@ afterEach(close)
 async function open(kind: 'socket' | 'inside', { accounts = [one], account }: { accounts?: Did[]; account?: Did } = {}) {
   await close()
   if (kind === 'inside') {
-    client = insideClient({ dispatch: createDispatch(api, handlers(accounts)), close: async () => undefined }, account)
+    client = inProcessClient({ dispatch: createDispatch(api, handlers(accounts)), close: async () => undefined }, account)
   } else {
     door = await openDoor({ handlers: handlers(accounts), accounts })
     client = socketClient(door.socketPath, account)
@@ -181,12 +181,12 @@ describe('a socket', () => {
   it('answers while a node is behind it', async () => {
     await open('socket')
     const address = door?.socketPath ?? ''
-    expect(await answers(address)).toBe(true)
+    expect(await isResponding(address)).toBe(true)
     await door?.[Symbol.asyncDispose]()
     door = undefined
-    expect(await answers(address)).toBe(false)
+    expect(await isResponding(address)).toBe(false)
     await rm(address, { force: true })
-    expect(await answers(address)).toBe(false)
+    expect(await isResponding(address)).toBe(false)
     await expect(client.call('notes.get', { note })).rejects.toMatchObject({ code: 'unavailable' })
   })
 

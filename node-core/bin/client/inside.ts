@@ -7,7 +7,7 @@ import type { Caller, Dispatch } from '../../dispatch.ts'
 import { type NodeClient, parseOutput } from './client.ts'
 
 /** What a client needs of a node: its methods, and an end. */
-export interface Opened {
+export interface InProcessNode {
   readonly dispatch: Dispatch
   close(): Promise<void>
 }
@@ -15,7 +15,7 @@ export interface Opened {
 const never = new AbortController().signal
 
 /** A client that closes the node when it is disposed of; `account` names one where it hosts several. */
-export function insideClient(node: Opened, account: Did | undefined): NodeClient {
+export function inProcessClient(node: InProcessNode, account: Did | undefined): NodeClient {
   const ask = async (name: keyof Api, input: object, signal: AbortSignal = never, body?: UploadBody) => {
     const caller = await callerOf(node.dispatch, name, account)
     return await node.dispatch.call(name, input, caller, { signal, ...(body ? { body } : {}) })

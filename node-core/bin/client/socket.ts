@@ -12,7 +12,7 @@ import { type NodeClient, parseOutput } from './client.ts'
 
 const problem = z.object({ code: z.string(), title: z.string(), detail: z.string().optional() })
 /** Longer answers are no method's of this contract. */
-const longestAnswer = 1 << 28
+const maxResponseBytes = 1 << 28
 
 /** A client of the node behind `address`; `account` names one where it hosts several. */
 export function socketClient(address: string, account: Did | undefined): NodeClient {
@@ -34,7 +34,7 @@ export function socketClient(address: string, account: Did | undefined): NodeCli
       agent: false,
       ...(signal ? { signal } : {}),
     })
-    return answerOf(request, signal, () => {
+    return awaitResponse(request, signal, () => {
       if (bytes) return pipeline(Readable.from(bytes), request)
       request.end(body)
       return undefined
@@ -51,11 +51,11 @@ export function socketClient(address: string, account: Did | undefined): NodeCli
     async download(name, input, signal) {
       const response = await ask(api[name], toRequest(api[name], input), signal)
       const length = response.headers['content-length']
-      return { size: length === undefined ? undefined : Number(length), bytes: unbroken(response, signal) }
+      return { size: length === undefined ? undefined : Number(length), bytes: readBody(response, signal) }
     },
     async *events(name, input, signal) {
       const response = await ask(api[name], toRequest(api[name], input), signal)
-      for await (const { id, event, data } of readEvents(unbroken(response, signal))) {
+      for await (const { id, event, data } of readEvents(readBody(response, signal))) {
         const parsed: unknown = JSON.parse(data)
         if (event === 'error') throw problemOf(parsed)
         yield parseOutput(name, { ...(id === undefined ? {} : { id }), event, data: parsed })
@@ -66,7 +66,7 @@ export function socketClient(address: string, account: Did | undefined): NodeCli
 }
 
 /** True where a node answers at `address`. */
-export const answers = (address: string): Promise<boolean> =>
+export const isResponding = (address: string): Promise<boolean> =>
   new Promise((resolve) => {
     const request = httpRequest(
       { socketPath: address, path: '/healthz', headers: { host: 'localhost' }, agent: false },
@@ -80,16 +80,16 @@ export const answers = (address: string): Promise<boolean> =>
   })
 
 /** The head of a good answer; anything else is thrown as the error that it says. */
-async function answerOf(
+async function awaitResponse(
   request: ClientRequest,
   signal: AbortSignal | undefined,
   send: () => Promise<void> | undefined,
 ): Promise<IncomingMessage> {
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>()
   request.once('response', resolve)
-  request.on('error', (cause) => reject(broken(cause, signal)))
+  request.on('error', (cause) => reject(connectionError(cause, signal)))
   // A node that refuses an upload answers before it has taken all of it.
-  send()?.catch((cause: unknown) => reject(broken(cause, signal)))
+  send()?.catch((cause: unknown) => reject(connectionError(cause, signal)))
   const response = await promise
   if (response.statusCode !== undefined && response.statusCode < 300) return response
   throw problemOf(await json(response, signal).catch(() => undefined))
@@ -98,26 +98,26 @@ async function answerOf(
 async function json(response: IncomingMessage, signal: AbortSignal | undefined): Promise<unknown> {
   const chunks: Uint8Array[] = []
   let size = 0
-  for await (const chunk of unbroken(response, signal)) {
+  for await (const chunk of readBody(response, signal)) {
     size += chunk.length
-    if (size > longestAnswer) throw new VivimError('internal', 'The node’s answer is too long.')
+    if (size > maxResponseBytes) throw new VivimError('internal', 'The node’s answer is too long.')
     chunks.push(chunk)
   }
   return JSON.parse(Buffer.concat(chunks).toString())
 }
 
-async function* unbroken(
+async function* readBody(
   response: IncomingMessage,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   try {
     for await (const chunk of response) yield chunk
   } catch (cause) {
-    throw broken(cause, signal)
+    throw connectionError(cause, signal)
   }
 }
 
-const broken = (cause: unknown, signal: AbortSignal | undefined): VivimError =>
+const connectionError = (cause: unknown, signal: AbortSignal | undefined): VivimError =>
   signal?.aborted
     ? new VivimError('cancelled', undefined, { cause })
     : new VivimError('unavailable', 'The connection to the node broke off.', { cause })

@@ -2,10 +2,10 @@
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
 import { bytes, day, oneLine } from '../cli/format.ts'
-import { phraseOption, takePhrase } from '../cli/phrases.ts'
-import { changesOption, fateOfChanges } from '../cli/revoked-changes.ts'
+import { phraseOption, readRecoveryPhrase } from '../cli/phrases.ts'
+import { changesOption, askAboutRevokedChanges } from '../cli/revoked-changes.ts'
 import { sizeOf } from '../cli/sizes.ts'
-import { takes } from '../cli/takes.ts'
+import { validators } from '../cli/takes.ts'
 import { runningNode } from '../client/connect.ts'
 
 const list = command({
@@ -25,7 +25,7 @@ const create = command({
   name: 'account new',
   summary: 'makes a further account, strictly apart from the others',
   options: {
-    'name': { type: 'string', value: 'NAME', takes: takes.name, summary: 'what it is called' },
+    'name': { type: 'string', value: 'NAME', takes: validators.name, summary: 'what it is called' },
     'from-phrase': { type: 'boolean', summary: 'grows it from the 24 words of an account that you have elsewhere' },
     ...phraseOption,
   },
@@ -35,7 +35,7 @@ const create = command({
   ],
   async run({ values, context: { terminal, signal, connect } }) {
     const again = values['from-phrase'] || values['phrase-file'] !== undefined
-    const phrase = again ? await takePhrase(terminal, values['phrase-file'], signal) : undefined
+    const phrase = again ? await readRecoveryPhrase(terminal, values['phrase-file'], signal) : undefined
     await using node = await connect()
     const made = await node.call('accounts.create', { name: values.name, phrase }, signal)
     if (terminal.json) terminal.printJson(made)
@@ -80,7 +80,7 @@ const confirm = command({
   options: phraseOption,
   examples: [['account confirm', 'once they are on paper']],
   async run({ values, context: { terminal, signal, connect } }) {
-    const text = await takePhrase(terminal, values['phrase-file'], signal)
+    const text = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     await using node = await connect()
     await node.call('account.confirm-phrase', { phrase: text }, signal)
     if (terminal.json) terminal.printJson({})
@@ -102,10 +102,10 @@ const recover = command({
     const { terminal, signal } = context
     const config = context.config()
     if (await runningNode(config)) throw new VivimError('store-locked', 'A node runs, so its keys are there. Stop it to recover.')
-    const text = await takePhrase(terminal, values['phrase-file'], signal)
+    const text = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     const { recoverKeys } = await import('../secrets/recover.ts')
     const { did, anew, keychain } = await recoverKeys(context, text, {
-      vouch: async (changes) => (await fateOfChanges(terminal, changes, values.changes, signal)) === 'bring',
+      vouch: async (changes) => (await askAboutRevokedChanges(terminal, changes, values.changes, signal)) === 'bring',
     })
     if (terminal.json) terminal.printJson({ did, keychain, anew })
     else if (anew)
@@ -188,7 +188,7 @@ const publish = command({
   name: 'account publish',
   summary: 'lets others who know its DID ask the node for the account’s keys and name',
   options: {
-    name: { type: 'string', value: 'NAME', takes: takes.name, summary: 'how you want to be called; else nothing is said' },
+    name: { type: 'string', value: 'NAME', takes: validators.name, summary: 'how you want to be called; else nothing is said' },
     off: { type: 'boolean', summary: 'publishes nothing any more' },
   },
   examples: [['account publish --name Hanna', 'at /.well-known/vivim?did=…']],

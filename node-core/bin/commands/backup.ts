@@ -5,10 +5,10 @@ import { catalogue } from '../../contract/errors.ts'
 import type { Output } from '../../contract/method.ts'
 import { command, type ExitCode } from '../cli/arguments.ts'
 import type { Context } from '../cli/context.ts'
-import { bytes, duration, moment } from '../cli/format.ts'
+import { bytes, duration, formatDateTime } from '../cli/format.ts'
 import { isFolder, refuseExisting } from '../cli/new-file.ts'
-import { phraseOption, takePhrase } from '../cli/phrases.ts'
-import { takes } from '../cli/takes.ts'
+import { phraseOption, readRecoveryPhrase } from '../cli/phrases.ts'
+import { validators } from '../cli/takes.ts'
 
 const backup = command({
   name: 'backup',
@@ -46,7 +46,7 @@ const backup = command({
 
 /** Needs no node: the words open a backup. */
 async function verify(path: string, phraseFile: string | undefined, { terminal, signal }: Context): Promise<ExitCode> {
-  const phrase = await takePhrase(terminal, phraseFile, signal)
+  const phrase = await readRecoveryPhrase(terminal, phraseFile, signal)
   const { verifyBackup } = await import('../../features/backup/chain.ts')
   const progress = terminal.progress()
   try {
@@ -57,7 +57,7 @@ async function verify(path: string, phraseFile: string | undefined, { terminal, 
     if (terminal.json) terminal.printJson({ created, accounts, files, bytes: size })
     else
       terminal.say(
-        `Good: everything as of ${moment(created)} can be brought back (${files === 1 ? '1 file' : `${files} files`}, ${bytes(size)}).`,
+        `Good: everything as of ${formatDateTime(created)} can be brought back (${files === 1 ? '1 file' : `${files} files`}, ${bytes(size)}).`,
       )
     return 0
   } finally {
@@ -67,7 +67,7 @@ async function verify(path: string, phraseFile: string | undefined, { terminal, 
 
 type Schedule = Output<(typeof backups)['backups.schedule']>
 
-function say({ terminal }: Context, schedule: Schedule): void {
+function printSchedule({ terminal }: Context, schedule: Schedule): void {
   const { folder, every, keep, last, next, trouble } = schedule
   if (terminal.json) {
     terminal.printJson(schedule)
@@ -76,10 +76,10 @@ function say({ terminal }: Context, schedule: Schedule): void {
   if (folder === null) terminal.print('The node makes no backups by itself. “vivim backups set FOLDER” changes that.')
   else {
     terminal.print(`Every ${every} h into ${folder}; ${keep} whole ones stay, each with what was new after it.`)
-    if (next !== null) terminal.print(`Next: ${moment(next)}, while the node runs.`)
+    if (next !== null) terminal.print(`Next: ${formatDateTime(next)}, while the node runs.`)
   }
-  if (last) terminal.print(`Last: ${moment(last.created)}, ${last.path} (${bytes(last.bytes)})`)
-  if (trouble) terminal.print(`The last try failed, ${moment(trouble.at)}: ${catalogue[trouble.code].title}`)
+  if (last) terminal.print(`Last: ${formatDateTime(last.created)}, ${last.path} (${bytes(last.bytes)})`)
+  if (trouble) terminal.print(`The last try failed, ${formatDateTime(trouble.at)}: ${catalogue[trouble.code].title}`)
 }
 
 const show = command({
@@ -88,7 +88,7 @@ const show = command({
   examples: [['backups show', 'and how the last one went']],
   async run({ context }) {
     await using node = await context.connect()
-    say(context, await node.call('backups.schedule', {}, context.signal))
+    printSchedule(context, await node.call('backups.schedule', {}, context.signal))
     return 0
   },
 })
@@ -99,11 +99,11 @@ const set = command({
   words: 'FOLDER',
   least: 1,
   options: {
-    every: { type: 'string', value: 'HOURS', takes: takes.amount, summary: 'how often (24); at most every 720 hours' },
+    every: { type: 'string', value: 'HOURS', takes: validators.amount, summary: 'how often (24); at most every 720 hours' },
     keep: {
       type: 'string',
       value: 'N',
-      takes: takes.amount,
+      takes: validators.amount,
       summary: 'how many whole backups stay, each with its increments (3)',
     },
   },
@@ -117,7 +117,7 @@ const set = command({
       every: values.every === undefined ? every : Number(values.every),
       keep: values.keep === undefined ? keep : Number(values.keep),
     }
-    say(context, await node.call('backups.set-schedule', plan, context.signal))
+    printSchedule(context, await node.call('backups.set-schedule', plan, context.signal))
     return 0
   },
 })
@@ -129,7 +129,7 @@ const off = command({
   async run({ context }) {
     await using node = await context.connect()
     const { every, keep } = await node.call('backups.schedule', {}, context.signal)
-    say(context, await node.call('backups.set-schedule', { folder: null, every, keep }, context.signal))
+    printSchedule(context, await node.call('backups.set-schedule', { folder: null, every, keep }, context.signal))
     return 0
   },
 })

@@ -1,11 +1,11 @@
 /** `vivim capture`: a text of one's own into the library. */
-import { longestSnippet, mostSnippetTags } from '../../contract/api/snippets.ts'
+import { MAX_SNIPPET_LENGTH, MAX_SNIPPET_TAGS } from '../../contract/api/snippets.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
 import { pipedText } from '../cli/piped.ts'
-import { takes } from '../cli/takes.ts'
+import { validators } from '../cli/takes.ts'
 
-const badText = `“vivim capture” takes a text of 1 to ${longestSnippet.toLocaleString('en')} characters.`
+const badText = `“vivim capture” takes a text of 1 to ${MAX_SNIPPET_LENGTH.toLocaleString('en')} characters.`
 
 export const captureCommand = command({
   name: 'capture',
@@ -14,8 +14,8 @@ export const captureCommand = command({
   least: 1,
   most: 10_000,
   options: {
-    title: { type: 'string', value: 'TITLE', takes: takes.name, summary: 'what it is called; else its first words' },
-    tag: { type: 'string', multiple: true, most: mostSnippetTags, value: 'TAG', takes: takes.tag, summary: 'tags it' },
+    title: { type: 'string', value: 'TITLE', takes: validators.name, summary: 'what it is called; else its first words' },
+    tag: { type: 'string', multiple: true, most: MAX_SNIPPET_TAGS, value: 'TAG', takes: validators.tag, summary: 'tags it' },
   },
   examples: [
     ['capture "rye needs more water" --tag bread', 'found by “vivim search” at once'],
@@ -23,7 +23,7 @@ export const captureCommand = command({
   ],
   async run({ values, words, context: { terminal, signal, connect } }) {
     const text = words.length === 1 && words[0] === '-' ? await pipedText(terminal.streams.input, badText) : words.join(' ')
-    if (text.trim() === '' || text.length > longestSnippet) throw new VivimError('bad-request', badText)
+    if (text.trim() === '' || text.length > MAX_SNIPPET_LENGTH) throw new VivimError('bad-request', badText)
     await using node = await connect()
     const kept = await node.call('library.capture', { text, title: values.title, tags: [...values.tag] }, signal)
     if (terminal.json) terminal.printJson(kept)

@@ -1,5 +1,5 @@
 /** `vivim config`: the settings in the data directory's config.json. */
-import { type Settings, secretSettings, settings, settingTakes } from '../../config.ts'
+import { type Settings, secretSettings, settings, settingExpectations } from '../../config.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { changeSettings } from '../change-settings.ts'
 import { command } from '../cli/arguments.ts'
@@ -56,7 +56,7 @@ const set = command({
         `${key} is a secret and does not belong on a command line; leave it out and it is asked for.`,
       )
     if (!secretSettings.has(key) && text === undefined)
-      throw new VivimError('bad-request', `“vivim config set ${key}” takes ${settingTakes[key]}; nothing was given.`)
+      throw new VivimError('bad-request', `“vivim config set ${key}” takes ${settingExpectations[key]}; nothing was given.`)
     const { terminal } = context
     const given =
       text ?? (terminal.interactive ? await terminal.askHidden(`${key}: `, context.signal) : await piped(terminal.streams.input))

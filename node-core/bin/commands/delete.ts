@@ -1,7 +1,7 @@
 /** `vivim delete`: for good, so it asks. */
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
-import { counted, oneLine } from '../cli/format.ts'
+import { pluralize, oneLine } from '../cli/format.ts'
 import { parseConversation } from '../cli/ids.ts'
 
 export const deleteCommand = command({
@@ -22,7 +22,7 @@ export const deleteCommand = command({
     const { title, messages } = await node.call('conversations.get', { conversation }, signal)
     if (!values.yes) {
       const answer = await terminal.ask(
-        `Delete “${oneLine(title ?? 'Without a title')}” (${counted(messages, 'message')}) for good? [y/N] `,
+        `Delete “${oneLine(title ?? 'Without a title')}” (${pluralize(messages, 'message')}) for good? [y/N] `,
         signal,
       )
       if (!/^y(es)?$/i.test(answer.trim())) throw new VivimError('cancelled', 'Nothing was deleted.')

@@ -3,14 +3,14 @@ import type { devices } from '../../contract/api/devices.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Output } from '../../contract/method.ts'
 import { command } from '../cli/arguments.ts'
-import { moment, oneLine } from '../cli/format.ts'
-import { phraseOption, takePhrase } from '../cli/phrases.ts'
-import { takes } from '../cli/takes.ts'
+import { formatDateTime, oneLine } from '../cli/format.ts'
+import { phraseOption, readRecoveryPhrase } from '../cli/phrases.ts'
+import { validators } from '../cli/takes.ts'
 
 type Device = Output<(typeof devices)['devices.list']>['items'][number]
 
 /** The one device that a person means by its DID or its name. Errors: `not-found`, `bad-request` where several have that name. */
-export function meant(items: readonly Device[], text: string): Device {
+export function findDevice(items: readonly Device[], text: string): Device {
   const found = items.filter(({ did, name }) => did === text || name === text)
   const [device, ...others] = found
   if (!device) throw new VivimError('not-found', '“vivim device list” shows the devices.')
@@ -19,9 +19,9 @@ export function meant(items: readonly Device[], text: string): Device {
 }
 
 /** The same to be thrown out: a machine that was set up again has the name of the lost one. */
-function thrownOut(items: readonly Device[], text: string): Device {
+function findDeviceToRevoke(items: readonly Device[], text: string): Device {
   const others = items.filter(({ name, state, current }) => name === text && !current && state !== 'revoked')
-  return others.length === 1 && others[0] ? others[0] : meant(items, text)
+  return others.length === 1 && others[0] ? others[0] : findDevice(items, text)
 }
 
 const list = command({
@@ -34,8 +34,8 @@ const list = command({
     if (terminal.json) terminal.printJson({ items })
     else
       for (const { did, name, state, lastSeen, lastSynced, current } of items) {
-        const seen = lastSeen === null ? 'never seen' : `seen ${moment(lastSeen)}`
-        const synced = lastSynced === null ? '' : `  held everything ${moment(lastSynced)}`
+        const seen = lastSeen === null ? 'never seen' : `seen ${formatDateTime(lastSeen)}`
+        const synced = lastSynced === null ? '' : `  held everything ${formatDateTime(lastSynced)}`
         terminal.print(`${did}  ${state.padEnd(8)}  ${seen}${synced}  ${oneLine(name)}${current ? '  (this node)' : ''}`)
       }
     return 0
@@ -58,7 +58,7 @@ const revoke = command({
       throw new VivimError('bad-request', 'This cannot be taken back; say --yes where nobody can be asked.')
     await using node = await connect()
     const { items } = await node.call('devices.list', {}, signal)
-    const { did, name } = thrownOut(items, text)
+    const { did, name } = findDeviceToRevoke(items, text)
     if (!values.yes) {
       const answer = await terminal.ask(`Revoke “${oneLine(name)}” (${did}) for good? [y/N] `, signal)
       if (!/^y(es)?$/i.test(answer.trim())) throw new VivimError('cancelled', 'Nothing was revoked.')
@@ -68,7 +68,7 @@ const revoke = command({
     } catch (error) {
       const asks = terminal.interactive || values['phrase-file'] !== undefined
       if (!asks || !isVivimError(error, 'keys-missing')) throw error
-      const phrase = await takePhrase(terminal, values['phrase-file'], signal)
+      const phrase = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
       await node.call('account.revoke-device', { device: did, phrase }, signal)
     }
     if (terminal.json) terminal.printJson({ did })
@@ -82,14 +82,14 @@ const rename = command({
   summary: 'gives a device another name',
   words: 'DEVICE',
   least: 1,
-  options: { to: { type: 'string', value: 'NAME', takes: takes.name, summary: 'the new name' } },
+  options: { to: { type: 'string', value: 'NAME', takes: validators.name, summary: 'the new name' } },
   examples: [['device rename test --to "Laptop"', 'by its name or its DID']],
   async run({ values, words: [text = ''], context: { terminal, signal, connect } }) {
     const name = values.to
     if (name === undefined) throw new VivimError('bad-request', 'Say the new name with --to.')
     await using node = await connect()
     const { items } = await node.call('devices.list', {}, signal)
-    const { did } = meant(items, text)
+    const { did } = findDevice(items, text)
     await node.call('devices.rename', { device: did, name }, signal)
     if (terminal.json) terminal.printJson({ did, name })
     else terminal.say('Renamed.')

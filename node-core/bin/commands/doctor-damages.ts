@@ -19,7 +19,7 @@ const restoring =
 const recovering = '“vivim account recover” makes the keys anew from the 24 words; nothing of the data is lost.'
 
 /** The node, running or opened, or why it does not open. Errors: `not-found` where there is no store yet, and what is no damage. */
-export async function openOrDamages(context: Context): Promise<NodeClient | readonly Damage[]> {
+export async function openOrDiagnose(context: Context): Promise<NodeClient | readonly Damage[]> {
   const { dataDirectory } = context
   const running = await runningNode(context.config(), context.account)
   if (running) return running
@@ -28,13 +28,13 @@ export async function openOrDamages(context: Context): Promise<NodeClient | read
   try {
     return await context.connect()
   } catch (error) {
-    const damages = await damagesBehind(error, dataDirectory)
+    const damages = await diagnose(error, dataDirectory)
     if (damages.length === 0) throw error
     return damages
   }
 }
 
-async function damagesBehind(error: unknown, directory: string): Promise<Damage[]> {
+async function diagnose(error: unknown, directory: string): Promise<Damage[]> {
   if (isVivimError(error, 'keychain-corrupt'))
     return [
       {
@@ -53,7 +53,7 @@ async function damagesBehind(error: unknown, directory: string): Promise<Damage[
 }
 
 /** Exit code 1. */
-export function tellDamages({ terminal }: Context, damages: readonly Damage[]): ExitCode {
+export function printDamage({ terminal }: Context, damages: readonly Damage[]): ExitCode {
   if (terminal.json) terminal.printJson({ findings: damages.map((damage) => ({ ok: false, ...damage })) })
   else {
     for (const { what } of damages) terminal.print(`${terminal.bold('!!')}  ${what}`)

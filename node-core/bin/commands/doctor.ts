@@ -1,15 +1,15 @@
 /** `vivim doctor`: what is wrong, in words, and the remedy. */
 import { stat } from 'node:fs/promises'
-import { createGuardedWeb, systemNames } from '../../adapters/web/guarded.ts'
+import { createGuardedWeb, systemResolver } from '../../adapters/web/guarded.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { leadsHere } from '../../features/identity/public-address.ts'
+import { probePublicUrl } from '../../features/identity/public-address.ts'
 import { command, type ExitCode } from '../cli/arguments.ts'
 import type { Context } from '../cli/context.ts'
-import { bytes, counted, duration, number, oneLine } from '../cli/format.ts'
-import { mustTake, takes } from '../cli/takes.ts'
+import { bytes, pluralize, duration, number, oneLine } from '../cli/format.ts'
+import { validateArgument, validators } from '../cli/takes.ts'
 import type { NodeClient } from '../client/client.ts'
-import { openOrDamages, tellDamages } from './doctor-damages.ts'
+import { openOrDiagnose, printDamage } from './doctor-damages.ts'
 
 export const doctorCommand = command({
   name: 'doctor',
@@ -29,20 +29,20 @@ export const doctorCommand = command({
   ],
   more: 'Where the store does not open it says which file is damaged, how, and what to do. Exit code 1: something is wrong.',
   async run({ values, words, context }) {
-    for (const name of words) mustTake('--rebuild', takes.name, name)
+    for (const name of words) validateArgument('--rebuild', validators.name, name)
     if (words.length > 0 && !values.rebuild) throw new VivimError('bad-request', 'Names of projections go with --rebuild.')
-    const opened = await openOrDamages(context)
-    if (!('call' in opened)) return tellDamages(context, opened)
+    const opened = await openOrDiagnose(context)
+    if (!('call' in opened)) return printDamage(context, opened)
     await using node = opened
     if (values.redate) {
       const answer = await node.call('doctor.redate', {}, context.signal)
       if (context.terminal.json) context.terminal.printJson(answer)
-      else context.terminal.print(`Dated anew: ${counted(answer.events, 'event')}.`)
+      else context.terminal.print(`Dated anew: ${pluralize(answer.events, 'event')}.`)
       return 0
     }
     if (values.rebuild) await rebuild(context, node, words)
     if (values.verify) return await verify(context, node)
-    return values.rebuild ? 0 : await look(context, node)
+    return values.rebuild ? 0 : await quickCheck(context, node)
   },
 })
 
@@ -52,9 +52,9 @@ interface Finding {
   readonly remedy?: string
 }
 /** So much free disk is enough for big work, in bytes. */
-const plenty = 1_000_000_000
+const minFreeBytes = 1_000_000_000
 
-async function look(context: Context, node: NodeClient): Promise<ExitCode> {
+async function quickCheck(context: Context, node: NodeClient): Promise<ExitCode> {
   const { terminal, signal } = context
   const config = context.config()
   const status = await node.call('status.get', {}, signal)
@@ -72,10 +72,10 @@ async function look(context: Context, node: NodeClient): Promise<ExitCode> {
       what: `The data directory is ${config.dataDirectory}${mode & 0o077 ? ', and other users can look into it' : ''}.`,
       remedy: `chmod 700 ${config.dataDirectory}`,
     },
-    { ok: free > plenty, what: `${bytes(free)} are free on its disk.`, remedy: 'Make room before the next import.' },
+    { ok: free > minFreeBytes, what: `${bytes(free)} are free on its disk.`, remedy: 'Make room before the next import.' },
     { ok: true, what: `The keys rest in: ${status.keychain}.` },
     { ok: true, what: node.remote ? 'The node runs.' : 'The node does not run; “vivim serve” starts it.' },
-    ...(node.remote ? await reached(node, status.instance, signal) : []),
+    ...(node.remote ? await checkReachability(node, status.instance, signal) : []),
     ...status.warnings.map(({ text }) => ({ ok: false, what: oneLine(text) })),
   ]
   if (terminal.json) terminal.printJson({ findings })
@@ -86,9 +86,9 @@ async function look(context: Context, node: NodeClient): Promise<ExitCode> {
 }
 
 /** Whether others get to this node by the address that it gives them first. */
-async function reached(node: NodeClient, instance: Did, signal: AbortSignal): Promise<Finding[]> {
+async function checkReachability(node: NodeClient, instance: Did, signal: AbortSignal): Promise<Finding[]> {
   const [url] = (await node.call('pairings.list', {}, signal)).addresses
-  const led = url === undefined ? 'unknown' : await leadsHere(createGuardedWeb({ names: systemNames }), url, instance, signal)
+  const led = url === undefined ? 'unknown' : await probePublicUrl(createGuardedWeb({ names: systemResolver }), url, instance, signal)
   if (led === 'unknown') return []
   if (led === 'here') return [{ ok: true, what: `Others reach this node at ${url}.` }]
   const what =
@@ -97,7 +97,7 @@ async function reached(node: NodeClient, instance: Did, signal: AbortSignal): Pr
 }
 
 const checkedOf = ({ events, chunks, files, seconds }: { events: number; chunks: number; files: number; seconds: number }) =>
-  `${counted(events, 'event')}, ${counted(chunks, 'part')} of their payloads and ${counted(files, 'file')}, checked in ${duration(seconds)}`
+  `${pluralize(events, 'event')}, ${pluralize(chunks, 'part')} of their payloads and ${pluralize(files, 'file')}, checked in ${duration(seconds)}`
 
 async function verify({ terminal, signal }: Context, node: NodeClient): Promise<ExitCode> {
   const progress = terminal.progress()
@@ -117,7 +117,7 @@ async function verify({ terminal, signal }: Context, node: NodeClient): Promise<
           terminal.print(
             data.problems === 0
               ? `Everything is sound: ${checkedOf(data)}.`
-              : `${counted(data.problems, 'problem')} in ${checkedOf(data)}. Restore a backup, or try “vivim doctor --rebuild”.`,
+              : `${pluralize(data.problems, 'problem')} in ${checkedOf(data)}. Restore a backup, or try “vivim doctor --rebuild”.`,
           )
         return data.problems === 0 ? 0 : 1
       }
@@ -141,7 +141,7 @@ async function rebuild({ terminal, signal }: Context, node: NodeClient, projecti
       else {
         progress.end()
         if (terminal.json) terminal.printJson(data)
-        else terminal.print(`Rebuilt from ${counted(data.events, 'event')} in ${duration(data.seconds)}.`)
+        else terminal.print(`Rebuilt from ${pluralize(data.events, 'event')} in ${duration(data.seconds)}.`)
         return
       }
     }

@@ -3,8 +3,8 @@ import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
-import { followImport } from '../cli/follow.ts'
-import { takes } from '../cli/takes.ts'
+import { trackImport } from '../cli/follow.ts'
+import { validators } from '../cli/takes.ts'
 
 export const importCommand = command({
   name: 'import',
@@ -13,7 +13,7 @@ export const importCommand = command({
   least: 1,
   most: 1000,
   options: {
-    'name': { type: 'string', value: 'NAME', takes: takes.name, summary: 'the file’s name, where it comes from a pipe' },
+    'name': { type: 'string', value: 'NAME', takes: validators.name, summary: 'the file’s name, where it comes from a pipe' },
   },
   examples: [
     ['import ~/Downloads/export.zip', 'an export as it was downloaded'],
@@ -31,16 +31,16 @@ export const importCommand = command({
     if (words.includes('-') && words.length > 1)
       throw new VivimError('bad-request', '“-” stands alone: one export from the pipe.')
     const paths = words.map((path) => resolve(path))
-    if (!piped) await Promise.all(paths.map(mustBeThere))
+    if (!piped) await Promise.all(paths.map(assertExists))
     await using node = await context.connect()
     const run = piped
       ? await node.upload('imports.upload', { name: values.name ?? 'export' }, chunks(terminal.streams.input), signal)
       : await node.call('imports.open', { paths }, signal)
-    return await followImport(context, node, run.id)
+    return await trackImport(context, node, run.id)
   },
 })
 
-async function mustBeThere(path: string): Promise<void> {
+async function assertExists(path: string): Promise<void> {
   try {
     await stat(path)
   } catch (cause) {

@@ -2,28 +2,28 @@
 import { command } from '../cli/arguments.ts'
 import type { Context } from '../cli/context.ts'
 import { amountOf } from '../cli/filters.ts'
-import { followImport, showReport } from '../cli/follow.ts'
-import { counted, moment, oneLine } from '../cli/format.ts'
+import { trackImport, showReport } from '../cli/follow.ts'
+import { pluralize, formatDateTime, oneLine } from '../cli/format.ts'
 import { parseImport } from '../cli/ids.ts'
-import { gather } from '../cli/pages.ts'
-import { takes } from '../cli/takes.ts'
+import { collectPages } from '../cli/pages.ts'
+import { validators } from '../cli/takes.ts'
 
 const list = command({
   name: 'imports',
   summary: 'lists imports, newest first',
-  options: { limit: { type: 'string', value: 'N', takes: takes.amount, summary: 'how many (50)' } },
+  options: { limit: { type: 'string', value: 'N', takes: validators.amount, summary: 'how many (50)' } },
   examples: [['imports', 'what was imported, and when']],
   async run({ values, context }) {
     const { terminal, signal } = context
     await using node = await context.connect()
-    const page = await gather(amountOf(values.limit, 50), ({ limit, cursor }) =>
+    const page = await collectPages(amountOf(values.limit, 50), ({ limit, cursor }) =>
       node.call('imports.list', { limit, cursor }, signal),
     )
     if (terminal.json) terminal.printJson(page)
     else {
       for (const { id, name, state, format, started, conversations } of page.items) {
         terminal.print(
-          `${terminal.dim(id)}  ${moment(started)}  ${state.padEnd(11)}  ${terminal.bold(oneLine(name))} (${format ?? 'unknown format'}, ${counted(conversations, 'conversation')})`,
+          `${terminal.dim(id)}  ${formatDateTime(started)}  ${state.padEnd(11)}  ${terminal.bold(oneLine(name))} (${format ?? 'unknown format'}, ${pluralize(conversations, 'conversation')})`,
         )
       }
       if (page.items.length === 0) terminal.say('Nothing was imported yet. “vivim import FILE” begins.')
@@ -58,7 +58,7 @@ const resume = command({
     const parsed = parseImport(id)
     await using node = await context.connect()
     await node.call('imports.resume', { import: parsed }, context.signal)
-    return await followImport(context, node, parsed)
+    return await trackImport(context, node, parsed)
   },
 })
 

@@ -2,7 +2,7 @@
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
 import { openInBrowser } from '../cli/browser.ts'
-import { moment } from '../cli/format.ts'
+import { formatDateTime } from '../cli/format.ts'
 import { readAddress } from '../client/address.ts'
 import { runningNode } from '../client/connect.ts'
 
@@ -29,7 +29,7 @@ export const linkCommand = command({
     if (terminal.json) terminal.printJson({ link, expiresAt })
     else {
       terminal.print(link)
-      terminal.say(`Works once, until ${moment(expiresAt)}.${url ? '' : ' Put it behind the node’s address.'}`)
+      terminal.say(`Works once, until ${formatDateTime(expiresAt)}.${url ? '' : ' Put it behind the node’s address.'}`)
     }
     if (values.open && url) await openInBrowser(link, terminal, signal)
     return 0

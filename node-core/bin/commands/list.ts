@@ -3,9 +3,9 @@ import { api } from '../../contract/api/index.ts'
 import { parseInput } from '../../dispatch.ts'
 import { command } from '../cli/arguments.ts'
 import { amountOf, filterOptions, filtersOf } from '../cli/filters.ts'
-import { counted, day, oneLine, shortened } from '../cli/format.ts'
-import { gather } from '../cli/pages.ts'
-import { takes } from '../cli/takes.ts'
+import { pluralize, day, oneLine, truncate } from '../cli/format.ts'
+import { collectPages } from '../cli/pages.ts'
+import { validators } from '../cli/takes.ts'
 
 export const listCommand = command({
   name: 'list',
@@ -15,8 +15,8 @@ export const listCommand = command({
     'starred': { type: 'boolean', summary: 'only starred ones' },
     'archived': { type: 'boolean', summary: 'only archived ones' },
     'created': { type: 'boolean', summary: 'by when they began, not by their last change' },
-    'limit': { type: 'string', value: 'N', takes: takes.amount, summary: 'how many (50)' },
-    'cursor': { type: 'string', value: 'CURSOR', takes: takes.cursor, summary: 'go on behind an earlier answer’s “next”' },
+    'limit': { type: 'string', value: 'N', takes: validators.amount, summary: 'how many (50)' },
+    'cursor': { type: 'string', value: 'CURSOR', takes: validators.cursor, summary: 'go on behind an earlier answer’s “next”' },
   },
   examples: [
     ['list', 'the newest 50'],
@@ -38,7 +38,7 @@ export const listCommand = command({
     })
     const most = amountOf(values.limit, 50)
     await using node = await context.connect()
-    const page = await gather(
+    const page = await collectPages(
       most,
       ({ limit, cursor }) => node.call('conversations.list', { ...rest, limit, cursor }, signal),
       from,
@@ -50,10 +50,10 @@ export const listCommand = command({
     for (const { id, source, title, created, updated, messages, tags } of page.items) {
       const time = (values.created ? created : updated) ?? created
       const name = oneLine(title ?? 'Without a title')
-      const facts = [counted(messages, 'message'), ...tags.map((tag) => `#${oneLine(tag)}`)].join(' ')
+      const facts = [pluralize(messages, 'message'), ...tags.map((tag) => `#${oneLine(tag)}`)].join(' ')
       const room = Math.max(20, terminal.width - 56)
       terminal.print(
-        `${terminal.dim(id)}  ${time === null ? ' '.repeat(10) : day(time)}  ${source.padEnd(11)}  ${terminal.bold(terminal.shown ? shortened(name, room) : name)}  ${terminal.dim(facts)}`,
+        `${terminal.dim(id)}  ${time === null ? ' '.repeat(10) : day(time)}  ${source.padEnd(11)}  ${terminal.bold(terminal.shown ? truncate(name, room) : name)}  ${terminal.dim(facts)}`,
       )
     }
     if (page.items.length === 0) terminal.say('No conversations. “vivim import FILE” brings some in.')

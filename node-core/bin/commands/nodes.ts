@@ -4,9 +4,9 @@ import type { OtherNode, RevokedChanges } from '../../contract/api/nodes.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
 import type { Context } from '../cli/context.ts'
-import { counted, moment, oneLine } from '../cli/format.ts'
-import { changesOption, fateOfChanges } from '../cli/revoked-changes.ts'
-import { takes } from '../cli/takes.ts'
+import { pluralize, formatDateTime, oneLine } from '../cli/format.ts'
+import { changesOption, askAboutRevokedChanges } from '../cli/revoked-changes.ts'
+import { validators } from '../cli/takes.ts'
 import type { NodeClient } from '../client/client.ts'
 import { runningNode } from '../client/connect.ts'
 
@@ -26,13 +26,13 @@ const add = command({
     'code': {
       type: 'string',
       value: 'CODE',
-      takes: takes.code,
+      takes: validators.code,
       summary: 'the code that “vivim pair” shows there, where its link is not at hand',
     },
     'authority': {
       type: 'string',
       value: 'SHA256',
-      takes: takes.fingerprint,
+      takes: validators.fingerprint,
       summary:
         'the fingerprint of the other node’s own authority, as “vivim tls status” shows it there: it is not asked about then',
     },
@@ -55,12 +55,12 @@ const add = command({
       if (terminal.json) terminal.printJson(joined)
       else
         terminal.say(
-          `${joined.did} is on this machine now, with ${counted(joined.events, 'event')}. “vivim serve” runs the node; it follows the other one from then on.`,
+          `${joined.did} is on this machine now, with ${pluralize(joined.events, 'event')}. “vivim serve” runs the node; it follows the other one from then on.`,
         )
       return 0
     }
     await using node = await context.connect()
-    const added = await followed(context, node, request, values.changes)
+    const added = await addNode(context, node, request, values.changes)
     if (terminal.json) terminal.printJson(added)
     else
       terminal.say(
@@ -76,7 +76,7 @@ interface Request {
   readonly authority: string | undefined
 }
 
-async function followed(
+async function addNode(
   context: Context,
   node: NodeClient,
   request: Request & { readonly changes?: RevokedChanges },
@@ -86,15 +86,15 @@ async function followed(
   for await (const { event, data } of node.events('nodes.add', request, signal)) {
     if (event === 'done') return data
     if (event === 'revoked')
-      return await followed(
+      return await addNode(
         context,
         node,
-        { ...request, changes: await fateOfChanges(terminal, data.changes, fate, signal) },
+        { ...request, changes: await askAboutRevokedChanges(terminal, data.changes, fate, signal) },
         fate,
       )
     if (event === 'authority') {
-      if (!(await agreed(context, request, data.fingerprint))) throw new VivimError('certificate-unknown', 'Nothing was changed.')
-      return await followed(context, node, { ...request, authority: data.fingerprint }, fate)
+      if (!(await confirmAuthority(context, request, data.fingerprint))) throw new VivimError('certificate-unknown', 'Nothing was changed.')
+      return await addNode(context, node, { ...request, authority: data.fingerprint }, fate)
     }
     terminal.say(waiting(data.fingerprint))
   }
@@ -102,7 +102,7 @@ async function followed(
 }
 
 /** Whether the person says that the other node shows that fingerprint. Error: `certificate-unknown` where nobody can be asked. */
-async function agreed({ terminal, signal }: Context, { authority }: Request, fingerprint: string): Promise<boolean> {
+async function confirmAuthority({ terminal, signal }: Context, { authority }: Request, fingerprint: string): Promise<boolean> {
   if (authority !== undefined) return authority.toUpperCase() === fingerprint
   terminal.say(compare(fingerprint))
   if (!terminal.interactive)
@@ -135,8 +135,8 @@ async function join(context: Context, request: Request, generate: boolean) {
         random,
         device: { name: config.deviceName, kind: config.deviceKind },
         wait: (milliseconds, ended) => later(milliseconds, undefined, { signal: ended }),
-        agree: (fingerprint) => agreed(context, request, fingerprint),
-        onNumber: (fingerprint) => terminal.say(waiting(fingerprint)),
+        agree: (fingerprint) => confirmAuthority(context, request, fingerprint),
+        onFingerprint: (fingerprint) => terminal.say(waiting(fingerprint)),
         onProgress: (events) => progress.show({ stage: 'Bringing events', done: events, total: null }),
       },
       signal,
@@ -162,14 +162,14 @@ const list = command({
 })
 
 function lineOf({ id, url, state, lastSynced, behind, trouble }: OtherNode): string {
-  const synced = lastSynced === null ? 'not yet the same' : `the same at ${moment(lastSynced)}`
+  const synced = lastSynced === null ? 'not yet the same' : `the same at ${formatDateTime(lastSynced)}`
   const lacking = behind && behind.here + behind.there > 0 ? `  lacking: ${behind.here} here, ${behind.there} there` : ''
-  const wrong = trouble ? `  since ${moment(trouble.since)}: ${oneLine(trouble.text)}` : ''
+  const wrong = trouble ? `  since ${formatDateTime(trouble.since)}: ${oneLine(trouble.text)}` : ''
   return `${id}  ${state.padEnd(8)}  ${synced}  ${url}${lacking}${wrong}`
 }
 
 /** The node that a person named by its id or its address. Error: `not-found`. */
-async function named(node: NodeClient, text: string, signal: AbortSignal): Promise<OtherNode> {
+async function findNode(node: NodeClient, text: string, signal: AbortSignal): Promise<OtherNode> {
   const { items } = await node.call('nodes.list', {}, signal)
   const found = items.find(({ id, url }) => id === text || url === text)
   if (!found) throw new VivimError('not-found', '“vivim device nodes” shows the nodes that this one follows.')
@@ -185,7 +185,7 @@ const sync = command({
   async run({ words: [text = ''], context: { terminal, signal, config, account } }) {
     await using node = await runningNode(config(), account)
     if (!node) throw new VivimError('unavailable', 'No node runs, so none is followed. “vivim serve” starts one.')
-    const synced = await node.call('nodes.sync', { node: (await named(node, text, signal)).id }, signal)
+    const synced = await node.call('nodes.sync', { node: (await findNode(node, text, signal)).id }, signal)
     if (terminal.json) terminal.printJson(synced)
     else terminal.print(lineOf(synced))
     return synced.trouble ? 1 : 0
@@ -200,7 +200,7 @@ const remove = command({
   examples: [['device remove-node ID', 'by its id or its address, which “vivim device nodes” shows']],
   async run({ words: [text = ''], context: { terminal, signal, connect } }) {
     await using node = await connect()
-    const found = await named(node, text, signal)
+    const found = await findNode(node, text, signal)
     await node.call('nodes.remove', { node: found.id }, signal)
     if (terminal.json) terminal.printJson({ id: found.id })
     else terminal.say('It is followed no longer. If it is no node of yours any more, revoke its device as well.')

@@ -2,11 +2,11 @@
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
 import { amountOf } from '../cli/filters.ts'
-import { harmless, moment } from '../cli/format.ts'
+import { escapeControls, formatDateTime } from '../cli/format.ts'
 import { parseNote, parseTarget } from '../cli/ids.ts'
-import { gather } from '../cli/pages.ts'
+import { collectPages } from '../cli/pages.ts'
 import { pipedText } from '../cli/piped.ts'
-import { mustTake, takes } from '../cli/takes.ts'
+import { validateArgument, validators } from '../cli/takes.ts'
 
 /** In UTF-16 code units. */
 const longestNote = 100_000
@@ -21,7 +21,7 @@ const tag = command({
   examples: [['tag ID recipes bread', 'two tags; “vivim list --tag bread” finds it']],
   async run({ words: [id = '', ...tags], context: { terminal, signal, connect } }) {
     const target = parseTarget(id)
-    for (const one of tags) mustTake('“vivim tag”', takes.tag, one)
+    for (const one of tags) validateArgument('“vivim tag”', validators.tag, one)
     await using node = await connect()
     const added = []
     for (const one of tags) added.push(await node.call('tags.add', { target, tag: one }, signal))
@@ -39,7 +39,7 @@ const untag = command({
   examples: [['untag ID bread', 'gone already is fine']],
   async run({ words: [id = '', ...tags], context: { terminal, signal, connect } }) {
     const target = parseTarget(id)
-    for (const one of tags) mustTake('“vivim untag”', takes.tag, one)
+    for (const one of tags) validateArgument('“vivim untag”', validators.tag, one)
     await using node = await connect()
     for (const one of tags) await node.call('tags.remove', { target, tag: one }, signal)
     if (terminal.json) terminal.printJson({})
@@ -74,7 +74,7 @@ const list = command({
   summary: 'lists notes, the last changed first',
   words: '[ID]',
   most: 1,
-  options: { limit: { type: 'string', value: 'N', takes: takes.amount, summary: 'how many (50)' } },
+  options: { limit: { type: 'string', value: 'N', takes: validators.amount, summary: 'how many (50)' } },
   examples: [
     ['note list', 'all'],
     ['note list ID', 'of one conversation, with those inside it'],
@@ -83,11 +83,11 @@ const list = command({
     const target = id === undefined ? undefined : parseTarget(id)
     const most = amountOf(values.limit, 50)
     await using node = await connect()
-    const page = await gather(most, ({ limit, cursor }) => node.call('notes.list', { target, limit, cursor }, signal))
+    const page = await collectPages(most, ({ limit, cursor }) => node.call('notes.list', { target, limit, cursor }, signal))
     if (terminal.json) terminal.printJson(page)
     else
       for (const one of page.items)
-        terminal.print(`${terminal.dim(`${one.id}  ${moment(one.updated)}  ${one.target ?? ''}`)}\n${harmless(one.text)}\n`)
+        terminal.print(`${terminal.dim(`${one.id}  ${formatDateTime(one.updated)}  ${one.target ?? ''}`)}\n${escapeControls(one.text)}\n`)
     return 0
   },
 })

@@ -3,15 +3,15 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { encodeQR } from 'qr'
 import type { Pairing } from '../../contract/api/pairings.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
-import { mayBeFull, showCode } from '../../contract/pairing.ts'
+import { canHaveFullAccess, showCode } from '../../contract/pairing.ts'
 import { command } from '../cli/arguments.ts'
-import { moment, oneLine } from '../cli/format.ts'
+import { formatDateTime, oneLine } from '../cli/format.ts'
 import type { Terminal } from '../cli/terminal.ts'
 import type { NodeClient } from '../client/client.ts'
 import { runningNode } from '../client/connect.ts'
 
 /** Between two looks whether a device has claimed, in milliseconds. */
-const pace = 500
+const pollIntervalMs = 500
 
 const onlyKnown =
   'This node lets in only what is a device of the account already. “vivim account root --warm” has it let in new ones too, with the 24 words.'
@@ -47,7 +47,7 @@ export const pairCommand = command({
     }
     let claimed: Pairing
     try {
-      claimed = await claimedBy(node, opened.pairing, signal)
+      claimed = await waitForClaim(node, opened.pairing, signal)
     } catch (error) {
       // Nobody looks at the code any more.
       await node.call('pairings.cancel', { pairing: opened.pairing }).catch(() => {})
@@ -61,18 +61,18 @@ function show(terminal: Terminal, { code, expiresAt }: Pairing, link: string, ad
   if (terminal.shown) terminal.print(encodeQR(link, 'ascii', { ecc: 'low', border: 2 }))
   terminal.print(link)
   if (code) terminal.say(`Without a camera: open ${address} there, choose “Pair this browser”, and type ${showCode(code)}`)
-  terminal.say(`Works once, until ${moment(expiresAt)}.`)
+  terminal.say(`Works once, until ${formatDateTime(expiresAt)}.`)
   if (/^https?:\/\/(localhost|127\.|\[::1\])/.test(address))
     terminal.say('The node can be reached from this machine only. “vivim tls setup” opens it to your network.')
 }
 
-async function claimedBy(node: NodeClient, id: string, signal: AbortSignal): Promise<Pairing> {
+async function waitForClaim(node: NodeClient, id: string, signal: AbortSignal): Promise<Pairing> {
   for (;;) {
     const { items } = await node.call('pairings.list', {}, signal)
     const found = items.find(({ pairing }) => pairing === id)
     if (!found) throw new VivimError('pairing-invalid', 'The time is over, or it was closed or confirmed elsewhere.')
     if (found.device) return found
-    await pause(pace, undefined, { signal }).catch(() => {
+    await pause(pollIntervalMs, undefined, { signal }).catch(() => {
       throw new VivimError('cancelled')
     })
   }
@@ -90,7 +90,7 @@ async function decide(terminal: Terminal, node: NodeClient, { pairing, device }:
     return 1
   }
   let full = false
-  if (mayBeFull(device.kind)) {
+  if (canHaveFullAccess(device.kind)) {
     terminal.say('It is a node: it holds and changes the library. It can also be let to let devices in and throw them out,')
     terminal.say('so that phones are paired at it too. Agree only for a machine that you guard as well as this one.')
     full = /^y(es)?$/i.test((await terminal.ask('Shall it let devices in? [y/N] ', signal)).trim())

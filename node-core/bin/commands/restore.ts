@@ -2,8 +2,8 @@
 import { resolve } from 'node:path'
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
-import { bytes, moment } from '../cli/format.ts'
-import { phraseOption, takePhrase } from '../cli/phrases.ts'
+import { bytes, formatDateTime } from '../cli/format.ts'
+import { phraseOption, readRecoveryPhrase } from '../cli/phrases.ts'
 import { runningNode } from '../client/connect.ts'
 
 export const restoreCommand = command({
@@ -23,7 +23,7 @@ export const restoreCommand = command({
     const config = context.config()
     if (await runningNode(config))
       throw new VivimError('store-locked', 'A node runs on that data directory; a backup goes into an empty one (--data DIR).')
-    const phrase = await takePhrase(terminal, values['phrase-file'], signal)
+    const phrase = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     const { keychain, remember } = await context.keychain(config, { anew: true })
     const { restoreBackup } = await import('../../app/restore/restore.ts')
     const { systemClock: clock, systemRandom: random } = await import('../../adapters/clock.ts')
@@ -44,7 +44,7 @@ export const restoreCommand = command({
       if (terminal.json) terminal.printJson(restored)
       else {
         terminal.say(
-          `Restored into ${config.dataDirectory}, as of ${moment(restored.created)} (${bytes(restored.bytes)}). “vivim serve” starts it.`,
+          `Restored into ${config.dataDirectory}, as of ${formatDateTime(restored.created)} (${bytes(restored.bytes)}). “vivim serve” starts it.`,
         )
         for (const did of restored.others) terminal.say(`The keys of ${did} need its own 24 words: vivim account recover`)
       }

@@ -4,15 +4,15 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Output } from '../../contract/method.ts'
 import { command } from '../cli/arguments.ts'
-import { moment, oneLine } from '../cli/format.ts'
-import { phraseOption, takePhrase } from '../cli/phrases.ts'
-import { takes } from '../cli/takes.ts'
+import { formatDateTime, oneLine } from '../cli/format.ts'
+import { phraseOption, readRecoveryPhrase } from '../cli/phrases.ts'
+import { validators } from '../cli/takes.ts'
 import type { Terminal } from '../cli/terminal.ts'
-import { meant } from './devices.ts'
+import { findDevice } from './devices.ts'
 
 type Device = Output<(typeof devices)['devices.list']>['items'][number]
 
-const named = { type: 'string', value: 'DEVICE', takes: takes.name, multiple: true, most: 500 } as const
+const named = { type: 'string', value: 'DEVICE', takes: validators.name, multiple: true, most: 500 } as const
 
 const root = command({
   name: 'account root',
@@ -29,7 +29,7 @@ const root = command({
   async run({ values, context: { terminal, signal, connect } }) {
     const { cold, warm } = values
     if (cold === warm) throw new VivimError('bad-request', 'Say --cold or --warm.')
-    const phrase = await takePhrase(terminal, values['phrase-file'], signal)
+    const phrase = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     await using node = await connect()
     await node.call('account.set-root', { cold, phrase }, signal)
     if (terminal.json) terminal.printJson({ cold })
@@ -61,10 +61,10 @@ const succeed = command({
       throw new VivimError('bad-request', 'This cannot be taken back; say --yes where nobody can be asked.')
     await using node = await connect()
     const { items } = await node.call('devices.list', {}, signal)
-    const didsOf = (texts: readonly string[]): Did[] => texts.map((text) => meant(items, text).did)
-    const fates: Fates = { keep: didsOf(values.keep), drop: didsOf(values.drop) }
+    const didsOf = (texts: readonly string[]): Did[] => texts.map((text) => findDevice(items, text).did)
+    const fates: DeviceDecisions = { keep: didsOf(values.keep), drop: didsOf(values.drop) }
     if (!values.yes) await ask(terminal, items, fates, signal)
-    const phrase = await takePhrase(terminal, values['phrase-file'], signal)
+    const phrase = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     const done = await node.call('account.succeed', { phrase, ...fates }, signal)
     if (terminal.json) terminal.printJson(done)
     else {
@@ -75,20 +75,20 @@ const succeed = command({
   },
 })
 
-interface Fates {
+interface DeviceDecisions {
   readonly keep: Did[]
   readonly drop: Did[]
 }
 
 /** Asks of every device that was not named what becomes of it. */
-async function ask(terminal: Terminal, items: readonly Device[], { keep, drop }: Fates, signal: AbortSignal): Promise<void> {
+async function ask(terminal: Terminal, items: readonly Device[], { keep, drop }: DeviceDecisions, signal: AbortSignal): Promise<void> {
   terminal.say(
     'This node stays. For every other device answer yes: it is yours and goes on working; past: it stops, and what it wrote until now stays; no: a thief let it in, and all that it ever wrote disappears.\n',
   )
   for (const { did, name, state, granted, lastSeen, current } of items) {
     if (current || keep.includes(did) || drop.includes(did)) continue
-    const seen = lastSeen === null ? 'never seen' : `last seen ${moment(lastSeen)}`
-    terminal.say(`${terminal.bold(oneLine(name))}  ${state}, let in ${moment(granted)}, ${seen}\n${did}`)
+    const seen = lastSeen === null ? 'never seen' : `last seen ${formatDateTime(lastSeen)}`
+    terminal.say(`${terminal.bold(oneLine(name))}  ${state}, let in ${formatDateTime(granted)}, ${seen}\n${did}`)
     let answer: string
     do answer = (await terminal.ask('yes, past or no? ', signal)).trim().toLowerCase()
     while (!['yes', 'past', 'no'].includes(answer))

@@ -2,16 +2,16 @@
 import { api } from '../../contract/api/index.ts'
 import { parseInput } from '../../dispatch.ts'
 import { command } from '../cli/arguments.ts'
-import { amountOf, filterOptions, filtersOf, given } from '../cli/filters.ts'
-import { counted, day, harmless, oneLine } from '../cli/format.ts'
-import { gather } from '../cli/pages.ts'
-import { mustTake, type Takes, takes } from '../cli/takes.ts'
+import { amountOf, filterOptions, filtersOf, nonEmptyLists } from '../cli/filters.ts'
+import { pluralize, day, escapeControls, oneLine } from '../cli/format.ts'
+import { collectPages } from '../cli/pages.ts'
+import { validateArgument, type Validator, validators } from '../cli/takes.ts'
 import type { Terminal } from '../cli/terminal.ts'
 import type { OutputOf } from '../client/client.ts'
 
 type Hit = OutputOf<'search.find'>['items'][number]
 
-const question: Takes = {
+const question: Validator = {
   what: 'words of 1 to 1,000 characters together',
   accepts: (text) => text.trim() !== '' && text.length <= 1000,
 }
@@ -29,13 +29,13 @@ export const searchCommand = command({
       multiple: true,
       most: 4,
       value: 'ROLE',
-      takes: takes.role,
+      takes: validators.role,
       summary: 'only messages of user, assistant, system or tool',
     },
-    'conversation': { type: 'string', value: 'ID', takes: takes.conversation, summary: 'only in this conversation' },
+    'conversation': { type: 'string', value: 'ID', takes: validators.conversation, summary: 'only in this conversation' },
     'newest': { type: 'boolean', summary: 'the newest first, not the best' },
-    'limit': { type: 'string', value: 'N', takes: takes.amount, summary: 'how many (20)' },
-    'cursor': { type: 'string', value: 'CURSOR', takes: takes.cursor, summary: 'go on behind an earlier answer’s “next”' },
+    'limit': { type: 'string', value: 'N', takes: validators.amount, summary: 'how many (20)' },
+    'cursor': { type: 'string', value: 'CURSOR', takes: validators.cursor, summary: 'go on behind an earlier answer’s “next”' },
   },
   examples: [
     ['search sourdough hydration', 'messages with both words'],
@@ -47,7 +47,7 @@ export const searchCommand = command({
   more: 'Case and accents do not matter, and small slips are forgiven. An emoji is a word, whatever its tone of skin.',
   async run({ values, words, context }) {
     const { terminal, signal } = context
-    mustTake('“vivim search”', question, words.join(' '))
+    validateArgument('“vivim search”', question, words.join(' '))
     const {
       q,
       prefix: _,
@@ -56,7 +56,7 @@ export const searchCommand = command({
     } = parseInput(api['search.find'].input, {
       q: words.join(' '),
       ...filtersOf(values),
-      ...given({ role: values.role }),
+      ...nonEmptyLists({ role: values.role }),
       ...(values.conversation === undefined ? {} : { conversation: values.conversation }),
       ...(values.cursor === undefined ? {} : { cursor: values.cursor }),
       order: values.newest ? 'newest' : 'rank',
@@ -64,7 +64,7 @@ export const searchCommand = command({
     const most = amountOf(values.limit, 20)
     await using node = await context.connect()
     let total = 0
-    const page = await gather(
+    const page = await collectPages(
       most,
       async ({ limit, cursor }) => {
         // Whole words: nobody is typing any more.
@@ -78,7 +78,7 @@ export const searchCommand = command({
     else {
       for (const hit of page.items) for (const line of linesOf(hit, terminal)) terminal.print(line)
       terminal.say(
-        total === 0 ? 'Nothing was found.' : `${counted(page.items.length, 'hit')} of ${total}. “vivim show ID” shows one.`,
+        total === 0 ? 'Nothing was found.' : `${pluralize(page.items.length, 'hit')} of ${total}. “vivim show ID” shows one.`,
       )
     }
     return 0
@@ -97,7 +97,7 @@ function linesOf({ conversation, kind, message, unit, note, role, time, snippet 
 }
 
 function marked({ text, marks }: Hit['snippet'], look: Terminal): string {
-  const clean = (part: string) => harmless(part.replaceAll(/\s/g, ' '))
+  const clean = (part: string) => escapeControls(part.replaceAll(/\s/g, ' '))
   let line = ''
   let at = 0
   for (const [from, to] of marks) {

@@ -4,39 +4,39 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { command, type ExitCode } from '../cli/arguments.ts'
 import { openInBrowser } from '../cli/browser.ts'
 import type { Context } from '../cli/context.ts'
-import { takes } from '../cli/takes.ts'
+import { validators } from '../cli/takes.ts'
 import { readAddress, removeAddress, writeAddress } from '../client/address.ts'
 import type { NodeClient } from '../client/client.ts'
 import { runningNode } from '../client/connect.ts'
-import { insideClient } from '../client/inside.ts'
-import { restWhileIdle } from '../rest.ts'
+import { inProcessClient } from '../client/inside.ts'
+import { collectWhileIdle } from '../rest.ts'
 
 export const serveCommand = command({
   name: 'serve',
   summary: 'runs the node and prints a sign-in link',
   options: {
-    'host': { type: 'string', value: 'ADDRESS', takes: takes.host, summary: 'where to listen (127.0.0.1)' },
-    'port': { type: 'string', value: 'N', takes: takes.port, summary: 'on which port (4747); 0: any that is free' },
+    'host': { type: 'string', value: 'ADDRESS', takes: validators.host, summary: 'where to listen (127.0.0.1)' },
+    'port': { type: 'string', value: 'N', takes: validators.port, summary: 'on which port (4747); 0: any that is free' },
     'public-name': {
       type: 'string',
       multiple: true,
       value: 'HOST',
-      takes: takes.hostName,
+      takes: validators.hostName,
       summary: 'a further name it answers to: a proxy’s',
     },
     'public-url': {
       type: 'string',
       value: 'URL',
-      takes: takes.publicUrl,
+      takes: validators.publicUrl,
       summary: 'the address by which others reach it: https://vivim.example.org',
     },
-    'tls-cert': { type: 'string', value: 'FILE', takes: takes.file, summary: 'a certificate (PEM), read anew when it changes' },
-    'tls-key': { type: 'string', value: 'FILE', takes: takes.file, summary: 'its key (PEM)' },
+    'tls-cert': { type: 'string', value: 'FILE', takes: validators.file, summary: 'a certificate (PEM), read anew when it changes' },
+    'tls-key': { type: 'string', value: 'FILE', takes: validators.file, summary: 'its key (PEM)' },
     'trusted-proxy': {
       type: 'string',
       multiple: true,
       value: 'ADDRESS',
-      takes: takes.proxy,
+      takes: validators.proxy,
       summary: 'a proxy whose X-Forwarded headers count',
     },
     'allow-loopback-peers': { type: 'boolean', summary: 'allow plain HTTP to peers on this machine, for demos and tests' },
@@ -71,7 +71,7 @@ export const serveCommand = command({
     await using node = await context.open(config, { generate: values['generate-passphrase'] })
     const { url } = await node.listen()
     await writeAddress(config.dataDirectory, url)
-    using _resting = restWhileIdle()
+    using _resting = collectWhileIdle()
     try {
       const link = url + node.link(context.account)
       if (terminal.json) terminal.printJson({ url, link })
@@ -80,7 +80,7 @@ export const serveCommand = command({
         for (const address of node.addresses.filter((one) => one !== url)) terminal.say(`  In your network: ${address}`)
         terminal.say('Sign in with this link; it works once, within five minutes (“vivim link” makes another):')
         terminal.print(link)
-        await remindOfPhrase(context, insideClient(node, context.account))
+        await remindOfPhrase(context, inProcessClient(node, context.account))
       }
       if (values.open) await openInBrowser(link, terminal, signal)
       if (!signal.aborted) await once(signal, 'abort')

@@ -3,15 +3,15 @@ import type { ConversationId, MessageId, UnitId } from '../../contract/ids.ts'
 import { splitMessageId } from '../../contract/ids.ts'
 import { command } from '../cli/arguments.ts'
 import type { Context } from '../cli/context.ts'
-import { counted, day, harmless, oneLine } from '../cli/format.ts'
+import { pluralize, day, escapeControls, oneLine } from '../cli/format.ts'
 import { parseAny, parseMessage } from '../cli/ids.ts'
 import { createReader } from '../cli/reader.ts'
-import { takes } from '../cli/takes.ts'
+import { validators } from '../cli/takes.ts'
 import type { Terminal } from '../cli/terminal.ts'
-import { asItCame, versionsIn } from '../cli/versions.ts'
+import { withoutEdits, loadEdits } from '../cli/versions.ts'
 import type { NodeClient, OutputOf } from '../client/client.ts'
 
-interface Wish {
+interface ShowOptions {
   readonly branch: MessageId | undefined
   readonly all: boolean
   readonly original: boolean
@@ -26,7 +26,7 @@ export const showCommand = command({
     'branch': {
       type: 'string',
       value: 'MESSAGE',
-      takes: takes.message,
+      takes: validators.message,
       summary: 'the branch through this message, which is pointed at',
     },
     'all': { type: 'boolean', summary: 'hidden messages, reasoning and tools in full' },
@@ -53,7 +53,7 @@ async function showConversation(
   { terminal, signal }: Context,
   node: NodeClient,
   conversation: ConversationId,
-  { branch, all, original }: Wish,
+  { branch, all, original }: ShowOptions,
 ): Promise<void> {
   const head = await node.call('conversations.get', { conversation }, signal)
   const path = { conversation, leaf: branch, limit: 200 }
@@ -68,7 +68,7 @@ async function showConversation(
     return terminal.printJson({ conversation: head, leaf: page.leaf, messages })
   }
   for (const line of headLines(head, terminal)) terminal.print(line)
-  const asEdited = original ? asItCame : await versionsIn(node, conversation, signal)
+  const asEdited = original ? withoutEdits : await loadEdits(node, conversation, signal)
   const reader = createReader(terminal, { all, mark: branch, asEdited })
   let page = await node.call('conversations.units', path, signal)
   for (;;) {
@@ -83,12 +83,12 @@ async function showMessage(
   { terminal, signal }: Context,
   node: NodeClient,
   message: MessageId,
-  { original }: Wish,
+  { original }: ShowOptions,
 ): Promise<void> {
   if (terminal.json) return terminal.printJson(await node.call('messages.get', { message }, signal))
   const { conversation } = splitMessageId(message)
   const path = { conversation, leaf: message, limit: 200 }
-  const asEdited = original ? asItCame : await versionsIn(node, conversation, signal)
+  const asEdited = original ? withoutEdits : await loadEdits(node, conversation, signal)
   const reader = createReader(terminal, { all: true, asEdited })
   let page = await node.call('conversations.units', { ...path, start: message }, signal)
   reading: for (;;) {
@@ -103,14 +103,14 @@ async function showMessage(
   if (terminal.shown) terminal.say(terminal.dim(`In its conversation: vivim show ${conversation} --branch ${message}`))
 }
 
-async function showUnit({ terminal, signal }: Context, node: NodeClient, id: UnitId, { original }: Wish): Promise<void> {
+async function showUnit({ terminal, signal }: Context, node: NodeClient, id: UnitId, { original }: ShowOptions): Promise<void> {
   const came = await node.call('units.get', { unit: id }, signal)
   if (terminal.json) return terminal.printJson(came)
-  const asEdited = original ? asItCame : await versionsIn(node, id, signal)
+  const asEdited = original ? withoutEdits : await loadEdits(node, id, signal)
   const { unit } = asEdited(came)
   // Into a file goes what is there, into a terminal what cannot harm it.
   const text = unit.code ?? unit.text
-  const shown = terminal.shown ? harmless(text) : text
+  const shown = terminal.shown ? escapeControls(text) : text
   write(terminal, shown.endsWith('\n') || !terminal.shown ? shown : `${shown}\n`)
   if (terminal.shown)
     terminal.say(
@@ -131,7 +131,7 @@ function headLines(
     created === null ? undefined : day(created),
     ...models.map(oneLine),
     project ? `project ${oneLine(project)}` : undefined,
-    counted(messages, 'message'),
+    pluralize(messages, 'message'),
     branches > 0 ? `${branches} on other branches` : undefined,
     ...tags.map((tag) => `#${oneLine(tag)}`),
   ].filter((fact) => fact !== undefined)

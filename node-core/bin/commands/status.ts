@@ -1,6 +1,6 @@
 /** `vivim status`: what the node is doing and holds. */
 import { command } from '../cli/arguments.ts'
-import { bytes, counted, duration, moment, oneLine } from '../cli/format.ts'
+import { bytes, pluralize, duration, formatDateTime, oneLine } from '../cli/format.ts'
 
 export const statusCommand = command({
   name: 'status',
@@ -29,7 +29,7 @@ export const statusCommand = command({
     )
     line('Data', dataDirectory)
     line('Account', account.did)
-    line('Holds', `${counted(account.conversations, 'conversation')}, ${counted(account.messages, 'message')}`)
+    line('Holds', `${pluralize(account.conversations, 'conversation')}, ${pluralize(account.messages, 'message')}`)
     line(
       'Space',
       `${bytes(storage.total)}${storage.quota === null ? '' : ` of ${bytes(storage.quota)}`}, ${bytes(storage.free)} free on the disk`,
@@ -39,12 +39,12 @@ export const statusCommand = command({
       `log ${bytes(storage.log)}, library ${bytes(storage.library)}, search ${bytes(storage.search)}, files ${bytes(storage.blobs)}, in progress ${bytes(storage.staging)}`,
     )
     if (imports.running + imports.waiting > 0) line('Imports', `${imports.running} running, ${imports.waiting} waiting`)
-    line('Store', `${integrity.state}${integrity.checked === null ? '' : `, checked ${moment(integrity.checked)}`}`)
+    line('Store', `${integrity.state}${integrity.checked === null ? '' : `, checked ${formatDateTime(integrity.checked)}`}`)
     for (const problem of integrity.problems) line('', oneLine(problem))
     for (const { url, state, lastSynced, trouble } of status.nodes)
       line(
         'Follows',
-        `${url}: ${trouble ? oneLine(trouble.text) : state}${lastSynced === null ? '' : `, the same at ${moment(lastSynced)}`}`,
+        `${url}: ${trouble ? oneLine(trouble.text) : state}${lastSynced === null ? '' : `, the same at ${formatDateTime(lastSynced)}`}`,
       )
     line('Keys in', status.keychain)
     for (const { text } of status.warnings) line('Note', oneLine(text))

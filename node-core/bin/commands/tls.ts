@@ -5,7 +5,7 @@ import { command } from '../cli/arguments.ts'
 import type { Terminal } from '../cli/terminal.ts'
 import type { NodeClient } from '../client/client.ts'
 import { runningNode } from '../client/connect.ts'
-import { closeToNetwork, openToNetwork, refuseOwnCertificate } from '../own-network.ts'
+import { closeToNetwork, openToNetwork, refuseCustomCertificate } from '../own-network.ts'
 
 const setup = command({
   name: 'tls setup',
@@ -17,7 +17,7 @@ const setup = command({
     'private addresses and .local names only. Each phone installs it once, from a page that the node serves.',
   async run({ values, context }) {
     const { terminal, signal } = context
-    refuseOwnCertificate(context.config())
+    refuseCustomCertificate(context.config())
     if (!values.yes) {
       if (!terminal.interactive) throw new VivimError('bad-request', 'Say --yes where nobody can be asked.')
       terminal.say('Your node will listen to the networks that this machine is in, and speak to others over TLS only.')
@@ -27,7 +27,7 @@ const setup = command({
     }
     await openToNetwork(context.config())
     await using node = await runningNode(context.config(), context.account)
-    const found = node && (await reached(node, signal))
+    const found = node && (await fetchTlsStatus(node, signal))
     if (found?.certificate) return show(terminal, found)
     if (terminal.json) terminal.printJson({ addresses: [], certificate: null })
     else
@@ -46,7 +46,7 @@ const status = command({
     const { terminal, signal } = context
     await using node = await runningNode(context.config(), context.account)
     if (!node) throw new VivimError('unavailable', 'No node runs. “vivim serve” starts one.')
-    return show(terminal, await reached(node, signal))
+    return show(terminal, await fetchTlsStatus(node, signal))
   },
 })
 
@@ -63,16 +63,16 @@ const off = command({
   },
 })
 
-interface Found {
+interface TlsStatus {
   readonly addresses: readonly string[]
   readonly certificate: { readonly page: string; readonly fingerprint: string } | null
 }
-async function reached(node: NodeClient, signal: AbortSignal): Promise<Found> {
+async function fetchTlsStatus(node: NodeClient, signal: AbortSignal): Promise<TlsStatus> {
   const { addresses, certificate } = await node.call('pairings.list', {}, signal)
   return { addresses, certificate }
 }
 
-function show(terminal: Terminal, { addresses, certificate }: Found): 0 {
+function show(terminal: Terminal, { addresses, certificate }: TlsStatus): 0 {
   if (terminal.json) {
     terminal.printJson({ addresses, certificate })
     return 0

@@ -4,7 +4,7 @@ import { resolve } from 'node:path'
 import type { FolderSuggestion, WatchedFolder } from '../../contract/api/watching.ts'
 import { catalogue, VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
-import { bytes, counted, oneLine } from '../cli/format.ts'
+import { bytes, pluralize, oneLine } from '../cli/format.ts'
 import type { NodeClient } from '../client/client.ts'
 
 const programs = { 'claude-code': 'Claude Code', 'codex': 'Codex', 'downloads': 'Downloads' } as const
@@ -30,7 +30,7 @@ const list = command({
 })
 
 function linesOf({ path, kind, state, files, pending, trouble, failed }: WatchedFolder): string[] {
-  const what = kind === 'sessions' ? counted(files, 'session') : `${counted(files, 'export')} imported`
+  const what = kind === 'sessions' ? pluralize(files, 'session') : `${pluralize(files, 'export')} imported`
   const waiting = pending > 0 ? `, ${pending} to come` : ''
   return [
     `${state.padEnd(9)}  ${oneLine(path)}  (${what}${waiting})`,
@@ -40,7 +40,7 @@ function linesOf({ path, kind, state, files, pending, trouble, failed }: Watched
 }
 const offerOf = ({ program, path, kind, files, bytes: size }: FolderSuggestion): string =>
   kind === 'sessions'
-    ? `${programs[program]} has ${counted(files, 'session')} (${bytes(size)}) in ${oneLine(path)}: “vivim watch add ${program}”`
+    ? `${programs[program]} has ${pluralize(files, 'session')} (${bytes(size)}) in ${oneLine(path)}: “vivim watch add ${program}”`
     : `New exports in ${oneLine(path)} can be imported as they come: “vivim watch add ${program}”`
 
 const add = command({

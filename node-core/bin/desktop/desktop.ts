@@ -6,22 +6,22 @@ import type { AccessToken } from '../../contract/api/auth.ts'
 import { type FromNode, type Start, type ToNode, toNode } from '../../contract/desktop.ts'
 import type { StartKeys } from '../../contract/desktop-keys.ts'
 import { isVivimError, toProblem } from '../../contract/errors.ts'
-import { forgetNews, settledNews } from '../../features/backup/arrival.ts'
+import { clearRestoreNotice, readRestoreNotice } from '../../features/backup/arrival.ts'
 import { isEveryAddress } from '../../http/hosts.ts'
-import { type Context, createContext, type KeychainWishes } from '../cli/context.ts'
+import { type Context, createContext, type OpenKeychainOptions } from '../cli/context.ts'
 import { createTerminal } from '../cli/terminal.ts'
 import { removeAddress, writeAddress } from '../client/address.ts'
 import type { NodeClient } from '../client/client.ts'
-import { insideClient } from '../client/inside.ts'
-import { restWhileIdle } from '../rest.ts'
+import { inProcessClient } from '../client/inside.ts'
+import { collectWhileIdle } from '../rest.ts'
 import { generatedPath, readGenerated, removeGenerated } from '../secrets/generated.ts'
 import type { StoreKeychain } from '../secrets/store-keychain.ts'
 import { checkBackup } from './check-backup.ts'
 import { type AppKeys, createAppKeys } from './keys.ts'
 import { setNetwork } from './network.ts'
-import { createOrders, type Orders } from './orders.ts'
-import { giveWay } from './priority.ts'
-import { holdsAnything, restoredLibrary, restoreLibrary } from './restore.ts'
+import { createSystemEvents, type SystemEvents } from './orders.ts'
+import { lowerPriority } from './priority.ts'
+import { hasUserData, restoredLibrary, restoreLibrary } from './restore.ts'
 import { keepSession } from './session.ts'
 import { doKeysTask } from './tasks.ts'
 import { createWindowLock, type WindowLock } from './window-lock.ts'
@@ -43,7 +43,7 @@ const watch = { every: 500, grace: 1000 }
 export async function createDesktop(port: Port, folder: string, environment: Environment, app: number): Promise<void> {
   const stopping = new AbortController()
   const calledOff = new AbortController()
-  const orders = createOrders()
+  const orders = createSystemEvents()
   const { promise: start, resolve: begin } = Promise.withResolvers<Start>()
   let handed: StartKeys['held'] = []
   const keys = createAppKeys(
@@ -80,14 +80,14 @@ export async function createDesktop(port: Port, folder: string, environment: Env
   }
 }
 
-interface Around {
+interface RunDeps {
   readonly folder: string
   readonly environment: Environment
   readonly stopping: AbortController
   readonly stopped: Promise<undefined>
   /** Aborted where the person gives up a library that is coming back. */
   readonly calledOff: AbortController
-  readonly orders: Orders
+  readonly orders: SystemEvents
   readonly keys: AppKeys
   readonly lock: WindowLock
 }
@@ -95,7 +95,7 @@ interface Around {
 async function run(
   start: Start,
   port: Port,
-  { folder, environment, stopping, stopped, calledOff, orders, keys, lock }: Around,
+  { folder, environment, stopping, stopped, calledOff, orders, keys, lock }: RunDeps,
 ): Promise<void> {
   const { signal } = stopping
   // Nobody can be asked here; what there is to say goes where the app's own errors go.
@@ -115,7 +115,7 @@ async function run(
     globals: { 'data': start.data, 'account': undefined, 'passphrase-file': start.passphraseFile, 'json': false, 'help': false },
   })
   const held = (start.keys?.held ?? []).map(({ entry }) => entry)
-  const wishes: KeychainWishes = {
+  const wishes: OpenKeychainOptions = {
     generate: start.keys?.generate ?? false,
     ...(start.keys?.passphrase && { typed: start.keys.passphrase }),
   }
@@ -129,31 +129,31 @@ async function run(
     await restoreLibrary(start.keys.restore, { context, wishes, post, signal: AbortSignal.any([signal, calledOff.signal]) })
     if (signal.aborted) return
   }
-  const { node, keychain, config, url } = await listening(context, start.port, wishes, orders)
+  const { node, keychain, config, url } = await openAndListen(context, start.port, wishes, orders)
   start.keys?.passphrase?.fill(0)
   try {
     // Not before: until here a window waits for the node.
-    giveWay()
-    using _resting = restWhileIdle()
+    lowerPriority()
+    using _resting = collectWhileIdle()
     await writeAddress(config.dataDirectory, url)
     const { place, name } = keychain
     port.postMessage({ type: 'keys-place', place: { backend: place, name } })
     const listens = Number(new URL(url).port || 80)
     port.postMessage({ type: 'folder', path: config.dataDirectory })
-    const client = insideClient(node, node.accounts[0])
+    const client = inProcessClient(node, node.accounts[0])
     port.on('message', ({ data }) => {
       const { data: message } = toNode.safeParse(data)
       const answer = (said: FromNode) => port.postMessage(said)
       if (message?.type === 'open') void openPaths(client, message).then(answer)
       else if (message?.type === 'check-backup') void checkBackup(message, signal).then(answer)
       else if (message?.type === 'busy') void isBusy(client).then((busy) => answer({ type: 'busy', busy }))
-      else if (message?.type === 'restored-seen') void forgetNews(config.dataDirectory)
+      else if (message?.type === 'restored-seen') void clearRestoreNotice(config.dataDirectory)
       else if (message?.type === 'network')
         void setNetwork(message.open, context, start.port === undefined ? listens : undefined).then(answer)
     })
     // Only now: a question that came at once would find nobody who listens.
     port.postMessage({ type: 'ready', origin: `http://127.0.0.1:${listens}` })
-    const aside = await settledNews(config.dataDirectory)
+    const aside = await readRestoreNotice(config.dataDirectory)
     if (aside !== undefined) port.postMessage({ type: 'restored', aside, ...(await restoredLibrary(client)) })
     const give = ({ accessToken: token, expiresAt }: AccessToken) => port.postMessage({ type: 'session', token, expiresAt })
     // What cannot be deleted now is deleted at the next start.
@@ -165,7 +165,7 @@ async function run(
       confirm: (text: string) => client.call('account.confirm-phrase', { phrase: text }),
       keepRoot: (text: string) => client.call('account.set-root', { cold: false, phrase: text }),
     }
-    const library = { holds: () => holdsAnything(client), accounts: node.accounts }
+    const library = { holds: () => hasUserData(client), accounts: node.accounts }
     keys.serve((task) => doKeysTask(task, { keychain, entries: () => node.keychainEntries(), made, phrase, library }))
     let look: ((refused: boolean) => void) | undefined
     orders.onLook((refused) => look?.(refused))
@@ -202,11 +202,11 @@ const isBusy = (client: Pick<NodeClient, 'call'>): Promise<boolean> =>
   )
 
 /** A node that listens where it was asked to, or, where only the usual port is taken, on any that is free. */
-async function listening(
+async function openAndListen(
   context: Context,
   port: number | undefined,
-  wishes: KeychainWishes,
-  orders: Orders,
+  wishes: OpenKeychainOptions,
+  orders: SystemEvents,
 ): Promise<{ node: VivimNode; keychain: StoreKeychain; config: Config; url: string }> {
   const own = context.config({ port })
   // The window comes over loopback; a wider address has that too.

@@ -1,12 +1,12 @@
 /** The node's half of what the app and it say to each other about keys. */
-import { type HandedKeychain, type KeychainHolder, openHandedKeychain } from '../../adapters/keychain-handed/keychain.ts'
+import { type DelegatedKeychain, type KeychainHolder, openDelegatedKeychain } from '../../adapters/keychain-handed/keychain.ts'
 import type { FromNode, ToNode } from '../../contract/desktop.ts'
-import type { KeychainAnswer, KeychainAsk, KeysAnswer, KeysTask, StartKeys } from '../../contract/desktop-keys.ts'
+import type { KeychainAnswer, KeychainRequest, KeysAnswer, KeysTask, StartKeys } from '../../contract/desktop-keys.ts'
 import { errorOf, toProblem, VivimError } from '../../contract/errors.ts'
 
 export interface AppKeys {
   /** The system's keychain, which the app has. Error: as the app says. */
-  open(): Promise<HandedKeychain>
+  open(): Promise<DelegatedKeychain>
   /** True where the message was one about keys. */
   hear(message: ToNode): boolean
   /** Does what the app asks for from now on. */
@@ -20,7 +20,7 @@ export function createAppKeys(post: (message: FromNode) => void, held: () => Sta
   const waiting = new Map<number, (answer: KeychainAnswer) => void>()
   let run: RunTask | undefined
 
-  const ask = async (question: KeychainAsk): Promise<KeychainAnswer> => {
+  const ask = async (question: KeychainRequest): Promise<KeychainAnswer> => {
     const number = asks++
     const { promise, resolve } = Promise.withResolvers<KeychainAnswer>()
     waiting.set(number, resolve)
@@ -46,7 +46,7 @@ export function createAppKeys(post: (message: FromNode) => void, held: () => Sta
   }
 
   return {
-    open: () => openHandedKeychain({ holder, held: new Map(held().map(({ entry, secret }) => [entry, secret])) }),
+    open: () => openDelegatedKeychain({ holder, held: new Map(held().map(({ entry, secret }) => [entry, secret])) }),
     hear(message) {
       if (message.type === 'keychain-answer') {
         waiting.get(message.ask)?.(message)

@@ -3,7 +3,7 @@
 import type { VivimNode } from '../../app/node.ts'
 import type { ToNode } from '../../contract/desktop.ts'
 
-export interface Orders {
+export interface SystemEvents {
   /** Takes a message of the app; one that comes before there is a node waits for it. */
   hear(message: ToNode): void
   serve(node: Pick<VivimNode, 'setPace' | 'look' | 'settle'>): void
@@ -11,14 +11,14 @@ export interface Orders {
   onLook(listener: (refused: boolean) => void): void
 }
 
-export function createOrders(): Orders {
+export function createSystemEvents(): SystemEvents {
   let pace: (ToNode & { type: 'pace' }) | undefined
-  let node: Parameters<Orders['serve']>[0] | undefined
+  let node: Parameters<SystemEvents['serve']>[0] | undefined
   const lookers: ((refused: boolean) => void)[] = []
   const obey = () => {
     if (!node || !pace) return
     const { level, sync } = pace
-    node.setPace({ level, sync })
+    node.setWorkPolicy({ level, sync })
     // the machine is about to sleep, and may not wake again
     if (level === 'paused') void node.settle()
   }
@@ -29,7 +29,7 @@ export function createOrders(): Orders {
         obey()
       } else if (message.type === 'look') {
         for (const looker of lookers) looker(false)
-        node?.look()
+        node?.syncNow()
       } else if (message.type === 'refused') for (const looker of lookers) looker(true)
     },
     serve(served) {

@@ -8,7 +8,7 @@ const { PRIORITY_BELOW_NORMAL: belowNormal } = constants.priority
  * Lowers this process's priority for good. An import keeps up to six threads busy, and Linux gives each of them as much time
  * as the one that draws a window. macOS and Windows prefer the window in front by themselves.
  */
-export function giveWay(): void {
+export function lowerPriority(): void {
   if (process.platform !== 'linux') return
   // Each thread has a priority of its own there, which new ones inherit: setpriority(2), BUGS.
   for (const thread of threads()) {

@@ -4,12 +4,12 @@ import type { FromNode } from '../../contract/desktop.ts'
 import type { StartKeys } from '../../contract/desktop-keys.ts'
 import { toProblem } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Context, KeychainWishes } from '../cli/context.ts'
+import type { Context, OpenKeychainOptions } from '../cli/context.ts'
 import type { NodeClient } from '../client/client.ts'
 
-export interface RestoreNeeds {
+export interface RestoreLibraryDeps {
   readonly context: Pick<Context, 'config' | 'keychain'>
-  readonly wishes: KeychainWishes
+  readonly wishes: OpenKeychainOptions
   readonly post: (message: FromNode) => void
   /** Aborted where the person gives it up, or the node ends. */
   readonly signal: AbortSignal
@@ -18,7 +18,7 @@ export interface RestoreNeeds {
 /** Makes it beside the store that is here; what opens next finds it. What fails is said, and leaves that store as it was. */
 export async function restoreLibrary(
   { phrase: typed, backup }: NonNullable<StartKeys['restore']>,
-  { context, wishes, post, signal }: RestoreNeeds,
+  { context, wishes, post, signal }: RestoreLibraryDeps,
 ): Promise<void> {
   const phrase = new TextDecoder().decode(typed)
   typed.fill(0)
@@ -30,11 +30,11 @@ export async function restoreLibrary(
     post({ type: 'restoring', done, total })
   }
   try {
-    const { bringBack } = await import('../../app/restore/restore-in-place.ts')
+    const { stageRestore } = await import('../../app/restore/restore-in-place.ts')
     const config = context.config()
     const { dataDirectory, deviceName: name, deviceKind: kind } = config
     const { keychain } = await context.keychain(config, wishes)
-    await bringBack({ dataDirectory, phrase, keychain, clock, random, device: { name, kind }, onProgress, signal }, backup)
+    await stageRestore({ dataDirectory, phrase, keychain, clock, random, device: { name, kind }, onProgress, signal }, backup)
     post({ type: 'restoring', done: 0, total: 0 })
   } catch (error) {
     const { code, title, detail } = toProblem(error)
@@ -43,7 +43,7 @@ export async function restoreLibrary(
 }
 
 /** Whether the library that is open holds anything that a person would miss, or is about to. */
-export async function holdsAnything({ call }: Pick<NodeClient, 'call'>): Promise<boolean> {
+export async function hasUserData({ call }: Pick<NodeClient, 'call'>): Promise<boolean> {
   const { account, imports } = await call('status.get', {})
   if (account.conversations + imports.running + imports.waiting > 0) return true
   return (await call('notes.list', { limit: 1 })).items.length > 0
@@ -52,7 +52,7 @@ export async function holdsAnything({ call }: Pick<NodeClient, 'call'>): Promise
 /** What there is to say of a library that has come back: whether it holds anything, and whose devices were in it before this one. */
 export async function restoredLibrary(client: Pick<NodeClient, 'call'>): Promise<{ holds: boolean; devices: Did[] }> {
   const { items } = await client.call('devices.list', {})
-  return { holds: await holdsAnything(client), devices: devicesBefore(items) }
+  return { holds: await hasUserData(client), devices: devicesBefore(items) }
 }
 
 /** Of devices in the order in which they came, those before this one: whoever is let in after it is news. */

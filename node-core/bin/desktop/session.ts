@@ -7,9 +7,9 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { NodeClient } from '../client/client.ts'
 
 /** A token is renewed when this much of its life is left, in milliseconds. */
-const early = 5 * 60_000
+const renewMarginMs = 5 * 60_000
 /** After a renewal that failed, in milliseconds. */
-const pause = 10_000
+const retryDelayMs = 10_000
 
 export interface SessionTime {
   /** Milliseconds since 1970. */
@@ -36,13 +36,13 @@ export async function keepSession(
   })
   const rest = async (milliseconds: number): Promise<void> => {
     looked = new AbortController()
-    if (!refused) await slept(milliseconds, AbortSignal.any([signal, looked.signal]))
+    if (!refused) await sleep(milliseconds, AbortSignal.any([signal, looked.signal]))
   }
   let own = await begin(node)
   for (;;) {
     give(own.token)
     /** When the next token is due. */
-    let due = own.token.expiresAt - early
+    let due = own.token.expiresAt - renewMarginMs
     for (;;) {
       await rest(Math.max(1000, due - time.now()))
       if (signal.aborted) break
@@ -51,11 +51,11 @@ export async function keepSession(
       try {
         const token = await renew(node, own)
         give(token)
-        due = token.expiresAt - early
+        due = token.expiresAt - renewMarginMs
       } catch (error) {
         if (isVivimError(error, 'session-expired', 'unauthenticated')) break
         // The next try may find the store less busy; the token may still live.
-        due = time.now() + pause
+        due = time.now() + retryDelayMs
       }
     }
     await node.call('sessions.end', { session: own.token.session }).catch(() => undefined)
@@ -63,7 +63,7 @@ export async function keepSession(
       if (signal.aborted) return
       next = await begin(node).catch(() => undefined)
       if (next) own = next
-      else await rest(pause)
+      else await rest(retryDelayMs)
     }
   }
 }
@@ -91,5 +91,5 @@ async function renew(node: Pick<NodeClient, 'call'>, { token: { session, instanc
 }
 
 /** Resolves when the time is over, or when the signal aborts. */
-const slept = (milliseconds: number, signal: AbortSignal): Promise<void> =>
+const sleep = (milliseconds: number, signal: AbortSignal): Promise<void> =>
   wait(milliseconds, undefined, { signal, ref: false }).catch(() => undefined)

@@ -4,7 +4,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { passphraseBytes } from '../../crypto/passphrase.ts'
 import { parsePhrase } from '../../crypto/phrase.ts'
-import { growsFrom } from '../../features/identity/roots.ts'
+import { phraseMatchesAccount } from '../../features/identity/roots.ts'
 import type { MovableKeychain } from '../../ports/keychain.ts'
 
 export interface KeysTaskDeps {
@@ -35,17 +35,17 @@ export async function doKeysTask(
   { keychain, entries, made, phrase, library }: KeysTaskDeps,
 ): Promise<KeysAnswer> {
   const present = async (given: Uint8Array | undefined): Promise<Uint8Array> => {
-    if (given) return typed(given)
+    if (given) return normalizePassphrase(given)
     const text = await made.read()
     if (text === undefined) throw new VivimError('passphrase-needed')
     return passphraseBytes(text)
   }
   switch (task.do) {
     case 'check':
-      await keychain.checkPassphrase(typed(task.passphrase))
+      await keychain.checkPassphrase(normalizePassphrase(task.passphrase))
       break
     case 'change-passphrase':
-      await keychain.changePassphrase(await present(task.current), typed(task.next))
+      await keychain.changePassphrase(await present(task.current), normalizePassphrase(task.next))
       await made.remove()
       break
     case 'move-to-keychain':
@@ -53,20 +53,20 @@ export async function doKeysTask(
       await made.remove()
       break
     case 'move-to-passphrase':
-      await keychain.moveTo('file', await entries(), typed(task.next))
+      await keychain.moveTo('file', await entries(), normalizePassphrase(task.next))
       break
     case 'phrase':
       return { phrase: new TextEncoder().encode(await phrase.read()) }
     case 'confirm-phrase':
-      await phrase.confirm(taken(task.phrase))
+      await phrase.confirm(decodeAndWipe(task.phrase))
       break
     case 'keep-root':
-      await phrase.keepRoot(taken(task.phrase))
+      await phrase.keepRoot(decodeAndWipe(task.phrase))
       break
     case 'check-phrase': {
-      const text = parsePhrase(taken(task.phrase))
+      const text = parsePhrase(decodeAndWipe(task.phrase))
       // It would come back empty, in place of what it holds here.
-      if (task.alone && library.accounts.some((account) => growsFrom(text, account))) throw new VivimError('already-there')
+      if (task.alone && library.accounts.some((account) => phraseMatchesAccount(text, account))) throw new VivimError('already-there')
       return { holds: await library.holds() }
     }
   }
@@ -74,10 +74,10 @@ export async function doKeysTask(
 }
 
 /** The same bytes on every keyboard. */
-const typed = (bytes: Uint8Array): Uint8Array => passphraseBytes(taken(bytes))
+const normalizePassphrase = (bytes: Uint8Array): Uint8Array => passphraseBytes(decodeAndWipe(bytes))
 
 /** What came over the port is wiped. */
-function taken(bytes: Uint8Array): string {
+function decodeAndWipe(bytes: Uint8Array): string {
   const text = new TextDecoder().decode(bytes)
   bytes.fill(0)
   return text

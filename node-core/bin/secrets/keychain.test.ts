@@ -10,7 +10,7 @@ import { passphraseBytes, randomCost } from '../../crypto/passphrase.ts'
 import type { Keychain } from '../../ports/keychain.ts'
 import { createTerminal } from '../cli/terminal.ts'
 import { generatedPath } from './generated.ts'
-import { type KeychainNeeds, openKeychain, openKeychainAnew } from './keychain.ts'
+import { type KeychainDeps, openKeychain, openKeychainForRecovery } from './keychain.ts'
 
 let folder: string
 let directory: string
@@ -29,7 +29,7 @@ const none = async (): Promise<Keychain> => {
 const secret = Uint8Array.of(1, 2, 3)
 
 /** A start with what a person types, line by line; without it there is no terminal. */
-function start(typed?: string[], needs: Partial<KeychainNeeds> = {}) {
+function start(typed?: string[], needs: Partial<KeychainDeps> = {}) {
   const tty = typed !== undefined
   const input = Object.assign(new PassThrough(), { isTTY: tty, setRawMode() {} })
   const errors = Object.assign(new PassThrough(), { isTTY: tty })
@@ -42,7 +42,7 @@ function start(typed?: string[], needs: Partial<KeychainNeeds> = {}) {
   errors.on('data', (text) => {
     said += text
   })
-  const all: KeychainNeeds = {
+  const all: KeychainDeps = {
     directory,
     configDirectory,
     passphraseFile: undefined,
@@ -55,7 +55,7 @@ function start(typed?: string[], needs: Partial<KeychainNeeds> = {}) {
   }
   return { needs: all, said: () => said }
 }
-async function use({ needs }: { needs: KeychainNeeds }, open = openKeychain): Promise<Keychain> {
+async function use({ needs }: { needs: KeychainDeps }, open = openKeychain): Promise<Keychain> {
   const { keychain, remember } = await open(needs)
   if (!(await keychain.get('account:a'))) await keychain.set('account:a', secret)
   await remember()
@@ -198,20 +198,20 @@ describe('recovering', () => {
   it('goes on with the file where its passphrase is known', async () => {
     const path = await passphraseFile()
     await use(start(undefined, { passphraseFile: path }))
-    expect(await (await use(start(undefined, { passphraseFile: path }), openKeychainAnew)).get('account:a')).toEqual(secret)
+    expect(await (await use(start(undefined, { passphraseFile: path }), openKeychainForRecovery)).get('account:a')).toEqual(secret)
   })
 
   it('sets a file aside that nobody can open, and chooses anew', async () => {
     await use(start(undefined, { passphraseFile: await passphraseFile() }))
     const os = new MemoryKeychain()
-    expect(await use(start(['a', 'b', 'c', 'y'], { openOs: async () => os }), openKeychainAnew)).toBe(os)
+    expect(await use(start(['a', 'b', 'c', 'y'], { openOs: async () => os }), openKeychainForRecovery)).toBe(os)
     expect((await readdir(directory)).sort()).toEqual(['keychain.json.before-recovery', 'keychain.txt'])
     expect(await readFile(join(directory, 'keychain.txt'), 'utf8')).toBe('os\n')
   })
 
   it('moves from a keychain that is gone to a file', async () => {
     await use(start([], { openOs: async () => new MemoryKeychain() }))
-    const opened = await use(start(undefined, { passphraseFile: await passphraseFile() }), openKeychainAnew)
+    const opened = await use(start(undefined, { passphraseFile: await passphraseFile() }), openKeychainForRecovery)
     expect(opened.name).toBe('passphrase file')
     expect(await readFile(join(directory, 'keychain.txt'), 'utf8')).toBe('file\n')
   })

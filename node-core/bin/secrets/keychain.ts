@@ -14,9 +14,9 @@ import type { Keychain } from '../../ports/keychain.ts'
 import type { Terminal } from '../cli/terminal.ts'
 import { generatedPath, makeGenerated, readGenerated } from './generated.ts'
 import { type Backend, readMarker, writeMarker } from './marker.ts'
-import { askNewPassphrase, askPassphrase, givenPassphrase, shortest } from './passphrase.ts'
+import { askNewPassphrase, askPassphrase, givenPassphrase, minPassphraseLength } from './passphrase.ts'
 
-export interface KeychainNeeds {
+export interface KeychainDeps {
   /** The data directory. */
   readonly directory: string
   /** The user's own, for a generated passphrase. */
@@ -40,9 +40,9 @@ export interface OpenKeychain {
 }
 
 /** Opens the keychain of a store, or chooses one for a new store. Errors: the keychains', `keys-missing`, `bad-request`. */
-export async function openKeychain(needs: KeychainNeeds): Promise<OpenKeychain> {
+export async function openKeychain(needs: KeychainDeps): Promise<OpenKeychain> {
   const backend = await backendOf(needs.directory)
-  const keychain = backend === 'os' ? await theOs(needs) : backend === 'file' ? await theFile(needs) : undefined
+  const keychain = backend === 'os' ? await openOsBackend(needs) : backend === 'file' ? await openFileBackend(needs) : undefined
   return keychain ? opened(needs, backend, keychain) : await chooseKeychain(needs)
 }
 
@@ -50,11 +50,11 @@ export async function openKeychain(needs: KeychainNeeds): Promise<OpenKeychain> 
  * Opens or chooses a keychain for recovering with the phrase: the one of before where it still opens. A key file that
  * nobody can open any more is moved aside, not overwritten.
  */
-export async function openKeychainAnew(needs: KeychainNeeds): Promise<OpenKeychain> {
+export async function openKeychainForRecovery(needs: KeychainDeps): Promise<OpenKeychain> {
   const { directory, terminal } = needs
   try {
     const keychain = (await hasFileKeychain(directory))
-      ? await theFile(needs)
+      ? await openFileBackend(needs)
       : (await readMarker(directory)) === 'os'
         ? await needs.openOs()
         : undefined
@@ -77,12 +77,12 @@ export async function openKeychainAnew(needs: KeychainNeeds): Promise<OpenKeycha
 const backendOf = async (directory: string): Promise<Backend | undefined> =>
   (await readMarker(directory)) ?? ((await hasFileKeychain(directory)) ? 'file' : undefined)
 
-const opened = ({ directory }: KeychainNeeds, known: Backend | undefined, keychain: Keychain): OpenKeychain => ({
+const opened = ({ directory }: KeychainDeps, known: Backend | undefined, keychain: Keychain): OpenKeychain => ({
   keychain,
   remember: () => writeMarker(directory, known ?? (keychain.name === 'passphrase file' ? 'file' : 'os')),
 })
 
-async function theOs({ openOs, passphraseFile, terminal }: KeychainNeeds): Promise<Keychain> {
+async function openOsBackend({ openOs, passphraseFile, terminal }: KeychainDeps): Promise<Keychain> {
   if (passphraseFile !== undefined)
     terminal.say('This store’s keys rest in the system’s keychain; the passphrase file is not used.')
   try {
@@ -100,7 +100,7 @@ async function theOs({ openOs, passphraseFile, terminal }: KeychainNeeds): Promi
   }
 }
 
-async function theFile(needs: KeychainNeeds): Promise<Keychain> {
+async function openFileBackend(needs: KeychainDeps): Promise<Keychain> {
   const { directory, configDirectory, random, terminal, typed } = needs
   if (!(await hasFileKeychain(directory))) {
     throw new VivimError(
@@ -136,13 +136,13 @@ async function theFile(needs: KeychainNeeds): Promise<Keychain> {
   }
 }
 
-async function chooseKeychain(needs: KeychainNeeds): Promise<OpenKeychain> {
+async function chooseKeychain(needs: KeychainDeps): Promise<OpenKeychain> {
   const { directory, random, terminal, typed, openOs } = needs
   const file = async (passphrase: Uint8Array, cost?: KdfCost) =>
     opened(needs, 'file', await openFileKeychain({ directory, passphrase, random, ...(cost && { cost }) }))
   const given = await givenPassphrase(needs, terminal.say)
   if (given) return await file(given)
-  if (typed) return await file(newTyped(typed))
+  if (typed) return await file(validateNewPassphrase(typed))
   try {
     return opened(needs, 'os', await openOs())
   } catch (error) {
@@ -153,14 +153,14 @@ async function chooseKeychain(needs: KeychainNeeds): Promise<OpenKeychain> {
 }
 
 /** Where a person was asked for it by a window: by the same rule as in a terminal. */
-function newTyped(typed: Uint8Array): Uint8Array {
-  if ([...new TextDecoder().decode(typed)].length < shortest)
-    throw new VivimError('bad-request', `A passphrase needs at least ${shortest} characters.`)
+function validateNewPassphrase(typed: Uint8Array): Uint8Array {
+  if ([...new TextDecoder().decode(typed)].length < minPassphraseLength)
+    throw new VivimError('bad-request', `A passphrase needs at least ${minPassphraseLength} characters.`)
   return Uint8Array.from(typed)
 }
 
 async function newPassphrase(
-  { directory, configDirectory, random, terminal, generate }: KeychainNeeds,
+  { directory, configDirectory, random, terminal, generate }: KeychainDeps,
   cause: VivimError,
 ): Promise<{ text: string; cost?: KdfCost }> {
   if (terminal.interactive) {

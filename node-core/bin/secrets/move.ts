@@ -11,10 +11,10 @@ import { type FileKeychain, openFileKeychain } from '../../adapters/keychain-fil
 import { VivimError } from '../../contract/errors.ts'
 import type { KdfCost } from '../../crypto/passphrase.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
-import type { Keychain, KeysPlace } from '../../ports/keychain.ts'
+import type { Keychain, KeyBackend } from '../../ports/keychain.ts'
 import { writeMarker } from './marker.ts'
 
-export interface Moving {
+export interface MoveOptions {
   /** The data directory. */
   readonly directory: string
   readonly random: RandomBytes
@@ -24,7 +24,7 @@ export interface Moving {
 }
 
 /** The folder in which a key file is made before it takes its place. */
-const aside = 'keychain.moving'
+const stagingFolder = 'keychain.moving'
 
 /**
  * @param entries every name that `from` may hold
@@ -34,10 +34,10 @@ export async function moveToFile(
   from: Keychain,
   entries: readonly string[],
   passphrase: Uint8Array,
-  { directory, random, cost, onStep }: Moving,
+  { directory, random, cost, onStep }: MoveOptions,
 ): Promise<FileKeychain> {
   const again = Uint8Array.from(passphrase)
-  const folder = join(directory, aside)
+  const folder = join(directory, stagingFolder)
   try {
     // What an attempt that was cut off left there.
     await rm(folder, { recursive: true, force: true })
@@ -64,8 +64,8 @@ export async function moveToFile(
 }
 
 /** The key file is removed last; `to` has proved to keep what it is given. */
-export async function moveToOs(from: FileKeychain, to: Keychain, { directory, onStep }: Moving): Promise<Keychain> {
-  await makeFolder(join(directory, aside))
+export async function moveToOs(from: FileKeychain, to: Keychain, { directory, onStep }: MoveOptions): Promise<Keychain> {
+  await makeFolder(join(directory, stagingFolder))
   const there = await copy(from, to, await from.entries())
   await compare(from, to, there)
   onStep?.('filled')
@@ -80,8 +80,8 @@ export async function moveToOs(from: FileKeychain, to: Keychain, { directory, on
  * Ends a move into the keychain, also one that was cut off: its folder is there still, and the marker says that the keychain has
  * everything. A key file without that folder was put there by somebody else, and stays.
  */
-export async function finishMove(directory: string, place: KeysPlace): Promise<void> {
-  const folder = join(directory, aside)
+export async function finishMove(directory: string, place: KeyBackend): Promise<void> {
+  const folder = join(directory, stagingFolder)
   if (!(await stat(folder).catch(() => undefined))) return
   if (place === 'os') await rm(join(directory, 'keychain.json'), { force: true })
   await syncFolder(directory)

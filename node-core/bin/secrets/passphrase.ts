@@ -7,7 +7,7 @@ import { passphraseBytes } from '../../crypto/passphrase.ts'
 import type { Terminal } from '../cli/terminal.ts'
 
 /** As short as a new passphrase may be, in characters. */
-export const shortest = 8
+export const minPassphraseLength = 8
 const longestFile = 1024
 
 /** The passphrase that was given without a person: `--passphrase-file`, else a systemd credential. */
@@ -18,7 +18,7 @@ export async function givenPassphrase(
   if (passphraseFile !== undefined) {
     const text = await read(passphraseFile)
     if (text === undefined) throw new VivimError('bad-request', `There is no passphrase file at ${passphraseFile}.`)
-    await warnOfOthers(passphraseFile, say)
+    await warnIfReadableByOthers(passphraseFile, say)
     return bytesOf(text, passphraseFile)
   }
   if (credentialsDirectory === undefined) return undefined
@@ -43,7 +43,7 @@ function bytesOf(text: string, path: string): Uint8Array {
   return bytes
 }
 
-async function warnOfOthers(path: string, say: (line: string) => void): Promise<void> {
+async function warnIfReadableByOthers(path: string, say: (line: string) => void): Promise<void> {
   // Windows tells nothing by the mode, and what is no plain file (a pipe) is gone once it was read.
   const facts = process.platform === 'win32' ? undefined : await stat(path).catch(() => undefined)
   if (facts?.isFile() && facts.mode & 0o077) say(`Other users of this machine can read ${path}; “chmod 600” keeps them out.`)
@@ -62,7 +62,7 @@ export async function askNewPassphrase(
   for (;;) {
     const text = await terminal.askHidden('New passphrase: ', signal)
     if (text === '' && mayBeEmpty) return undefined
-    if ([...text].length < shortest) terminal.say(`It needs at least ${shortest} characters.`)
+    if ([...text].length < minPassphraseLength) terminal.say(`It needs at least ${minPassphraseLength} characters.`)
     else if ((await terminal.askHidden('The same again: ', signal)) === text) return text
     else terminal.say('The two differ; once more.')
   }

@@ -1,6 +1,6 @@
 /** Bringing a store's keys back with the 24 words, while no node runs. */
 import { type RecoverDeps, type Recovered, recoverStore } from '../../app/restore/recover.ts'
-import type { Context, KeychainWishes } from '../cli/context.ts'
+import type { Context, OpenKeychainOptions } from '../cli/context.ts'
 import { refuseLostStore } from './lost-store.ts'
 
 /**
@@ -10,7 +10,7 @@ import { refuseLostStore } from './lost-store.ts'
 export async function recoverKeys(
   context: Context,
   phrase: string,
-  { vouch, ...wishes }: Omit<KeychainWishes, 'anew'> & Pick<RecoverDeps, 'vouch'> = {},
+  { vouch, ...wishes }: Omit<OpenKeychainOptions, 'anew'> & Pick<RecoverDeps, 'vouch'> = {},
 ): Promise<Recovered & { keychain: string }> {
   const { systemClock: clock, systemRandom: random } = await import('../../adapters/clock.ts')
   const config = context.config()

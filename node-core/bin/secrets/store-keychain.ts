@@ -1,10 +1,10 @@
 /** The keychain that a node works with: it stays the same to the node while the keys move to another place. */
 import { FileKeychain } from '../../adapters/keychain-file/keychain.ts'
 import { VivimError } from '../../contract/errors.ts'
-import type { Keychain, KeysPlace, MovableKeychain } from '../../ports/keychain.ts'
-import { type Moving, moveToFile, moveToOs, removeCopies } from './move.ts'
+import type { Keychain, KeyBackend, MovableKeychain } from '../../ports/keychain.ts'
+import { type MoveOptions, moveToFile, moveToOs, removeCopies } from './move.ts'
 
-export interface StoreKeychainDeps extends Moving {
+export interface StoreKeychainDeps extends MoveOptions {
   /** The system's keychain; throws `keychain-unavailable` where there is none. */
   readonly openOs: () => Promise<Keychain>
   /** Told when the keys have moved. */
@@ -25,7 +25,7 @@ export class StoreKeychain implements MovableKeychain {
   get name(): string {
     return this.#current.name
   }
-  get place(): KeysPlace {
+  get place(): KeyBackend {
     return this.#current instanceof FileKeychain ? 'file' : 'os'
   }
   get(entry: string): Promise<Uint8Array | undefined> {
@@ -45,7 +45,7 @@ export class StoreKeychain implements MovableKeychain {
     return this.#inTurn(async () => await this.#file().checkPassphrase(passphrase))
   }
 
-  moveTo(place: KeysPlace, entries: readonly string[], passphrase: Uint8Array): Promise<void> {
+  moveTo(place: KeyBackend, entries: readonly string[], passphrase: Uint8Array): Promise<void> {
     return this.#inTurn(async () => {
       try {
         if (place === this.place) throw new VivimError('already-there', `The keys rest there already: ${this.name}.`)

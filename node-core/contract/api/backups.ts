@@ -20,7 +20,7 @@ const plan = {
   every: backupEvery.describe('Hours between backups.'),
   keep: backupKeep.describe('Number of full backups to keep, each with its increments.'),
 }
-const standing = z
+const backupSchedule = z
   .object({
     ...plan,
     last: z.object({ path, kind, bytes, created: time }).nullable().describe('The latest scheduled backup.'),
@@ -59,7 +59,7 @@ export const backups = defineMethods({
     callers: 'session',
     capability: 'admin',
     input: z.strictObject({}),
-    output: standing,
+    output: backupSchedule,
     errors: [],
   },
   'backups.set-schedule': {
@@ -69,7 +69,7 @@ export const backups = defineMethods({
     callers: 'session',
     capability: 'admin',
     input: z.strictObject(plan),
-    output: standing,
+    output: backupSchedule,
     errors: ['storage-full'],
   },
 })

@@ -35,7 +35,7 @@ export const noteMessage = z.discriminatedUnion('do', [
 ])
 
 /** A placeholder peer id, used by offline devices and rejected by the node. */
-export const nobody = 'A'.repeat(22)
+export const OFFLINE_PEER = 'A'.repeat(22)
 
 export const liveNotes = defineMethods({
   'notes.follow': {

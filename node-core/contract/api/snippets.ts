@@ -1,14 +1,14 @@
 /** Text that the user types or pastes into the library. */
 import { z } from 'zod'
-import { longestTag } from '../content.ts'
+import { MAX_TAG_LENGTH } from '../content.ts'
 import { entityPattern } from '../ids.ts'
 import { defineMethods } from '../method.ts'
 import { conversationSummary } from './conversations.ts'
 import { title } from './fields.ts'
 
 /** In UTF-16 code units. Chosen so that a snippet in any script fits in one chunk. */
-export const longestSnippet = 60_000
-export const mostSnippetTags = 20
+export const MAX_SNIPPET_LENGTH = 60_000
+export const MAX_SNIPPET_TAGS = 20
 
 export const snippets = defineMethods({
   'library.capture': {
@@ -20,10 +20,10 @@ export const snippets = defineMethods({
     input: z.strictObject({
       text: z
         .string()
-        .max(longestSnippet)
+        .max(MAX_SNIPPET_LENGTH)
         .refine((text) => text.trim() !== '', 'not empty'),
       title: title.optional(),
-      tags: z.array(z.string().trim().min(1).max(longestTag)).max(mostSnippetTags).default([]),
+      tags: z.array(z.string().trim().min(1).max(MAX_TAG_LENGTH)).max(MAX_SNIPPET_TAGS).default([]),
       key: z.string().regex(entityPattern).optional().describe('An idempotency key: 16 random bytes in base32.'),
     }),
     output: conversationSummary,

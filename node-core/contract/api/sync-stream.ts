@@ -1,7 +1,7 @@
 /** Sync over server-sent events, for clients without a WebSocket. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { syncAnswer, syncScope } from './sync.ts'
+import { syncResponse, syncScope } from './sync.ts'
 
 const place = z
   .string()
@@ -24,7 +24,7 @@ export const syncStream = defineMethods({
           '“events”: carries new events; a fresh stream starts with an empty one that gives its position. “exchange”: fetch ' +
             'the skipped events with POST /api/v1/sync and newCursor; the stream continues after them.',
         ),
-      data: syncAnswer.describe('A sync response. `more` means that another follows immediately.'),
+      data: syncResponse.describe('A sync response. `more` means that another follows immediately.'),
     }),
     errors: [],
   },

@@ -77,7 +77,7 @@ const times = {
   newest: count.optional().describe('The time of the newest event that a node holds.'),
 }
 /** Lets nodes detect current or past clock skew. */
-export type Times = z.output<z.ZodObject<typeof times>>
+export type ClockReport = z.output<z.ZodObject<typeof times>>
 
 const request = z.strictObject({
   cursor: position.nullable().default(null).describe('The cursor from the previous response. Null is always safe.'),
@@ -101,7 +101,7 @@ const rejected = z.object({
   detail: z.string().optional(),
 })
 
-export const syncAnswer = z.object({
+export const syncResponse = z.object({
   events: z.array(signedEvent).describe('Events that the caller lacks, in causal order.'),
   newCursor: position,
   vectorClock: vectorClock.describe('This node’s vector clock.'),
@@ -111,7 +111,7 @@ export const syncAnswer = z.object({
   rejected: z.array(rejected).describe('Rejected changes. All others are durably stored.'),
   ...times,
 })
-export type SyncAnswer = z.output<typeof syncAnswer>
+export type SyncResponse = z.output<typeof syncResponse>
 
 export const syncHeads = z.object({
   heads: z.array(z.object({ device: chain, seq: z.int().min(1), id: eventId })),
@@ -131,38 +131,38 @@ export type FilePiece = z.output<typeof piece>
 /** Size of a file piece. The last piece may be smaller. */
 export const PIECE_BYTES = 1024 * 1024
 /** Maximum chunks and file pieces per message. */
-export const FILL_MOST = { parts: 16, blobs: 4 } as const
+export const FILL_LIMITS = { parts: 16, blobs: 4 } as const
 
 const given = z.strictObject({
-  parts: z.array(bytes()).max(FILL_MOST.parts).default([]).describe('Parts of payloads as they were signed.'),
-  blobs: z.array(piece).max(FILL_MOST.blobs).default([]),
+  parts: z.array(bytes()).max(FILL_LIMITS.parts).default([]).describe('Parts of payloads as they were signed.'),
+  blobs: z.array(piece).max(FILL_LIMITS.blobs).default([]),
 })
-export type Given = z.output<typeof given>
+export type FillPayload = z.output<typeof given>
 const wanted = z.strictObject({
-  parts: z.array(bytes(32)).max(FILL_MOST.parts).default([]).describe('Digests of payloads’ parts.'),
+  parts: z.array(bytes(32)).max(FILL_LIMITS.parts).default([]).describe('Digests of payloads’ parts.'),
   blobs: z
     .array(z.strictObject({ blob: blobId, from: count.describe('Bytes already received.') }))
-    .max(FILL_MOST.blobs)
+    .max(FILL_LIMITS.blobs)
     .default([]),
 })
-export type Wanted = z.output<typeof wanted>
-const behind = z
+export type FillWants = z.output<typeof wanted>
+const fillCursor = z
   .strictObject({ part: count, blob: bytes() })
   .describe('A cursor into a node’s missing items. Valid only on the node that issued it.')
-export type Behind = z.output<typeof behind>
+export type FillCursor = z.output<typeof fillCursor>
 
 const fillRequest = z.strictObject({
   given: given.prefault({}).describe('Chunks and file pieces that this node reported missing.'),
   wanted: wanted.prefault({}),
-  after: behind.nullable().default(null).describe('List this node’s missing items after this cursor.'),
+  after: fillCursor.nullable().default(null).describe('List this node’s missing items after this cursor.'),
 })
 export type FillRequest = z.output<typeof fillRequest>
-export const fillAnswer = z.object({
+export const fillResponse = z.object({
   given: given.describe('The requested items that this node has.'),
   lacking: wanted.describe('One page of this node’s missing items.'),
-  next: behind.nullable().describe('Null on the last page.'),
+  next: fillCursor.nullable().describe('Null on the last page.'),
 })
-export type FillAnswer = z.output<typeof fillAnswer>
+export type FillResponse = z.output<typeof fillResponse>
 
 export const sync = defineMethods({
   'sync.exchange': {
@@ -173,7 +173,7 @@ export const sync = defineMethods({
     callers: 'session',
     capability: 'read',
     input: request,
-    output: syncAnswer,
+    output: syncResponse,
     errors: ['quota-exceeded', 'storage-full'],
   },
   'sync.heads': {
@@ -212,7 +212,7 @@ export const sync = defineMethods({
     callers: 'session',
     capability: 'read',
     input: fillRequest,
-    output: fillAnswer,
+    output: fillResponse,
     errors: ['quota-exceeded', 'storage-full'],
   },
 })

@@ -25,8 +25,8 @@ export interface DoctorDeps {
   forget(): void
 }
 /** Bytes between progress events. Each file also counts a fixed overhead. */
-const TELL = 64 * 1024 * 1024
-const FILE = 1024 * 1024
+const PROGRESS_BYTES = 64 * 1024 * 1024
+const FILE_OVERHEAD_BYTES = 1024 * 1024
 type Steps = Pick<Handlers<typeof store>, 'doctor.verify' | 'doctor.rebuild' | 'doctor.redate'>
 
 export function doctorHandlers(parts: DoctorDeps): Steps {
@@ -52,7 +52,7 @@ export function doctorHandlers(parts: DoctorDeps): Steps {
         const total = (await reader.get<{ n: number }>('SELECT count(*) AS n FROM event WHERE account = ?', [account.id]))?.n ?? 0
         const stage = 'Signatures, hashes and payloads'
         yield step(stage, 0, total)
-        const found = yield* during(
+        const found = yield* withProgress(
           (tell) => verifyLog(reader, account, sealer, signal, tell),
           (done) => step(stage, done, total),
         )
@@ -67,8 +67,8 @@ export function doctorHandlers(parts: DoctorDeps): Steps {
           const { bytes, fault } = await readAll(blobs, account, id, signal)
           if (fault) yield problem(id, fault)
           counts.files++
-          unsaid += bytes + FILE
-          if (unsaid < TELL && n < files.length - 1) continue
+          unsaid += bytes + FILE_OVERHEAD_BYTES
+          if (unsaid < PROGRESS_BYTES && n < files.length - 1) continue
           unsaid = 0
           yield step('Files', n + 1, files.length)
         }
@@ -113,7 +113,7 @@ export function doctorHandlers(parts: DoctorDeps): Steps {
 const step = (stage: string, done: number, total: number | null) => ({ event: 'progress' as const, data: { stage, done, total } })
 
 /** Yields the latest progress while `work` runs, then returns its result. */
-async function* during<T, E>(
+async function* withProgress<T, E>(
   work: (tell: (done: number) => void) => Promise<T>,
   said: (done: number) => E,
 ): AsyncGenerator<E, T> {

@@ -5,7 +5,7 @@ import { MemoryBlobs } from '../../adapters/blobs-memory/blobs.ts'
 import type { BlobId } from '../../contract/ids.ts'
 import { createWakeups } from '../../log/consumer.ts'
 import { createMaintenance, type MaintenanceDeps } from './maintenance.ts'
-import { createPace } from './work-policy.ts'
+import { createWorkPolicy } from './work-policy.ts'
 
 const DAY = 86_400_000
 async function* bytes(text: string): AsyncGenerator<Uint8Array> {
@@ -46,7 +46,7 @@ async function opened() {
       transactor: storage,
       tailOf: (account) => ({ account, reader, sealer: store.keys.sealer, wakeups: createWakeups() }),
       importing: () => false,
-      pace: createPace(),
+      pace: createWorkPolicy(),
       countSeals: async () => {},
       after: () => () => {},
       onError: (error) => void errors.push(error),
@@ -95,7 +95,7 @@ describe('the sweep of files', () => {
   it('waits for power, and is caught up with', async () => {
     const { store, clock, begin, kept } = await opened()
     clock.advance(2 * DAY)
-    const pace = createPace()
+    const pace = createWorkPolicy()
     pace.set({ level: 'saving', sync: true })
     const done = begin({ pace })
     // many times what a sweep takes where it is not held back
@@ -136,7 +136,7 @@ describe('notes', () => {
     const note = await store.call('notes.create', { text: '0' })
     for (let n = 1; n < 40; n++) await store.call('notes.update', { note: note.id, text: `${n}` })
     clock.advance(10 * DAY)
-    const pace = createPace()
+    const pace = createWorkPolicy()
     pace.set({ level: 'saving', sync: true })
     const ticks: (() => void)[] = []
     const after = (milliseconds: number, run: () => void) => {

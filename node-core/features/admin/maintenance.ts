@@ -8,10 +8,10 @@ import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
-import type { Pace } from '../../ports/work-policy.ts'
+import type { WorkPolicy } from '../../ports/work-policy.ts'
 import { blobsInUse, orphanedBlobs } from '../files/index.ts'
 import { erasableImports, leftoverTombstones } from '../library/index.ts'
-import { compactNotes, dropLate } from '../notes/index.ts'
+import { compactNotes, eraseLateNoteWrites } from '../notes/index.ts'
 import type { Writer } from '../writer.ts'
 
 export interface MaintenanceDeps {
@@ -20,7 +20,7 @@ export interface MaintenanceDeps {
   keysOf: KeysOf
   blobs: Blobs
   clock: Clock
-  pace: Pick<Pace, 'allows' | 'when'>
+  pace: Pick<WorkPolicy, 'allows' | 'when'>
   tailOf(account: number): Tail
   transactor: Parameters<typeof runConsumer>[1]
   /** Whether an import is under way. */
@@ -41,13 +41,13 @@ export interface Maintenance {
   close(): Promise<void>
 }
 
-const QUIET = 1500
+const MERGE_DELAY_MS = 1500
 const DAY = 24 * 3600_000
 const ERASE_AFTER = 30 * DAY
 const TICK = 60_000
 /** Idle time before a note is compacted. Notes outside the recent window are compacted at startup. */
-const RESTED = 60_000
-const LATELY = 2 * DAY
+const NOTE_IDLE_MS = 60_000
+const RECENT_NOTES_MS = 2 * DAY
 const erasing: ReadonlySet<string> = new Set(['library.conversation-deleted', 'library.note-deleted', 'imports.erased'])
 
 export function createMaintenance(parts: MaintenanceDeps): Maintenance {
@@ -169,8 +169,8 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     const from = behind.delete(account.id) ? 0 : since
     return void background('compacting notes', async () => {
       const within = { reader, keysOf, append: writer.append }
-      await compactNotes(within, account.id, from, clock.now() - RESTED)
-      await dropLate(within, account.id)
+      await compactNotes(within, account.id, from, clock.now() - NOTE_IDLE_MS)
+      await eraseLateNoteWrites(within, account.id)
     })
   }
 
@@ -183,7 +183,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
       void background('erasing undone imports', () => erase(account))
       void merge(account.id, false)
       notes(account, 0)
-      every(TICK, () => notes(account, clock.now() - LATELY))
+      every(TICK, () => notes(account, clock.now() - RECENT_NOTES_MS))
       every(DAY, () => void background('erasing undone imports', () => erase(account)))
       every(TICK, () => void background('removing files', () => removeOrphans(account)))
       sweepLater(account)
@@ -196,7 +196,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
       if (stopping.signal.aborted || waiting.has(account)) return
       waiting.set(
         account,
-        after(QUIET, () => {
+        after(MERGE_DELAY_MS, () => {
           waiting.delete(account)
           if (!stopping.signal.aborted) void merge(account, false)
         }),

@@ -6,7 +6,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { Handlers, Output } from '../../contract/method.ts'
 import { passphraseBytes } from '../../crypto/passphrase.ts'
 import { isForked } from '../../log/forks.ts'
-import { saidOf } from '../../log/stored-authority.ts'
+import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Keychain } from '../../ports/keychain.ts'
@@ -16,7 +16,7 @@ import { listDevices } from '../devices/index.ts'
 import type { OpenAccount } from '../identity/index.ts'
 import { type AccountDeps, confirmPhrase, createAccount, phraseOf, rootKeyOf } from '../identity/index.ts'
 import type { ImportJobs } from '../imports/index.ts'
-import type { ClockTrouble } from '../sync/index.ts'
+import type { ClockProblem } from '../sync/index.ts'
 import type { Writer } from '../writer.ts'
 import { clockWarning } from './clock-warning.ts'
 
@@ -49,7 +49,7 @@ export interface StatusDeps {
   /** The nodes an account replicates with. */
   nodes(account: number): Promise<Output<(typeof accounts)['status.get']>['nodes']>
   /** Any clock problem detected for an account. */
-  clockTrouble(account: number): Promise<ClockTrouble | undefined>
+  clockTrouble(account: number): Promise<ClockProblem | undefined>
   /** Starts serving a new account. */
   admit(account: OpenAccount): Promise<void>
 }
@@ -224,7 +224,7 @@ const isRevoked = async (reader: Reader, { id, device }: OpenAccount): Promise<b
 
 /** Devices that have written their first event. */
 async function devicesOf({ reader, keysOf }: Pick<StatusDeps, 'reader' | 'keysOf'>, account: OpenAccount) {
-  const { devices } = listDevices(account.did, await saidOf(reader, account.id, keysOf(account.id).sealer))
+  const { devices } = listDevices(account.did, await readAuthorityEvents(reader, account.id, keysOf(account.id).sealer))
   return [...devices.values()]
     .filter(({ begun }) => begun)
     .map(({ did, name, revoked, grant: { kind, notBefore, given, expires } }) => ({

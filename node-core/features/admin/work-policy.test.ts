@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { createPace } from './work-policy.ts'
+import { createWorkPolicy } from './work-policy.ts'
 
 const works = ['sync', 'files', 'upkeep'] as const
-const allowedOf = (pace: ReturnType<typeof createPace>) => works.filter((work) => pace.allows(work))
+const allowedOf = (pace: ReturnType<typeof createWorkPolicy>) => works.filter((work) => pace.allows(work))
 const never = new AbortController().signal
 
 it('allows everything at first, and holds back by level and by the person’s pause', () => {
-  const pace = createPace()
+  const pace = createWorkPolicy()
   expect(allowedOf(pace)).toEqual(['sync', 'files', 'upkeep'])
   pace.set({ level: 'saving', sync: true })
   expect(allowedOf(pace)).toEqual(['sync'])
@@ -21,9 +21,9 @@ it('allows everything at first, and holds back by level and by the person’s pa
 })
 
 it('ends what may not go on, lets go what waited, and asks for a look only then', async () => {
-  const pace = createPace()
+  const pace = createWorkPolicy()
   let looks = 0
-  pace.onLook(() => looks++)
+  pace.onPollRequest(() => looks++)
   const before = pace.during('files')
   pace.set({ level: 'saving', sync: true })
   expect(before.aborted).toBe(true)
@@ -42,7 +42,7 @@ it('ends what may not go on, lets go what waited, and asks for a look only then'
 })
 
 it('lets go who waits when the signal aborts', async () => {
-  const pace = createPace()
+  const pace = createWorkPolicy()
   pace.set({ level: 'paused', sync: true })
   const stop = new AbortController()
   const waits = pace.when('sync', stop.signal)

@@ -1,22 +1,22 @@
 /** The background-work policy. Stays `normal` unless the host application changes it. */
-import type { Pace, PacedWork, PaceSet } from '../../ports/work-policy.ts'
+import type { WorkPolicy, BackgroundWorkKind, WorkPolicyState } from '../../ports/work-policy.ts'
 
-export interface PaceControl extends Pace {
-  set(next: PaceSet): void
+export interface WorkPolicyControl extends WorkPolicy {
+  set(next: WorkPolicyState): void
   /** Requests an immediate sync. */
-  look(): void
+  requestPoll(): void
 }
 
-const works: readonly PacedWork[] = ['sync', 'files', 'upkeep']
-const allowed = ({ level, sync }: PaceSet, work: PacedWork): boolean =>
+const workKinds: readonly BackgroundWorkKind[] = ['sync', 'files', 'upkeep']
+const allowed = ({ level, sync }: WorkPolicyState, work: BackgroundWorkKind): boolean =>
   (work === 'sync' ? level !== 'paused' : level === 'normal') && (work === 'upkeep' || sync)
 
-export function createPace(): PaceControl {
-  let now: PaceSet = { level: 'normal', sync: true }
-  const ends = new Map(works.map((work) => [work, new AbortController()]))
+export function createWorkPolicy(): WorkPolicyControl {
+  let now: WorkPolicyState = { level: 'normal', sync: true }
+  const ends = new Map(workKinds.map((work) => [work, new AbortController()]))
   const waiting = new Set<() => void>()
   const lookers: (() => void)[] = []
-  const endOf = (work: PacedWork): AbortController => ends.get(work) ?? new AbortController()
+  const endOf = (work: BackgroundWorkKind): AbortController => ends.get(work) ?? new AbortController()
   const look = (): void => {
     for (const looker of lookers) looker()
   }
@@ -36,12 +36,12 @@ export function createPace(): PaceControl {
         })
     },
     during: (work) => endOf(work).signal,
-    onLook: (listener) => void lookers.push(listener),
+    onPollRequest: (listener) => void lookers.push(listener),
     set(next) {
       const before = now
       now = next
       let more = false
-      for (const work of works) {
+      for (const work of workKinds) {
         if (allowed(before, work) && !allowed(next, work)) endOf(work).abort()
         if (!allowed(before, work) && allowed(next, work)) {
           more = true
@@ -52,6 +52,6 @@ export function createPace(): PaceControl {
       // Catch up on deferred work now.
       if (more) look()
     },
-    look,
+    requestPoll: look,
   }
 }

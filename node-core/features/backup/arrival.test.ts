@@ -7,9 +7,9 @@ import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { lockDirectory } from '../../adapters/storage-sqlite/lock.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import { migrations } from '../../app/migrations.ts'
-import { bringBack } from '../../app/restore/restore-in-place.ts'
+import { stageRestore } from '../../app/restore/restore-in-place.ts'
 import { newPhrase } from '../../crypto/phrase.ts'
-import { forgetNews, settleArrival, settledNews } from './arrival.ts'
+import { clearRestoreNotice, applyStagedRestore, readRestoreNotice } from './arrival.ts'
 
 let data: string
 beforeEach(async () => {
@@ -51,8 +51,8 @@ const settled = {
 
 it('makes an account beside a store that nobody uses, and puts it into its place at the next start', async () => {
   const before = newPhrase(random)
-  await bringBack(partsFor(before), undefined)
-  await settleArrival(data, keepKeys)
+  await stageRestore(partsFor(before), undefined)
+  await applyStagedRestore(data, keepKeys)
   await rm(join(data, aside), { recursive: true })
   const didIn = async (directory: string) => {
     await using storage = await openSqliteStorage({ directory, migrations })
@@ -61,26 +61,26 @@ it('makes an account beside a store that nobody uses, and puts it into its place
   const first = await didIn(data)
   {
     await using _used = await openSqliteStorage({ directory: data, migrations })
-    await expect(bringBack(partsFor(newPhrase(random)), undefined)).rejects.toMatchObject({ code: 'store-locked' })
+    await expect(stageRestore(partsFor(newPhrase(random)), undefined)).rejects.toMatchObject({ code: 'store-locked' })
   }
-  await bringBack(partsFor(newPhrase(random)), undefined)
+  await stageRestore(partsFor(newPhrase(random)), undefined)
   expect(await didIn(data)).toBe(first)
-  expect(await settleArrival(data, keepKeys)).toBe(join(data, aside))
+  expect(await applyStagedRestore(data, keepKeys)).toBe(join(data, aside))
   expect(await didIn(data)).toMatch(/^did:key:/)
   expect(await didIn(data)).not.toBe(first)
   expect(await didIn(join(data, aside))).toBe(first)
-  expect(await settleArrival(data, keepKeys)).toBeUndefined()
+  expect(await applyStagedRestore(data, keepKeys)).toBeUndefined()
 })
 
 it('leaves nothing behind where it fails, or was cut off before all was there', async () => {
   await put({ ...old, ...stays })
-  await expect(bringBack(partsFor('no words at all'), undefined)).rejects.toMatchObject({ code: 'phrase-invalid' })
-  await expect(bringBack(partsFor(newPhrase(random)), join(data, 'config.json'))).rejects.toMatchObject({
+  await expect(stageRestore(partsFor('no words at all'), undefined)).rejects.toMatchObject({ code: 'phrase-invalid' })
+  await expect(stageRestore(partsFor(newPhrase(random)), join(data, 'config.json'))).rejects.toMatchObject({
     code: 'backup-unknown',
   })
   expect(await filesIn(data)).toEqual({ ...old, ...stays })
   await put({ 'arriving/restoring/store.db': 'half' })
-  expect(await settleArrival(data, keepKeys)).toBeUndefined()
+  expect(await applyStagedRestore(data, keepKeys)).toBeUndefined()
   expect(await filesIn(data)).toEqual({ ...old, ...stays })
 })
 
@@ -103,7 +103,7 @@ it('goes on where it was cut off, wherever that was', async () => {
       if (cut > all) await rename(at('settling/before'), at(aside))
       if (cut > all + 1) await cp(at('settling/restored.txt'), at('restored.txt'))
     }
-    expect(await settleArrival(directory, keepKeys), `cut ${cut}`).toBe(at(aside))
+    expect(await applyStagedRestore(directory, keepKeys), `cut ${cut}`).toBe(at(aside))
     expect(await filesIn(directory), `cut ${cut}`).toEqual(settled)
   }
 })
@@ -111,25 +111,25 @@ it('goes on where it was cut off, wherever that was', async () => {
 it('waits for who has the store open', async () => {
   await put({ ...arrived, ...old })
   const lock = await lockDirectory(data)
-  await expect(settleArrival(data, keepKeys)).rejects.toMatchObject({ code: 'store-locked' })
+  await expect(applyStagedRestore(data, keepKeys)).rejects.toMatchObject({ code: 'store-locked' })
   await lock.release(true)
-  expect(await settleArrival(data, keepKeys)).toBe(join(data, aside))
+  expect(await applyStagedRestore(data, keepKeys)).toBe(join(data, aside))
 })
 
 it('has the keys of before kept first, and names the folder until a person knows of it', async () => {
   await put({ ...arrived, ...old })
-  expect(await settledNews(data)).toBeUndefined()
+  expect(await readRestoreNotice(data)).toBeUndefined()
   const kept = join(data, aside)
-  const failing = settleArrival(data, async (folder) => {
+  const failing = applyStagedRestore(data, async (folder) => {
     expect([folder, (await readdir(data)).includes(aside)]).toEqual([kept, false])
     throw new Error('the disk is full')
   })
   await expect(failing).rejects.toThrow('full')
-  expect(await settleArrival(data, keepKeys)).toBe(kept)
-  expect(await settleArrival(data, keepKeys)).toBeUndefined()
-  expect(await settledNews(data)).toBe(kept)
-  await forgetNews(data)
-  expect(await settledNews(data)).toBeUndefined()
+  expect(await applyStagedRestore(data, keepKeys)).toBe(kept)
+  expect(await applyStagedRestore(data, keepKeys)).toBeUndefined()
+  expect(await readRestoreNotice(data)).toBe(kept)
+  await clearRestoreNotice(data)
+  expect(await readRestoreNotice(data)).toBeUndefined()
 })
 
 it('is called off also after the last byte', async () => {
@@ -141,6 +141,6 @@ it('is called off also after the last byte', async () => {
     await set.call(keychain, entry, secret)
     calledOff.abort()
   }
-  await expect(bringBack(parts, undefined)).rejects.toMatchObject({ code: 'cancelled' })
+  await expect(stageRestore(parts, undefined)).rejects.toMatchObject({ code: 'cancelled' })
   expect(await filesIn(data)).toEqual({})
 })

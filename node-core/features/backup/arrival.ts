@@ -6,10 +6,10 @@
 import { copyFile, readFile, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isMissing, makeFolder, syncFolder } from '../../adapters/durable-file.ts'
-import { isThere, storeParts } from './members.ts'
+import { pathExists, storeParts } from './members.ts'
 
 /** The staging folder's successive names. */
-export const stages = (dataDirectory: string) => ({
+export const restoreStages = (dataDirectory: string) => ({
   /** The restored data directory is being written. */
   arriving: join(dataDirectory, 'arriving'),
   /** Staging is complete and the previous store is being moved out. */
@@ -18,46 +18,46 @@ export const stages = (dataDirectory: string) => ({
   settling: join(dataDirectory, 'settling'),
 })
 /** Staging subfolder that holds the previous store. */
-const former = 'before'
+const previousStoreFolder = 'before'
 /** File naming the previous store's final folder. Stays in the data directory until the user is notified. */
-export const news = 'restored.txt'
+export const restoreNoticeFile = 'restored.txt'
 /** Backup chain state is specific to a store, so it moves with it. */
-const ofStore = [...storeParts, 'backup-chains']
+const storeFiles = [...storeParts, 'backup-chains']
 /** Key files needed to reopen the previous store. */
-const ofKeys = ['keychain.txt', 'keychain.json']
+const keyFiles = ['keychain.txt', 'keychain.json']
 
 /**
  * Swaps in the staged store, if any. Call before opening the node. Returns the previous store's new folder, a data directory
  * with the same keys. Error: `store-locked`.
  * @param keepKeys called before that folder exists, to preserve any external secret that unlocks its keys
  */
-export async function settleArrival(
+export async function applyStagedRestore(
   dataDirectory: string,
   keepKeys: (folder: string) => Promise<void>,
 ): Promise<string | undefined> {
-  const { arriving, arrived, settling } = stages(dataDirectory)
-  const found = await Promise.all([arriving, arrived, settling].map(isThere))
+  const { arriving, arrived, settling } = restoreStages(dataDirectory)
+  const found = await Promise.all([arriving, arrived, settling].map(pathExists))
   if (!found.includes(true)) return undefined
   // Imported lazily: this function runs at every start, but restores are rare.
   const { lockDirectory } = await import('../../adapters/storage-sqlite/lock.ts')
   const lock = await lockDirectory(dataDirectory)
   try {
     await rm(arriving, { recursive: true, force: true })
-    if (await isThere(arrived)) {
-      const aside = join(arrived, former)
+    if (await pathExists(arrived)) {
+      const aside = join(arrived, previousStoreFolder)
       await makeFolder(aside)
-      for (const name of ofStore) await move(join(dataDirectory, name), join(aside, name))
-      for (const name of ofKeys) await unlessMissing(copyFile(join(dataDirectory, name), join(aside, name)))
+      for (const name of storeFiles) await move(join(dataDirectory, name), join(aside, name))
+      for (const name of keyFiles) await unlessMissing(copyFile(join(dataDirectory, name), join(aside, name)))
       await syncFolder(aside)
       await rename(arrived, settling)
       await syncFolder(dataDirectory)
     }
-    if (!(await isThere(settling))) return undefined
-    for (const name of ofStore) await move(join(settling, name), join(dataDirectory, name))
-    const kept = join(dataDirectory, await readFile(join(settling, news), 'utf8'))
+    if (!(await pathExists(settling))) return undefined
+    for (const name of storeFiles) await move(join(settling, name), join(dataDirectory, name))
+    const kept = join(dataDirectory, await readFile(join(settling, restoreNoticeFile), 'utf8'))
     await keepKeys(kept)
-    await move(join(settling, former), kept)
-    await copyFile(join(settling, news), join(dataDirectory, news))
+    await move(join(settling, previousStoreFolder), kept)
+    await copyFile(join(settling, restoreNoticeFile), join(dataDirectory, restoreNoticeFile))
     await syncFolder(dataDirectory)
     // Rename first, so a partly deleted folder is not mistaken for a swap in progress.
     await rename(settling, arriving)
@@ -69,9 +69,9 @@ export async function settleArrival(
 }
 
 /** The previous store's folder, if the user has not yet been notified of a restore. */
-export async function settledNews(dataDirectory: string): Promise<string | undefined> {
+export async function readRestoreNotice(dataDirectory: string): Promise<string | undefined> {
   try {
-    return join(dataDirectory, await readFile(join(dataDirectory, news), 'utf8'))
+    return join(dataDirectory, await readFile(join(dataDirectory, restoreNoticeFile), 'utf8'))
   } catch (error) {
     if (isMissing(error)) return undefined
     throw error
@@ -79,7 +79,7 @@ export async function settledNews(dataDirectory: string): Promise<string | undef
 }
 
 /** Marks the restore notice as shown. */
-export const forgetNews = (dataDirectory: string): Promise<void> => rm(join(dataDirectory, news), { force: true })
+export const clearRestoreNotice = (dataDirectory: string): Promise<void> => rm(join(dataDirectory, restoreNoticeFile), { force: true })
 
 const move = (from: string, to: string): Promise<void> => unlessMissing(rename(from, to))
 

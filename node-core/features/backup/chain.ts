@@ -23,7 +23,7 @@ const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
  * Errors: `backup-incomplete` if a base is missing, and those of {@link openBackup}.
  */
 export async function openChain(path: string, phrase: string): Promise<BackupChain> {
-  const last = await ((await isFolder(path)) ? newestIn(path, phrase) : openBackup(path, phrase))
+  const last = await ((await isFolder(path)) ? openNewestBackup(path, phrase) : openBackup(path, phrase))
   const backups = [last]
   const close = async (): Promise<void> => {
     for (const one of backups) await one[Symbol.asyncDispose]()
@@ -39,7 +39,7 @@ export async function openChain(path: string, phrase: string): Promise<BackupCha
           'backup-incomplete',
           `${backups[0]?.path} depends on an earlier backup that is missing from its folder.`,
         )
-      backups.unshift(await openBackup(found, phrase).catch((error: unknown) => inFile(error, found)))
+      backups.unshift(await openBackup(found, phrase).catch((error: unknown) => rethrowWithPath(error, found)))
     }
     const size = backups.reduce((sum, one) => sum + one.size, 0)
     return { backups, newest: last, size, [Symbol.asyncDispose]: close }
@@ -50,7 +50,7 @@ export async function openChain(path: string, phrase: string): Promise<BackupCha
 }
 
 /** Rethrows, adding the file's path to `backup-damaged` errors. */
-function inFile(error: unknown, path: string): never {
+function rethrowWithPath(error: unknown, path: string): never {
   if (isVivimError(error, 'backup-damaged')) throw damaged(`${path}: ${error.detail ?? ''}`, error)
   throw error
 }
@@ -79,7 +79,7 @@ async function backupsIn(folder: string): Promise<Map<string, string>> {
  * been wrong.
  * Errors: `not-found`, or the last error if no backup opens.
  */
-async function newestIn(folder: string, phrase: string): Promise<OpenBackup> {
+async function openNewestBackup(folder: string, phrase: string): Promise<OpenBackup> {
   const opened: { file: string; path: string; created: number }[] = []
   const bases = new Set<string>()
   let fault: unknown = new VivimError('not-found', 'There is no backup in that folder.')
@@ -132,7 +132,7 @@ export async function verifyBackup(
         }
       }
     } catch (error) {
-      inFile(error, backup.path)
+      rethrowWithPath(error, backup.path)
     }
   }
   await checkStore(chain, signal)

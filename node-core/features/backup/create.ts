@@ -8,21 +8,21 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { sealedSize, sealFrames } from '../../crypto/frames.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
-import type { Reader, StorageFacts } from '../../ports/storage.ts'
+import type { Reader, StorageStats } from '../../ports/storage.ts'
 import { type BlockFilter, blockFilter } from './blocks.ts'
 import { BLOCK, encodeManifest, type Manifest, newHeader, storeMember, TRAILER } from './format.ts'
-import { blobMembers, isThere, type Member, sum } from './members.ts'
+import { blobMembers, pathExists, type Member, totalSize } from './members.ts'
 
 export interface BackupDeps {
   dataDirectory: string
   /** The product's version. */
   product: string
   reader: Reader
-  writer: { copyTo(path: string): Promise<void>; facts(): Promise<StorageFacts> }
+  writer: { copyTo(path: string): Promise<void>; facts(): Promise<StorageStats> }
   clock: Clock
   random: RandomBytes
 }
-export interface BackupDone {
+export interface BackupResult {
   path: string
   /** An increment holds the changes since the previous backup in its folder. */
   kind: 'whole' | 'increment'
@@ -62,17 +62,17 @@ const PIECE = 256 * 1024
  * Writes a backup atomically to the new file `path`. Calls must not overlap.
  * Errors: `bad-request` (relative path or missing folder), `already-there`, `storage-full`, `cancelled`, storage errors.
  */
-export async function createBackup(parts: BackupDeps, path: string, signal?: AbortSignal): Promise<BackupDone> {
+export async function createBackup(parts: BackupDeps, path: string, signal?: AbortSignal): Promise<BackupResult> {
   const { clock, dataDirectory } = parts
   const from = clock.monotonic()
   const created = clock.now()
   if (!isAbsolute(path)) throw new VivimError('bad-request', 'path: must be absolute.')
   const folder = dirname(path)
-  if (!(await isThere(folder))) throw new VivimError('bad-request', 'path: its folder does not exist.')
+  if (!(await pathExists(folder))) throw new VivimError('bad-request', 'path: its folder does not exist.')
   await refuseExisting(path)
   const facts = await parts.writer.facts()
   const blobs = await blobMembers(dataDirectory, signal)
-  await ensureFree(folder, Math.ceil((facts.bytes + sum(blobs)) * 1.01) + PIECE)
+  await ensureFree(folder, Math.ceil((facts.bytes + totalSize(blobs)) * 1.01) + PIECE)
   const bytes = await writeBackup(parts, path, { created }, signal)
   return { path, kind: 'whole', bytes, created, seconds: (clock.monotonic() - from) / 1000 }
 }
@@ -136,7 +136,7 @@ export async function* backupBytes(
     const { schemaVersion: schema } = await writer.facts()
     const manifest: Manifest = { v: 1, created, product, schema, accounts: all.map(({ did }) => did), members: [] }
     // The size of an increment's database changes is unknown until the snapshot is read.
-    await before?.(sealedSize(sum(added) + (base ? 0 : store.size)) + PIECE)
+    await before?.(sealedSize(totalSize(added) + (base ? 0 : store.size)) + PIECE)
     yield header
     const there = new Set(blobs.map((one) => one.name))
     const gone = base && [...base.blobs].filter((one) => !there.has(one))
@@ -170,12 +170,12 @@ async function* contents(
   manifest: Manifest,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array> {
-  const passed = summed()
+  const passed = createChecksum()
   for await (const block of piecesOf(store.path, BLOCK, signal)) if (changes.take(block)) yield passed.take(block)
   manifest.members.push({ name: storeMember, ...passed.done() })
   if (base) manifest.base = { ...base, store: changes.done() }
   for (const { name, path } of added) {
-    const sums = summed()
+    const sums = createChecksum()
     try {
       for await (const piece of piecesOf(path, PIECE, signal)) yield sums.take(piece)
     } catch (error) {
@@ -213,7 +213,7 @@ async function* piecesOf(path: string, size: number, signal: AbortSignal | undef
 }
 
 /** Tracks the size and hash of a stream. */
-function summed() {
+function createChecksum() {
   const hash = createHash('sha256')
   let size = 0
   return {
@@ -248,5 +248,5 @@ async function removeCopy(copy: string): Promise<void> {
 }
 
 async function refuseExisting(path: string): Promise<void> {
-  if (await isThere(path)) throw new VivimError('already-there', 'Choose a different file name.')
+  if (await pathExists(path)) throw new VivimError('already-there', 'Choose a different file name.')
 }

@@ -10,15 +10,15 @@ import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
 import { makeFolder, replaceFile } from '../../adapters/durable-file.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { type BackupDeps, type BackupDone, type Base, writeBackup } from './create.ts'
-import { isThere } from './members.ts'
+import { type BackupDeps, type BackupResult, type Base, writeBackup } from './create.ts'
+import { pathExists } from './members.ts'
 import { fileIdAt } from './open.ts'
 
 /** Maximum increments per chain. A chain also ends when its increments total the size of the full backup. */
 export const INCREMENTS = 30
 
 const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
-const remembered = z.object({
+const chainStateSchema = z.object({
   v: z.literal(1),
   /** The newest backup's file name. `file` is its ID. */
   name: z.string(),
@@ -32,7 +32,7 @@ const remembered = z.object({
   added: z.int(),
   count: z.int(),
 })
-type Remembered = z.output<typeof remembered>
+type ChainState = z.output<typeof chainStateSchema>
 
 /**
  * Adds a backup to `folder` and keeps the newest `keep` chains. Calls must not overlap.
@@ -44,11 +44,11 @@ export async function backUpInto(
   folder: string,
   { keep }: { keep: number },
   signal?: AbortSignal,
-): Promise<BackupDone> {
+): Promise<BackupResult> {
   const { clock, dataDirectory, random } = parts
   const from = clock.monotonic()
   await checkFolder(folder, dataDirectory)
-  const before = await recall(dataDirectory, folder)
+  const before = await loadChainState(dataDirectory, folder)
   const goesOn = before && before.count < INCREMENTS && before.added < before.whole && (await isNewest(folder, before))
   const created = clock.now()
   const prefix = goesOn ? before.chains.at(-1) : undefined
@@ -62,7 +62,7 @@ export async function backUpInto(
   const done = made as Base | undefined
   if (!done) throw new VivimError('internal')
   const chains = goesOn ? before.chains : [...(before?.chains ?? []), chain]
-  await remember(dataDirectory, folder, {
+  await saveChainState(dataDirectory, folder, {
     v: 1,
     name,
     file: done.file,
@@ -93,12 +93,12 @@ const stamp = (time: number): string => new Date(time).toISOString().replaceAll(
 async function freeName(folder: string, chain: string, count: number): Promise<string> {
   for (let number = count; ; number++) {
     const name = `${chain}-${String(number).padStart(3, '0')}.backup`
-    if (!(await isThere(join(folder, name)))) return name
+    if (!(await pathExists(join(folder, name)))) return name
   }
 }
 
 /** Whether the last recorded backup still exists under its name. */
-async function isNewest(folder: string, { name, file }: Remembered): Promise<boolean> {
+async function isNewest(folder: string, { name, file }: ChainState): Promise<boolean> {
   const found = await fileIdAt(join(folder, name))
   return found !== undefined && Buffer.compare(found, file) === 0
 }
@@ -112,15 +112,15 @@ async function removeChain(folder: string, chain: string): Promise<void> {
 const fileFor = (dataDirectory: string, folder: string): string =>
   join(dataDirectory, 'backup-chains', createHash('sha256').update(resolve(folder)).digest('hex').slice(0, 32))
 
-async function recall(dataDirectory: string, folder: string): Promise<Remembered | undefined> {
+async function loadChainState(dataDirectory: string, folder: string): Promise<ChainState | undefined> {
   try {
-    return remembered.parse(decode(await readFile(fileFor(dataDirectory, folder))))
+    return chainStateSchema.parse(decode(await readFile(fileFor(dataDirectory, folder))))
   } catch {
     return undefined
   }
 }
 
-async function remember(dataDirectory: string, folder: string, state: Remembered): Promise<void> {
+async function saveChainState(dataDirectory: string, folder: string, state: ChainState): Promise<void> {
   await makeFolder(join(dataDirectory, 'backup-chains'))
   await replaceFile(fileFor(dataDirectory, folder), encode(state))
 }

@@ -58,7 +58,7 @@ const magic = Buffer.from('VIVB')
 export const PREFIX = 12
 const VERSION = 1
 /** Enough for over ten thousand accounts. */
-const LONGEST_HEADER = 1024 * 1024
+const MAX_HEADER_BYTES = 1024 * 1024
 /** Size of the trailing manifest length, in bytes. */
 export const TRAILER = 8
 
@@ -82,7 +82,7 @@ export async function newHeader(
 ): Promise<{ bytes: Uint8Array; key: BackupKey }> {
   const salt = random(16)
   const secret = random(32)
-  const keys = await Promise.all(recovery.map((publicKey) => hpkeSeal('backup', wrapPlace(salt), secret, publicKey)))
+  const keys = await Promise.all(recovery.map((publicKey) => hpkeSeal('backup', keyWrapAssociatedData(salt), secret, publicKey)))
   const encoded = encode({ salt, keys })
   const front = Buffer.alloc(PREFIX)
   magic.copy(front)
@@ -98,7 +98,7 @@ export function headerLength(front: Uint8Array): number {
   if (view.length < PREFIX || !view.subarray(0, 4).equals(magic)) throw new VivimError('backup-unknown')
   if (view[4] !== VERSION) throw new VivimError('backup-too-new', `The backup uses format version ${view[4]}.`)
   const length = view.readUInt32BE(8)
-  if (length === 0 || length > LONGEST_HEADER) throw damaged('The header is corrupt.')
+  if (length === 0 || length > MAX_HEADER_BYTES) throw damaged('The header is corrupt.')
   return length
 }
 
@@ -106,7 +106,7 @@ export function headerLength(front: Uint8Array): number {
 export async function openHeader(whole: Uint8Array, recoveryKey: Uint8Array): Promise<BackupKey> {
   const { salt, keys } = parse(header, whole.subarray(PREFIX))
   for (const sealed of keys) {
-    const secret = await hpkeOpen('backup', wrapPlace(salt), sealed, recoveryKey).catch(() => undefined)
+    const secret = await hpkeOpen('backup', keyWrapAssociatedData(salt), sealed, recoveryKey).catch(() => undefined)
     if (secret) return keyOf(secret, whole)
   }
   throw new VivimError('phrase-mismatch', 'The recovery phrase matches no account in the backup.')
@@ -149,7 +149,7 @@ function parse<T extends z.ZodType>(schema: T, encoded: Uint8Array): z.output<T>
   }
 }
 
-const wrapPlace = (salt: Uint8Array): string => `backup/${Buffer.from(salt).toString('hex')}`
+const keyWrapAssociatedData = (salt: Uint8Array): string => `backup/${Buffer.from(salt).toString('hex')}`
 /** Computes a backup's ID from its prefix and header. */
 export const fileIdOf = (whole: Uint8Array): Uint8Array => new Uint8Array(createHash('sha256').update(whole).digest())
 function keyOf(secret: Uint8Array, whole: Uint8Array): BackupKey {

@@ -4,15 +4,15 @@ import type { backups } from '../../contract/api/backups.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import type { Pace } from '../../ports/work-policy.ts'
-import { type BackupDeps, type BackupDone, backupBytes, createBackup } from './create.ts'
+import type { WorkPolicy } from '../../ports/work-policy.ts'
+import { type BackupDeps, type BackupResult, backupBytes, createBackup } from './create.ts'
 import { backUpInto, checkFolder } from './folder.ts'
-import { keepPlan, readPlan } from './plan.ts'
+import { savePlan, readPlan } from './plan.ts'
 import { createBackupSchedule } from './schedule.ts'
 
 export interface BackupHandlerDeps extends Pick<BackupDeps, 'reader' | 'writer' | 'clock' | 'random'> {
   config: { readonly dataDirectory: string; readonly version: string }
-  pace: Pick<Pace, 'allows'>
+  pace: Pick<WorkPolicy, 'allows'>
   /** Schedules `run` and returns a cancel function. */
   after(milliseconds: number, run: () => void): () => void
   onError(error: unknown): void
@@ -28,7 +28,7 @@ export async function createBackups({ config, pace, after, onError, ...parts }: 
   const whole = { ...parts, dataDirectory, product: config.version }
   // Backups run one at a time, since they share the disk and the snapshot file.
   let turn: Promise<unknown> = Promise.resolve()
-  const inTurn = (work: () => Promise<BackupDone>): Promise<BackupDone> => {
+  const inTurn = (work: () => Promise<BackupResult>): Promise<BackupResult> => {
     const own = turn.then(work)
     turn = own.catch(() => undefined)
     return own
@@ -38,7 +38,7 @@ export async function createBackups({ config, pace, after, onError, ...parts }: 
     clock: parts.clock,
     pace,
     make: ({ folder, keep }, signal) => inTurn(() => backUpInto(whole, folder, { keep }, signal)),
-    keep: (standing) => keepPlan(dataDirectory, standing),
+    keep: (standing) => savePlan(dataDirectory, standing),
     after,
     onError,
   })
@@ -55,7 +55,7 @@ export async function createBackups({ config, pace, after, onError, ...parts }: 
       'backups.create': ({ path }, { signal }) =>
         inTurn(async () =>
           (await isFolder(path))
-            ? backUpInto(whole, path, { keep: schedule.standing().keep }, signal)
+            ? backUpInto(whole, path, { keep: schedule.status().keep }, signal)
             : createBackup(whole, path, signal),
         ),
       async 'backups.get'(_, { caller, account }) {
@@ -78,13 +78,13 @@ export async function createBackups({ config, pace, after, onError, ...parts }: 
       },
       async 'backups.schedule'(_, { caller, account }) {
         await only(caller, account)
-        return schedule.standing()
+        return schedule.status()
       },
       async 'backups.set-schedule'(plan, { caller, account }) {
         await only(caller, account)
         if (plan.folder !== null) await checkFolder(plan.folder, dataDirectory)
         await schedule.change(plan)
-        return schedule.standing()
+        return schedule.status()
       },
     },
   }

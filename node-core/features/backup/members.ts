@@ -31,9 +31,9 @@ export async function blobMembers(dataDirectory: string, signal: AbortSignal | u
 }
 
 /** Total size in bytes. */
-export const sum = (members: readonly Member[]): number => members.reduce((bytes, { size }) => bytes + size, 0)
+export const totalSize = (members: readonly Member[]): number => members.reduce((bytes, { size }) => bytes + size, 0)
 
-export const isThere = async (path: string): Promise<boolean> => (await sizeOf(path)) !== undefined
+export const pathExists = async (path: string): Promise<boolean> => (await sizeOf(path)) !== undefined
 
 const sizeOf = (path: string): Promise<number | undefined> => unlessMissing(stat(path).then(({ size }) => size))
 const namesIn = async (folder: string): Promise<string[]> => ((await unlessMissing(readdir(folder))) ?? []).sort()

@@ -58,11 +58,11 @@ export async function openBackup(path: string, phrase: string): Promise<OpenBack
       path,
       file,
       size,
-      readStore: (start, length) => sealProved(reader.read(storeAt + start, length)),
+      readStore: (start, length) => mapDecryptionError(reader.read(storeAt + start, length)),
       async *members(signal) {
         let at = 0
         for (const { name, size, sha256 } of manifest.members) {
-          yield { name, size, bytes: checked(reader, name, at, at + size, sha256, signal) }
+          yield { name, size, bytes: readVerified(reader, name, at, at + size, sha256, signal) }
           at += size
         }
       },
@@ -98,20 +98,20 @@ async function openFrames(access: RandomAccess, recovery: Uint8Array): Promise<{
     read: (position, size) => access.read(whole.length + position, size),
     close: () => access.close(),
   }
-  return { reader: await sealProved(FrameReader.open(rest, keys, place)), file }
+  return { reader: await mapDecryptionError(FrameReader.open(rest, keys, place)), file }
 }
 
 async function readManifest(reader: FrameReader): Promise<Manifest> {
-  const trailer = Buffer.from(await sealProved(reader.read(Math.max(0, reader.size - TRAILER), TRAILER)))
+  const trailer = Buffer.from(await mapDecryptionError(reader.read(Math.max(0, reader.size - TRAILER), TRAILER)))
   const length = trailer.length === TRAILER ? Number(trailer.readBigUInt64BE()) : Number.POSITIVE_INFINITY
   const start = reader.size - TRAILER - length
   if (start < 0) throw damaged('The manifest is missing.')
-  const manifest = parseManifest(await sealProved(reader.read(start, length)))
+  const manifest = parseManifest(await mapDecryptionError(reader.read(start, length)))
   if (manifest.members.reduce((sum, { size }) => sum + size, 0) !== start) throw damaged('The manifest does not match the data.')
   return manifest
 }
 
-async function* checked(
+async function* readVerified(
   reader: FrameReader,
   name: string,
   start: number,
@@ -131,7 +131,7 @@ async function* checked(
   if (Buffer.compare(hash.digest(), sha256) !== 0) throw damaged(`“${name}” does not match its checksum.`)
 }
 
-const sealProved = <T>(reading: Promise<T>): Promise<T> =>
+const mapDecryptionError = <T>(reading: Promise<T>): Promise<T> =>
   reading.catch((error: unknown) => {
     throw asDamage(error)
   })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { replaceFile } from '../../adapters/durable-file.ts'
 import { backupEvery, backupKeep } from '../../contract/api/backups.ts'
-import type { BackupPlan, BackupStanding } from './schedule.ts'
+import type { BackupPlan, BackupStatus } from './schedule.ts'
 
 const stored = z.object({
   folder: z.string().nullable(),
@@ -15,13 +15,13 @@ const stored = z.object({
 type Stored = z.output<typeof stored>
 
 /** Off until the user picks a folder, then daily. */
-const usual: Stored = { folder: null, every: 24, keep: 3, last: null }
+const defaultPlan: Stored = { folder: null, every: 24, keep: 3, last: null }
 const fileIn = (dataDirectory: string): string => join(dataDirectory, 'backups.json')
 
 /** Returns the defaults if the file is missing or unreadable. */
-export async function readPlan(dataDirectory: string): Promise<{ plan: BackupPlan; last: BackupStanding['last'] }> {
+export async function readPlan(dataDirectory: string): Promise<{ plan: BackupPlan; last: BackupStatus['last'] }> {
   const text = await readFile(fileIn(dataDirectory), 'utf8').catch(() => undefined)
-  const { last, ...plan } = text === undefined ? usual : parse(text)
+  const { last, ...plan } = text === undefined ? defaultPlan : parse(text)
   return { plan, last }
 }
 
@@ -29,10 +29,10 @@ function parse(text: string): Stored {
   try {
     return stored.parse(JSON.parse(text))
   } catch {
-    return usual
+    return defaultPlan
   }
 }
 
 /** Error: `storage-full`. */
-export const keepPlan = (dataDirectory: string, { folder, every, keep, last }: Stored): Promise<void> =>
+export const savePlan = (dataDirectory: string, { folder, every, keep, last }: Stored): Promise<void> =>
   replaceFile(fileIn(dataDirectory), Buffer.from(`${JSON.stringify({ folder, every, keep, last }, null, 2)}\n`))

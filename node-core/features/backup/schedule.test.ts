@@ -2,12 +2,12 @@
 import { describe, expect, it } from 'vitest'
 import { fakeClock } from '../../../tests/kit/clock.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { type BackupPlan, type BackupStanding, createBackupSchedule } from './schedule.ts'
+import { type BackupPlan, type BackupStatus, createBackupSchedule } from './schedule.ts'
 
 const HOUR = 3_600_000
 const daily: BackupPlan = { folder: '/to', every: 24, keep: 3 }
 
-function setUp(plan: BackupPlan, last: BackupStanding['last'] = null) {
+function setUp(plan: BackupPlan, last: BackupStatus['last'] = null) {
   const power = { saving: false }
   const clock = fakeClock()
   let timer: { at: number; run: () => void } | undefined
@@ -77,7 +77,7 @@ describe('the node’s own backups', () => {
     const at = setUp({ ...daily, folder: null })
     await at.pass(100)
     expect(at.made).toEqual([])
-    expect(at.schedule.standing()).toMatchObject({ next: null, last: null })
+    expect(at.schedule.status()).toMatchObject({ next: null, last: null })
     await at.schedule.change(daily)
     await at.pass(1)
     expect(at.made).toEqual(['/to'])
@@ -102,7 +102,7 @@ describe('the node’s own backups', () => {
     expect(at.made).toEqual(['/to'])
     // long overdue: soon after the start, not at once
     const late = setUp(daily, { path: '/to/a', kind: 'whole', bytes: 1, created: 0 })
-    expect(late.schedule.standing().next).toBe(late.clock.now() + 60_000)
+    expect(late.schedule.status().next).toBe(late.clock.now() + 60_000)
   })
 
   it('go on though the clock was far ahead for a while, and is put back', async () => {
@@ -121,7 +121,7 @@ describe('the node’s own backups', () => {
 
     const ahead = started.clock.now() + 10 * year
     const again = setUp(daily, { path: '/to/a', kind: 'whole', bytes: 1, created: ahead })
-    expect(again.schedule.standing().next).toBe(again.clock.now() + 60_000)
+    expect(again.schedule.status().next).toBe(again.clock.now() + 60_000)
     // put right by a minute is no reason for one more
     const little = setUp(daily, { path: '/to/a', kind: 'whole', bytes: 1, created: again.clock.now() + 60_000 })
     await little.pass(23)
@@ -133,14 +133,14 @@ describe('the node’s own backups', () => {
     at.state.fails = new VivimError('storage-full')
     await at.pass(5)
     expect(at.made).toEqual([])
-    expect(at.schedule.standing()).toMatchObject({ trouble: { code: 'storage-full' }, last: null })
+    expect(at.schedule.status()).toMatchObject({ trouble: { code: 'storage-full' }, last: null })
     at.state.fails = undefined
     await at.pass(1)
     expect(at.made.length).toBe(1)
-    expect(at.schedule.standing()).toMatchObject({ trouble: null, last: { path: '/to/a' } })
+    expect(at.schedule.status()).toMatchObject({ trouble: null, last: { path: '/to/a' } })
     at.state.fails = new Error('unknown')
     await at.pass(24)
-    expect(at.schedule.standing().trouble?.code).toBe('internal')
+    expect(at.schedule.status().trouble?.code).toBe('internal')
     await at.schedule.close()
     at.state.fails = undefined
     await at.pass(100)

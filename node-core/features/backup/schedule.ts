@@ -1,8 +1,8 @@
 /** Scheduled backups. */
 import { type ErrorCode, isVivimError } from '../../contract/errors.ts'
 import type { Clock } from '../../ports/clock.ts'
-import type { Pace } from '../../ports/work-policy.ts'
-import type { BackupDone } from './create.ts'
+import type { WorkPolicy } from '../../ports/work-policy.ts'
+import type { BackupResult } from './create.ts'
 
 export interface BackupPlan {
   /** An absolute path, or null to disable scheduled backups. */
@@ -13,8 +13,8 @@ export interface BackupPlan {
   keep: number
 }
 /** The schedule and its current status. */
-export interface BackupStanding extends BackupPlan {
-  last: { path: string; kind: BackupDone['kind']; bytes: number; created: number } | null
+export interface BackupStatus extends BackupPlan {
+  last: { path: string; kind: BackupResult['kind']; bytes: number; created: number } | null
   /** When the next is due, in milliseconds since 1970. */
   next: number | null
   /** The last attempt's error, if it failed. */
@@ -22,18 +22,18 @@ export interface BackupStanding extends BackupPlan {
 }
 export interface ScheduleDeps {
   clock: Clock
-  pace: Pick<Pace, 'allows'>
+  pace: Pick<WorkPolicy, 'allows'>
   plan: BackupPlan
   /** The most recent backup before this start. */
-  last: BackupStanding['last']
-  make(plan: BackupPlan & { folder: string }, signal: AbortSignal): Promise<BackupDone>
+  last: BackupStatus['last']
+  make(plan: BackupPlan & { folder: string }, signal: AbortSignal): Promise<BackupResult>
   /** Persists the schedule and the last result. */
-  keep(standing: Pick<BackupStanding, 'folder' | 'every' | 'keep' | 'last'>): Promise<void>
+  keep(standing: Pick<BackupStatus, 'folder' | 'every' | 'keep' | 'last'>): Promise<void>
   after(milliseconds: number, run: () => void): () => void
   onError(error: unknown): void
 }
 export interface BackupSchedule {
-  standing(): BackupStanding
+  status(): BackupStatus
   /** Throws if the schedule cannot be saved. */
   change(plan: BackupPlan): Promise<void>
   close(): Promise<void>
@@ -41,21 +41,21 @@ export interface BackupSchedule {
 
 const HOUR = 3_600_000
 /** Delay after startup, so interactive work goes first. */
-const FIRST = 60_000
-const AGAIN = HOUR
+const STARTUP_DELAY_MS = 60_000
+const RETRY_MS = HOUR
 /** Polling interval while saving power. */
-const HELD = 10 * 60_000
+const DEFERRED_POLL_MS = 10 * 60_000
 /** Longest single wait, to avoid timer overflow. */
-const LONGEST = 24 * HOUR
+const MAX_TIMER_MS = 24 * HOUR
 
 export function createBackupSchedule(parts: ScheduleDeps): BackupSchedule {
   const { clock, onError } = parts
   const stopping = new AbortController()
   let plan = parts.plan
   let last = parts.last
-  let trouble: BackupStanding['trouble'] = null
+  let trouble: BackupStatus['trouble'] = null
   /** In monotonic time. */
-  let notBefore = clock.monotonic() + FIRST
+  let notBefore = clock.monotonic() + STARTUP_DELAY_MS
   let cancel: (() => void) | undefined
   let running: Promise<void> | undefined
 
@@ -73,11 +73,11 @@ export function createBackupSchedule(parts: ScheduleDeps): BackupSchedule {
     cancel = undefined
     const at = due()
     if (at === null || stopping.signal.aborted || running) return
-    cancel = parts.after(Math.min(LONGEST, Math.max(soonest, at - clock.now())), () => {
+    cancel = parts.after(Math.min(MAX_TIMER_MS, Math.max(soonest, at - clock.now())), () => {
       cancel = undefined
       const now = due() ?? Number.POSITIVE_INFINITY
       if (now > clock.now()) arm()
-      else if (held(now)) arm(HELD)
+      else if (held(now)) arm(DEFERRED_POLL_MS)
       else
         running = run().finally(() => {
           running = undefined
@@ -97,20 +97,20 @@ export function createBackupSchedule(parts: ScheduleDeps): BackupSchedule {
     } catch (error) {
       if (stopping.signal.aborted) return
       trouble = { code: isVivimError(error) ? error.code : 'internal', at: clock.now() }
-      notBefore = clock.monotonic() + AGAIN
+      notBefore = clock.monotonic() + RETRY_MS
       onError(error)
     }
   }
   arm()
   return {
-    standing: () => ({ ...plan, last, next: due(), trouble }),
+    status: () => ({ ...plan, last, next: due(), trouble }),
     async change(next) {
       await parts.keep({ ...next, last })
       // A backup in the old folder does not count for the new one.
       if (next.folder !== plan.folder) last = null
       plan = next
       trouble = null
-      notBefore = clock.monotonic() + FIRST
+      notBefore = clock.monotonic() + STARTUP_DELAY_MS
       arm()
     },
     async close() {

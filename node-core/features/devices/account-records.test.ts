@@ -13,7 +13,7 @@ import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { didOf } from '../../crypto/ed25519.ts'
 import { signGrant } from '../../crypto/grants.ts'
-import { newerRecord, openRecord, signRecord } from '../identity/account-record.ts'
+import { newerRecord, verifyRecord, signRecord } from '../identity/account-record.ts'
 import { phraseOf } from '../identity/accounts.ts'
 import { createRecords, type Records } from './account-records.ts'
 import { rootHandlers } from './root-handlers.ts'
@@ -47,7 +47,7 @@ afterEach(async () => {
 const recordOf = async () => Buffer.from((await records.recordOf(store.account.did)).record, 'base64url')
 const read = (bytes: Uint8Array, now = store.clock.now(), account: Did = store.account.did) => {
   try {
-    return openRecord(bytes, account, now)
+    return verifyRecord(bytes, account, now)
   } catch (error) {
     if (isVivimError(error)) return error.code
     throw error

@@ -11,14 +11,14 @@ import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { rootsOf } from '../../log/authority.ts'
 import { openChunk } from '../../log/chunk.ts'
-import { chunkAt } from '../../log/chunk-place.ts'
-import { saidOf } from '../../log/stored-authority.ts'
+import { chunkKeyOf } from '../../log/chunk-place.ts'
+import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import type { OpenAccount } from '../identity/index.ts'
 import { signRecord } from '../identity/index.ts'
-import { type Listing, listDevices } from './listing.ts'
+import { type DeviceListing, listDevices } from './listing.ts'
 
 export interface RecordDeps {
   dataDirectory: string
@@ -34,7 +34,7 @@ export interface Records {
   /** Throws `not-found` if the account is not hosted here or not published. */
   recordOf(account: Did): Promise<{ account: Did; sequence: number; expires: number; record: string }>
 }
-interface Made {
+interface CachedRecord {
   bytes: Uint8Array
   sequence: number
   expires: number
@@ -48,19 +48,19 @@ const published = z.record(z.string(), z.object({ name: z.string().nullable() })
 export async function createRecords(parts: RecordDeps): Promise<Records> {
   const { dataDirectory, reader, keysOf, clock, accountOf, urls } = parts
   const file = join(dataDirectory, 'published.json')
-  let shown = await readShown(file)
-  const made = new Map<Did, Made>()
+  let shown = await readPublished(file)
+  const made = new Map<Did, CachedRecord>()
 
-  async function make(account: OpenAccount, name: string | null): Promise<Made> {
+  async function make(account: OpenAccount, name: string | null): Promise<CachedRecord> {
     const { position } = (await reader.get<{ position: number | null }>(selectNewest, [account.id])) ?? { position: null }
     const now = clock.now()
     const before = made.get(account.did)
     const of = JSON.stringify([position, name, urls(), account.device])
     if (before?.of === of && before.expires - now > recordLifetime / 2) return before
-    const listing = listDevices(account.did, await saidOf(reader, account.id, keysOf(account.id).sealer))
+    const listing = listDevices(account.did, await readAuthorityEvents(reader, account.id, keysOf(account.id).sealer))
     // The sequence must increase even if the clock goes back.
     const sequence = Math.max(now, (before?.sequence ?? 0) + 1)
-    const grants = lineTo(listing, account.device)
+    const grants = grantChain(listing, account.device)
     if (!grants[0]?.capabilities.includes('publish'))
       throw new VivimError('event-not-granted', 'This node’s device may not publish.')
     const ends = grants.map(({ expires }) => expires ?? Number.POSITIVE_INFINITY)
@@ -91,14 +91,14 @@ export async function createRecords(parts: RecordDeps): Promise<Records> {
   }
 
   /** Proof of root key rotations, or null if there were none. */
-  async function rootsIn({ id, did }: OpenAccount, { authority }: Listing) {
+  async function rootsIn({ id, did }: OpenAccount, { authority }: DeviceListing) {
     const later = rootsOf(authority).slice(1)
     if (later.length === 0) return null
     const genesis = await reader.get<{ envelope: Uint8Array; position: number }>(selectGenesis, [id, did])
     const stored =
       genesis &&
       (await reader.get<{ digest: Uint8Array; sealed: Uint8Array }>('SELECT digest, sealed FROM chunk WHERE id = ?', [
-        chunkAt(id, genesis.position, 0),
+        chunkKeyOf(id, genesis.position, 0),
       ]))
     if (!stored) throw new VivimError('storage-corrupt', 'The account’s genesis event is missing.')
     const chunk = openChunk(id, stored.digest, stored.sealed, keysOf(id).sealer)
@@ -130,7 +130,7 @@ const selectGenesis = `SELECT e.envelope, e.position FROM event e JOIN device d 
 const selectNewest = 'SELECT max(position) AS position FROM authority WHERE account = ?'
 
 /** The grant chain from a device up to a root key. Throws `event-revoked` if any link is revoked. */
-function lineTo({ authority, devices }: Listing, device: Did): Grant[] {
+function grantChain({ authority, devices }: DeviceListing, device: Did): Grant[] {
   const roots = new Set(rootsOf(authority).map(({ did }) => did))
   const line: Grant[] = []
   for (let at = devices.get(device); at; at = devices.get(at.grant.issuer as Did)) {
@@ -141,7 +141,7 @@ function lineTo({ authority, devices }: Listing, device: Did): Grant[] {
   throw new VivimError('storage-corrupt', 'This device’s grant does not chain to a root key.')
 }
 
-async function readShown(file: string): Promise<z.output<typeof published>> {
+async function readPublished(file: string): Promise<z.output<typeof published>> {
   const text = await readFile(file, 'utf8').catch(() => undefined)
   if (text === undefined) return {}
   try {

@@ -5,14 +5,14 @@
 import type { Grant, Capability as Granted } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Capability } from '../../contract/method.ts'
-import { cutUnder, rootsOf } from '../../log/authority.ts'
-import { saidOf } from '../../log/stored-authority.ts'
+import { cutoffForGrant, rootsOf } from '../../log/authority.ts'
+import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
-import { type Listing, listDevices } from './listing.ts'
+import { type DeviceListing, listDevices } from './listing.ts'
 
-export interface StandingDeps {
+export interface DeviceAuthorizationDeps {
   reader: Reader
   keysOf: KeysOf
   clock: Clock
@@ -24,7 +24,7 @@ export interface StandingDeps {
   onChange(account: { id: number; did: Did }): Promise<void>
   onError(error: unknown): void
 }
-export interface Standing {
+export interface DeviceAuthorization {
   /** A device's API capabilities, or undefined if it has no valid grant. */
   capabilitiesOf(account: Did, device: Did): readonly Capability[] | undefined
   /** A device's currently valid grant, if any. */
@@ -45,20 +45,20 @@ export interface Standing {
 }
 
 /** `grant` and `publish` are absent: a device signs those events itself, never through the node. */
-const asked: Partial<Record<Granted, Capability>> = { read: 'read', write: 'write', share: 'share' }
+const apiCapabilities: Partial<Record<Granted, Capability>> = { read: 'read', write: 'write', share: 'share' }
 /** Longest single wait, to avoid timer overflow. */
-const LONGEST = 24 * 3_600_000
+const MAX_TIMER_MS = 24 * 3_600_000
 
-interface Known {
+interface CachedListing {
   position: number
-  listing: Listing
+  listing: DeviceListing
   timer: (() => void) | undefined
 }
 const selectNewest = 'SELECT max(position) AS position FROM authority WHERE account = ?'
 
-export function createStanding(parts: StandingDeps): Standing {
+export function createDeviceAuthorization(parts: DeviceAuthorizationDeps): DeviceAuthorization {
   const { reader, keysOf, clock, after, onGone, onChange, onError } = parts
-  const known = new Map<Did, Known>()
+  const known = new Map<Did, CachedListing>()
   const turns = new Map<Did, Promise<void>>()
   let closed = false
 
@@ -72,7 +72,7 @@ export function createStanding(parts: StandingDeps): Standing {
     const position = (await reader.get<{ position: number | null }>(selectNewest, [account.id]))?.position ?? 0
     const before = known.get(account.did)
     if (closed || before?.position === position) return
-    const listing = listDevices(account.did, await saidOf(reader, account.id, keysOf(account.id).sealer))
+    const listing = listDevices(account.did, await readAuthorityEvents(reader, account.id, keysOf(account.id).sealer))
     before?.timer?.()
     known.set(account.did, { position, listing, timer: undefined })
     await sweep(account.did)
@@ -89,7 +89,7 @@ export function createStanding(parts: StandingDeps): Standing {
       else if (grant.expires !== null) next = Math.min(next, grant.expires)
     }
     if (known.get(account) !== entry || closed || next === Number.POSITIVE_INFINITY) return
-    entry.timer = after(Math.min(next - now, LONGEST), () => void sweep(account).catch(onError))
+    entry.timer = after(Math.min(next - now, MAX_TIMER_MS), () => void sweep(account).catch(onError))
   }
   const refresh = (account: { id: number; did: Did }): Promise<void> => {
     const turn = (turns.get(account.did) ?? Promise.resolve()).catch(() => {}).then(() => read(account))
@@ -97,7 +97,7 @@ export function createStanding(parts: StandingDeps): Standing {
     return turn
   }
   return {
-    capabilitiesOf: (account, device) => holds(account, device)?.grant.capabilities.flatMap((one) => asked[one] ?? []),
+    capabilitiesOf: (account, device) => holds(account, device)?.grant.capabilities.flatMap((one) => apiCapabilities[one] ?? []),
     grantOf: (account, device) => holds(account, device)?.grant,
     isRevoked: (account, device) => known.get(account)?.listing.devices.get(device)?.revoked === true,
     isForked: (account, device) => known.get(account)?.listing.devices.get(device)?.forked !== undefined,
@@ -107,7 +107,7 @@ export function createStanding(parts: StandingDeps): Standing {
       const device = listing.devices.get(grant.device as Did)
       // If another device issued the grant, that device's events may not have arrived yet.
       const byRoot = rootsOf(listing.authority).some(({ did }) => did === grant.issuer)
-      return device ? device.revoked : byRoot && cutUnder(listing.authority, grant) !== undefined
+      return device ? device.revoked : byRoot && cutoffForGrant(listing.authority, grant) !== undefined
     },
     rootOf(account) {
       const entry = known.get(account)

@@ -10,7 +10,7 @@ import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
 import { signGrant, verifyGrant } from '../../crypto/grants.ts'
 import { createDispatch } from '../../dispatch.ts'
 import { rootKeyOf } from '../identity/accounts.ts'
-import { createStanding } from './authorization.ts'
+import { createDeviceAuthorization } from './authorization.ts'
 import { createGrants } from './grants.ts'
 import { deviceHandlers } from './handlers.ts'
 
@@ -33,7 +33,7 @@ async function setUp(store: TestStore) {
   const cold = { root: false }
   const { account, reader, clock } = store
   const keysOf = () => store.keys
-  const standing = createStanding({
+  const standing = createDeviceAuthorization({
     reader,
     keysOf,
     clock,

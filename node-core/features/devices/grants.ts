@@ -7,16 +7,16 @@ import { deviceKinds, capabilities as knownCapabilities } from '../../contract/e
 import type { Did } from '../../contract/ids.ts'
 import type { Input, Output } from '../../contract/method.ts'
 import { fingerprintOf } from '../../contract/pairing.ts'
-import { atOnce, signGrant } from '../../crypto/grants.ts'
+import { validImmediately, signGrant } from '../../crypto/grants.ts'
 import type { Change } from '../../log/append.ts'
 import { rootsOf } from '../../log/authority.ts'
-import { within } from '../../log/chain.ts'
-import { saidOf } from '../../log/stored-authority.ts'
+import { isWithinGrant } from '../../log/chain.ts'
+import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
-import type { Standing } from './authorization.ts'
-import { type Device, type Listing, listDevices } from './listing.ts'
+import type { DeviceAuthorization } from './authorization.ts'
+import { type Device, type DeviceListing, listDevices } from './listing.ts'
 
 export interface Account {
   readonly id: number
@@ -28,7 +28,7 @@ export interface GrantDeps {
   reader: Reader
   keysOf: KeysOf
   clock: Clock
-  standing: Pick<Standing, 'refresh'>
+  standing: Pick<DeviceAuthorization, 'refresh'>
   accountOf(did: Did): Account
   /** Appends as the account's own device, or with the root's key. */
   append(account: number, changes: readonly Change[], root?: { did: Did; key: KeyObject }): Promise<unknown>
@@ -49,14 +49,14 @@ export interface Row {
 export type Grants = ReturnType<typeof createGrants>
 
 /** Error detail for a node paired without the `grant` capability. */
-const mayNot =
+const cannotGrantMessage =
   'This node was paired without permission to authorize devices. To enable it, run “vivim account root --warm” and enter your recovery phrase.'
 
 export function createGrants(parts: GrantDeps) {
   const { reader, clock, accountOf, append, standing } = parts
-  const listingOf = async (account: Account): Promise<Listing> =>
-    listDevices(account.did, await saidOf(reader, account.id, parts.keysOf(account.id).sealer))
-  const known = async (account: Account, did: Did): Promise<{ listing: Listing; device: Device }> => {
+  const listingOf = async (account: Account): Promise<DeviceListing> =>
+    listDevices(account.did, await readAuthorityEvents(reader, account.id, parts.keysOf(account.id).sealer))
+  const known = async (account: Account, did: Did): Promise<{ listing: DeviceListing; device: Device }> => {
     const listing = await listingOf(account)
     const device = listing.devices.get(did)
     if (!device) throw new VivimError('not-found', 'The account has no such device.')
@@ -105,15 +105,15 @@ export function createGrants(parts: GrantDeps) {
           name,
           kind,
           capabilities: [...new Set(capabilities)],
-          ...atOnce(clock.now()),
+          ...validImmediately(clock.now()),
           expires: expires ?? null,
           encryption: Uint8Array.from(Buffer.from(encryption, 'base64url')),
           issuer: account.device,
         },
         account.deviceKey,
       )
-      if (!own.grant.capabilities.includes('grant') || !within(grant, own.grant))
-        throw new VivimError('event-not-granted', mayNot)
+      if (!own.grant.capabilities.includes('grant') || !isWithinGrant(grant, own.grant))
+        throw new VivimError('event-not-granted', cannotGrantMessage)
       await append(account.id, [{ type: 'device.granted', parts: [grant] }])
       await standing.refresh(account)
       const { device: made } = await known(account, device)

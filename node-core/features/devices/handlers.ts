@@ -5,7 +5,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Change } from '../../log/append.ts'
-import { cutUnder, lineOf, rootsOf } from '../../log/authority.ts'
+import { cutoffForGrant, ancestorsOf, rootsOf } from '../../log/authority.ts'
 import { endOfChain } from '../../log/forks.ts'
 import { type Account, createGrants, type GrantDeps, type Row } from './grants.ts'
 
@@ -38,8 +38,8 @@ export function deviceHandlers(parts: DeviceDeps): Handlers<typeof devices> {
       const end = await endOfChain(reader, account.id, target)
       const change: Change = { type: 'device.revoked', parts: [{ device: target, ...end }] }
       const own = listing.devices.get(account.device)
-      const above = lineOf(listing.authority, device.grant).includes(account.device)
-      if (above && own?.grant.capabilities.includes('grant') && !cutUnder(listing.authority, own.grant))
+      const above = ancestorsOf(listing.authority, device.grant).includes(account.device)
+      if (above && own?.grant.capabilities.includes('grant') && !cutoffForGrant(listing.authority, own.grant))
         await append(account.id, [change])
       else {
         const root = await parts.rootOf(account)

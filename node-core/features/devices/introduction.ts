@@ -5,11 +5,11 @@ import { grantSchema } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import { verifyGrant } from '../../crypto/grants.ts'
 import type { EventOrigin, Outcome } from '../../log/accept.ts'
-import type { Incoming } from '../../log/accept-check.ts'
+import type { IncomingEvent } from '../../log/accept-check.ts'
 import { rootsOf } from '../../log/authority.ts'
-import { valueIn } from '../../log/chunk.ts'
+import { decodeChunk } from '../../log/chunk.ts'
 import { parseEnvelope, verifyEnvelope } from '../../log/envelope.ts'
-import { saidOf } from '../../log/stored-authority.ts'
+import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { listDevices } from './listing.ts'
@@ -18,7 +18,7 @@ export interface IntroductionDeps {
   reader: Reader
   keysOf: KeysOf
   accountOf(did: Did): { id: number; did: Did }
-  accept(account: number, events: readonly Incoming[], makers: EventOrigin): Promise<Outcome[]>
+  accept(account: number, events: readonly IncomingEvent[], makers: EventOrigin): Promise<Outcome[]>
   refresh(account: { id: number; did: Did }): Promise<void>
 }
 
@@ -31,12 +31,12 @@ export const introduction =
   async (owner: Did, device: Did, first: SignedEvent): Promise<void> => {
     try {
       const account = accountOf(owner)
-      const { authority, devices } = listDevices(owner, await saidOf(reader, account.id, keysOf(account.id).sealer))
+      const { authority, devices } = listDevices(owner, await readAuthorityEvents(reader, account.id, keysOf(account.id).sealer))
       if (devices.has(device)) return
       const signed = parseEnvelope(first.envelope)
       const { envelope } = signed
       const [chunk] = first.chunks
-      const { data: grant } = grantSchema.safeParse(chunk && valueIn(chunk))
+      const { data: grant } = grantSchema.safeParse(chunk && decodeChunk(chunk))
       const named = envelope.owner === owner && envelope.device === device && envelope.type === 'device.granted'
       const granted = grant?.account === owner && grant.device === device && grant.issuer === rootsOf(authority).at(-1)?.did
       if (!named || !granted || !verifyGrant(grant) || !verifyEnvelope(signed)) return

@@ -1,9 +1,9 @@
 /** Derives an account's device list from its authorization events. */
 import { forkSchema, type Grant, grantSchema } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
-import { type Authority, cutOf, cutUnder, stands } from '../../log/authority.ts'
+import { type Authority, cutoffOf, cutoffForGrant, isEventValid } from '../../log/authority.ts'
 import { compareHlc, type Hlc } from '../../log/envelope.ts'
-import { authorityFrom, type Said } from '../../log/stored-authority.ts'
+import { authorityFrom, type AuthorityEvent } from '../../log/stored-authority.ts'
 
 export interface Device {
   readonly did: Did
@@ -17,17 +17,17 @@ export interface Device {
   /** When a fork was reported, in Unix milliseconds. A forked device can no longer sign. */
   readonly forked: number | undefined
 }
-export interface Listing {
+export interface DeviceListing {
   readonly authority: Authority
   readonly devices: ReadonlyMap<Did, Device>
 }
 
 /** Every device ever authorized, in log order. */
-export function listDevices(owner: Did, said: readonly Said[]): Listing {
+export function listDevices(owner: Did, said: readonly AuthorityEvent[]): DeviceListing {
   const authority = authorityFrom(owner, said)
   const devices = new Map<Did, Device>()
-  const names = namesIn(authority, said)
-  const forked = forkedIn(authority, said)
+  const names = latestNames(authority, said)
+  const forked = forkTimes(authority, said)
   for (const { envelope, value } of said) {
     if (envelope.type !== 'device.granted') continue
     const { data: grant } = grantSchema.safeParse(value)
@@ -36,7 +36,7 @@ export function listDevices(owner: Did, said: readonly Said[]): Listing {
     const did = grant.device as Did
     const own = authority.grants.get(did)
     if (own && envelope.device !== did) continue
-    const revoked = (own ? cutOf(authority, did) : cutUnder(authority, grant)) !== undefined
+    const revoked = (own ? cutoffOf(authority, did) : cutoffForGrant(authority, grant)) !== undefined
     const before = devices.get(did)
     if (before && !before.revoked && revoked) continue
     devices.set(did, {
@@ -52,10 +52,10 @@ export function listDevices(owner: Did, said: readonly Said[]): Listing {
 }
 
 /** Earliest fork report per device, from authorized reporters. The log has already verified the proofs. */
-function forkedIn(authority: Authority, said: readonly Said[]): Map<string, number> {
+function forkTimes(authority: Authority, said: readonly AuthorityEvent[]): Map<string, number> {
   const found = new Map<string, number>()
   for (const { envelope, id, value } of said) {
-    if (envelope.type !== 'device.forked' || !stands(authority, { ...envelope, id })) continue
+    if (envelope.type !== 'device.forked' || !isEventValid(authority, { ...envelope, id })) continue
     const { data } = forkSchema.safeParse(value)
     const [time] = envelope.time
     if (data) found.set(data.device, Math.min(time, found.get(data.device) ?? time))
@@ -64,10 +64,10 @@ function forkedIn(authority: Authority, said: readonly Said[]): Map<string, numb
 }
 
 /** Each device's latest name from an authorized device, ordered by `(time, device)`. */
-function namesIn(authority: Authority, said: readonly Said[]): Map<Did, { name: string; time: Hlc; by: Did; id: Uint8Array }> {
+function latestNames(authority: Authority, said: readonly AuthorityEvent[]): Map<Did, { name: string; time: Hlc; by: Did; id: Uint8Array }> {
   const names = new Map<Did, { name: string; time: Hlc; by: Did; id: Uint8Array }>()
   for (const { envelope, id, value } of said) {
-    if (envelope.type !== 'device.renamed' || !stands(authority, { ...envelope, id })) continue
+    if (envelope.type !== 'device.renamed' || !isEventValid(authority, { ...envelope, id })) continue
     const { device, name } = value as { device: Did; name: string }
     const { time, device: by } = envelope
     const before = names.get(device)

@@ -5,14 +5,14 @@ import { VivimError } from '../../contract/errors.ts'
 import { capabilities, type Grant, grantSchema } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers, Output } from '../../contract/method.ts'
-import { mayBeFull } from '../../contract/pairing.ts'
+import { canHaveFullAccess } from '../../contract/pairing.ts'
 import type { Grants } from './grants.ts'
 import type { OpenPairing, Pairings } from './pairings.ts'
 
 /** By default a paired device has full library access but cannot authorize other devices. */
-const usual = ['read', 'write', 'share'] as const
+const defaultCapabilities = ['read', 'write', 'share'] as const
 
-export type Reached = Pick<Output<(typeof methods)['pairings.list']>, 'addresses' | 'certificate'>
+export type ReachableAddresses = Pick<Output<(typeof methods)['pairings.list']>, 'addresses' | 'certificate'>
 
 export interface PairingDeps {
   pairings: Pairings
@@ -20,7 +20,7 @@ export interface PairingDeps {
   instance: Did
   letIn: Grants['letIn']
   /** This node's URLs, best first, and the page that serves its root certificate. */
-  reached(): Reached
+  reached(): ReachableAddresses
 }
 
 export function pairingHandlers({ pairings, instance, letIn, reached }: PairingDeps): Handlers<typeof methods> {
@@ -32,8 +32,8 @@ export function pairingHandlers({ pairings, instance, letIn, reached }: PairingD
     }),
     async 'pairings.confirm'({ pairing, fingerprint, full }, { account }) {
       const { device } = await pairings.confirm(account, pairing, fingerprint, (claim) => {
-        if (full && !mayBeFull(claim.kind)) throw new VivimError('bad-request', 'Only a node can authorize devices.')
-        return letIn(account, { ...claim, capabilities: [...(full ? capabilities : usual)] })
+        if (full && !canHaveFullAccess(claim.kind)) throw new VivimError('bad-request', 'Only a node can authorize devices.')
+        return letIn(account, { ...claim, capabilities: [...(full ? capabilities : defaultCapabilities)] })
       })
       return { device }
     },
@@ -43,7 +43,7 @@ export function pairingHandlers({ pairings, instance, letIn, reached }: PairingD
     },
     async 'pairings.claim'({ secret, signature, grant, ...claim }) {
       const proof = Buffer.from(signature, 'base64url')
-      const { account, ticket, expires } = pairings.claim(secret, claim, proof, grantIn(grant))
+      const { account, ticket, expires } = pairings.claim(secret, claim, proof, parseGrant(grant))
       return { ticket, account, instance, expiresAt: expires }
     },
     async 'pairings.progress'({ ticket }) {
@@ -54,7 +54,7 @@ export function pairingHandlers({ pairings, instance, letIn, reached }: PairingD
 }
 
 /** Error: `bad-request`. */
-function grantIn(text: string | undefined): Grant | undefined {
+function parseGrant(text: string | undefined): Grant | undefined {
   if (text === undefined) return undefined
   try {
     return grantSchema.parse(decode(Buffer.from(text, 'base64url')))

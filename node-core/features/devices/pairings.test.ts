@@ -8,7 +8,7 @@ import type { Did } from '../../contract/ids.ts'
 import { fingerprintOf, pairingCode, readCode, showCode } from '../../contract/pairing.ts'
 import { didOf } from '../../crypto/ed25519.ts'
 import { signFor } from '../../crypto/signing.ts'
-import { type Claim, claimBytes, createPairings, type OpenPairing, pairingLifetime, wrongCodes } from './pairings.ts'
+import { type Claim, claimBytes, createPairings, type OpenPairing, pairingLifetime, MAX_WRONG_CODES } from './pairings.ts'
 
 const alice = didOf(generateKeyPairSync('ed25519').publicKey)
 const bob = didOf(generateKeyPairSync('ed25519').publicKey)
@@ -189,7 +189,7 @@ describe('a pairing', () => {
   })
 
   it('takes no code any more after so many wrong ones; its link works still, and another pairing has its own', async () => {
-    for (let n = 1; n < wrongCodes; n++) expect(await codeOf(() => at.claim('aaaaaaaa', newKey()))).toBe('pairing-invalid')
+    for (let n = 1; n < MAX_WRONG_CODES; n++) expect(await codeOf(() => at.claim('aaaaaaaa', newKey()))).toBe('pairing-invalid')
     expect(at.pairings.list(alice)[0]?.code).toBe(code)
     expect(await codeOf(() => at.claim('bbbbbbbb', newKey()))).toBe('pairing-invalid')
     expect(at.pairings.list(alice)[0]).toMatchObject({ code: undefined, secret })

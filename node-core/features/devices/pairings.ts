@@ -14,9 +14,9 @@ import type { Clock, RandomBytes } from '../../ports/clock.ts'
 
 export const pairingLifetime = 10 * 60_000
 /** Wrong guesses allowed per pairing. Keeps the chance of guessing the 40-bit code below 10^-11. */
-export const wrongCodes = 10
+export const MAX_WRONG_CODES = 10
 /** Pairings per account. The oldest is evicted. */
-const most = 8
+const MAX_PAIRINGS = 8
 
 /** The details a device submits when it claims a pairing. */
 export interface Claim {
@@ -82,7 +82,7 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
     account,
     expires,
     secret: claimed ? undefined : secret,
-    code: claimed || misses >= wrongCodes ? undefined : code,
+    code: claimed || misses >= MAX_WRONG_CODES ? undefined : code,
     claim: claimed && {
       ...claimed.claim,
       fingerprint: fingerprintOf(claimed.claim.device, claimed.claim.encryption),
@@ -92,7 +92,7 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
   const meant = (secret: string): Entry | undefined => {
     const byCode = secret.length < 43
     const fits = ({ misses, ...entry }: Entry) =>
-      equal(byCode ? entry.code : entry.secret, secret) && (!byCode || misses < wrongCodes || entry.claimed?.secret === secret)
+      equal(byCode ? entry.code : entry.secret, secret) && (!byCode || misses < MAX_WRONG_CODES || entry.claimed?.secret === secret)
     const found = current().filter(fits)[0]
     if (!found && byCode) for (const entry of entries) if (!entry.claimed) entry.misses++
     return found
@@ -112,7 +112,7 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
         outcome: { state: 'waiting' },
       }
       const mine = current().filter((one) => one.account === account)
-      const surplus = new Set(mine.slice(0, Math.max(0, mine.length - most + 1)))
+      const surplus = new Set(mine.slice(0, Math.max(0, mine.length - MAX_PAIRINGS + 1)))
       entries = [...entries.filter((one) => !surplus.has(one)), entry]
       return shown(entry)
     },

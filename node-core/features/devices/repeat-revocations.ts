@@ -4,7 +4,7 @@ import { type Revocation, revocationSchema } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Change } from '../../log/append.ts'
 import { rootsOf } from '../../log/authority.ts'
-import { authorityFrom, saidOf } from '../../log/stored-authority.ts'
+import { authorityFrom, readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 
@@ -24,7 +24,7 @@ export async function repeatRevocations(
   root: { did: Did; key: KeyObject },
   now: number,
 ): Promise<void> {
-  const said = await saidOf(reader, account.id, keysOf(account.id).sealer)
+  const said = await readAuthorityEvents(reader, account.id, keysOf(account.id).sealer)
   if (rootsOf(authorityFrom(account.did, said)).at(-1)?.did !== root.did) return
   const late = new Map<string, Revocation>()
   const taken = new Set<string>()

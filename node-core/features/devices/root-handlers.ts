@@ -4,15 +4,15 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Change } from '../../log/append.ts'
-import { type Cut, cutOf, cutUnder, rootsOf } from '../../log/authority.ts'
+import { type Cutoff, cutoffOf, cutoffForGrant, rootsOf } from '../../log/authority.ts'
 import { digestOf } from '../../log/cid.ts'
 import { encode } from '../../log/dag-cbor.ts'
 import { endOfChain } from '../../log/forks.ts'
-import { saidOf } from '../../log/stored-authority.ts'
+import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { OpenAccount } from '../identity/index.ts'
-import { type AccountDeps, keepRoot, phraseKeys, presentRoot, successionBy } from '../identity/index.ts'
-import { type Device, type Listing, listDevices } from './listing.ts'
+import { type AccountDeps, saveRootKey, phraseKeys, currentRootKey, createSuccession } from '../identity/index.ts'
+import { type Device, type DeviceListing, listDevices } from './listing.ts'
 
 export interface RootDeps {
   accountDeps: Pick<AccountDeps, 'reader' | 'writer' | 'keychain'>
@@ -25,11 +25,11 @@ export interface RootDeps {
 
 export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }: RootDeps): Handlers<typeof roots> {
   const { reader, writer } = accountDeps
-  const listingOf = async ({ id, did }: OpenAccount): Promise<Listing> =>
-    listDevices(did, await saidOf(reader, id, keysOf(id).sealer))
+  const listingOf = async ({ id, did }: OpenAccount): Promise<DeviceListing> =>
+    listDevices(did, await readAuthorityEvents(reader, id, keysOf(id).sealer))
   /** The ID of a root's first event. If two nodes rotated to the same root, the statement with the lowest hash wins. */
   const firstOf = async ({ id, did }: OpenAccount, root: Did): Promise<Uint8Array> => {
-    const said = await saidOf(reader, id, keysOf(id).sealer)
+    const said = await readAuthorityEvents(reader, id, keysOf(id).sealer)
     const firsts = said.filter(({ envelope }) => envelope.device === root && envelope.seq === 1)
     const word = (one: (typeof said)[number]) => digestOf(encode(one.value))
     const [first] = root === did ? firsts : firsts.sort((a, b) => Buffer.compare(word(a), word(b)))
@@ -38,8 +38,8 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
   }
 
   /** Where to cut a device's chain: its existing revocation point, or its newest event. */
-  const endOf = async (account: OpenAccount, { authority }: Listing, { did, grant, revoked }: Device): Promise<Cut> => {
-    if (revoked) return cutOf(authority, did) ?? cutUnder(authority, grant) ?? nothing
+  const endOf = async (account: OpenAccount, { authority }: DeviceListing, { did, grant, revoked }: Device): Promise<Cutoff> => {
+    if (revoked) return cutoffOf(authority, did) ?? cutoffForGrant(authority, grant) ?? cutAtStart
     return await endOfChain(reader, account.id, did)
   }
 
@@ -47,8 +47,8 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
     async 'account.set-root'({ cold, phrase }, { account: did }) {
       const account = accountOf(did)
       // Require the phrase even to remove the root key, so users cannot lock themselves out.
-      const root = presentRoot(phraseKeys(phrase, did), rootsOf((await listingOf(account)).authority))
-      await keepRoot(accountDeps, account, cold ? undefined : root)
+      const root = currentRootKey(phraseKeys(phrase, did), rootsOf((await listingOf(account)).authority))
+      await saveRootKey(accountDeps, account, cold ? undefined : root)
       if (!cold) await renew(account.id)
       return {}
     },
@@ -60,7 +60,7 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
       const { authority, devices } = await listingOf(account)
       const found = devices.get(device)
       if (!found) throw new VivimError('not-found', 'The account has no such device.')
-      const root = presentRoot(phraseKeys(phrase, did), rootsOf(authority))
+      const root = currentRootKey(phraseKeys(phrase, did), rootsOf(authority))
       if (found.revoked) return {}
       const revocation = { device, ...(await endOfChain(reader, account.id, device)) }
       await writer.append(account.id, [{ type: 'device.revoked', parts: [revocation] }], root)
@@ -77,7 +77,7 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
       if (drop.some((one) => staying.has(one))) throw new VivimError('bad-request', 'A device cannot be both kept and dropped.')
       const known = rootsOf(before.authority)
       const first = await firstOf(account, known.at(-1)?.did ?? did)
-      const ended: (Cut & { device: Did })[] = []
+      const ended: (Cutoff & { device: Did })[] = []
       for (const one of before.devices.values()) {
         if (staying.has(one.did)) continue
         // A forked device cannot write any more, so keeping it only preserves its existing events.
@@ -85,12 +85,12 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
           staying.add(one.did)
           continue
         }
-        ended.push({ device: one.did, ...(drop.includes(one.did) ? nothing : await endOf(account, before, one)) })
+        ended.push({ device: one.did, ...(drop.includes(one.did) ? cutAtStart : await endOf(account, before, one)) })
       }
       const devices = [...staying, ...ended.filter(({ seq }) => seq > 0).map(({ device }) => device)]
       // Any of the old root's events could be an attacker's, so keep only its first.
       const last = { seq: 1, id: first }
-      const { statement, root } = successionBy(phraseKeys(phrase, did), known, { account: did, last, devices })
+      const { statement, root } = createSuccession(phraseKeys(phrase, did), known, { account: did, last, devices })
       await writer.append(
         account.id,
         [
@@ -100,7 +100,7 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
         ],
         root,
       )
-      await keepRoot(accountDeps, account, root, { unlessCold: true })
+      await saveRootKey(accountDeps, account, root, { unlessCold: true })
       await standing.refresh(account)
       const after = await listingOf(account)
       const gone = [...after.devices.values()].filter((one) => one.revoked && !before.devices.get(one.did)?.revoked)
@@ -109,4 +109,4 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
   }
 }
 
-const nothing: Cut = { seq: 0, id: null }
+const cutAtStart: Cutoff = { seq: 0, id: null }

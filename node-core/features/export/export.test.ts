@@ -17,7 +17,7 @@ import { exportManifest } from '../../contract/export.ts'
 import type { ExportFile } from '../imports/formats/format.ts'
 import { detectFormat } from '../imports/formats/index.ts'
 import { vivim } from '../imports/formats/vivim/vivim.ts'
-import { checkWhole } from '../imports/reading/check.ts'
+import { validateSource } from '../imports/reading/check.ts'
 
 afterEach(closeNodes)
 
@@ -216,7 +216,7 @@ describe('an export', () => {
         }
         await intake.flush()
         const source = await opened(await exported(node))
-        await checkWhole(source)
+        await validateSource(source)
         expect(await detectFormat(source)).toBe(vivim)
         const found: Conversation[] = []
         const attach = async (file: ExportFile) => node.put(await file.bytes(2 ** 20))

@@ -4,8 +4,8 @@ import type { Did } from '../../contract/ids.ts'
 import type { Handlers, Input } from '../../contract/method.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
-import type { AccountRef, Library, Shown } from '../library/index.ts'
-import { chosenQuery, foldedTag, rowColumns, type StoredRow, states, summaryOf, tagsOf } from '../library/index.ts'
+import type { AccountRef, Library, VisibleConversation } from '../library/index.ts'
+import { matchingIdsQuery, foldedTag, rowColumns, type StoredRow, states, summaryOf, tagsOf } from '../library/index.ts'
 import { archiveOf } from './archive.ts'
 import { exportFiles } from './files.ts'
 import { dateOf } from './names.ts'
@@ -60,7 +60,7 @@ async function named(
 
 /** Matching local ids: conversations, then documents, each oldest first. */
 async function all(library: Library, account: AccountRef, filters: Filters | undefined): Promise<number[]> {
-  const query = await chosenQuery(library.facets, account.id, filters ?? {})
+  const query = await matchingIdsQuery(library.facets, account.id, filters ?? {})
   const rows = await library.reader.all<{ id: number }>(
     `SELECT id FROM conversation WHERE account = ? AND id IN (${query.sql}) ORDER BY created, id`,
     [account.id, ...query.parameters],
@@ -83,7 +83,7 @@ async function documents(library: Library, account: AccountRef, filters: Filters
 }
 
 /** Applies the same filter semantics as the conversation list. */
-async function passes(library: Library, shown: Shown, { source, model, project, tag, from, to }: Filters): Promise<boolean> {
+async function passes(library: Library, shown: VisibleConversation, { source, model, project, tag, from, to }: Filters): Promise<boolean> {
   const summary = summaryOf(shown, tag ? await tagsOf(library, shown.account, shown.row.id) : [])
   return (
     (!source || source.includes(summary.source)) &&

@@ -10,11 +10,11 @@ import {
 } from '../../contract/export.ts'
 import type { BlobId } from '../../contract/ids.ts'
 import type { Blobs } from '../../ports/blobs.ts'
-import type { AccountRef, Library, ShownTree } from '../library/index.ts'
+import type { AccountRef, Library, ConversationTree } from '../library/index.ts'
 import type { ArchiveEntry } from './archive.ts'
 import { markdownOf } from './markdown.ts'
-import { blobPathOf, fileNameOf, isPacked } from './names.ts'
-import { fieldsOf, type MessageReader, messageReader, notesAlone, personalOf, readable } from './read.ts'
+import { blobPathOf, fileNameOf, isCompressed } from './names.ts'
+import { fieldsOf, type MessageReader, messageReader, standaloneNotes, personalOf, ignoreCorrupt } from './read.ts'
 
 export interface ExportDeps {
   library: Library
@@ -46,7 +46,7 @@ export async function* exportFiles(parts: ExportDeps): AsyncGenerator<ArchiveEnt
   for (const local of chosen) {
     const shown = await library.at(account, local)
     // The conversation may be corrupt, or deleted since the export began.
-    const tree = shown && (await readable(library.tree(shown)))
+    const tree = shown && (await ignoreCorrupt(library.tree(shown)))
     if (tree) yield* conversationFiles(parts, tree, manifest, files)
     else if (shown)
       manifest.incomplete.push({
@@ -54,7 +54,7 @@ export async function* exportFiles(parts: ExportDeps): AsyncGenerator<ArchiveEnt
         what: 'its tree is damaged',
       })
   }
-  const notes = parts.withNotes ? await notesAlone(library, account) : []
+  const notes = parts.withNotes ? await standaloneNotes(library, account) : []
   manifest.counts.notes += notes.length
   if (notes.length > 0) yield personalFile(notesName, notes.at(-1)?.updated ?? 0, { tags: [], notes })
   // The manifest is last because it lists everything that could not be read.
@@ -63,7 +63,7 @@ export async function* exportFiles(parts: ExportDeps): AsyncGenerator<ArchiveEnt
 
 async function* conversationFiles(
   parts: ExportDeps,
-  tree: ShownTree,
+  tree: ConversationTree,
   manifest: ExportManifest,
   files: BlobFiles,
 ): AsyncGenerator<ArchiveEntry> {
@@ -73,7 +73,7 @@ async function* conversationFiles(
   const path = `${folder}/${name}`
   const time = row.updated || row.created
   const messages = messageReader(parts.library, tree)
-  const personal = await readable(personalOf(parts.library, tree, messages))
+  const personal = await ignoreCorrupt(personalOf(parts.library, tree, messages))
 
   yield { path: `${path}.json`, time, compress: true, content: pieces(jsonOf(parts.library, tree, messages, files)) }
   yield {
@@ -99,7 +99,7 @@ const personalFile = (name: string, time: number, personal: ExportedPersonal): A
 })
 
 /** Streams a `Conversation` as JSON, one message per line, and registers its attachments with `files`. */
-async function* jsonOf(library: Library, tree: ShownTree, messages: MessageReader, files: BlobFiles): AsyncGenerator<string> {
+async function* jsonOf(library: Library, tree: ConversationTree, messages: MessageReader, files: BlobFiles): AsyncGenerator<string> {
   const fields = JSON.stringify(await fieldsOf(library, tree, messages))
   yield `${fields.slice(0, -1)},"messages":[`
   let between = '\n'
@@ -129,7 +129,7 @@ function blobFiles({ blobs, account }: ExportDeps, manifest: ExportManifest): Bl
     const source = blobs.read(account.did, id)[Symbol.asyncIterator]()
     try {
       for (;;) {
-        const next = await readable(source.next())
+        const next = await ignoreCorrupt(source.next())
         if (!next) manifest.incomplete.push({ path, what: 'the file is damaged' })
         if (!next || next.done) return
         yield next.value
@@ -143,7 +143,7 @@ function blobFiles({ blobs, account }: ExportDeps, manifest: ExportManifest): Bl
       if (blob === undefined || paths.has(blob)) return
       const id = blob as BlobId
       const path = blobPathOf(blob, name, mime)
-      const size = await readable(blobs.size(account.did, id))
+      const size = await ignoreCorrupt(blobs.size(account.did, id))
       paths.set(blob, size === undefined ? null : path)
       if (size === undefined) manifest.incomplete.push({ path, what: 'the file is not on this node, or damaged' })
       else waiting.push({ id, path, size, mime })
@@ -154,7 +154,7 @@ function blobFiles({ blobs, account }: ExportDeps, manifest: ExportManifest): Bl
       waiting = []
       for (const { id, path, size, mime } of now) {
         manifest.counts.blobs++
-        yield { path, time, size, compress: size <= LARGE && !isPacked(mime), content: bytesOf(id, path) }
+        yield { path, time, size, compress: size <= LARGE && !isCompressed(mime), content: bytesOf(id, path) }
       }
     },
   }

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest'
 import type { Attachment } from '../../contract/content.ts'
-import { closed, fenced, inline, partMarkdown } from './markdown-parts.ts'
+import { closeOpenFence, fenced, inline, partMarkdown } from './markdown-parts.ts'
 
 const file: Attachment = { type: 'attachment', kind: 'file', name: 'a [1].pdf', mime: 'application/pdf', pointer: 'p' }
 
 describe('parts as Markdown', () => {
   it('end the code blocks that they leave open', () => {
-    expect(closed('a\n```js\nb')).toBe('a\n```js\nb\n```')
-    expect(closed('~~~~\n~~~\n')).toBe('~~~~\n~~~\n~~~~')
-    expect(closed('```\nx\n````')).toBe('```\nx\n````')
-    expect(closed('``` not `a` fence\nx')).toBe('``` not `a` fence\nx')
+    expect(closeOpenFence('a\n```js\nb')).toBe('a\n```js\nb\n```')
+    expect(closeOpenFence('~~~~\n~~~\n')).toBe('~~~~\n~~~\n~~~~')
+    expect(closeOpenFence('```\nx\n````')).toBe('```\nx\n````')
+    expect(closeOpenFence('``` not `a` fence\nx')).toBe('``` not `a` fence\nx')
     expect(fenced('a ```` b', 'c++')).toBe('`````c++\na ```` b\n`````')
     expect(fenced('x\n', 'a b')).toBe('```\nx\n```')
   })

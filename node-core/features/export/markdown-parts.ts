@@ -11,9 +11,9 @@ export type LinkOf = (attachment: Attachment) => string | undefined
 export function partMarkdown(part: Part, linkOf: LinkOf, folded = false): string {
   switch (part.type) {
     case 'text':
-      return folded ? kept(part.text) : closed(part.text).trim()
+      return folded ? escapeDetails(part.text) : closeOpenFence(part.text).trim()
     case 'reasoning':
-      return details(part.summary ?? 'Reasoning', kept(part.text))
+      return details(part.summary ?? 'Reasoning', escapeDetails(part.text))
     case 'code':
       return fenced(part.text, part.language)
     case 'tool-call':
@@ -23,7 +23,7 @@ export function partMarkdown(part: Part, linkOf: LinkOf, folded = false): string
     case 'artifact':
       return `**Artifact: ${inline(part.title ?? part.id)}** (${inline(part.kind)})\n\n${fenced(part.text, part.language ?? '')}`
     case 'quote':
-      return quoted(folded ? kept(part.text) : closed(part.text).trim(), part.title, part.url)
+      return quoted(folded ? escapeDetails(part.text) : closeOpenFence(part.text).trim(), part.title, part.url)
     case 'attachment':
       return attached(part, linkOf)
     case 'unknown':
@@ -49,8 +49,8 @@ export const details = (summary: string, body: string): string =>
   `<details>\n<summary>${escapeHtml(oneLine(summary))}</summary>\n\n${body}\n\n</details>`
 
 /** Escapes text so that it cannot close its enclosing `<details>`. */
-const kept = (text: string): string =>
-  closed(text)
+const escapeDetails = (text: string): string =>
+  closeOpenFence(text)
     .trim()
     .replace(/<(?=\/?details)/gi, '&lt;')
 
@@ -62,7 +62,7 @@ export function fenced(text: string, language: string): string {
 }
 
 /** Closes an unterminated code fence so that it does not swallow the following text. */
-export function closed(text: string): string {
+export function closeOpenFence(text: string): string {
   let open: string | undefined
   for (const [, fence, rest] of text.matchAll(/^ {0,3}(`{3,}|~{3,})(.*)$/gm)) {
     if (fence === undefined) continue

@@ -2,13 +2,13 @@
 import type { Attachment, Message } from '../../contract/content.ts'
 import type { ExportedPersonal } from '../../contract/export.ts'
 import { byIdOf, childrenOf, pathTo } from '../../contract/tree.ts'
-import type { ShownTree, TreeEntry } from '../library/index.ts'
+import type { ConversationTree, TreeEntry } from '../library/index.ts'
 import { summaryOf } from '../library/index.ts'
-import { closed, details, inline, type LinkOf, partMarkdown } from './markdown-parts.ts'
+import { closeOpenFence, details, inline, type LinkOf, partMarkdown } from './markdown-parts.ts'
 import type { MessageReader } from './read.ts'
 
 export interface Page {
-  tree: ShownTree
+  tree: ConversationTree
   messages: MessageReader
   /** The user's tags and notes. */
   personal: ExportedPersonal | undefined
@@ -26,8 +26,8 @@ export async function* markdownOf({ tree, messages, personal, fileOf }: Page): A
     ['title', summary.title ?? 'Untitled'],
     ['source', summary.source],
     ['id', tree.head.key],
-    ['created', summary.created && when(summary.created)],
-    ['updated', summary.updated && when(summary.updated)],
+    ['created', summary.created && formatTime(summary.created)],
+    ['updated', summary.updated && formatTime(summary.updated)],
     ['models', summary.models],
     ['project', summary.project],
     ['tags', summary.tags],
@@ -35,7 +35,7 @@ export async function* markdownOf({ tree, messages, personal, fileOf }: Page): A
     ['archived', summary.archived],
   ]
   // JSON values are valid YAML.
-  const lines = facts.filter(([, value]) => isSaid(value)).map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`)
+  const lines = facts.filter(([, value]) => hasValue(value)).map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`)
   yield `---\n${lines.join('')}---\n\n# ${inline(summary.title ?? 'Untitled')}\n`
   if (summary.inferred) yield '\n*The provider exports individual messages. This conversation was reconstructed from them.*\n'
 
@@ -53,7 +53,7 @@ export async function* markdownOf({ tree, messages, personal, fileOf }: Page): A
 }
 
 async function* otherBranches(
-  tree: ShownTree,
+  tree: ConversationTree,
   messages: MessageReader,
   written: Set<string>,
   linkOf: LinkOf,
@@ -67,7 +67,7 @@ async function* otherBranches(
     if (!first) continue
     const above = first.parent === null ? undefined : byId.get(first.parent)
     const from = above
-      ? `Branches off after: ${who(above)}${above.time === undefined ? '' : ` · ${when(above.time)}`}`
+      ? `Branches off after: ${roleLabel(above)}${above.time === undefined ? '' : ` · ${formatTime(above.time)}`}`
       : 'From the beginning'
     yield `\n---\n\n# Branch ${n + 2} of ${leaves.length + 1}\n\n*${from}*\n`
     for await (const [entry, message] of messages.each(path)) {
@@ -81,10 +81,10 @@ function messageMarkdown(entry: TreeEntry, message: Message, linkOf: LinkOf): st
   const marks = [
     message.author && inline(message.author),
     entry.model && inline(entry.model),
-    entry.time !== undefined && when(entry.time),
+    entry.time !== undefined && formatTime(entry.time),
     entry.hidden && 'hidden by the provider',
   ].filter(Boolean)
-  const heading = `\n## ${who(entry)}${marks.length > 0 ? ` · ${marks.join(' · ')}` : ''}\n\n`
+  const heading = `\n## ${roleLabel(entry)}${marks.length > 0 ? ` · ${marks.join(' · ')}` : ''}\n\n`
   const folded = entry.folded || entry.hidden
   const body = message.parts.map((part) => partMarkdown(part, linkOf, folded)).filter((text) => text !== '')
   const text = body.join('\n\n') || '*(empty)*'
@@ -95,16 +95,16 @@ function notesMarkdown(personal: ExportedPersonal | undefined): string {
   if (!personal || personal.notes.length === 0) return ''
   const notes = personal.notes.map(({ text, updated, edits }) => {
     const instead = edits ? `*In place of:*\n\n${quoted(edits.original)}\n\n` : ''
-    return `${updated ? `*${when(updated)}*\n\n` : ''}${instead}${closed(text).trim()}\n`
+    return `${updated ? `*${formatTime(updated)}*\n\n` : ''}${instead}${closeOpenFence(text).trim()}\n`
   })
   return `\n---\n\n# Your notes\n\n${notes.join('\n')}`
 }
 
 const quoted = (text: string): string => text.trim().replace(/^/gm, '> ')
 const names = { user: 'You', assistant: 'Assistant', system: 'System', tool: 'Tool' } as const
-const who = ({ role }: TreeEntry): string => names[role]
-const isSaid = (value: unknown): boolean => value !== null && value !== false && (!Array.isArray(value) || value.length > 0)
+const roleLabel = ({ role }: TreeEntry): string => names[role]
+const hasValue = (value: unknown): boolean => value !== null && value !== false && (!Array.isArray(value) || value.length > 0)
 
 /** Formats Unix milliseconds as `2026-05-01 12:30 UTC`. */
-const when = (time: number): string =>
+const formatTime = (time: number): string =>
   Math.abs(time) <= 8.64e15 ? `${new Date(time).toISOString().slice(0, -8).replace('T', ' ')} UTC` : String(time)

@@ -32,7 +32,7 @@ export function dateOf(time: number | null | undefined): string | undefined {
   return time == null || !(Math.abs(time) <= 8.64e15) ? undefined : new Date(time).toISOString().slice(0, -14)
 }
 
-const endings: Readonly<Record<string, string>> = {
+const extensions: Readonly<Record<string, string>> = {
   'image/png': 'png',
   'image/jpeg': 'jpg',
   'image/gif': 'gif',
@@ -56,9 +56,9 @@ const endings: Readonly<Record<string, string>> = {
 /** `blobs/<id>.<extension>`, with the extension from the file name or else the media type. */
 export function blobPathOf(id: string, name: string, mime: string): string {
   const own = /\.([a-z0-9]{1,8})$/i.exec(name)?.[1]?.toLowerCase()
-  return `blobs/${id}.${own ?? (Object.hasOwn(endings, mime) ? endings[mime] : undefined) ?? 'bin'}`
+  return `blobs/${id}.${own ?? (Object.hasOwn(extensions, mime) ? extensions[mime] : undefined) ?? 'bin'}`
 }
 
 /** Whether a media type is already compressed. */
-export const isPacked = (mime: string): boolean =>
+export const isCompressed = (mime: string): boolean =>
   /^(image\/(?!svg|bmp|tiff)|audio\/(?!wav)|video\/|application\/(zip|pdf|gzip|vnd\.openxml))/.test(mime)

@@ -4,7 +4,7 @@ import { isVivimError } from '../../contract/errors.ts'
 import type { EventTarget } from '../../contract/events.ts'
 import type { ExportedPersonal } from '../../contract/export.ts'
 import { toBase32 } from '../../contract/ids.ts'
-import type { AccountRef, Library, ShownTree, TreeEntry } from '../library/index.ts'
+import type { AccountRef, Library, ConversationTree, TreeEntry } from '../library/index.ts'
 import { hexOf, loadStamps, openNote, taggingsIn, textIn } from '../library/index.ts'
 
 /** Messages per batch. */
@@ -19,7 +19,7 @@ export interface MessageReader {
 }
 
 /** Short conversations are cached. Long ones are re-read for each output file. */
-export function messageReader(library: Library, tree: ShownTree): MessageReader {
+export function messageReader(library: Library, tree: ConversationTree): MessageReader {
   const kept = tree.entries.length <= STEP ? new Map<TreeEntry, Message>() : undefined
   const lost = new Set<string>()
 
@@ -52,17 +52,17 @@ export function messageReader(library: Library, tree: ShownTree): MessageReader 
 }
 
 /** Reads a batch, falling back to single reads so that a corrupt chunk loses only its own messages. */
-async function readOrEach(library: Library, tree: ShownTree, entries: readonly TreeEntry[]): Promise<(Message | undefined)[]> {
-  const together = await readable(library.messages(tree, entries))
+async function readOrEach(library: Library, tree: ConversationTree, entries: readonly TreeEntry[]): Promise<(Message | undefined)[]> {
+  const together = await ignoreCorrupt(library.messages(tree, entries))
   // A short result means a chunk was erased. Single reads identify the affected messages.
   if (together?.length === entries.length) return together
   const alone: (Message | undefined)[] = []
-  for (const entry of entries) alone.push((await readable(library.messages(tree, [entry])))?.[0])
+  for (const entry of entries) alone.push((await ignoreCorrupt(library.messages(tree, [entry])))?.[0])
   return alone
 }
 
 /** Returns undefined for corrupt or missing data. Rethrows other errors. */
-export async function readable<T>(reading: Promise<T>): Promise<T | undefined> {
+export async function ignoreCorrupt<T>(reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading
   } catch (error) {
@@ -74,14 +74,14 @@ export async function readable<T>(reading: Promise<T>): Promise<T | undefined> {
 /** The imported fields of a {@link Conversation}, without its messages. */
 export async function fieldsOf(
   library: Library,
-  tree: ShownTree,
+  tree: ConversationTree,
   messages: MessageReader,
 ): Promise<Omit<Conversation, 'messages'>> {
   const { registers } = tree.head
   const { title, created, updated, model, project, archived, starred, tags, current, inferred } = registers
   const stamps = await loadStamps(library.reader, tree.account.id, tree.row.id)
   const asOf = Math.max(...Object.values(registers).map(([, n]) => stamps.get(n)?.updated ?? 0))
-  const extra = await readable(library.extra(tree))
+  const extra = await ignoreCorrupt(library.extra(tree))
   const shownAt = current && tree.entries.find((entry) => entry.id === current[0])
   let currentId: string | undefined
   if (shownAt) for await (const [, message] of messages.each([shownAt])) currentId = message.id
@@ -107,7 +107,7 @@ export async function fieldsOf(
 /** The user's edits, tags and notes on a conversation, or undefined if there are none. */
 export async function personalOf(
   library: Library,
-  tree: ShownTree,
+  tree: ConversationTree,
   messages: MessageReader,
 ): Promise<ExportedPersonal | undefined> {
   const { account, row, head } = tree
@@ -145,7 +145,7 @@ export async function personalOf(
 }
 
 /** Notes not attached to a conversation. */
-export const notesAlone = async (library: Library, account: AccountRef): Promise<ExportedPersonal['notes']> =>
+export const standaloneNotes = async (library: Library, account: AccountRef): Promise<ExportedPersonal['notes']> =>
   (await notesOf(library, account, 0)).map(({ note }) => note)
 
 interface NoteRow {
@@ -174,7 +174,7 @@ async function notesOf(
 
 /** Maps the targeted messages' internal ids to provider ids. */
 async function providerIdsOf(
-  tree: ShownTree,
+  tree: ConversationTree,
   messages: MessageReader,
   targets: readonly (EventTarget | null)[],
 ): Promise<Map<string, string>> {

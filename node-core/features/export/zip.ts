@@ -17,7 +17,7 @@ export interface ZipRecord {
   offset: number
 }
 
-const MOST = 0xffff_ffff
+const UINT32_MAX = 0xffff_ffff
 const EARLIEST = Date.UTC(1980, 0, 1)
 const LATEST = Date.UTC(2107, 11, 31, 23, 59, 58)
 const regularFile = (0o100644 << 16) >>> 0
@@ -56,7 +56,7 @@ export function descriptor(file: ZipRecord): Buffer {
 
 /** The entry's central directory record. */
 export function directoryEntry(file: ZipRecord): Buffer {
-  const large = file.large || isLarge(file) || file.offset >= MOST
+  const large = file.large || isLarge(file) || file.offset >= UINT32_MAX
   const name = Buffer.from(file.path)
   const extra = Buffer.concat([timeExtra(file.time), ...(large ? [zip64Extra([file.unpacked, file.packed, file.offset])] : [])])
   // Unpooled, because it is retained until the archive is finished.
@@ -72,7 +72,7 @@ export function directoryEntry(file: ZipRecord): Buffer {
   entry.writeUInt16LE(name.length, 28)
   entry.writeUInt16LE(extra.length, 30)
   entry.writeUInt32LE(regularFile, 38)
-  entry.writeUInt32LE(large ? MOST : file.offset, 42)
+  entry.writeUInt32LE(large ? UINT32_MAX : file.offset, 42)
   name.copy(entry, 46)
   extra.copy(entry, 46 + name.length)
   return entry
@@ -80,13 +80,13 @@ export function directoryEntry(file: ZipRecord): Buffer {
 
 /** End-of-central-directory records. `offset` and `size` describe the directory. */
 export function endRecords(count: number, offset: number, size: number): Buffer {
-  const large = count >= 0xffff || offset >= MOST || size >= MOST
+  const large = count >= 0xffff || offset >= UINT32_MAX || size >= UINT32_MAX
   const end = Buffer.alloc(22)
   end.writeUInt32LE(0x06054b50, 0)
   end.writeUInt16LE(Math.min(count, 0xffff), 8)
   end.writeUInt16LE(Math.min(count, 0xffff), 10)
-  end.writeUInt32LE(Math.min(size, MOST), 12)
-  end.writeUInt32LE(Math.min(offset, MOST), 16)
+  end.writeUInt32LE(Math.min(size, UINT32_MAX), 12)
+  end.writeUInt32LE(Math.min(offset, UINT32_MAX), 16)
   if (!large) return end
   const end64 = Buffer.alloc(56 + 20)
   end64.writeUInt32LE(0x06064b50, 0)
@@ -106,7 +106,7 @@ export function endRecords(count: number, offset: number, size: number): Buffer 
   return Buffer.concat([end64, end])
 }
 
-const isLarge = ({ packed, unpacked }: ZipRecord): boolean => packed >= MOST || unpacked >= MOST
+const isLarge = ({ packed, unpacked }: ZipRecord): boolean => packed >= UINT32_MAX || unpacked >= UINT32_MAX
 
 /** Writes the flags, method and time shared by local and central headers. */
 function writeCommon(bytes: Buffer, at: number, { streamed, deflated, time }: ZipRecord): void {

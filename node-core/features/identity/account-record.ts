@@ -7,9 +7,9 @@ import { eventTypes, type Grant } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import { verifyGrant, verifySuccession } from '../../crypto/grants.ts'
 import { signFor, verifyFor } from '../../crypto/signing.ts'
-import { type Authority, cutUnder, newAuthority, note } from '../../log/authority.ts'
-import { within } from '../../log/chain.ts'
-import { valueIn } from '../../log/chunk.ts'
+import { type Authority, cutoffForGrant, newAuthority, recordAuthorityEvent } from '../../log/authority.ts'
+import { isWithinGrant } from '../../log/chain.ts'
+import { decodeChunk } from '../../log/chunk.ts'
 import { digestOf } from '../../log/cid.ts'
 import { limits, parseEnvelope, verifyEnvelope } from '../../log/envelope.ts'
 
@@ -21,7 +21,7 @@ export const signRecord = (record: Omit<AccountRecord, 'sig'>, device: KeyObject
  * Parses and verifies an untrusted record for `account` at time `now`.
  * Errors: `record-invalid` (malformed, wrong account or unauthorized signer), `record-expired`.
  */
-export function openRecord(bytes: Uint8Array, account: Did, now: number): AccountRecord {
+export function verifyRecord(bytes: Uint8Array, account: Did, now: number): AccountRecord {
   const { sig, ...said } = parse(bytes)
   if (said.account !== account) throw new VivimError('record-invalid', 'The record belongs to another account.')
   if (!verifyFor('account-record', encode(said), sig, said.device as Did))
@@ -57,10 +57,10 @@ function parse(bytes: Uint8Array): AccountRecord {
   }
 }
 
-type Said = Omit<AccountRecord, 'sig'>
+type UnsignedRecord = Omit<AccountRecord, 'sig'>
 
 /** The account's roots, as far as the record proves them. Error: `record-invalid`. */
-function authorityOf({ account, roots }: Said): Authority {
+function authorityOf({ account, roots }: UnsignedRecord): Authority {
   const authority = newAuthority(account as Did)
   if (!roots) return authority
   try {
@@ -70,7 +70,7 @@ function authorityOf({ account, roots }: Said): Authority {
     const right =
       device === account && owner === account && type === 'account.created' && seq === 1 && verifyEnvelope(genesis) && digest
     if (!right || Buffer.compare(digest, digestOf(roots.chunk)) !== 0) throw new TypeError('no genesis')
-    note(authority, genesis, eventTypes['account.created'].parse(valueIn(roots.chunk)))
+    recordAuthorityEvent(authority, genesis, eventTypes['account.created'].parse(decodeChunk(roots.chunk)))
   } catch (cause) {
     throw new VivimError('record-invalid', 'The genesis event is invalid.', { cause })
   }
@@ -83,20 +83,20 @@ function authorityOf({ account, roots }: Said): Authority {
 }
 
 /** Whether the grants form a valid chain from the signer to a root, none exceeding its issuer's rights. */
-function mayPublish({ account, device, grants }: Said, authority: Authority, now: number): boolean {
+function mayPublish({ account, device, grants }: UnsignedRecord, authority: Authority, now: number): boolean {
   const top = grants.at(-1)
-  if (!top || grants[0]?.device !== device || cutUnder(authority, top) !== undefined) return false
+  if (!top || grants[0]?.device !== device || cutoffForGrant(authority, top) !== undefined) return false
   return grants.every((grant, at) => {
     const above = grants[at + 1]
-    const led = above ? above.device === grant.issuer && above.capabilities.includes('grant') && within(grant, above) : true
+    const led = above ? above.device === grant.issuer && above.capabilities.includes('grant') && isWithinGrant(grant, above) : true
     return (
       led &&
       grant.account === account &&
       verifyGrant(grant) &&
-      holdsAt(grant, now) &&
+      isValidAt(grant, now) &&
       (at > 0 || grant.capabilities.includes('publish'))
     )
   })
 }
 
-const holdsAt = ({ notBefore, expires }: Grant, now: number): boolean => notBefore <= now && (expires === null || now < expires)
+const isValidAt = ({ notBefore, expires }: Grant, now: number): boolean => notBefore <= now && (expires === null || now < expires)

@@ -9,7 +9,7 @@ import vectors from '../../contract/vectors/keys.json' with { type: 'json' }
 import { verifyLog } from '../../log/verify.ts'
 import type { Storage } from '../../ports/storage.ts'
 import { type AccountDeps, confirmPhrase, createAccount, openAccounts, phraseOf } from './accounts.ts'
-import { decodeBundle, encodeBundle, entryOf } from './bundle.ts'
+import { decodeBundle, encodeBundle, keychainEntryName } from './bundle.ts'
 import { createKeyring } from './keyring.ts'
 import { recoverAccount } from './recover-account.ts'
 
@@ -138,7 +138,7 @@ describe('accounts', () => {
   it('whose keys are there open although another’s are not', async () => {
     const a = await createAccount(parts())
     const b = await createAccount(parts())
-    await keychain.delete(entryOf(a.device))
+    await keychain.delete(keychainEntryName(a.device))
     const { opened, missing } = await openAccounts(parts())
     expect(opened.map(({ did }) => did)).toEqual([b.did])
     expect(missing).toEqual([a.did])
@@ -146,7 +146,7 @@ describe('accounts', () => {
 
   it('do not open with another account’s keys, nor with a damaged entry', async () => {
     const account = await createAccount(parts())
-    const entry = entryOf(account.device)
+    const entry = keychainEntryName(account.device)
     const bundle = decodeBundle((await keychain.get(entry)) ?? new Uint8Array())
     await keychain.set(entry, encodeBundle({ ...bundle, kek: new Uint8Array(32) }))
     await expect(openAccounts(parts())).rejects.toMatchObject({ code: 'seal-broken' })
@@ -156,9 +156,9 @@ describe('accounts', () => {
 
   it('fit the smallest keychain', async () => {
     const account = await createAccount(parts())
-    const entry = await keychain.get(entryOf(account.device))
+    const entry = await keychain.get(keychainEntryName(account.device))
     expect(entry?.length).toBeLessThan(1024)
-    expect(entryOf('did:key:z6Mk' as Did).length).toBeLessThan(128)
+    expect(keychainEntryName('did:key:z6Mk' as Did).length).toBeLessThan(128)
   })
 })
 

@@ -8,18 +8,18 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { capabilities, type Grant } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
-import { atOnce, signGrant } from '../../crypto/grants.ts'
+import { validImmediately, signGrant } from '../../crypto/grants.ts'
 import { deriveSeed, newPhrase, parsePhrase, seedOf } from '../../crypto/phrase.ts'
 import { x25519Of } from '../../crypto/x25519.ts'
 import type { EventOrigin, Outcome } from '../../log/accept.ts'
-import type { Incoming } from '../../log/accept-check.ts'
+import type { IncomingEvent } from '../../log/accept-check.ts'
 import type { Change } from '../../log/append.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 import type { Keychain } from '../../ports/keychain.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
-import { decodeBundle, encodeBundle, entryOf, type KeyBundle } from './bundle.ts'
+import { decodeBundle, encodeBundle, keychainEntryName, type KeyBundle } from './bundle.ts'
 import { type DataKeyRow, dataKeyKinds, newDataKey, openDataKeys } from './data-keys.ts'
-import { beginning } from './first-event.ts'
+import { firstDeviceEvent } from './first-event.ts'
 import { genesisOf } from './genesis.ts'
 import type { OpenAccount } from './keyring.ts'
 import { commitmentTo, type RootKey } from './roots.ts'
@@ -37,7 +37,7 @@ export interface AccountWriter {
   /** Appends as the account's own device, or with the root key. */
   append(account: number, changes: readonly Change[], root?: { did: Did; key: KeyObject }): Promise<readonly { id: Uint8Array }[]>
   /** Stores already signed events, such as the genesis. */
-  accept(account: number, events: readonly Incoming[], makers: EventOrigin): Promise<Outcome[]>
+  accept(account: number, events: readonly IncomingEvent[], makers: EventOrigin): Promise<Outcome[]>
   /** Marks the projections of a new account as current. */
   begin(account: number): Promise<void>
 }
@@ -78,7 +78,7 @@ export async function createAccount(parts: AccountDeps, given?: string): Promise
     ...(given === undefined ? { phrase } : {}),
   }
   const device = didOf(privateKeyOf(bundle.device))
-  await keychain.set(entryOf(device), encodeBundle(bundle))
+  await keychain.set(keychainEntryName(device), encodeBundle(bundle))
   const last = await reader.get<{ most: number | null }>('SELECT max(id) AS most FROM account')
   const id = (last?.most ?? 0) + 1
   const recovery = x25519Of(deriveSeed(seed, 'recovery')).publicKey
@@ -117,7 +117,7 @@ export async function openAccounts(parts: AccountDeps): Promise<{ opened: OpenAc
 }
 
 async function openAccount(parts: AccountDeps, row: AccountRow): Promise<OpenAccount> {
-  const stored = await parts.keychain.get(entryOf(row.device))
+  const stored = await parts.keychain.get(keychainEntryName(row.device))
   if (!stored)
     throw new VivimError(
       'keys-missing',
@@ -172,14 +172,14 @@ export async function startAccount(
         name: parts.device.name,
         kind: parts.device.kind,
         capabilities: [...capabilities],
-        ...atOnce(clock.now()),
+        ...validImmediately(clock.now()),
         expires: null,
         encryption: x25519Of(bundle.encryption).publicKey,
         issuer,
       },
       key,
     )
-    const [taken] = await writer.accept(row.id, [beginning(grant, deviceKey, random)], 'any')
+    const [taken] = await writer.accept(row.id, [firstDeviceEvent(grant, deviceKey, random)], 'any')
     if (!taken || taken.code !== undefined) throw new VivimError(taken?.code ?? 'internal', taken?.detail)
   }
   return account
@@ -190,7 +190,7 @@ export async function rootKeyOf(
   { keychain }: Pick<AccountDeps, 'keychain'>,
   account: { did: Did; device: Did },
 ): Promise<{ did: Did; key: KeyObject } | undefined> {
-  const stored = await keychain.get(entryOf(account.device))
+  const stored = await keychain.get(keychainEntryName(account.device))
   const bundle = stored && decodeBundle(stored)
   return bundle?.root ? rootIn(bundle) : undefined
 }
@@ -200,18 +200,18 @@ export async function rootKeyOf(
  * the user has just entered. With `unlessCold`, an offline root stays offline.
  * Errors: `keys-missing`, keychain and storage errors.
  */
-export async function keepRoot(
+export async function saveRootKey(
   { keychain, reader, writer }: Pick<AccountDeps, 'keychain' | 'reader' | 'writer'>,
   account: { id: number; device: Did },
   root: RootKey | undefined,
   { unlessCold = false } = {},
 ): Promise<void> {
-  const stored = await keychain.get(entryOf(account.device))
+  const stored = await keychain.get(keychainEntryName(account.device))
   if (!stored) throw new VivimError('keys-missing')
   const { phrase: _phrase, root: before, ...rest } = decodeBundle(stored)
   const kept = root && !(unlessCold && !before) ? { root: root.seed } : {}
-  await keychain.set(entryOf(account.device), encodeBundle({ ...rest, ...kept }))
-  await forgetUnderOlderNames({ keychain, reader }, account)
+  await keychain.set(keychainEntryName(account.device), encodeBundle({ ...rest, ...kept }))
+  await scrubFormerDeviceEntries({ keychain, reader }, account)
   await writer.write([{ sql: 'UPDATE account SET phrase_confirmed = 1 WHERE id = ?', parameters: [account.id] }])
 }
 
@@ -219,7 +219,7 @@ export async function keepRoot(
  * Removes the recovery phrase and root key from the keychain entries of this node's former devices. The entries remain so
  * older copies of the store still open. Throws keychain and storage errors.
  */
-export async function forgetUnderOlderNames(
+export async function scrubFormerDeviceEntries(
   { keychain, reader }: Pick<AccountDeps, 'keychain' | 'reader'>,
   { id, device }: { id: number; device: Did },
 ): Promise<void> {
@@ -227,10 +227,10 @@ export async function forgetUnderOlderNames(
     id,
     device,
   ])) {
-    const stored = await keychain.get(entryOf(did))
+    const stored = await keychain.get(keychainEntryName(did))
     if (!stored) continue
     const { phrase, root, ...rest } = decodeBundle(stored)
-    if (phrase !== undefined || root) await keychain.set(entryOf(did), encodeBundle(rest))
+    if (phrase !== undefined || root) await keychain.set(keychainEntryName(did), encodeBundle(rest))
   }
 }
 
@@ -242,7 +242,7 @@ function rootIn({ root }: KeyBundle): { did: Did; key: KeyObject } {
 
 /** The recovery phrase, available until confirmed. `device` is the store's local device. Error: `phrase-confirmed`. */
 export async function phraseOf({ keychain }: Pick<AccountDeps, 'keychain'>, device: Did): Promise<string> {
-  const stored = await keychain.get(entryOf(device))
+  const stored = await keychain.get(keychainEntryName(device))
   const phrase = stored && decodeBundle(stored).phrase
   if (phrase === undefined) throw new VivimError('phrase-confirmed')
   return phrase
@@ -260,11 +260,11 @@ export async function confirmPhrase(
   const given = parsePhrase(text)
   const known = await phraseOf({ keychain }, account.device)
   if (given !== known) throw new VivimError('phrase-mismatch')
-  const stored = await keychain.get(entryOf(account.device))
+  const stored = await keychain.get(keychainEntryName(account.device))
   if (!stored) throw new VivimError('keys-missing')
   const { phrase: _phrase, ...rest } = decodeBundle(stored)
-  await keychain.set(entryOf(account.device), encodeBundle(rest))
-  await forgetUnderOlderNames({ keychain, reader }, account)
+  await keychain.set(keychainEntryName(account.device), encodeBundle(rest))
+  await scrubFormerDeviceEntries({ keychain, reader }, account)
   await writer.write([{ sql: 'UPDATE account SET phrase_confirmed = 1 WHERE id = ?', parameters: [account.id] }])
 }
 

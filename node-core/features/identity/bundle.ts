@@ -26,7 +26,7 @@ const schema = z.object({
 export type KeyBundle = z.infer<typeof schema>
 
 /** Entries are named by device, so two stores of one account on the same machine have separate keys. */
-export const entryOf = (device: Did): string => `device:${device}`
+export const keychainEntryName = (device: Did): string => `device:${device}`
 export const encodeBundle = (bundle: KeyBundle): Uint8Array => encode(bundle)
 /** Error: `keychain-corrupt`. */
 export function decodeBundle(bytes: Uint8Array): KeyBundle {

@@ -21,7 +21,7 @@ export interface DataKeyRow {
 /** Encryptions before a key is rotated. Half the limit, to allow for counts lost in a crash. */
 export const ROTATE_AT = SEALS_PER_KEY / 2
 
-const placeOf = (did: Did, kind: DataKeyKind, number: number): string => `data_key/${did}/${kind}/${number}`
+const associatedDataOf = (did: Did, kind: DataKeyKind, number: number): string => `data_key/${did}/${kind}/${number}`
 
 /** Generates a data key and the statement that stores it, wrapped for both the keychain and recovery. */
 export async function newDataKey(
@@ -31,7 +31,7 @@ export async function newDataKey(
   random: RandomBytes,
 ): Promise<{ key: KeyObject; insert: Query }> {
   const bytes = random(32)
-  const place = placeOf(to.did, kind, number)
+  const place = associatedDataOf(to.did, kind, number)
   const row = [
     to.account,
     kind,
@@ -50,7 +50,7 @@ export async function newDataKey(
 
 /** Unwraps an account's data keys with the keychain's key. Error: `seal-broken`. */
 export function openDataKeys(did: Did, rows: readonly DataKeyRow[], kek: KeyObject): Record<DataKeyKind, SealerKeys> {
-  return byKind(rows.map((row) => ({ row, key: unwrapKey(kek, placeOf(did, row.kind, row.number), row.by_keychain) })))
+  return byKind(rows.map((row) => ({ row, key: unwrapKey(kek, associatedDataOf(did, row.kind, row.number), row.by_keychain) })))
 }
 
 /**
@@ -66,14 +66,14 @@ export async function recoverDataKeys(
   const opened = await Promise.all(
     rows.map(async (row) => ({
       row,
-      key: await hpkeOpen('data-key', placeOf(to.did, row.kind, row.number), row.by_recovery, recoveryKey),
+      key: await hpkeOpen('data-key', associatedDataOf(to.did, row.kind, row.number), row.by_recovery, recoveryKey),
     })),
   )
   return {
     keys: byKind(opened),
     rewrap: opened.map(({ row, key }) => ({
       sql: 'UPDATE data_key SET by_keychain = ? WHERE account = ? AND kind = ? AND number = ?',
-      parameters: [wrapKey(to.kek, placeOf(to.did, row.kind, row.number), key, random), to.account, row.kind, row.number],
+      parameters: [wrapKey(to.kek, associatedDataOf(to.did, row.kind, row.number), key, random), to.account, row.kind, row.number],
     })),
   }
 }

@@ -3,14 +3,14 @@ import type { KeyObject } from 'node:crypto'
 import type { Grant } from '../../contract/events.ts'
 import { grantSchema } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Incoming } from '../../log/accept-check.ts'
+import type { IncomingEvent } from '../../log/accept-check.ts'
 import { chunkOf, encodeValue } from '../../log/chunk.ts'
 import { digestOf } from '../../log/cid.ts'
 import { signEnvelope } from '../../log/envelope.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 
 /** The event has no dependencies, so a node that is behind can still accept it and let the device sign in. */
-export function beginning(grant: Grant, key: KeyObject, random: RandomBytes): Incoming {
+export function firstDeviceEvent(grant: Grant, key: KeyObject, random: RandomBytes): IncomingEvent {
   const chunk = chunkOf(encodeValue(grantSchema.parse(grant)), random)
   const { account: owner, device, notBefore } = grant as Grant & { account: Did; device: Did }
   const { bytes } = signEnvelope(

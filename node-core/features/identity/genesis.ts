@@ -1,7 +1,7 @@
 /** An account's first event. Derived from the recovery phrase alone, so every node recreates the same one. */
 import { createHash, type KeyObject } from 'node:crypto'
 import { didOf } from '../../crypto/ed25519.ts'
-import type { Incoming } from '../../log/accept-check.ts'
+import type { IncomingEvent } from '../../log/accept-check.ts'
 import { chunkOf, encodeValue } from '../../log/chunk.ts'
 import { digestOf } from '../../log/cid.ts'
 import { signEnvelope } from '../../log/envelope.ts'
@@ -11,7 +11,7 @@ import { signEnvelope } from '../../log/envelope.ts'
  * its chunk salt is the first 16 bytes of SHA-256 over `"vivim/v1/genesis" NUL did`. A predictable salt is safe because the
  * payload cannot be guessed.
  */
-export function genesisOf(root: KeyObject, successor: Uint8Array): Incoming {
+export function genesisOf(root: KeyObject, successor: Uint8Array): IncomingEvent {
   const did = didOf(root)
   const salt = createHash('sha256').update(`vivim/v1/genesis\0${did}`).digest().subarray(0, 16)
   const chunk = chunkOf(encodeValue({ successor }), () => Uint8Array.from(salt))

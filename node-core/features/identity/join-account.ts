@@ -11,7 +11,7 @@ import type { Did } from '../../contract/ids.ts'
 import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
 import { x25519Of } from '../../crypto/x25519.ts'
 import { type AccountDeps, dataKeysOf } from './accounts.ts'
-import { decodeBundle, encodeBundle, entryOf, type KeyBundle } from './bundle.ts'
+import { decodeBundle, encodeBundle, keychainEntryName, type KeyBundle } from './bundle.ts'
 import { dataKeyKinds, newDataKey, openDataKeys } from './data-keys.ts'
 import type { OpenAccount } from './keyring.ts'
 
@@ -31,7 +31,7 @@ export function freshKeys(random: (length: number) => Uint8Array): FreshKeys {
 }
 
 /** Account details received from the other node. */
-export interface Joined {
+export interface JoinDetails {
   did: Did
   /** The X25519 recovery public key. It and the successor commitment are 32 bytes each. */
   recovery: Uint8Array
@@ -41,13 +41,13 @@ export interface Joined {
 }
 
 /** Creates the account in an empty store and opens it for the writer only. Throws keychain and storage errors. */
-export async function beginJoined(
+export async function beginJoin(
   { writer, keychain, clock, random, reader }: AccountDeps,
-  { did, recovery, successor, grant }: Joined,
+  { did, recovery, successor, grant }: JoinDetails,
   { seeds, device }: FreshKeys,
 ): Promise<OpenAccount> {
   const bundle: KeyBundle = { v: 1, kek: random(32), ...seeds, successor, grant }
-  await keychain.set(entryOf(device), encodeBundle(bundle))
+  await keychain.set(keychainEntryName(device), encodeBundle(bundle))
   const to = { account: 1, did, kek: createSecretKey(bundle.kek), recovery }
   const keys = await Promise.all(dataKeyKinds.map((kind) => newDataKey(to, kind, 1, random)))
   await writer.write([
@@ -66,19 +66,19 @@ export async function unfinishedJoin(
   parts: Pick<AccountDeps, 'reader' | 'writer' | 'keychain'>,
 ): Promise<OpenAccount | undefined> {
   const row = await parts.reader.get<{ id: number; did: Did; device: Did }>('SELECT id, did, device FROM account ORDER BY id', [])
-  const stored = row && (await parts.keychain.get(entryOf(row.device)))
+  const stored = row && (await parts.keychain.get(keychainEntryName(row.device)))
   const bundle = stored && decodeBundle(stored)
   return row && bundle?.grant ? await openBundle(parts, row, bundle) : undefined
 }
 
 /** Writes the device's first event. Call after its grant has synced. Errors: `keys-missing`, storage errors. */
-export async function finishJoined({ writer, keychain, reader }: AccountDeps, account: OpenAccount): Promise<void> {
-  const stored = await keychain.get(entryOf(account.device))
+export async function finishJoin({ writer, keychain, reader }: AccountDeps, account: OpenAccount): Promise<void> {
+  const stored = await keychain.get(keychainEntryName(account.device))
   if (!stored) throw new VivimError('keys-missing')
   const { grant, ...bundle } = decodeBundle(stored)
   const begun = await reader.get('SELECT id FROM device WHERE account = ? AND did = ?', [account.id, account.device])
   if (grant && !begun) await writer.append(account.id, [{ type: 'device.granted', parts: [grantSchema.parse(decode(grant))] }])
-  await keychain.set(entryOf(account.device), encodeBundle(bundle))
+  await keychain.set(keychainEntryName(account.device), encodeBundle(bundle))
 }
 
 async function openBundle(

@@ -10,7 +10,7 @@ import { resolveDid } from './resolve.ts'
  * Returns `unknown` for private addresses, which are not contacted, `other` if a different node responds, and `silent`
  * without a valid response.
  */
-export async function leadsHere(
+export async function probePublicUrl(
   web: Web,
   url: string,
   instance: Did,

@@ -6,12 +6,12 @@
 import type { KeyObject } from 'node:crypto'
 import type { Did } from '../../contract/ids.ts'
 import type { Change } from '../../log/append.ts'
-import { type Authority, cutOf, rootsOf } from '../../log/authority.ts'
+import { type Authority, cutoffOf, rootsOf } from '../../log/authority.ts'
 import { hexOf } from '../../log/chain.ts'
-import { type Places, presentParts } from '../../log/places.ts'
+import { type EventRemap, remapParts } from '../../log/places.ts'
 import type { StoredEvent } from '../../log/projection.ts'
 import { countVoid, readVoid } from '../../log/read.ts'
-import { authorityFrom, isAuthority, saidOf } from '../../log/stored-authority.ts'
+import { authorityFrom, isAuthority, readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import type { AccountDeps } from './accounts.ts'
@@ -19,7 +19,7 @@ import type { AccountDeps } from './accounts.ts'
 /** Events per batch. Small, because import events are large. */
 const PAGE = 16
 
-interface Before {
+interface PreviousDevice {
   id: number
   did: Did
   /** The device being replaced. */
@@ -27,24 +27,24 @@ interface Before {
 }
 
 /** Counts a revoked device's changes that will be lost unless the user confirms them. Throws storage errors. */
-export async function countRevoked(reader: Reader, { id, did, device }: Before, sealer: Sealer): Promise<number> {
+export async function countRevoked(reader: Reader, { id, did, device }: PreviousDevice, sealer: Sealer): Promise<number> {
   const count = await countVoid(reader, id, device)
-  return count === 0 || isUnknowing(authorityFrom(did, await saidOf(reader, id, sealer)), device) ? 0 : count
+  return count === 0 || isGrantedByReplacedRoot(authorityFrom(did, await readAuthorityEvents(reader, id, sealer)), device) ? 0 : count
 }
 
 /**
  * Re-signs the old device's voided events as `by`. A revoked device requires `vouches`. Safe to repeat after an
  * interruption. Throws storage errors.
  */
-export async function sayAgain(
+export async function reSignVoidEvents(
   { reader, writer }: Pick<AccountDeps, 'reader' | 'writer'>,
-  { id: account, did, device }: Before,
+  { id: account, did, device }: PreviousDevice,
   sealer: Sealer,
   by: { did: Did; key: KeyObject },
   vouches: boolean,
 ): Promise<void> {
-  if (!vouches && !isUnknowing(authorityFrom(did, await saidOf(reader, account, sealer)), device)) return
-  const places: Places = new Map()
+  if (!vouches && !isGrantedByReplacedRoot(authorityFrom(did, await readAuthorityEvents(reader, account, sealer)), device)) return
+  const places: EventRemap = new Map()
   for (let position = 0; ; ) {
     const page = await readVoid(reader, account, sealer, { device, position, limit: PAGE })
     // `imports.vouched` refers to earlier events by ID, so append those first.
@@ -63,14 +63,14 @@ export async function sayAgain(
   }
 }
 
-function isUnknowing(authority: Authority, device: Did): boolean {
+function isGrantedByReplacedRoot(authority: Authority, device: Did): boolean {
   const grant = authority.grants.get(device)
   const replaced = rootsOf(authority).slice(0, -1)
   if (!grant || !replaced.some((root) => root.did === grant.issuer) || authority.revocations.has(device)) return false
-  return cutOf(authority, device)?.seq === 0
+  return cutoffOf(authority, device)?.seq === 0
 }
 
-function changeOf(event: StoredEvent, places: Places) {
+function changeOf(event: StoredEvent, places: EventRemap) {
   if (isAuthority(event.type)) return undefined
   const values: unknown[] = []
   const parts = event.parts.map((part) => {
@@ -80,6 +80,6 @@ function changeOf(event: StoredEvent, places: Places) {
   if (values.length === 0) return undefined
   const change = { type: event.type, parts: values } as Change
   if (change.type === 'imports.vouched')
-    change.parts = change.parts.map((vouched) => ({ ...vouched, parts: presentParts(vouched.parts, places) }))
+    change.parts = change.parts.map((vouched) => ({ ...vouched, parts: remapParts(vouched.parts, places) }))
   return { event, parts, change }
 }

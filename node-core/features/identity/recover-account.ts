@@ -6,13 +6,13 @@ import { deriveSeed, parsePhrase, seedOf } from '../../crypto/phrase.ts'
 import { AesSealer } from '../../crypto/seal.ts'
 import { x25519Of } from '../../crypto/x25519.ts'
 import { rootsOf } from '../../log/authority.ts'
-import { authorityFrom, saidOf } from '../../log/stored-authority.ts'
-import { type AccountDeps, dataKeysOf, findAccount, forgetUnderOlderNames, startAccount } from './accounts.ts'
-import { encodeBundle, entryOf, type KeyBundle } from './bundle.ts'
+import { authorityFrom, readAuthorityEvents } from '../../log/stored-authority.ts'
+import { type AccountDeps, dataKeysOf, findAccount, scrubFormerDeviceEntries, startAccount } from './accounts.ts'
+import { encodeBundle, keychainEntryName, type KeyBundle } from './bundle.ts'
 import { recoverDataKeys } from './data-keys.ts'
 import type { OpenAccount } from './keyring.ts'
-import { countRevoked, sayAgain } from './re-sign.ts'
-import { commitmentTo, phraseKeys, presentRoot } from './roots.ts'
+import { countRevoked, reSignVoidEvents } from './re-sign.ts'
+import { commitmentTo, phraseKeys, currentRootKey } from './roots.ts'
 
 /**
  * Recovers the data keys after the keychain entry is lost, and replaces this node's device with a new one. If the old device
@@ -40,12 +40,12 @@ export async function recoverAccount(
     random,
   )
   const sealer = AesSealer.from(keys.store, random)
-  const said = await saidOf(reader, row.id, sealer)
+  const said = await readAuthorityEvents(reader, row.id, sealer)
   const bundle: KeyBundle = {
     v: 1,
     kek,
     // Use the current root, since the original may have been rotated.
-    root: presentRoot(phrase, rootsOf(authorityFrom(did, said))).seed,
+    root: currentRootKey(phrase, rootsOf(authorityFrom(did, said))).seed,
     device: random(32),
     encryption: random(32),
     successor: commitmentTo(phrase.successor(0)),
@@ -53,14 +53,14 @@ export async function recoverAccount(
   const revoked = await countRevoked(reader, row, sealer)
   const vouches = revoked > 0 && (await vouch(revoked))
   const device = didOf(privateKeyOf(bundle.device))
-  await keychain.set(entryOf(device), encodeBundle(bundle))
+  await keychain.set(keychainEntryName(device), encodeBundle(bundle))
   const account = await startAccount(parts, { ...row, device }, bundle, keys)
-  await sayAgain(parts, row, sealer, { did: device, key: account.deviceKey }, vouches)
+  await reSignVoidEvents(parts, row, sealer, { did: device, key: account.deviceKey }, vouches)
   // Switch devices last, so an interrupted recovery re-signs the events on the next attempt.
   await writer.write([
     ...rewrap,
     { sql: 'UPDATE account SET device = ?, phrase_confirmed = 1 WHERE id = ?', parameters: [device, row.id] },
   ])
-  await forgetUnderOlderNames(parts, account)
+  await scrubFormerDeviceEntries(parts, account)
   return account
 }

@@ -9,26 +9,26 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Grant } from '../../contract/events.ts'
 import { capabilities, grantSchema } from '../../contract/events.ts'
 import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
-import { atOnce, signGrant } from '../../crypto/grants.ts'
+import { validImmediately, signGrant } from '../../crypto/grants.ts'
 import { x25519Of } from '../../crypto/x25519.ts'
-import type { Incoming } from '../../log/accept-check.ts'
+import type { IncomingEvent } from '../../log/accept-check.ts'
 import { rootsOf } from '../../log/authority.ts'
 import { endOfChain } from '../../log/forks.ts'
-import { authorityFrom, saidOf } from '../../log/stored-authority.ts'
+import { authorityFrom, readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import type { AccountDeps } from './accounts.ts'
-import { decodeBundle, encodeBundle, entryOf, type KeyBundle } from './bundle.ts'
-import { beginning } from './first-event.ts'
+import { decodeBundle, encodeBundle, keychainEntryName, type KeyBundle } from './bundle.ts'
+import { firstDeviceEvent } from './first-event.ts'
 import type { FreshKeys } from './join-account.ts'
 import type { OpenAccount } from './keyring.ts'
-import { sayAgain } from './re-sign.ts'
+import { reSignVoidEvents } from './re-sign.ts'
 
 export interface RenewDeps extends Pick<AccountDeps, 'reader' | 'writer' | 'keychain' | 'clock' | 'random'> {
   /** Prefixes of other per-device keychain entries to copy to the new device. */
   alongside: readonly string[]
 }
 /** New device keys and the grant another node issued for them. */
-export interface LetIn {
+export interface Reauthorization {
   seeds: FreshKeys['seeds']
   /** DAG-CBOR. */
   grant: Uint8Array
@@ -38,7 +38,7 @@ export interface LetIn {
 export interface RenewedDevice {
   account: OpenAccount
   /** The new device's first event, which introduces it to the account's other nodes. */
-  first: Incoming
+  first: IncomingEvent
 }
 
 /**
@@ -53,10 +53,10 @@ export async function renewDevice(
   { ends }: { ends: boolean },
 ): Promise<RenewedDevice | undefined> {
   const { reader, keychain, clock, random } = parts
-  const stored = await keychain.get(entryOf(account.device))
+  const stored = await keychain.get(keychainEntryName(account.device))
   const bundle = stored && decodeBundle(stored)
   if (!bundle?.root) return undefined
-  const authority = authorityFrom(account.did, await saidOf(reader, account.id, sealer))
+  const authority = authorityFrom(account.did, await readAuthorityEvents(reader, account.id, sealer))
   const root = privateKeyOf(bundle.root)
   const before = authority.grants.get(account.device)
   // A replaced root cannot issue valid grants.
@@ -67,8 +67,8 @@ export async function renewDevice(
   const device = didOf(privateKeyOf(fresh.device))
   // A device holding the root key gets every capability.
   const may = { capabilities: [...capabilities], issuer: didOf(root) }
-  const grant = signGrant({ ...said, ...atOnce(clock.now()), device, encryption, ...may }, root)
-  const renewed = await become(parts, account, sealer, { fresh, grant, vouches: false })
+  const grant = signGrant({ ...said, ...validImmediately(clock.now()), device, encryption, ...may }, root)
+  const renewed = await switchDevice(parts, account, sealer, { fresh, grant, vouches: false })
   if (ends) {
     // An empty write waits for the old device's pending writes.
     await parts.writer.write([])
@@ -86,15 +86,15 @@ export async function renewByGrant(
   parts: RenewDeps,
   account: OpenAccount,
   sealer: Sealer,
-  { seeds, grant, vouches }: LetIn,
+  { seeds, grant, vouches }: Reauthorization,
 ): Promise<RenewedDevice> {
-  const stored = await parts.keychain.get(entryOf(account.device))
+  const stored = await parts.keychain.get(keychainEntryName(account.device))
   if (!stored) throw new VivimError('keys-missing')
   const fresh = { ...decodeBundle(stored), ...seeds }
-  return await become(parts, account, sealer, { fresh, grant: grantSchema.parse(decode(grant)), vouches })
+  return await switchDevice(parts, account, sealer, { fresh, grant: grantSchema.parse(decode(grant)), vouches })
 }
 
-async function become(
+async function switchDevice(
   parts: RenewDeps,
   account: OpenAccount,
   sealer: Sealer,
@@ -103,15 +103,15 @@ async function become(
   const { writer, keychain, random } = parts
   const deviceKey = privateKeyOf(fresh.device)
   const device = didOf(deviceKey)
-  await keychain.set(entryOf(device), encodeBundle(fresh))
+  await keychain.set(keychainEntryName(device), encodeBundle(fresh))
   for (const name of parts.alongside) {
     const kept = await keychain.get(`${name}:${account.device}`)
     if (kept) await keychain.set(`${name}:${device}`, kept)
   }
-  const first = beginning(grant, deviceKey, random)
+  const first = firstDeviceEvent(grant, deviceKey, random)
   const [outcome] = await writer.accept(account.id, [first], 'any')
   if (outcome?.code) throw new VivimError(outcome.code, outcome.detail)
-  await sayAgain(parts, account, sealer, { did: device, key: deviceKey }, vouches)
+  await reSignVoidEvents(parts, account, sealer, { did: device, key: deviceKey }, vouches)
   await writer.write([{ sql: 'UPDATE account SET device = ? WHERE id = ?', parameters: [device, account.id] }])
   const opened: OpenAccount = { ...account, device, deviceKey }
   await writer.open(opened)

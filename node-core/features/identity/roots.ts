@@ -43,7 +43,7 @@ export function phraseKeys(text: string, account: Did): PhraseKeys {
 }
 
 /** Whether the recovery phrase belongs to the account. Error: `phrase-invalid`. */
-export function growsFrom(text: string, account: Did): boolean {
+export function phraseMatchesAccount(text: string, account: Did): boolean {
   try {
     phraseKeys(text, account)
     return true
@@ -57,7 +57,7 @@ export function growsFrom(text: string, account: Did): boolean {
 export const commitmentTo = (successor: KeyObject): Uint8Array => digestOf(publicBytesOf(successor))
 
 /** The current root key. Throws `phrase-mismatch` if it was not derived from this phrase. */
-export function presentRoot(keys: PhraseKeys, known: readonly KnownRoot[]): RootKey {
+export function currentRootKey(keys: PhraseKeys, known: readonly KnownRoot[]): RootKey {
   const root = keys.root(known.length - 1)
   if (root.did !== known.at(-1)?.did)
     throw new VivimError('phrase-mismatch', 'The account’s current root key was not derived from this recovery phrase.')
@@ -68,7 +68,7 @@ export function presentRoot(keys: PhraseKeys, known: readonly KnownRoot[]): Root
  * Signs a rotation from the current root to the phrase's next one. The old root's chain ends at `last`, and `devices` stay
  * authorized. Throws `phrase-mismatch` if the old root committed to a different successor.
  */
-export function successionBy(
+export function createSuccession(
   keys: PhraseKeys,
   known: readonly KnownRoot[],
   { account, last, devices }: { account: Did; last: { seq: number; id: Uint8Array }; devices: readonly Did[] },

@@ -5,7 +5,7 @@ import type { RandomBytes } from '../../ports/clock.ts'
 import type { Keychain } from '../../ports/keychain.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
 import { dataKeysOf } from './accounts.ts'
-import { decodeBundle, entryOf } from './bundle.ts'
+import { decodeBundle, keychainEntryName } from './bundle.ts'
 import { newDataKey, ROTATE_AT } from './data-keys.ts'
 import type { OpenAccount } from './keyring.ts'
 
@@ -27,7 +27,7 @@ export async function rotateKeys(parts: RotateDeps, account: OpenAccount, limit 
     const { current, keys } = rotated[kind]
     const used = rows.find((row) => row.kind === kind && row.number === current)?.sealed ?? 0
     if (used < limit) continue
-    const stored = await parts.keychain.get(entryOf(account.device))
+    const stored = await parts.keychain.get(keychainEntryName(account.device))
     const header = await parts.reader.get<{ recovery: Uint8Array }>('SELECT recovery FROM account WHERE id = ?', [account.id])
     if (!stored || !header) throw new VivimError('keys-missing')
     const to = {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { ImportReport } from '../../contract/api/imports.ts'
 import type { ImportId } from '../../contract/ids.ts'
 import { importReason } from '../../contract/import-reasons.ts'
-import { findingOf, presentReport } from './findings.ts'
+import { findingOf, upgradeStoredReport } from './findings.ts'
 
 const report: Omit<ImportReport, 'warnings' | 'complete'> = {
   id: 'a'.repeat(26) as ImportId,
@@ -37,7 +37,7 @@ it('tells a place, a reason by code, and the words', () => {
 })
 
 it('shows the sentences of reports of earlier versions as they are', () => {
-  expect(presentReport({ ...report, warnings: ['a.json: something was put right'] })).toEqual({
+  expect(upgradeStoredReport({ ...report, warnings: ['a.json: something was put right'] })).toEqual({
     ...report,
     warnings: [{ ref: '', reason: 'a.json: something was put right' }],
     complete: true,
@@ -46,6 +46,6 @@ it('shows the sentences of reports of earlier versions as they are', () => {
 
 it('knows of every report whether the export was read to its end', () => {
   for (const state of ['cancelled', 'interrupted'] as const)
-    expect(presentReport({ ...report, state, warnings: [] }).complete).toBe(false)
-  expect(presentReport({ ...report, state: 'undone', warnings: [], complete: true }).complete).toBe(true)
+    expect(upgradeStoredReport({ ...report, state, warnings: [] }).complete).toBe(false)
+  expect(upgradeStoredReport({ ...report, state: 'undone', warnings: [], complete: true }).complete).toBe(true)
 })

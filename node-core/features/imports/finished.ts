@@ -10,7 +10,7 @@ import type { RunReport } from './run.ts'
 /** Maximum report size in an event, in bytes. A log chunk holds 256 KiB. */
 const EVENT_BYTES = 128 * 1024
 
-const nothing: RunReport = {
+const emptyRunReport: RunReport = {
   conversations: { imported: 0, updated: 0, unchanged: 0, unreadable: [], unreadableTotal: 0 },
   messages: { total: 0, added: 0, alreadyHad: 0, branches: 0, hidden: 0, unknownTypes: 0 },
   attachments: { stored: 0, missing: 0 },
@@ -23,7 +23,7 @@ const nothing: RunReport = {
  * Adds the final state and report to a record. If the run stopped early, `found` is null and `stored` has the partial
  * counts.
  */
-export function ended(
+export function finishRecord(
   record: ImportRecord,
   end: {
     state: ImportRecord['state']
@@ -36,7 +36,7 @@ export function ended(
 ): ImportRecord & { report: ImportReport } {
   const { id, name, format, started } = record
   const { state, finished, stored, error } = end
-  const found = end.found ?? (stored && storedBy(record, stored))
+  const found = end.found ?? (stored && partialReport(record, stored))
   const report = {
     id: toBase32(id) as ImportId,
     name,
@@ -44,7 +44,7 @@ export function ended(
     format,
     started,
     finished,
-    ...(found ?? nothing),
+    ...(found ?? emptyRunReport),
     seconds: Math.round(end.seconds * 1000) / 1000,
     complete: end.found !== null,
     ...(error ? { error } : {}),
@@ -61,11 +61,11 @@ export function ended(
 }
 
 /** Builds the partial report of a stopped run. */
-function storedBy(record: ImportRecord, { conversations, added, documents }: IntakeCounts): RunReport {
+function partialReport(record: ImportRecord, { conversations, added, documents }: IntakeCounts): RunReport {
   return {
-    ...nothing,
-    conversations: { ...nothing.conversations, ...conversations },
-    messages: { ...nothing.messages, total: Math.max(record.messages, added), added, alreadyHad: 0 },
+    ...emptyRunReport,
+    conversations: { ...emptyRunReport.conversations, ...conversations },
+    messages: { ...emptyRunReport.messages, total: Math.max(record.messages, added), added, alreadyHad: 0 },
     documents,
     warnings: [findingOf({ ref: '', reason: importReason('stopped') })],
   }

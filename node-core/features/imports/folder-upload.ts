@@ -2,8 +2,8 @@
 import { importReason } from '../../contract/import-reasons.ts'
 import type { UploadedFile } from '../../contract/method.ts'
 import { Budget, defaultLimits, type SourceLimits } from './reading/limits.ts'
-import { isDotted, isLitter, safeName } from './reading/names.ts'
-import { refuse, shown } from './reading/refuse.ts'
+import { isHiddenPath, isSystemFile, safeName } from './reading/names.ts'
+import { importError, displayPath } from './reading/refuse.ts'
 
 export interface FolderEntry {
   path: string
@@ -28,15 +28,15 @@ export async function* folderEntries(
   const budget = new Budget(limits)
   const seen = new Set<string>()
   for await (const { name, bytes } of files) {
-    budget.take(shown(folder), 0)
+    budget.take(displayPath(folder), 0)
     const path = safeName(folder, name)
     const [first = '', ...inner] = path.split('/')
     if (path === '' || path.endsWith('/'))
-      throw refuse('import-unsafe-name', { archive: folder, name }, importReason('names-no-file'))
-    if (seen.has(path)) throw refuse('import-unsafe-name', { archive: folder, name: path }, importReason('twice'))
+      throw importError('import-unsafe-name', { archive: folder, name }, importReason('names-no-file'))
+    if (seen.has(path)) throw importError('import-unsafe-name', { archive: folder, name: path }, importReason('twice'))
     seen.add(path)
-    if (isLitter(path) || isDotted(inner.length > 0 ? [first] : [], inner.length > 0 ? inner : [first])) continue
+    if (isSystemFile(path) || isHiddenPath(inner.length > 0 ? [first] : [], inner.length > 0 ? inner : [first])) continue
     yield { path, time: 0, compress: false, content: bytes }
   }
-  if (seen.size === 0) throw refuse('import-empty', folder, importReason('no-files'))
+  if (seen.size === 0) throw importError('import-empty', folder, importReason('no-files'))
 }

@@ -23,19 +23,19 @@ export interface ImportHandlerDeps {
 }
 
 /** Minimum elapsed seconds for a meaningful rate estimate. */
-const SURE_AFTER = 0.3
+const MIN_RATE_SECONDS = 0.3
 
 export function importHandlers({ jobs, reader, keysOf, accountOf, clock, pack }: ImportHandlerDeps): Handlers<typeof imports> {
   const progressView = (progress: LiveProgress) => {
     const { since, ...rest } = progress
     const seconds = (clock.monotonic() - since) / 1000
     const amount = progress.phase === 'importing' ? progress.messages : progress.bytes
-    const rate = seconds < SURE_AFTER ? 0 : amount / seconds
+    const rate = seconds < MIN_RATE_SECONDS ? 0 : amount / seconds
     const done = progress.totalBytes ? progress.bytes / progress.totalBytes : 0
     return {
       ...rest,
       rate,
-      secondsLeft: done > 0.01 && seconds >= SURE_AFTER ? Math.max(0, (seconds / done) * (1 - done)) : null,
+      secondsLeft: done > 0.01 && seconds >= MIN_RATE_SECONDS ? Math.max(0, (seconds / done) * (1 - done)) : null,
     }
   }
   return {

@@ -1,19 +1,19 @@
 /** Runs one import job and persists its outcome. */
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Change } from '../../log/append.ts'
-import { ended, reportForEvent } from './finished.ts'
-import { type ImportJobsDeps, type Job, reasonOf, saveJob, tell } from './job.ts'
+import { finishRecord, reportForEvent } from './finished.ts'
+import { type ImportJobsDeps, type Job, toReportError, saveJob, notifyListeners } from './job.ts'
 import { type ImportOwner, type ImportRecord, putQuery } from './records.ts'
 import type { RunReport } from './run.ts'
 
 /** `over`: finished. `loose`: finished, but the outcome could not be saved. `gave-way`: preempted, to be resumed. */
-export type Left = 'over' | 'loose' | 'gave-way'
+export type JobOutcome = 'over' | 'loose' | 'gave-way'
 
 /** `isClosing` returns true during shutdown. */
 export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
   const { keysOf, write, append, clock, onError } = parts
 
-  async function runOne(job: Job): Promise<Left> {
+  async function runOne(job: Job): Promise<JobOutcome> {
     const since = clock.monotonic()
     let found: RunReport | null = null
     let failure: unknown
@@ -22,7 +22,7 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
     } catch (error) {
       failure = error
     }
-    if (job.givesWay && !found && !job.cancelled && !isClosing() && isVivimError(failure, 'cancelled')) return 'gave-way'
+    if (job.preempted && !found && !job.cancelled && !isClosing() && isVivimError(failure, 'cancelled')) return 'gave-way'
     const state = found
       ? 'done'
       : isClosing() && !job.cancelled
@@ -30,13 +30,13 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
         : isVivimError(failure, 'cancelled')
           ? 'cancelled'
           : 'failed'
-    const error = state === 'failed' ? reasonOf(failure) : null
+    const error = state === 'failed' ? toReportError(failure) : null
     if (state === 'failed' && error?.code === 'internal') onError?.(failure, 'importing')
     const end = { finished: clock.now(), seconds: (clock.monotonic() - since) / 1000 }
     const storedYet = () => parts.counts(job.account.id, job.record.id).catch(() => null)
     const under = job.record
     const stored = found || state === 'failed' ? null : await storedYet()
-    job.record = ended(under, { ...end, state, found, stored, error })
+    job.record = finishRecord(under, { ...end, state, found, stored, error })
     job.progress = { ...job.progress, phase: state }
     try {
       await settle(job)
@@ -44,12 +44,12 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
       onError?.(fault, 'ending an import')
       // The row still shows the job as running, so it resumes on request or at the next startup.
       if (!(await isTakenBack(job)))
-        job.record = ended(under, {
+        job.record = finishRecord(under, {
           ...end,
           state: 'interrupted',
           found: null,
           stored: await storedYet(),
-          error: reasonOf(fault),
+          error: toReportError(fault),
         })
       return 'loose'
     }
@@ -57,7 +57,7 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
   }
 
   const isTakenBack = ({ account, record }: Pick<Job, 'account' | 'record'>): Promise<boolean> =>
-    parts.takenBack(account.id, record.id).catch(() => false)
+    parts.isUndone(account.id, record.id).catch(() => false)
 
   async function run(job: Job): Promise<RunReport> {
     const { account } = job
@@ -80,10 +80,10 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
         job.record = { ...job.record, state: phase, conversations, messages }
         if (job.progress.phase !== phase) saveJob(parts, job).catch(() => {})
         job.progress = { ...progress, since }
-        tell(job)
+        notifyListeners(job)
       },
     })
-    if (job.cancelled || job.givesWay) job.running.cancel()
+    if (job.cancelled || job.preempted) job.running.cancel()
     return job.running.done
   }
 
@@ -106,11 +106,11 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
 
   /** Marks a job as failed if the node stopped after undoing it. Resuming would only import hidden content. */
   async function settleFailed(account: ImportOwner, record: ImportRecord): Promise<void> {
-    const error = reasonOf(
+    const error = toReportError(
       new VivimError('unavailable', 'The import failed and the node stopped during cleanup. Import the file again.'),
     )
     const end = { state: 'failed', finished: clock.now(), seconds: 0, found: null, stored: null, error } as const
-    await write([putQuery(account.id, keysOf(account.id), { ...ended(record, end), staged: '' })])
+    await write([putQuery(account.id, keysOf(account.id), { ...finishRecord(record, end), staged: '' })])
     if (record.staged) await parts.staged.remove(account, record.staged)
   }
 

@@ -42,7 +42,7 @@ export interface ImportJobsDeps {
   /** Counts the items that an import has stored so far. */
   counts(account: number, importId: Uint8Array): Promise<IntakeCounts>
   /** Whether the import was undone, which hides its content. */
-  takenBack(account: number, importId: Uint8Array): Promise<boolean>
+  isUndone(account: number, importId: Uint8Array): Promise<boolean>
   /** Called after a job ends, to schedule maintenance. */
   onEnd(account: number): void
   /** Reports errors not caused by the export. */
@@ -62,12 +62,12 @@ export interface Job {
   running: RunningImport | undefined
   cancelled: boolean
   /** Set when a manual import preempts this job. */
-  givesWay: boolean
+  preempted: boolean
   listeners: Set<() => void>
 }
 
 /** Converts an error to its report form. */
-export function reasonOf(failure: unknown): NonNullable<ImportRecord['error']> {
+export function toReportError(failure: unknown): NonNullable<ImportRecord['error']> {
   const { code, title, detail } = toProblem(failure)
   const fault = isVivimError(failure) ? failure.fault : undefined
   return { code, title, ...(detail ? { detail } : {}), ...(fault ? { finding: findingOf(fault) } : {}) }
@@ -77,6 +77,6 @@ export const saveJob = ({ write, keysOf }: Pick<ImportJobsDeps, 'write' | 'keysO
   write([putQuery(account.id, keysOf(account.id), record)])
 
 /** Notifies the job's listeners. */
-export const tell = (job: Job): void => {
+export const notifyListeners = (job: Job): void => {
   for (const listener of [...job.listeners]) listener()
 }

@@ -225,12 +225,12 @@ describe('import jobs', () => {
     expect(await titles(store)).toEqual([])
 
     const after = make()
-    await after.jobs.goOn(store.account)
+    await after.jobs.resumeInterrupted(store.account)
     await after.over(first.id)
     await after.over(second.id)
     expect(await titles(store)).toEqual(['A', 'B'])
     expect(stagedFiles()).toEqual([])
-    await make().jobs.goOn(store.account)
+    await make().jobs.resumeInterrupted(store.account)
     expect((await after.jobs.get(store.account, first.id)).record.state).toBe('done')
   })
 
@@ -275,7 +275,7 @@ describe('import jobs', () => {
     full = false
     // The row still shows the job as running, so startup resumes it.
     const again = make()
-    await again.jobs.goOn(store.account)
+    await again.jobs.resumeInterrupted(store.account)
     expect((await again.over(first.id)).state).toBe('done')
     expect(await titles(store)).toEqual(['A'])
     expect(stagedFiles()).toEqual([])
@@ -325,7 +325,7 @@ describe('import jobs', () => {
     await expect(jobs.resume(store.account, id)).rejects.toMatchObject({ code: 'import-not-resumable' })
     store.writer.write = write
     const after = make()
-    await after.jobs.goOn(store.account)
+    await after.jobs.resumeInterrupted(store.account)
     expect(after.jobs.counts(store.account)).toEqual({ running: 0, waiting: 0 })
     expect((await after.jobs.get(store.account, id)).record).toMatchObject({ state: 'failed', staged: '' })
     expect(stagedFiles()).toEqual([])

@@ -4,8 +4,8 @@
  * visible content. A job whose outcome could not be saved counts as interrupted and can resume.
  */
 import { VivimError } from '../../contract/errors.ts'
-import { ended } from './finished.ts'
-import { type ImportJobsDeps, type Job, type LiveProgress, saveJob, tell } from './job.ts'
+import { finishRecord } from './finished.ts'
+import { type ImportJobsDeps, type Job, type LiveProgress, saveJob, notifyListeners } from './job.ts'
 import { createJobRun } from './job-run.ts'
 import { findImport, type ImportOwner, type ImportRecord, importsIn, putQuery } from './records.ts'
 
@@ -29,12 +29,12 @@ export interface ImportJobs {
   changed(id: Uint8Array, signal: AbortSignal): Promise<boolean>
   counts(account: ImportOwner): { running: number; waiting: number }
   /** Resumes interrupted imports. */
-  goOn(account: ImportOwner): Promise<void>
+  resumeInterrupted(account: ImportOwner): Promise<void>
   /** Interrupts the running import, which resumes at the next startup. */
   close(): Promise<void>
 }
 
-const alive: readonly ImportRecord['state'][] = ['receiving', 'waiting', 'checking', 'importing']
+const activeStates: readonly ImportRecord['state'][] = ['receiving', 'waiting', 'checking', 'importing']
 const hex = (id: Uint8Array): string => Buffer.from(id).toString('hex')
 
 export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
@@ -56,7 +56,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
       record,
       running: undefined,
       cancelled: false,
-      givesWay: false,
+      preempted: false,
       listeners: new Set(),
       progress: { phase: record.state, bytes: 0, totalBytes: null, conversations: 0, messages: 0, since: clock.monotonic() },
     }
@@ -95,25 +95,25 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
   }
 
   function giveWay(job: Job): void {
-    job.givesWay = true
+    job.preempted = true
     job.running?.cancel()
   }
   /** Requeues a preempted job last. Running it again creates no duplicates. */
   async function putBack(job: Job): Promise<void> {
-    job.givesWay = false
+    job.preempted = false
     job.running = undefined
     job.record = { ...job.record, state: 'waiting' }
     job.progress = { ...job.progress, phase: 'waiting' }
     // Safe to ignore: a stale row also causes the job to resume.
     await save(job).catch(() => {})
     queue.push(job)
-    tell(job)
+    notifyListeners(job)
   }
 
   /** Removes a job from the active set and notifies its listeners. */
   function release(job: Job): void {
     live.delete(hex(job.record.id))
-    tell(job)
+    notifyListeners(job)
   }
 
   async function work(): Promise<void> {
@@ -152,7 +152,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
       try {
         const received = await parts.staged.put(account, bytes, (total) => {
           job.progress = { ...job.progress, bytes: total }
-          tell(job)
+          notifyListeners(job)
         })
         staged = received.name
         if (received.size === 0) throw new VivimError('import-empty')
@@ -185,7 +185,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
       const at = queue.indexOf(job)
       if (at !== -1) {
         queue.splice(at, 1)
-        job.record = ended(job.record, {
+        job.record = finishRecord(job.record, {
           state: 'cancelled',
           finished: clock.now(),
           seconds: 0,
@@ -201,7 +201,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     },
     async resume(account, id) {
       const { record } = await get(account, id)
-      if (alive.includes(record.state)) throw new VivimError('import-running')
+      if (activeStates.includes(record.state)) throw new VivimError('import-running')
       if (record.state !== 'cancelled' && record.state !== 'interrupted') throw new VivimError('import-not-resumable')
       const job = begin(account, record)
       await enqueue(job)
@@ -209,7 +209,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     },
     async undo(account, id) {
       const { record } = await get(account, id)
-      if (alive.includes(record.state)) throw new VivimError('import-running')
+      if (activeStates.includes(record.state)) throw new VivimError('import-running')
       if (record.state === 'undone' || record.state === 'erased') return record
       const undone: ImportRecord = { ...record, state: 'undone', staged: '' }
       await append(account.id, [{ type: 'imports.undone', parts: [{ import: id }] }])
@@ -237,8 +237,8 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
       const running = own.filter((job) => job === current).length
       return { running, waiting: own.length - running }
     },
-    async goOn(account) {
-      for (const record of await importsIn(reader, account.id, keysOf(account.id), [...alive, 'interrupted'])) {
+    async resumeInterrupted(account) {
+      for (const record of await importsIn(reader, account.id, keysOf(account.id), [...activeStates, 'interrupted'])) {
         // An interrupted upload cannot resume, and the client has already seen it fail.
         if (record.state === 'receiving') continue
         if (await isTakenBack({ account, record })) await settleFailed(account, record)

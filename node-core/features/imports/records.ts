@@ -3,7 +3,7 @@ import { type ImportFinding, type ImportReport, importStates } from '../../contr
 import type { Did } from '../../contract/ids.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
-import { type KeptReport, presentReport } from './findings.ts'
+import { type StoredImportReport, upgradeStoredReport } from './findings.ts'
 
 export type ImportState = (typeof importStates)[number]
 /** A decrypted import record. */
@@ -43,14 +43,14 @@ interface Row {
 }
 const columns = 'name, state, started, finished, conversations, messages, staged, sealed'
 const hashOf = (keys: AccountKeys, id: Uint8Array): Uint8Array => keys.keyed('import', id)
-const placeOf = (account: number, name: Uint8Array): string => `import/${account}/${Buffer.from(name).toString('hex')}/sealed`
+const associatedData = (account: number, name: Uint8Array): string => `import/${account}/${Buffer.from(name).toString('hex')}/sealed`
 
 /** The statement that stores a run. */
 export function putQuery(account: number, keys: AccountKeys, record: ImportRecord): Query {
   const name = hashOf(keys, record.id)
   const { name: title, paths, within, watched, format, report, error } = record
   const sealed = keys.sealer.seal(
-    placeOf(account, name),
+    associatedData(account, name),
     Buffer.from(
       JSON.stringify({ id: Buffer.from(record.id).toString('hex'), name: title, paths, within, watched, format, report, error }),
     ),
@@ -76,11 +76,11 @@ function open(account: number, keys: AccountKeys, row: Row): ImportRecord {
   // Authenticated data that this node wrote, so it needs no validation.
   const inside: Pick<ImportRecord, 'name' | 'paths' | 'within' | 'watched' | 'format' | 'error'> & {
     id: string
-    report: KeptReport | null
-  } = JSON.parse(Buffer.from(keys.sealer.open(placeOf(account, row.name), row.sealed)).toString())
+    report: StoredImportReport | null
+  } = JSON.parse(Buffer.from(keys.sealer.open(associatedData(account, row.name), row.sealed)).toString())
   return {
     ...inside,
-    report: inside.report && presentReport(inside.report),
+    report: inside.report && upgradeStoredReport(inside.report),
     id: Buffer.from(inside.id, 'hex'),
     state: importStates[row.state] ?? 'failed',
     started: row.started,

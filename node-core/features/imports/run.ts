@@ -8,7 +8,7 @@ import type { Intake } from '../../ports/intake.ts'
 import { findingOf } from './findings.ts'
 import type { ExportFile, ExportSource } from './formats/format.ts'
 import { detectFormat } from './formats/index.ts'
-import { checkWhole } from './reading/check.ts'
+import { validateSource } from './reading/check.ts'
 import { countConversation } from './rules.ts'
 
 export interface RunProgress {
@@ -47,7 +47,7 @@ export async function runImport(
   })
   const format = await detectFormat(source)
   onFormat(format.name)
-  const { bytes, warnings } = await checkWhole(source, signal, (done, total) => {
+  const { bytes, warnings } = await validateSource(source, signal, (done, total) => {
     Object.assign(progress, { bytes: done, totalBytes: total })
     tell()
   })
@@ -70,7 +70,7 @@ export async function runImport(
       if (found.type === 'unreadable') unreadable(found.ref, found.reason)
       else if (found.type === 'personal') await intake.personal(found.personal)
       else {
-        const reason = await refusal(intake.add(found.conversation))
+        const reason = await rejectionReason(intake.add(found.conversation))
         if (reason !== undefined) unreadable(found.ref, reason)
         else {
           if (!isDocument(found.conversation)) {
@@ -102,7 +102,7 @@ export async function runImport(
 }
 
 /** Returns the reason if only this conversation was rejected. Rethrows other errors, which fail the import. */
-async function refusal(adding: Promise<void>): Promise<ImportReason | undefined> {
+async function rejectionReason(adding: Promise<void>): Promise<ImportReason | undefined> {
   try {
     await adding
     return undefined

@@ -2,7 +2,7 @@
 import type { store } from '../../contract/api/store.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handler } from '../../contract/method.ts'
-import { follow, type Tail } from '../../log/consumer.ts'
+import { tailLog, type Tail } from '../../log/consumer.ts'
 import type { Reader } from '../../ports/storage.ts'
 
 export interface ChangeDeps {
@@ -20,7 +20,7 @@ export function changeStream({ tailOf, accountOf, reader }: ChangeDeps): Handler
     // A position beyond the end of the log means the store was restored, so anything may have changed.
     const from = lastEventId === undefined ? newest : Number(lastEventId)
     if (from > newest) yield { id: String(newest), event: 'changed' as const, data: { position: newest, types: [] } }
-    for await (const event of follow(tailOf(account), Math.min(from, newest), signal)) {
+    for await (const event of tailLog(tailOf(account), Math.min(from, newest), signal)) {
       yield { id: String(event.position), event: 'changed' as const, data: { position: event.position, types: [event.type] } }
     }
   }

@@ -12,8 +12,8 @@ import { detailOf } from './reading/detail.ts'
 import { cursorOf, listQuery } from './reading/list.ts'
 import { atMessage, leafOf, parentsFirst } from './reading/pages.ts'
 import { pathHandlers } from './reading/path-handlers.ts'
-import { cursorAt, hexOf, pathOf, placeOf } from './reading/paths.ts'
-import type { AccountRef, Library, ShownTree } from './reading/read.ts'
+import { cursorAt, hexOf, pathOf, positionOfCursor } from './reading/paths.ts'
+import type { AccountRef, Library, ConversationTree } from './reading/read.ts'
 import { idOfEntry, messageView, siblingsIn, summaryOf, unitView } from './reading/views.ts'
 import type { StoredRow } from './store/load.ts'
 import type { TreeEntry } from './store/tree-block.ts'
@@ -37,11 +37,11 @@ export function libraryHandlers({
   pageBytes,
 }: LibraryHandlerDeps): Handlers<typeof conversations> {
   const { reader } = library
-  const treeOf = async (account: AccountRef, id: ConversationId): Promise<ShownTree> =>
+  const treeOf = async (account: AccountRef, id: ConversationId): Promise<ConversationTree> =>
     library.tree(await library.find(account, id))
 
   const detail = (account: AccountRef, id: ConversationId) => detailOf(library, account, id)
-  const one = async (account: AccountRef, id: MessageId): Promise<{ tree: ShownTree; entry: TreeEntry; message: Message }> => {
+  const one = async (account: AccountRef, id: MessageId): Promise<{ tree: ConversationTree; entry: TreeEntry; message: Message }> => {
     const { conversation, message: key } = splitMessageId(id)
     const tree = await treeOf(account, conversation)
     const entry = tree.entries.find((candidate) => candidate.id === hexOf(key))
@@ -81,7 +81,7 @@ export function libraryHandlers({
     async 'conversations.tree'({ conversation, cursor, limit }, { account }) {
       const tree = await treeOf(accountOf(account), conversation)
       const nodes = parentsFirst(tree.entries)
-      const start = cursor ? placeOf(nodes, cursor).at : 0
+      const start = cursor ? positionOfCursor(nodes, cursor).at : 0
       return {
         items: nodes.slice(start, start + limit).map((entry) => ({
           id: idOfEntry(conversation, entry.id),
@@ -99,7 +99,7 @@ export function libraryHandlers({
     async 'conversations.messages'({ conversation, leaf, cursor, limit, start }, { account }) {
       const tree = await treeOf(accountOf(account), conversation)
       const path = pathOf(tree, leaf && hexOf(splitMessageId(leaf).message))
-      const from = cursor ? placeOf(path, cursor).at : start ? atMessage(path, start).at : 0
+      const from = cursor ? positionOfCursor(path, cursor).at : start ? atMessage(path, start).at : 0
       const entries = path.slice(from, from + limit)
       const messages = await library.messagesAt(tree, entries)
       return {

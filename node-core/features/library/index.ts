@@ -5,11 +5,11 @@ export { leftoverTombstones } from './deletion/leftover.ts'
 export { type TagRow, taggingOf, taggingsIn, taggingsNamed, tagsOf } from './facets/tag-reads.ts'
 export { foldedTag, taggingName } from './facets/taggings.ts'
 export { conversationIdFor, messageKeyFor } from './ids.ts'
-export { type Existing, type PrepareContext, type Prepared, prepareConversation } from './ingest/prepare.ts'
+export { type ExistingConversation, type PrepareContext, type Prepared, prepareConversation } from './ingest/prepare.ts'
 export type { PreparedImport } from './ingest/prepared.ts'
-export { chosenQuery } from './reading/list.ts'
+export { matchingIdsQuery } from './reading/list.ts'
 export { hexOf } from './reading/paths.ts'
-export type { AccountRef, Library, Shown, ShownTree } from './reading/read.ts'
+export type { AccountRef, Library, VisibleConversation, ConversationTree } from './reading/read.ts'
 export { idOfEntry, summaryOf } from './reading/views.ts'
 export type { ConversationState } from './rules.ts'
 export { findRow, headOf, loadStamps, loadState, rowAt, rowColumns, type StoredRow } from './store/load.ts'
@@ -23,10 +23,10 @@ export {
   rewrite,
   textAt,
   textIn,
-  tidied,
+  garbageCollect,
 } from './store/notes.ts'
-export { nameOf } from './store/rows.ts'
-export { foreignParts, shownContributions } from './store/shown.ts'
+export { conversationHash } from './store/rows.ts'
+export { unvouchedParts, visibleContributions } from './store/shown.ts'
 export { states } from './store/tables.ts'
 export type { TreeEntry } from './store/tree-block.ts'
 export { unitsOf } from './text/units.ts'

@@ -112,7 +112,7 @@ export const emptyState = (id: Uint8Array, source: Source, key: string): Convers
 })
 
 /** Starts a fresh state for a hidden conversation, carrying over user edits and the ordinal counter. */
-export const beginAgain = (state: ConversationState, before: ConversationState | undefined): ConversationState =>
+export const carryOverEdits = (state: ConversationState, before: ConversationState | undefined): ConversationState =>
   before ? { ...state, edits: before.edits, nextOrdinal: before.nextOrdinal } : state
 
 /** Merges a contribution into `state` in place. `stampOf` returns the stamps of earlier contributions. */

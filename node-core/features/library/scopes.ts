@@ -4,7 +4,7 @@ import { fromBase32 } from '../../contract/ids.ts'
 import type { Scopes } from '../../ports/scopes.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
-import { nameOf } from './store/rows.ts'
+import { conversationHash } from './store/rows.ts'
 
 const selectRecent =
   'SELECT id FROM conversation WHERE account = ? AND state = 0 AND document = 0 ORDER BY updated DESC, id DESC LIMIT ?'
@@ -21,7 +21,7 @@ export const createScopes = ({ reader, keysOf }: { reader: Reader; keysOf: KeysO
     if (recent > 0) await take(selectRecent, recent)
     if (starred) await take(selectStarred)
     const keys = keysOf(account)
-    for (const conversation of conversations) await take(selectNamed, nameOf(keys, fromBase32(conversation)))
+    for (const conversation of conversations) await take(selectNamed, conversationHash(keys, fromBase32(conversation)))
     const parts = new Set<number>()
     for (const id of ids)
       for (const { chunk } of await reader.all<{ chunk: number }>(selectParts, [account, id])) parts.add(chunk)

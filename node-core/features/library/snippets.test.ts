@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { opened } from '../../../tests/kit/exported.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
-import { longestSnippet } from '../../contract/api/snippets.ts'
+import { MAX_SNIPPET_LENGTH } from '../../contract/api/snippets.ts'
 import { toBase32 } from '../../contract/ids.ts'
 import { exportHandlers } from '../export/export.ts'
 
@@ -83,10 +83,10 @@ describe('a snippet', () => {
   })
 
   it('refuses what is empty or too long', async () => {
-    for (const input of [{ text: '' }, { text: ' \n\t' }, { text: 'x'.repeat(longestSnippet + 1) }, { text: 'a', key: 'short' }])
+    for (const input of [{ text: '' }, { text: ' \n\t' }, { text: 'x'.repeat(MAX_SNIPPET_LENGTH + 1) }, { text: 'a', key: 'short' }])
       await expect(store.call('library.capture', input)).rejects.toMatchObject({ code: 'bad-request' })
     // three bytes a character: it still fits
-    expect(await store.call('library.capture', { text: '語'.repeat(longestSnippet) })).toMatchObject({ messages: 1 })
+    expect(await store.call('library.capture', { text: '語'.repeat(MAX_SNIPPET_LENGTH) })).toMatchObject({ messages: 1 })
   })
 
   it('says what was written, character by character, whatever that is', async () => {

@@ -5,8 +5,8 @@ import type { Conversation, Source } from '../../contract/content.ts'
 import { type ConversationId, type Did, fromBase32, messageIdOf, toBase32, unitIdOf } from '../../contract/ids.ts'
 import envelope from '../../contract/vectors/envelope.json' with { type: 'json' }
 import vectors from '../../contract/vectors/ids.json' with { type: 'json' }
-import { chunkOf, valueIn } from '../../log/chunk.ts'
-import { firstClient, firstWords } from '../../text/initial-update.ts'
+import { chunkOf, decodeChunk } from '../../log/chunk.ts'
+import { firstClient, initialNoteUpdates } from '../../text/initial-update.ts'
 import { conversationIdFor, messageKeyFor } from './ids.ts'
 import { encodeConversation } from './ingest/encode.ts'
 import { encodeParts } from './ingest/pack.ts'
@@ -37,7 +37,7 @@ describe('the vectors of ids.json', () => {
   it('give what a new note begins with', () => {
     const { id, text, client, update } = vectors.note
     expect(firstClient(id, text)).toBe(client)
-    expect(firstWords(id, text).map((one) => Buffer.from(one).toString('hex'))).toEqual([update])
+    expect(initialNoteUpdates(id, text).map((one) => Buffer.from(one).toString('hex'))).toEqual([update])
   })
 
   it('give no two owners the same id', () => {
@@ -68,7 +68,7 @@ describe('the contribution of envelope.json', () => {
   it('reads back as it was said', async () => {
     const conversation = envelope.conversation as Conversation
     const encoded = await encodeConversation(conversation, async () => 'none')
-    const said = contributionOf(valueIn(Buffer.from(written?.chunk ?? '', 'hex')))
+    const said = contributionOf(decodeChunk(Buffer.from(written?.chunk ?? '', 'hex')))
     expect(said.messages).toEqual(conversation.messages)
     expect(said.fields).toEqual(encoded.fields)
     expect(said.extra).toEqual(conversation.extra)

@@ -7,7 +7,7 @@ import { secondNode } from '../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
 import { verifyLog } from '../../log/verify.ts'
 import { syncOnce, unknownPeer } from '../sync/outbound.ts'
-import { compactNotes, dropLate } from './compaction.ts'
+import { compactNotes, eraseLateNoteWrites } from './compaction.ts'
 
 const signal = new AbortController().signal
 const step = fc.record({
@@ -27,7 +27,7 @@ async function act(
   const [note] = (await store.call('notes.list', {})).items
   if (what === 'meet') await meet(store, other)
   else if (what === 'compact') await compactNotes(partsOf(store), store.account.id, 0, Number.MAX_SAFE_INTEGER, 2)
-  else if (what === 'drop') await dropLate(partsOf(store), store.account.id)
+  else if (what === 'drop') await eraseLateNoteWrites(partsOf(store), store.account.id)
   else if (what === 'rebuild') await store.rebuild()
   else if (note && what === 'delete' && at % 4 === 0) await store.call('notes.delete', { note: note.id })
   else if (note && what === 'write') {
@@ -50,7 +50,7 @@ it('end alike, keep what was written, and verify, whatever was compacted where',
       }
       for (let n = 0; n < 3; n++) {
         await meet(second, first)
-        for (const store of stores) await dropLate(partsOf(store), store.account.id)
+        for (const store of stores) await eraseLateNoteWrites(partsOf(store), store.account.id)
       }
       await meet(second, first)
       const seen = async (store: TestStore) => {

@@ -1,11 +1,11 @@
 /** Log cleanup for notes: merges many small updates into one, and erases writes made concurrently with a deletion. */
 import { eventTypes } from '../../contract/events.ts'
 import type { Change } from '../../log/append.ts'
-import { openChunk, valueIn } from '../../log/chunk.ts'
+import { openChunk, decodeChunk } from '../../log/chunk.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
-import { cutUpdate } from '../../text/split.ts'
-import { digestParts, openNote, tidied } from '../library/index.ts'
+import { splitTextUpdate } from '../../text/split.ts'
+import { digestParts, openNote, garbageCollect } from '../library/index.ts'
 
 export interface CompactionDeps {
   reader: Reader
@@ -14,7 +14,7 @@ export interface CompactionDeps {
 }
 
 /** A note is compacted once it has this many parts. */
-const MANY = 32
+const COMPACTION_THRESHOLD = 32
 
 interface NoteRow {
   name: Uint8Array
@@ -29,7 +29,7 @@ export async function compactNotes(
   account: number,
   from: number,
   to: number,
-  many = MANY,
+  many = COMPACTION_THRESHOLD,
 ): Promise<number> {
   const { reader } = parts
   const rows = await reader.all<NoteRow>(
@@ -57,7 +57,7 @@ async function compact({ reader, keysOf, append }: CompactionDeps, account: numb
   await append(account, [
     {
       type: 'library.note-written',
-      parts: cutUpdate(tidied(update)).map((one) => ({
+      parts: splitTextUpdate(garbageCollect(update)).map((one) => ({
         note: id,
         target,
         update: one,
@@ -71,7 +71,7 @@ async function compact({ reader, keysOf, append }: CompactionDeps, account: numb
 }
 
 /** Appends tombstones for the remaining parts of deleted notes. */
-export async function dropLate({ reader, keysOf, append }: CompactionDeps, account: number): Promise<void> {
+export async function eraseLateNoteWrites({ reader, keysOf, append }: CompactionDeps, account: number): Promise<void> {
   const rows = await reader.all<{ digest: Uint8Array; sealed: Uint8Array }>(
     `SELECT k.digest, k.sealed FROM said_chunk s JOIN note n ON n.account = s.account AND n.name = s.name AND n.deleted = 1
       JOIN chunk k ON k.id = s.chunk WHERE s.account = ? AND s.conversation = 0 AND k.sealed IS NOT NULL`,
@@ -79,7 +79,7 @@ export async function dropLate({ reader, keysOf, append }: CompactionDeps, accou
   )
   const { sealer } = keysOf(account)
   const changes = rows.map(({ digest, sealed }): Change => {
-    const { note } = eventTypes['library.note-written'].parse(valueIn(openChunk(account, digest, sealed, sealer)))
+    const { note } = eventTypes['library.note-written'].parse(decodeChunk(openChunk(account, digest, sealed, sealer)))
     return { type: 'library.note-deleted', parts: [{ note, chunks: [digest] }] }
   })
   if (changes.length > 0) await append(account, changes)

@@ -1,13 +1,13 @@
 /** Handlers for `contract/api/notes.ts`. */
 import type { notes } from '../../contract/api/notes.ts'
-import { longestTag } from '../../contract/content.ts'
+import { MAX_TAG_LENGTH } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { EventTarget } from '../../contract/events.ts'
 import { type Cursor, type Did, fromBase32, type NoteId, splitMessageId, toBase32 } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Change } from '../../log/append.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
-import { firstWords } from '../../text/initial-update.ts'
+import { initialNoteUpdates } from '../../text/initial-update.ts'
 import type { AccountRef, Library } from '../library/index.ts'
 import {
   digestParts,
@@ -96,7 +96,7 @@ export function noteHandlers({ library, accountOf, append, random }: NoteHandler
       return { items: rows.slice(0, limit).map(tagView), next: rows.length > limit ? cursorFor(offset + limit) : null }
     },
     async 'tags.add'({ target, tag }, { account: did }) {
-      if (tag.length > longestTag) throw new VivimError('bad-request', `A tag has at most ${longestTag} characters.`)
+      if (tag.length > MAX_TAG_LENGTH) throw new VivimError('bad-request', `A tag has at most ${MAX_TAG_LENGTH} characters.`)
       const account = accountOf(did)
       const { target: on, local } = await targetOf(account, target)
       await append(account.id, [{ type: 'library.tagged', parts: [{ target: on, tag, on: true }] }])
@@ -152,7 +152,7 @@ export function noteHandlers({ library, accountOf, append, random }: NoteHandler
       }
       const on = target ? (await targetOf(account, target)).target : null
       await append(account.id, [
-        { type: 'library.note-written', parts: firstWords(id, text).map((update) => ({ note, target: on, update })) },
+        { type: 'library.note-written', parts: initialNoteUpdates(id, text).map((update) => ({ note, target: on, update })) },
       ])
       return view(account, await find(account, id))
     },

@@ -1,2 +1,2 @@
 /** The notes feature's interface for other features. */
-export { compactNotes, dropLate } from './compaction.ts'
+export { compactNotes, eraseLateNoteWrites } from './compaction.ts'

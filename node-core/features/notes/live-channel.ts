@@ -2,38 +2,38 @@
 import { noteMessage } from '../../contract/api/live-notes.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { NoteId } from '../../contract/ids.ts'
-import type { LiveChannel, LiveEnd, LiveLink } from '../../ports/live.ts'
-import { changeIn, type LiveNotes } from './live-notes.ts'
+import type { LiveChannel, ChannelHandler, LiveLink } from '../../ports/live.ts'
+import { applyChange, type LiveNotes } from './live-notes.ts'
 import type { Room } from './live-room.ts'
-import { vectorIn } from './live-updates.ts'
-import type { Letter } from './message-queue.ts'
+import { parseStateVector } from './live-updates.ts'
+import type { RoomMessage } from './message-queue.ts'
 
 /** Maximum open notes per connection. */
-const MOST = 32
+const MAX_OPEN_NOTES = 32
 
 export const noteChannel = (notes: LiveNotes): LiveChannel => ({
   type: 'note',
   capability: 'read',
-  open: (link) => openEnd(notes, link),
+  open: (link) => openEndpoint(notes, link),
 })
 
-interface Followed {
+interface Subscription {
   peer: string
   room: Room
   stop(): void
 }
 
-function openEnd(notes: LiveNotes, link: LiveLink): LiveEnd {
+function openEndpoint(notes: LiveNotes, link: LiveLink): ChannelHandler {
   const { caller, signal } = link
-  const followed = new Map<NoteId, Followed>()
+  const followed = new Map<NoteId, Subscription>()
 
   async function follow(note: NoteId, vector: string | undefined): Promise<void> {
     if (followed.has(note)) throw new VivimError('conflict', 'The note is open on this connection already.')
-    if (followed.size >= MOST) throw new VivimError('too-many-requests', 'Too many notes are open on this connection.')
-    const { peer, room, letters, leave } = await notes.join(caller, note, vector === undefined ? undefined : vectorIn(vector))
+    if (followed.size >= MAX_OPEN_NOTES) throw new VivimError('too-many-requests', 'Too many notes are open on this connection.')
+    const { peer, room, letters, leave } = await notes.join(caller, note, vector === undefined ? undefined : parseStateVector(vector))
     followed.set(note, { peer, room, stop: letters.end })
     letters.deliver(
-      (letter) => link.send(addressed(note, letter)),
+      (letter) => link.send(withNoteId(note, letter)),
       () => {
         if (followed.get(note)?.peer === peer) followed.delete(note)
         signal.removeEventListener('abort', letters.end)
@@ -59,15 +59,15 @@ function openEnd(notes: LiveNotes, link: LiveLink): LiveEnd {
       else if (data.do === 'point') room.point(peer, data.caret)
       else if (data.do === 'see') room.see(peer, data.seen)
       else if (data.do === 'lose') room.lose(peer, data.peer)
-      else await changeIn(room, { ...data, peer })
+      else await applyChange(room, { ...data, peer })
       if (id !== undefined) link.send({}, id)
     },
   }
 }
 
 /** All connections share one message object, so it is encoded only once. */
-const known = new WeakMap<Letter, object>()
-function addressed(note: NoteId, letter: Letter): object {
+const known = new WeakMap<RoomMessage, object>()
+function withNoteId(note: NoteId, letter: RoomMessage): object {
   const one = known.get(letter) ?? { note, ...letter }
   known.set(letter, one)
   return one

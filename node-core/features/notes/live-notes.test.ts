@@ -5,7 +5,7 @@ import { timers } from '../../../tests/kit/clock.ts'
 import { callOf, notePage, settled } from '../../../tests/kit/note-pages.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
 import { createLiveNotes, type LiveNotes } from './live-notes.ts'
-import { pace } from './live-room.ts'
+import { saveDelays } from './live-room.ts'
 
 async function opened(given: Partial<Parameters<typeof createLiveNotes>[0]> = {}) {
   const store = await testStore()
@@ -40,7 +40,7 @@ describe('a note that is open on several devices', () => {
     await settled()
     expect([one.shared.toString(), two.shared.toString()]).toEqual(['hello begin end', 'hello begin end'])
     expect(await written(store)).toBe(1)
-    time.advance(pace.rest - 1)
+    time.advance(saveDelays.rest - 1)
     await settled()
     expect(await written(store)).toBe(1)
     time.advance(1)
@@ -153,14 +153,14 @@ describe('a note that is open on several devices', () => {
     const one = await notePage(store, failing, note.id, 1)
     one.shared.insert(0, 'kept ')
     await settled()
-    time.advance(pace.rest)
+    time.advance(saveDelays.rest)
     await settled()
     expect(one.heard.at(-1)).toEqual({ event: 'unsaved', data: { code: 'internal' } })
     await expect(one.save()).rejects.toThrow('full')
     await one.disconnect()
     await settled()
     full = false
-    time.advance(pace.again)
+    time.advance(saveDelays.again)
     await settled()
     expect((await store.call('notes.get', { note: note.id })).text).toBe('kept begin')
     expect(errors.length).toBeGreaterThan(0)

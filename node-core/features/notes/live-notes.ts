@@ -11,7 +11,7 @@ import type { Reader } from '../../ports/storage.ts'
 import type { AccountRef } from '../library/index.ts'
 import { noteName } from '../library/index.ts'
 import { openRoom, type Room, type RoomDeps } from './live-room.ts'
-import type { LetterBox } from './message-queue.ts'
+import type { MessageQueue } from './message-queue.ts'
 import { noteReads } from './reads.ts'
 
 export interface LiveNoteDeps extends Pick<RoomDeps, 'after' | 'onError'> {
@@ -34,7 +34,7 @@ export interface LiveNotes {
     caller: Caller,
     note: NoteId,
     vector?: Uint8Array,
-  ): Promise<{ peer: string; room: Room; letters: LetterBox; leave(): void }>
+  ): Promise<{ peer: string; room: Room; letters: MessageQueue; leave(): void }>
   /** Reports notes that local clients open and close. Returns an unsubscribe function. */
   watch(account: number, watcher: Watcher): () => void
   /** Signals that an account's log has new events. */
@@ -49,9 +49,9 @@ export interface Watcher {
   opened(note: NoteId, room: Room, peer: string): void
   closed(note: NoteId): void
 }
-const nothing = Y.encodeStateAsUpdate(new Y.Doc())
+const emptyUpdate = Y.encodeStateAsUpdate(new Y.Doc())
 
-interface Open {
+interface OpenNote {
   readonly note: NoteId
   readonly account: number
   readonly name: Uint8Array
@@ -65,14 +65,14 @@ interface Open {
 
 export function createLiveNotes({ reader, keysOf, accountOf, append, random, nameOf, after, onError }: LiveNoteDeps): LiveNotes {
   const { read, find } = noteReads({ reader, keysOf })
-  const rooms = new Map<string, Promise<Open>>()
+  const rooms = new Map<string, Promise<OpenNote>>()
   const leaving = new Set<Promise<void>>()
   const watchers = new Map<Watcher, number>()
   const newPeer = (): string => Buffer.from(random(16)).toString('base64url')
   const watching = (account: number): Watcher[] => [...watchers].flatMap(([one, of]) => (of === account ? [one] : []))
   const keyOf = (account: AccountRef, note: NoteId): string => `${account.id}/${note}`
 
-  async function open(account: AccountRef, note: NoteId): Promise<Open> {
+  async function open(account: AccountRef, note: NoteId): Promise<OpenNote> {
     const name = noteName(keysOf(account.id), fromBase32(note))
     const stored = await find(account.id, name)
     const { id, target, edits } = stored
@@ -98,7 +98,7 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
     throw new VivimError('conflict', 'The note is not open. Subscribe to it first.')
   }
   /** Joins a note's room, opening it if needed. Errors: `not-found`, `unavailable`. */
-  async function enter(account: AccountRef, note: NoteId, join: (room: Room) => LetterBox) {
+  async function enter(account: AccountRef, note: NoteId, join: (room: Room) => MessageQueue) {
     const key = keyOf(account, note)
     for (;;) {
       let opening = rooms.get(key)
@@ -119,7 +119,7 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
       }
     }
   }
-  async function leave(account: AccountRef, note: NoteId, { room }: Open, peer: string): Promise<void> {
+  async function leave(account: AccountRef, note: NoteId, { room }: OpenNote, peer: string): Promise<void> {
     const left = room.leave(peer)
     if (!room.isOpenHere()) for (const watcher of watching(account.id)) watcher.closed(note)
     await left
@@ -129,7 +129,7 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
   }
 
   /** Reloads a note from storage. Calls made while a reload is queued share that reload. */
-  function look(open: Open): Promise<void> {
+  function look(open: OpenNote): Promise<void> {
     if (open.waits) return open.looking
     open.waits = true
     open.looking = open.looking
@@ -141,7 +141,7 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
         else if (!isRemade && note?.ordinal !== open.ordinal) {
           open.ordinal = note?.ordinal
           // If a revocation voided the stored note, the next save writes the room's full state.
-          open.room.take(note?.update ?? nothing)
+          open.room.take(note?.update ?? emptyUpdate)
         }
       })
     return open.looking
@@ -188,7 +188,7 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
         }
       },
       async 'notes.change'(input, { account }) {
-        await changeIn(await roomOf(accountOf(account), input.note), input)
+        await applyChange(await roomOf(accountOf(account), input.note), input)
         return {}
       },
       async 'notes.point'({ note, peer, caret }, { account }) {
@@ -212,7 +212,7 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
 }
 
 /** Applies a `notes.change` request to a room. */
-export async function changeIn(
+export async function applyChange(
   room: Room,
   { peer, update, save }: Pick<Input<(typeof liveNotes)['notes.change']>, 'peer' | 'update' | 'save'>,
 ): Promise<void> {

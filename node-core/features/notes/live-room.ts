@@ -4,17 +4,17 @@
  */
 import * as Y from 'yjs'
 import { VivimError } from '../../contract/errors.ts'
-import { cutUpdate } from '../../text/split.ts'
+import { splitTextUpdate } from '../../text/split.ts'
 import { textName } from '../../text/update.ts'
-import { changed, lengthIn, textOf, withGround } from './live-updates.ts'
-import { type Letter, letterBox } from './message-queue.ts'
+import { updateMessages, lengthDelta, encodeBase64Url, withDependencies } from './live-updates.ts'
+import { type RoomMessage, createMessageQueue } from './message-queue.ts'
 
 /** In milliseconds: the save debounce (`rest`), the maximum save delay (`work`) and the retry delay (`again`). */
-export const pace = { rest: 2000, work: 10_000, again: 10_000 } as const
+export const saveDelays = { rest: 2000, work: 10_000, again: 10_000 } as const
 /** Maximum length of an open note, in UTF-16 code units. The UI enforces a much lower limit. */
-const LONGEST = 200_000
+const MAX_NOTE_LENGTH = 200_000
 /** Maximum cursors tracked per remote node. */
-const MOST_SEEN = 32
+const MAX_REMOTE_CURSORS = 32
 
 /** A participant: a local client, a downstream replica (`follower`) or an upstream node (`followed`). */
 export type Side = 'here' | 'follower' | 'followed'
@@ -22,10 +22,10 @@ export type Side = 'here' | 'follower' | 'followed'
  * Whether presence is forwarded between two sides. It travels to an upstream node and that node's replicas only, to prevent
  * loops. Edits go everywhere, because duplicates are not rebroadcast.
  */
-const isTold = (to: Side, from: Side): boolean => to === 'here' || from === 'here' || (to === 'follower' && from === 'follower')
+const forwardsPresence = (to: Side, from: Side): boolean => to === 'here' || from === 'here' || (to === 'follower' && from === 'follower')
 
 /** A participant's cursor. */
-export type Seen = Extract<Letter, { event: 'seen' }>['data']
+export type NotePresence = Extract<RoomMessage, { event: 'seen' }>['data']
 export interface RoomDeps {
   /** The stored document state. */
   state: Uint8Array
@@ -37,9 +37,9 @@ export interface RoomDeps {
 }
 interface Writer {
   readonly side: Side
-  readonly letters: ReturnType<typeof letterBox>
+  readonly letters: ReturnType<typeof createMessageQueue>
   /** A local client's own cursor, or the cursors of a remote node's clients. */
-  readonly seen: Map<string, Seen>
+  readonly seen: Map<string, NotePresence>
   /** Unsaved updates, in order. */
   pending: Uint8Array[]
   /** Number of changes received. `saved` counts those in the log. */
@@ -54,11 +54,11 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
   let logged = state
   let leaving = 0
   let ended = false
-  const tell = (letter: Letter, but?: unknown): void => {
+  const tell = (letter: RoomMessage, but?: unknown): void => {
     for (const writer of writers.values()) if (writer !== but) writer.letters.put(letter)
   }
-  const tellOf = (from: Writer, letter: Letter): void => {
-    for (const writer of writers.values()) if (writer !== from && isTold(writer.side, from.side)) writer.letters.put(letter)
+  const tellOf = (from: Writer, letter: RoomMessage): void => {
+    for (const writer of writers.values()) if (writer !== from && forwardsPresence(writer.side, from.side)) writer.letters.put(letter)
   }
   const stateOf = (): Uint8Array => (made ? Y.encodeStateAsUpdate(made) : logged)
   let made: Y.Doc | undefined
@@ -70,7 +70,7 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
     doc.on('update', (update: Uint8Array, origin: unknown) => {
       const writer = origin as Writer | null
       if (writer?.side === 'here') writer.pending.push(update)
-      if (writers.size > (writer ? 1 : 0)) for (const letter of changed(update)) tell(letter, writer)
+      if (writers.size > (writer ? 1 : 0)) for (const letter of updateMessages(update)) tell(letter, writer)
     })
     made = doc
     return doc
@@ -80,8 +80,8 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
     if (!writer) throw new VivimError('conflict', 'This stream is closed. Reopen the note.')
     return writer
   }
-  const see = (writer: Writer, seen: Seen): void => {
-    if (writer.seen.size >= MOST_SEEN && !writer.seen.has(seen.peer)) return
+  const see = (writer: Writer, seen: NotePresence): void => {
+    if (writer.seen.size >= MAX_REMOTE_CURSORS && !writer.seen.has(seen.peer)) return
     writer.seen.set(seen.peer, seen)
     tellOf(writer, { event: 'seen', data: seen })
   }
@@ -100,8 +100,8 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
           writer.pending = []
           try {
             const written = pending.length === 1 ? (pending[0] as Uint8Array) : Y.mergeUpdates(pending)
-            const whole = withGround(written, logged, docOf())
-            await save(cutUpdate(whole))
+            const whole = withDependencies(written, logged, docOf())
+            await save(splitTextUpdate(whole))
             logged = Y.mergeUpdates([logged, whole])
           } catch (error) {
             writer.pending = [...pending, ...writer.pending]
@@ -120,11 +120,11 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
         onError(error)
         writer.letters.put({ event: 'unsaved', data: { code: error instanceof VivimError ? error.code : 'internal' } })
         calm(writer)
-        writer.cancelTimer = [after(pace.again, later)]
+        writer.cancelTimer = [after(saveDelays.again, later)]
       })
     const [rest, work] = writer.cancelTimer
     rest?.()
-    writer.cancelTimer = [after(pace.rest, later), work ?? after(pace.work, later)]
+    writer.cancelTimer = [after(saveDelays.rest, later), work ?? after(saveDelays.work, later)]
   }
 
   return {
@@ -133,7 +133,7 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
      * display name.
      */
     join(peer: string, side: Side, name: string | null, vector?: Uint8Array) {
-      const letters = letterBox()
+      const letters = createMessageQueue()
       const writer: Writer = {
         side,
         letters,
@@ -145,9 +145,9 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
         saving: Promise.resolve(),
       }
       const whole = stateOf()
-      for (const letter of changed(vector ? Y.diffUpdate(whole, vector) : whole)) letters.put(letter)
-      const others = [...writers.values()].flatMap((other) => (isTold(side, other.side) ? [...other.seen.values()] : []))
-      letters.put({ event: 'opened', data: { peer, vector: textOf(Y.encodeStateVectorFromUpdate(whole)), others } })
+      for (const letter of updateMessages(vector ? Y.diffUpdate(whole, vector) : whole)) letters.put(letter)
+      const others = [...writers.values()].flatMap((other) => (forwardsPresence(side, other.side) ? [...other.seen.values()] : []))
+      letters.put({ event: 'opened', data: { peer, vector: encodeBase64Url(Y.encodeStateVectorFromUpdate(whole)), others } })
       writers.set(peer, writer)
       return letters
     },
@@ -155,7 +155,7 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
     change(peer: string, update: Uint8Array): void {
       const writer = find(peer)
       const doc = docOf()
-      if (doc.getText(textName).length + lengthIn(update) > LONGEST)
+      if (doc.getText(textName).length + lengthDelta(update) > MAX_NOTE_LENGTH)
         throw new VivimError('bad-request', 'The note would be too long.')
       Y.applyUpdate(doc, update, writer)
       if (writer.side === 'here') {
@@ -175,13 +175,13 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
     async settleAll(): Promise<void> {
       for (const writer of writers.values()) await settle(writer)
     },
-    point(peer: string, caret: Seen['caret']): void {
+    point(peer: string, caret: NotePresence['caret']): void {
       const writer = find(peer)
       const self = writer.seen.get(peer)
       if (self) see(writer, { ...self, caret })
     },
     /** Records the cursor of a client on another node. */
-    see: (peer: string, seen: Seen): void => see(find(peer), seen),
+    see: (peer: string, seen: NotePresence): void => see(find(peer), seen),
     /** Records that a client on another node has left. */
     lose(peer: string, gone: string): void {
       const writer = find(peer)
@@ -207,7 +207,7 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
         )
         if (error !== undefined) onError(error)
         if (error === undefined || ended) break
-        await new Promise<void>((resolve) => after(pace.again, resolve))
+        await new Promise<void>((resolve) => after(saveDelays.again, resolve))
       }
       leaving--
     },

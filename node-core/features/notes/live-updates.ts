@@ -1,24 +1,24 @@
 /** Validates and encodes Yjs updates for live notes. */
 import * as Y from 'yjs'
 import { VivimError } from '../../contract/errors.ts'
-import { cutUpdate } from '../../text/split.ts'
+import { splitTextUpdate } from '../../text/split.ts'
 import { readUpdate, type TextUpdate, updateLimits } from '../../text/update.ts'
-import type { Letter } from './message-queue.ts'
+import type { RoomMessage } from './message-queue.ts'
 
 /** Updates up to this many bytes cannot exceed any limit and need no splitting. */
-const SHORT = 1000
+const UNSPLIT_BYTES = 1000
 
 /** Splits an update into `changed` messages. */
-export const changed = (update: Uint8Array): Letter[] =>
-  (update.length <= SHORT ? [update] : cutUpdate(update)).map((one) => ({
+export const updateMessages = (update: Uint8Array): RoomMessage[] =>
+  (update.length <= UNSPLIT_BYTES ? [update] : splitTextUpdate(update)).map((one) => ({
     event: 'changed',
-    data: { update: textOf(one) },
+    data: { update: encodeBase64Url(one) },
   }))
-export const textOf = (bytes: Uint8Array): string =>
+export const encodeBase64Url = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64url')
 
 /** Parses a base64url state vector. Error: `bad-request`. */
-export function vectorIn(text: string): Uint8Array {
+export function parseStateVector(text: string): Uint8Array {
   const vector = Buffer.from(text, 'base64url')
   try {
     Y.decodeStateVector(vector)
@@ -29,7 +29,7 @@ export function vectorIn(text: string): Uint8Array {
 }
 
 /** Characters an update may insert, minus those it deletes. Error: `bad-request` for an invalid update. */
-export function lengthIn(update: Uint8Array): number {
+export function lengthDelta(update: Uint8Array): number {
   const { clients, deletions } = parsed(update)
   let length = 0
   for (const { structs } of clients) for (const struct of structs) if (struct.kind === 'text') length += struct.length
@@ -49,7 +49,7 @@ function parsed(update: Uint8Array): TextUpdate {
  * Adds other writers' unsaved updates if `written` depends on them. Their authors may never save them, which would make
  * `written` impossible to apply.
  */
-export function withGround(written: Uint8Array, logged: Uint8Array, doc: Y.Doc): Uint8Array {
+export function withDependencies(written: Uint8Array, logged: Uint8Array, doc: Y.Doc): Uint8Array {
   const known = new Y.Doc()
   try {
     Y.applyUpdate(known, logged)

@@ -2,41 +2,41 @@
 import type { liveNotes } from '../../contract/api/live-notes.ts'
 import type { Output } from '../../contract/method.ts'
 
-export type Letter = Output<(typeof liveNotes)['notes.follow']>
+export type RoomMessage = Output<(typeof liveNotes)['notes.follow']>
 
 /** Maximum queued messages. */
-const MOST = 2000
+const MAX_QUEUED = 2000
 
-export function letterBox() {
-  const waiting: Letter[] = []
+export function createMessageQueue() {
+  const waiting: RoomMessage[] = []
   let ended = false
   let wake = (): void => {}
-  let give: ((letter: Letter) => void) | undefined
+  let give: ((letter: RoomMessage) => void) | undefined
   const end = (): void => {
     ended = true
     wake()
   }
   return {
-    put(letter: Letter): void {
+    put(letter: RoomMessage): void {
       if (ended) return
       if (give) {
         give(letter)
         return
       }
       waiting.push(letter)
-      if (waiting.length > MOST) end()
+      if (waiting.length > MAX_QUEUED) end()
       else wake()
     },
     end,
     /** Push alternative to `read`. `to` must not block; `over` is called when the queue ends. */
-    deliver(to: (letter: Letter) => void, over: () => void): void {
+    deliver(to: (letter: RoomMessage) => void, over: () => void): void {
       for (const letter of waiting.splice(0)) to(letter)
       give = to
       wake = over
       if (ended) over()
     },
     /** Yields messages until the queue ends or `signal` aborts. Can be consumed once. */
-    async *read(signal: AbortSignal): AsyncGenerator<Letter, void, undefined> {
+    async *read(signal: AbortSignal): AsyncGenerator<RoomMessage, void, undefined> {
       signal.addEventListener('abort', end, { once: true })
       try {
         for (;;) {
@@ -54,4 +54,4 @@ export function letterBox() {
     },
   }
 }
-export type LetterBox = ReturnType<typeof letterBox>
+export type MessageQueue = ReturnType<typeof createMessageQueue>

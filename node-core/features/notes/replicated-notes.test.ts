@@ -6,15 +6,15 @@ import { liveDoor } from '../../../tests/kit/live-sync.ts'
 import { callOf, notePage, settled } from '../../../tests/kit/note-pages.ts'
 import { secondNode } from '../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
-import { httpPeerDoor } from '../../adapters/peer-http/transport.ts'
+import { httpPeerTransport } from '../../adapters/peer-http/transport.ts'
 import type { NoteId } from '../../contract/ids.ts'
 import { createWakeups } from '../../log/consumer.ts'
-import { createPace } from '../admin/work-policy.ts'
-import { createFollowing } from '../sync/replication.ts'
+import { createWorkPolicy } from '../admin/work-policy.ts'
+import { createReplication } from '../sync/replication.ts'
 import { noteChannel } from './live-channel.ts'
 import { createLiveNotes, type LiveNotes } from './live-notes.ts'
-import { pace } from './live-room.ts'
-import { followedNotes, pauses } from './replicated-notes.ts'
+import { saveDelays } from './live-room.ts'
+import { replicatedNotes, retryDelays } from './replicated-notes.ts'
 
 const opened: AsyncDisposable[] = []
 afterEach(async () => {
@@ -40,9 +40,9 @@ async function openNode(store: TestStore, name: string) {
     door.tell()
     live.touched(account.id)
   })
-  const doors = new Map<string, ReturnType<typeof httpPeerDoor>>()
-  const following = createFollowing({
-    ...{ reader, keysOf, clock, random, onError, after: time.after, pace: createPace(), filler: fillerOf(store) },
+  const doors = new Map<string, ReturnType<typeof httpPeerTransport>>()
+  const following = createReplication({
+    ...{ reader, keysOf, clock, random, onError, after: time.after, pace: createWorkPolicy(), filler: fillerOf(store) },
     clocks: clocksOf(store),
     write: (queries) => writer.write(queries),
     accept: (...call) => writer.accept(...call),
@@ -50,11 +50,11 @@ async function openNode(store: TestStore, name: string) {
     peers: {
       at: (url) => ({
         post: () => Promise.reject(new Error('nobody signs in')),
-        door: () => doors.get(url) as ReturnType<typeof httpPeerDoor>,
+        transport: () => doors.get(url) as ReturnType<typeof httpPeerTransport>,
       }),
     },
     standingOf: async () => 'stands',
-    channels: [followedNotes(live, time.after)],
+    channels: [replicatedNotes(live, time.after)],
     onForked: () => {},
   })
   following.begin()
@@ -65,7 +65,7 @@ async function openNode(store: TestStore, name: string) {
       const signedIn = token()
       doors.set(
         origin,
-        httpPeerDoor(origin, () => signedIn),
+        httpPeerTransport(origin, () => signedIn),
       )
       await following.add(account, { url: origin, instance: nodeKey.did, authority: undefined })
       await expect.poll(async () => (await following.list(account.id)).every(({ state }) => state === 'live')).toBe(true)
@@ -124,13 +124,13 @@ describe('a note that is open at two nodes', () => {
     expect([await one.written(), await two.written()]).toEqual([1, 1])
 
     // where the second stands on words that its own log lacks yet, it is whole there all the same
-    two.time.advance(pace.rest)
+    two.time.advance(saveDelays.rest)
     const textAt = async ({ store }: Node) => (await store.call('notes.get', { note })).text
     await expect.poll(() => Promise.all(nodes.map(textAt))).toEqual(['rye dark bread', 'rye dark bread'])
-    one.time.advance(pace.rest)
+    one.time.advance(saveDelays.rest)
     const written = () => Promise.all(nodes.map((node) => node.written()))
     await expect.poll(written).toEqual([3, 3])
-    for (const { time } of nodes) time.advance(pace.work)
+    for (const { time } of nodes) time.advance(saveDelays.work)
     for (const page of pages) await page.disconnect()
     await settled()
     expect(await written()).toEqual([3, 3])
@@ -157,7 +157,7 @@ describe('a note that is open at two nodes', () => {
     const [one] = nodes as [Node]
     const said: { do: string; id: number | undefined }[] = []
     let numbers = 0
-    const end = followedNotes(one.live, one.time.after).open({
+    const end = replicatedNotes(one.live, one.time.after).open({
       ...{ account: one.store.account.id, signal: new AbortController().signal, number: () => ++numbers },
       send: (payload, id) => void said.push({ ...(payload as { do: string }), id }),
     })
@@ -166,16 +166,16 @@ describe('a note that is open at two nodes', () => {
     end.refused(1)
     // what comes late changes nothing
     end.refused(1)
-    one.time.advance(pauses.first)
+    one.time.advance(retryDelays.first)
     expect(follows()).toEqual([1, 2])
     end.refused(2)
-    one.time.advance(pauses.first)
+    one.time.advance(retryDelays.first)
     expect(follows()).toEqual([1, 2])
-    one.time.advance(pauses.first)
+    one.time.advance(retryDelays.first)
     expect(follows()).toEqual([1, 2, 3])
     end.refused(3)
     await page.disconnect()
-    one.time.advance(pauses.most)
+    one.time.advance(retryDelays.most)
     expect(follows()).toEqual([1, 2, 3])
   })
 

@@ -3,23 +3,23 @@ import { z } from 'zod'
 import { noteId } from '../../contract/api/fields.ts'
 import { liveNotes, type noteMessage } from '../../contract/api/live-notes.ts'
 import type { NoteId } from '../../contract/ids.ts'
-import type { FollowedChannel, FollowedEnd, FollowedLink } from '../../ports/live.ts'
+import type { ReplicationChannel, ReplicationHandler, ReplicationLink } from '../../ports/live.ts'
 import type { LiveNotes } from './live-notes.ts'
 import type { Room, RoomDeps } from './live-room.ts'
-import { textOf, vectorIn } from './live-updates.ts'
-import type { Letter } from './message-queue.ts'
+import { encodeBase64Url, parseStateVector } from './live-updates.ts'
+import type { RoomMessage } from './message-queue.ts'
 
 /** Exponential backoff, in milliseconds, for resubscribing after the other node rejects a subscription or message. */
-export const pauses = { first: 250, most: 30_000 } as const
+export const retryDelays = { first: 250, most: 30_000 } as const
 
-export const followedNotes = (notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after']): FollowedChannel => ({
+export const replicatedNotes = (notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after']): ReplicationChannel => ({
   type: 'note',
-  open: (link) => openEnd(notes, after, link),
+  open: (link) => openEndpoint(notes, after, link),
 })
 
-const letterOf = z.object({ note: noteId }).and(liveNotes['notes.follow'].output)
+const roomMessageSchema = z.object({ note: noteId }).and(liveNotes['notes.follow'].output)
 type Message = z.input<typeof noteMessage>
-interface Followed {
+interface Subscription {
   readonly room: Room
   /** The other node's peer id in the room. */
   readonly peer: string
@@ -29,38 +29,38 @@ interface Followed {
   cancelTimer(): void
 }
 
-function openEnd(notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after'], link: FollowedLink): FollowedEnd {
-  const followed = new Map<NoteId, Followed>()
+function openEndpoint(notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after'], link: ReplicationLink): ReplicationHandler {
+  const followed = new Map<NoteId, Subscription>()
   const say = (message: Message, id?: number): void => link.send(message, id)
 
-  const follow = (note: NoteId, one: Followed): void => {
+  const follow = (note: NoteId, one: Subscription): void => {
     const { room, peer } = one
     if (room.isEnded()) return
     const vector = room.vector()
     room.join(peer, 'followed', null, vector)
     one.id = link.number()
-    say({ do: 'follow', note, vector: textOf(vector) }, one.id)
+    say({ do: 'follow', note, vector: encodeBase64Url(vector) }, one.id)
   }
-  const part = (note: NoteId, one: Followed): void => {
+  const part = (note: NoteId, one: Subscription): void => {
     one.cancelTimer()
     one.id = undefined
     void one.room.leave(one.peer)
     say({ do: 'leave', note })
   }
-  const followAgain = (note: NoteId, one: Followed): void => {
+  const followAgain = (note: NoteId, one: Subscription): void => {
     part(note, one)
     one.cancelTimer = after(one.pause, () => follow(note, one))
-    one.pause = Math.min(2 * one.pause, pauses.most)
+    one.pause = Math.min(2 * one.pause, retryDelays.most)
   }
   /** Forwards a local room event to the other node. */
-  const tell = (note: NoteId, { id }: Followed, { event, data }: Letter): void => {
+  const tell = (note: NoteId, { id }: Subscription, { event, data }: RoomMessage): void => {
     if (event === 'changed') say({ do: 'change', note, update: data.update }, id)
     else if (event === 'opened') for (const seen of data.others) say({ do: 'see', note, seen }, id)
     else if (event === 'seen') say({ do: 'see', note, seen: data }, id)
     else if (event === 'left') say({ do: 'lose', note, peer: data.peer }, id)
   }
   /** Applies the other node's event to the local room. */
-  const hear = (note: NoteId, one: Followed, { event, data }: Letter): void => {
+  const hear = (note: NoteId, one: Subscription, { event, data }: RoomMessage): void => {
     const { room, peer } = one
     if (event === 'changed') room.change(peer, Buffer.from(data.update, 'base64url'))
     else if (event === 'seen') room.see(peer, data)
@@ -68,7 +68,7 @@ function openEnd(notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after'], link
     else if (event === 'opened') {
       // Rejoin with the other node's state vector, to send it the updates it lacks.
       void room.leave(peer)
-      const letters = room.join(peer, 'followed', null, vectorIn(data.vector))
+      const letters = room.join(peer, 'followed', null, parseStateVector(data.vector))
       letters.deliver(
         (letter) => tell(note, one, letter),
         () => {},
@@ -80,7 +80,7 @@ function openEnd(notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after'], link
   const stop = notes.watch(link.account, {
     opened(note, room, peer) {
       if (followed.has(note)) return
-      const one: Followed = { room, peer, id: undefined, pause: pauses.first, cancelTimer() {} }
+      const one: Subscription = { room, peer, id: undefined, pause: retryDelays.first, cancelTimer() {} }
       followed.set(note, one)
       follow(note, one)
     },
@@ -102,7 +102,7 @@ function openEnd(notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after'], link
 
   return {
     receive(payload) {
-      const { success, data } = letterOf.safeParse(payload)
+      const { success, data } = roomMessageSchema.safeParse(payload)
       const one = success ? followed.get(data.note) : undefined
       if (!success || one?.id === undefined || one.room.isEnded()) return
       try {

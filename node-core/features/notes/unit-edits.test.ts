@@ -4,7 +4,7 @@ import { doorOf, outboundOf } from '../../../tests/kit/in-step.ts'
 import { secondNode } from '../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
 import type { ConversationId, UnitId } from '../../contract/ids.ts'
-import { carried } from '../../text/carry.ts'
+import { rebaseEdits } from '../../text/carry.ts'
 import { createIntake } from '../imports/intake/intake.ts'
 import { syncOnce, unknownPeer } from '../sync/outbound.ts'
 
@@ -91,15 +91,15 @@ describe('an export', () => {
 
 describe('carrying a change over', () => {
   it('keeps both changes where they are apart, and the person’s where they are not', () => {
-    expect(carried('one two three', 'one 2 three', 'one two three four')).toBe('one 2 three four')
-    expect(carried('one two three', 'one two 3', 'zero one two three')).toBe('zero one two 3')
-    expect(carried('one two three', 'one 2 three', 'one TWO three')).toBe('one 2 three')
+    expect(rebaseEdits('one two three', 'one 2 three', 'one two three four')).toBe('one 2 three four')
+    expect(rebaseEdits('one two three', 'one two 3', 'zero one two three')).toBe('zero one two 3')
+    expect(rebaseEdits('one two three', 'one 2 three', 'one TWO three')).toBe('one 2 three')
     const text = fc.string({ unit: fc.constantFrom('a', 'b', ' ', '👩‍💻', '語'), maxLength: 12 })
     fc.assert(
       fc.property(text, text, text, (original, edited, now) => {
-        expect(carried(original, edited, original)).toBe(edited)
-        expect(carried(original, original, now)).toBe(now)
-        expect(carried(original, edited, now).isWellFormed()).toBe(true)
+        expect(rebaseEdits(original, edited, original)).toBe(edited)
+        expect(rebaseEdits(original, original, now)).toBe(now)
+        expect(rebaseEdits(original, edited, now).isWellFormed()).toBe(true)
       }),
     )
   })

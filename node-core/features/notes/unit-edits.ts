@@ -1,9 +1,9 @@
 /** User edits of a unit's text, stored as a note that replaces the original. */
 import { VivimError } from '../../contract/errors.ts'
-import { longestEdited } from '../../contract/events.ts'
+import { MAX_EDITABLE_LENGTH } from '../../contract/events.ts'
 import { fromBase32, splitMessageId, splitUnitId, type UnitId } from '../../contract/ids.ts'
 import type { Change } from '../../log/append.ts'
-import { carried } from '../../text/carry.ts'
+import { rebaseEdits } from '../../text/carry.ts'
 import type { AccountRef, Library } from '../library/index.ts'
 import { editBase, editId, type NoteState, noteName, openNote, rewrite, textIn, unitsOf } from '../library/index.ts'
 import { idOf } from './targets.ts'
@@ -37,8 +37,8 @@ export async function editUnit(
   const found = content && unitsOf(content)[index]
   if (!found) throw new VivimError('not-found')
   const original = found.text
-  if (content.parts[found.part]?.type !== 'text' || original === '' || original.length > longestEdited)
-    throw new VivimError('bad-request', `Only text of up to ${longestEdited} characters can be edited.`)
+  if (content.parts[found.part]?.type !== 'text' || original === '' || original.length > MAX_EDITABLE_LENGTH)
+    throw new VivimError('bad-request', `Only text of up to ${MAX_EDITABLE_LENGTH} characters can be edited.`)
 
   const rows = await reader.all<{ name: Uint8Array; sealed: Uint8Array }>(
     'SELECT name, sealed FROM note WHERE account = ? AND conversation = ? AND deleted = 0 ORDER BY updated DESC, name',
@@ -59,7 +59,7 @@ export async function editUnit(
 
   // If a re-import changed the original, carry the user's earlier edits over to the new text.
   const [last] = versions
-  const begin = text ?? (last?.edits ? carried(last.edits.original, textIn(last.update), original) : original)
+  const begin = text ?? (last?.edits ? rebaseEdits(last.edits.original, textIn(last.update), original) : original)
   let id = editId(unit, original, 0)
   // Discarded edits stay deleted, so find an unused id.
   for (

@@ -2,7 +2,7 @@
 import { erasedChunks, eventTypes, isKnownType } from '../../contract/events.ts'
 import { isBlobId } from '../../contract/ids.ts'
 import { awaitMissingChunks, dropChunks } from '../../log/erase.ts'
-import { chunksNamed } from '../../log/names.ts'
+import { chunksByDigest } from '../../log/names.ts'
 import type { Projection, StoredEvent, StoredPart } from '../../log/projection.ts'
 import type { AccountKeys, KeysOf } from '../../ports/sealer.ts'
 import type { Transaction } from '../../ports/storage.ts'
@@ -41,7 +41,7 @@ async function insert(tx: Transaction, keys: AccountKeys, { account, time }: Sto
 
 async function erase(tx: Transaction, { account, type, parts }: StoredEvent): Promise<void> {
   const digests = parts.flatMap((part) => erasedChunks(type, part.value()))
-  for (const chunk of await dropChunks(tx, account, await chunksNamed(tx, account, digests), type)) {
+  for (const chunk of await dropChunks(tx, account, await chunksByDigest(tx, account, digests), type)) {
     await tx.run('DELETE FROM record WHERE account = ? AND chunk = ?', [account, chunk])
     await releaseBlobRefs(tx, account, chunk)
   }

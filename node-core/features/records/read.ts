@@ -1,7 +1,7 @@
 /** Reads one account's records. */
 import { VivimError } from '../../contract/errors.ts'
 import type { PartOf } from '../../contract/events.ts'
-import { openChunk, valueIn } from '../../log/chunk.ts'
+import { openChunk, decodeChunk } from '../../log/chunk.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Reader, Value } from '../../ports/storage.ts'
 import { type Collection, groupName, recordName } from './collection.ts'
@@ -52,7 +52,7 @@ export async function loadRecord<T>(
   let entry: Entry<T> | undefined
   for (const { digest, sealed } of rows) {
     // The part was validated before it was stored.
-    const { key, value } = valueIn(openChunk(account, digest, sealed, keys().sealer)) as PartOf<'social.recorded'>
+    const { key, value } = decodeChunk(openChunk(account, digest, sealed, keys().sealer)) as PartOf<'social.recorded'>
     const parsed = collection.schema.safeParse(value)
     if (parsed.success)
       entry = { key, value: entry && collection.merge ? collection.merge(entry.value, parsed.data) : parsed.data }

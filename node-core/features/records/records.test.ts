@@ -9,7 +9,7 @@ import { type TestStore, testStore } from '../../../tests/kit/store.ts'
 import { blobId } from '../../contract/api/fields.ts'
 import { snippetPart } from '../../contract/snippet.ts'
 import { blobsInUse, orphanedBlobs } from '../files/index.ts'
-import { fillOnce } from '../sync/fill-peer.ts'
+import { backfillOnce } from '../sync/fill-peer.ts'
 import { defineCollection } from './collection.ts'
 import { createRecords } from './records.ts'
 
@@ -102,7 +102,7 @@ it('keeps and syncs a blob until its last record is deleted', async () => {
   expect(await blobsInUse(a.reader, 1, a.keys)).toEqual(new Set([blob]))
   await sync(a, b)
   await b.writer.rebuild(1, 'library', true)
-  await fillOnce(fillOf(b, doorOf(a)), new AbortController().signal)
+  await backfillOnce(fillOf(b, doorOf(a)), new AbortController().signal)
   expect(await b.blobs.size(b.account.did, blob)).toBe(6)
   await set(a, 'y', null)
   expect(await orphanedBlobs(a.reader, 1, a.keys)).toMatchObject([{ id: blob }])

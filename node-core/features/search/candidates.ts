@@ -84,7 +84,7 @@ function retain(candidates: Candidates, keep: (document: number) => boolean): vo
 }
 
 /** Removes candidates that are deleted or match an excluded clause. */
-export function without(candidates: Candidates, deleted: Uint8Array | undefined, excluded: readonly Matches[]): void {
+export function removeExcluded(candidates: Candidates, deleted: Uint8Array | undefined, excluded: readonly Matches[]): void {
   if (deleted) retain(candidates, (document) => !isDeleted(deleted, document))
   for (const { documents, count } of excluded) {
     let j = 0
@@ -96,11 +96,11 @@ export function without(candidates: Candidates, deleted: Uint8Array | undefined,
 }
 
 /** Whether any filter is set. */
-export const narrows = ({ roles, models, from, to, conversation }: SearchFilter): boolean =>
+export const hasFilters = ({ roles, models, from, to, conversation }: SearchFilter): boolean =>
   roles !== undefined || models !== undefined || from !== undefined || to !== undefined || conversation !== undefined
 
 /** Removes candidates that fail the filter. */
-export async function narrow(segment: OpenSegment, candidates: Candidates, filter: SearchFilter): Promise<void> {
+export async function applyFilter(segment: OpenSegment, candidates: Candidates, filter: SearchFilter): Promise<void> {
   const accepts = acceptor(segment, filter)
   const blocks = new Map<number, DocumentBlock>()
   for (let i = 0; i < candidates.count; i++) {
@@ -111,7 +111,7 @@ export async function narrow(segment: OpenSegment, candidates: Candidates, filte
 }
 
 function acceptor(segment: OpenSegment, { roles, models, from = 0, to = 2 ** 32, conversation }: SearchFilter) {
-  const numbers = models && new Set(segment.facts.models.flatMap((model, i) => (models.has(model) ? [i + 1] : [])))
+  const numbers = models && new Set(segment.header.models.flatMap((model, i) => (models.has(model) ? [i + 1] : [])))
   let asked = -1
   let answer = false
   return (block: DocumentBlock, at: number): boolean => {

@@ -23,7 +23,7 @@ export const readDeletions = (reader: Reader, account: number, after: number): P
 
 /** Applies `deletions` to a segment's `deleted` bitmap. Returns the number of newly set bits. */
 export async function markDeleted(segment: OpenSegment, deletions: readonly Deletion[], deleted: Uint8Array): Promise<number> {
-  const { ranges, documents } = segment.facts
+  const { ranges, documents } = segment.header
   const first = ranges[0]?.firstConversation ?? 0
   const last = ranges.at(-1)?.lastConversation ?? -1
   let marked = 0
@@ -46,7 +46,7 @@ export async function markDeleted(segment: OpenSegment, deletions: readonly Dele
 }
 
 /** An empty deletion bitmap for `segment`. */
-export const noneDeleted = (segment: OpenSegment): Uint8Array => new Uint8Array((segment.facts.documents + 7) >>> 3)
+export const noneDeleted = (segment: OpenSegment): Uint8Array => new Uint8Array((segment.header.documents + 7) >>> 3)
 
 export const isDeleted = (deleted: Uint8Array, document: number): boolean =>
   (deleted[document >>> 3]! & (1 << (document & 7))) !== 0

@@ -35,9 +35,9 @@ const plain: Readonly<Record<string, string>> = {
 }
 const spaceless =
   /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Bopomofo}\p{Script=Thai}\p{Script=Lao}\p{Script=Khmer}\p{Script=Myanmar}ー]/u
-const wordly = /[\p{L}\p{N}\p{M}]/u
+const wordCharacter = /[\p{L}\p{N}\p{M}]/u
 /** Emoji, except symbols commonly used like punctuation. */
-const pictured = /[[\p{Extended_Pictographic}\p{Regional_Indicator}]--[©®™‼⁉〰〽]]/v
+const emojiCharacter = /[[\p{Extended_Pictographic}\p{Regional_Indicator}]--[©®™‼⁉〰〽]]/v
 /** Accents and vowel points usually omitted in typing. Other marks, such as Indic vowels, count as letters. */
 const accent =
   // biome-ignore lint/suspicious/noMisleadingCharacterClass: single marks are what is meant
@@ -53,7 +53,7 @@ function fold(codePoint: number): number {
   if (codePoint >= 0xd800 && codePoint <= 0xdfff) return separator
   const text = String.fromCodePoint(codePoint)
   if (invisible.test(text)) return transparent << classShift
-  if (!wordly.test(text)) return pictured.test(text) ? (pictograph << classShift) | codePoint : separator
+  if (!wordCharacter.test(text)) return emojiCharacter.test(text) ? (pictograph << classShift) | codePoint : separator
   if (spaceless.test(text)) {
     const composed = text.normalize('NFKC')
     const single = composed.codePointAt(0) ?? codePoint
@@ -61,7 +61,7 @@ function fold(codePoint: number): number {
   }
   const bare = (word: string) => word.normalize('NFKD').replace(accent, '')
   let folded = ''
-  for (const character of bare(bare(text).toLowerCase())) if (wordly.test(character)) folded += plain[character] ?? character
+  for (const character of bare(bare(text).toLowerCase())) if (wordCharacter.test(character)) folded += plain[character] ?? character
   const first = folded.codePointAt(0)
   if (first === undefined) return transparent << classShift
   if (folded.length === (first > 0xffff ? 2 : 1)) return (letter << classShift) | first

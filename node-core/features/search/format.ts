@@ -23,12 +23,12 @@ export const inlineBytes = 32 * 1024
 const formatVersion = 1
 
 /** Block number of the header. */
-export const factsBlock = 0
+export const headerBlock = 0
 /** Segment-wide number of a stream's block `index`. */
 export const blockNumber = (stream: Stream, index: number): number => (streams.indexOf(stream) + 1) * 0x1000000 + index
 
 /** Associated data for encrypting a block. See `ports/sealer.ts`. */
-export const blockPlace = (account: number, segmentHex: string, number: number): string =>
+export const blockAad = (account: number, segmentHex: string, number: number): string =>
   `search_block/${account}/${segmentHex}/${number}`
 
 /** A dictionary block: its first term, and where the postings and positions of its terms begin. */
@@ -49,7 +49,7 @@ export interface DocumentRange {
 }
 
 /** The segment header. */
-export interface SegmentFacts {
+export interface SegmentHeader {
   documents: number
   /** Sum of the documents' coded lengths, in words. */
   words: number
@@ -63,10 +63,10 @@ export interface SegmentFacts {
 }
 
 /** How many documents block `index` holds. */
-export const documentsIn = (facts: SegmentFacts, index: number): number =>
+export const documentsIn = (facts: SegmentHeader, index: number): number =>
   Math.min(documentsPerBlock, facts.documents - index * documentsPerBlock)
 
-export function encodeFacts(facts: SegmentFacts): Uint8Array {
+export function encodeHeader(facts: SegmentHeader): Uint8Array {
   const inlineSize = facts.inline ? streams.reduce((sum, stream) => sum + facts.inline![stream].length, 0) : 0
   const out = new ByteWriter(128 + inlineSize + facts.dictionary.length * 20 + facts.ranges.length * 24)
   out.varint(formatVersion)
@@ -105,8 +105,8 @@ export function encodeFacts(facts: SegmentFacts): Uint8Array {
   return out.view()
 }
 
-/** The inverse of {@link encodeFacts}. `bytes` must be authenticated, and are referenced without copying. */
-export function decodeFacts(bytes: Uint8Array): SegmentFacts {
+/** The inverse of {@link encodeHeader}. `bytes` must be authenticated, and are referenced without copying. */
+export function decodeHeader(bytes: Uint8Array): SegmentHeader {
   const source = new ByteReader(bytes, 1)
   const documents = source.number()
   const words = source.number()

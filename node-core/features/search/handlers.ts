@@ -5,15 +5,15 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers, Input as InputOf } from '../../contract/method.ts'
 import { documentRoles } from '../../ports/documents.ts'
-import type { FoundDocument, FoundTexts } from '../../ports/search-results.ts'
+import type { MatchedDocument, MatchSource } from '../../ports/search-results.ts'
 import { parseQuery, type Query } from './query.ts'
-import type { After } from './score.ts'
+import type { SearchAfter } from './score.ts'
 import type { SearchIndex } from './search.ts'
 import { type Snippet, snippet } from './snippet.ts'
 
 export interface SearchHandlerDeps {
   indexOf(account: number): SearchIndex
-  texts: FoundTexts
+  texts: MatchSource
   accountOf(did: Did): { id: number }
 }
 
@@ -63,7 +63,7 @@ function wantedRoles(kinds: Input['kind'], ofMessages: Input['role']): ReadonlyS
   return wanted
 }
 
-function hitView(document: FoundDocument, query: Query, score: number) {
+function hitView(document: MatchedDocument, query: Query, score: number) {
   const { conversation, kind, message, note, role, time, text } = document
   const piece = snippet(text.slice(0, SNIPPET_FROM), query)
   const unit = document.unitWith(excerptOf(piece))
@@ -88,9 +88,9 @@ function excerptOf({ text, marks }: Snippet): string {
   return text.slice(start, end === -1 ? text.length : end).replace(/^…|…$/g, '')
 }
 
-const cursorOf = ({ score, conversation, ordinal }: After): Cursor =>
+const cursorOf = ({ score, conversation, ordinal }: SearchAfter): Cursor =>
   Buffer.from(JSON.stringify([score, conversation, ordinal])).toString('base64url') as Cursor
-function parseCursor(cursor: Cursor): After {
+function parseCursor(cursor: Cursor): SearchAfter {
   try {
     const [score, conversation, ordinal]: unknown[] = JSON.parse(Buffer.from(cursor, 'base64url').toString())
     if (typeof score === 'number' && typeof conversation === 'number' && typeof ordinal === 'number')

@@ -11,7 +11,7 @@ import { distance } from './distance.ts'
 import { prepareSegment } from './prepare.ts'
 import { deleteDocuments, insertSegment } from './projection.ts'
 import type { Clause, Query } from './query.ts'
-import { alikePenalty, lengthNorms, rarity, weight } from './rank.ts'
+import { fuzzyPenalty, lengthNorms, inverseDocumentFrequency, weight } from './rank.ts'
 import type { Hit } from './score.ts'
 import { Tokenizer } from './tokenize.ts'
 
@@ -147,8 +147,8 @@ export function scan(documents: readonly SearchDocument[], query: Query, filter:
     const times = reads.map((read) => timesIn(read, clause, alike))
     return {
       times,
-      idf: rarity(reads.length, times.filter((one) => one.times + one.alike > 0).length),
-      idfExact: rarity(reads.length, times.filter((one) => one.exact > 0).length),
+      idf: inverseDocumentFrequency(reads.length, times.filter((one) => one.times + one.alike > 0).length),
+      idfExact: inverseDocumentFrequency(reads.length, times.filter((one) => one.exact > 0).length),
     }
   })
   const hits = reads.flatMap((read, i): Hit[] => {
@@ -159,7 +159,7 @@ export function scan(documents: readonly SearchDocument[], query: Query, filter:
       const one = times[i]
       if (!one || one.times + one.alike === 0) return []
       score += weight(idf, one.times || one.alike, norm)
-      if (one.times === 0) score -= alikePenalty
+      if (one.times === 0) score -= fuzzyPenalty
       if (one.exact > 0) score += weight(idfExact, one.exact, norm)
     }
     const { conversation, ordinal, role, time } = read.document

@@ -1,12 +1,12 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** Phrase matching: intersects documents, then checks word positions. */
 import type { TermEntry } from './dictionary.ts'
-import { addEntries, entriesWith, gather, type Matches, none, type Wanted } from './matches.ts'
+import { addEntries, entriesWith, gather, type Matches, none, type ResolvedClause } from './matches.ts'
 import type { OpenSegment } from './open-segment.ts'
-import { collectPlaces, decodePostings, type Postings, positionSpan, timesLimit } from './postings.ts'
+import { collectPositions, decodePostings, type Postings, positionSpan, maxTermFrequency } from './postings.ts'
 
 /** `times` in the result counts phrase occurrences. */
-export async function matchPhrase(segment: OpenSegment, parts: (Wanted & { kind: 'phrase' })['parts']): Promise<Matches> {
+export async function matchPhrase(segment: OpenSegment, parts: (ResolvedClause & { kind: 'phrase' })['parts']): Promise<Matches> {
   const entries: TermEntry[][] = []
   for (const part of parts) {
     const found: TermEntry[] = []
@@ -30,7 +30,7 @@ export async function matchPhrase(segment: OpenSegment, parts: (Wanted & { kind:
   return countPlaces(starts ?? [], wanted)
 }
 
-/** Sorted {@link collectPlaces} keys for adjacent dictionary entries, read as one byte range. */
+/** Sorted {@link collectPositions} keys for adjacent dictionary entries, read as one byte range. */
 async function placesOf(
   segment: OpenSegment,
   group: readonly TermEntry[],
@@ -43,13 +43,13 @@ async function placesOf(
   const keys: number[] = []
   const alone = decoded.get(first)
   if (alone) {
-    collectPlaces(alone, positions, wanted, offset, keys)
+    collectPositions(alone, positions, wanted, offset, keys)
     return keys
   }
   const bytes = await segment.range('postings', first.postings, last.postingsEnd)
   for (const entry of group) {
     const postings = decode(bytes.subarray(entry.postings - first.postings), entry.documents)
-    collectPlaces(postings, positions.subarray(entry.positions - first.positions), wanted, offset, keys)
+    collectPositions(postings, positions.subarray(entry.positions - first.positions), wanted, offset, keys)
   }
   return new Float64Array(keys).sort()
 }
@@ -75,7 +75,7 @@ async function documentsWithAll(
       decoded.set(entry, postings)
       documents = postings.documents
     } else {
-      const times = new Uint16Array(segment.facts.documents)
+      const times = new Uint16Array(segment.header.documents)
       await addEntries(segment, group, times)
       const matches = gather(times, undefined, undefined, times.length)
       documents = matches.documents.subarray(0, matches.count)
@@ -117,7 +117,7 @@ function countPlaces(starts: readonly number[], wanted: Uint32Array): Matches {
   let count = 0
   for (const key of starts) {
     const document = wanted[Math.floor(key / positionSpan)]!
-    if (count > 0 && documents[count - 1] === document) times[count - 1] = Math.min(timesLimit, times[count - 1]! + 1)
+    if (count > 0 && documents[count - 1] === document) times[count - 1] = Math.min(maxTermFrequency, times[count - 1]! + 1)
     else {
       documents[count] = document
       times[count++] = 1

@@ -1,12 +1,12 @@
 /** Which documents of one segment a clause matches, and how often. */
 import type { TermEntry } from './dictionary.ts'
 import { matchPhrase } from './match-phrase.ts'
-import { addEntries, entriesWith, gather, type Matches, none, type Wanted } from './matches.ts'
+import { addEntries, entriesWith, gather, type Matches, none, type ResolvedClause } from './matches.ts'
 import type { OpenSegment } from './open-segment.ts'
 import { decodePostings } from './postings.ts'
 
 /** Matches of `clause` in `segment`. Errors: those of {@link OpenSegment}'s loader. */
-export const match = (segment: OpenSegment, clause: Wanted): Matches | Promise<Matches> => {
+export const match = (segment: OpenSegment, clause: ResolvedClause): Matches | Promise<Matches> => {
   if (clause.kind === 'phrase') return matchPhrase(segment, clause.parts)
   if (clause.prefix || clause.alike.length > 0) return matchMany(segment, clause)
   const entry = segment.find(clause.term)
@@ -26,8 +26,8 @@ function matchTerm(segment: OpenSegment, entry: TermEntry): Matches | Promise<Ma
 }
 
 /** Matches a prefix or fuzzy word, summing term frequencies per document. */
-async function matchMany(segment: OpenSegment, clause: Wanted & { kind: 'word' }): Promise<Matches> {
-  const size = segment.facts.documents
+async function matchMany(segment: OpenSegment, clause: ResolvedClause & { kind: 'word' }): Promise<Matches> {
+  const size = segment.header.documents
   const times = new Uint16Array(size)
   let most = 0
   let exact: Uint16Array | undefined

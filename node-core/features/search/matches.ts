@@ -6,7 +6,7 @@ import type { OpenSegment } from './open-segment.ts'
 import { addPostings } from './postings.ts'
 
 /** Flag in `times` for a document with only fuzzy matches. */
-export const alikeFlag = 0x8000
+export const fuzzyFlag = 0x8000
 
 /** Sorted documents with match counts. For prefix clauses, `exact` counts whole-word matches. */
 export interface Matches {
@@ -17,7 +17,7 @@ export interface Matches {
 }
 
 /** A query clause with UTF-8 terms and expanded fuzzy variants. */
-export type Wanted =
+export type ResolvedClause =
   | { kind: 'word'; term: Uint8Array; prefix: boolean; alike: readonly Uint8Array[] }
   | { kind: 'phrase'; parts: readonly { term: Uint8Array; offset: number; prefix: boolean }[] }
 
@@ -25,7 +25,7 @@ export const none: Matches = { count: 0, documents: new Uint32Array(), times: ne
 
 /** All entries that begin with `prefix`, one batch for each dictionary block. */
 export async function* entriesWith(segment: OpenSegment, prefix: Uint8Array): AsyncGenerator<TermEntry[]> {
-  const blocks = segment.facts.dictionary
+  const blocks = segment.header.dictionary
   for (let index = blockFor(blocks, prefix); index < blocks.length; index++) {
     const block = blocks[index]!
     const common = Math.min(prefix.length, block.first.length)
@@ -71,7 +71,7 @@ export function gather(
     let value = times[document]!
     if (value === 0) {
       if (!alike || alike[document] === 0) continue
-      value = alike[document]! | alikeFlag
+      value = alike[document]! | fuzzyFlag
     }
     documents[count] = document
     found[count] = value

@@ -43,12 +43,12 @@ export class MergeInput {
   constructor(segment: OpenSegment, deleted: Uint8Array) {
     this.segment = segment
     this.deleted = deleted
-    this.map = new Uint32Array(segment.facts.documents).fill(leftOut)
+    this.map = new Uint32Array(segment.header.documents).fill(leftOut)
   }
 
   /** Advances to the next document. Returns a promise if a block must be loaded. */
   nextDocument(): boolean | Promise<boolean> {
-    if (++this.document >= this.segment.facts.documents) return false
+    if (++this.document >= this.segment.header.documents) return false
     this.at++
     if (this.document % documentsPerBlock === 0) return this.#openDocuments()
     this.code = this.#lengths[this.document % streamBlockBytes]!
@@ -82,7 +82,7 @@ export class MergeInput {
 
   async #openDictionary(): Promise<boolean> {
     const index = this.#dictionaryIndex++
-    const block = this.segment.facts.dictionary[index]
+    const block = this.segment.header.dictionary[index]
     if (!block) return false
     this.cursor = new DictionaryCursor(await this.segment.block('dictionary', index), block)
     return this.cursor.next()

@@ -12,7 +12,7 @@ export interface MergePolicy {
   purge: boolean
 }
 
-export const usualPolicy: MergePolicy = { factor: 8, smallDocuments: 256, smallCount: 48, purge: false }
+export const defaultMergePolicy: MergePolicy = { factor: 8, smallDocuments: 256, smallCount: 48, purge: false }
 
 /** Memory that the inputs of one merge may take. */
 const memoryBudget = 32 * 1024 * 1024

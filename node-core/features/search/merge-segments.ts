@@ -36,7 +36,7 @@ async function mergeDocuments(
     if (!isDeleted(input.deleted, input.document)) {
       const { block, at } = input
       input.map![input.document] = writer.documents
-      const name = block!.model(at) === 0 ? undefined : input.segment.facts.models[block!.model(at) - 1]!
+      const name = block!.model(at) === 0 ? undefined : input.segment.header.models[block!.model(at) - 1]!
       let model = 0
       if (name !== undefined) {
         model = models.get(name) ?? models.size + 1

@@ -4,10 +4,10 @@ import { VivimError } from '../../contract/errors.ts'
 import type { SearchDocument } from '../../ports/documents.ts'
 import type { Reader, Transactor } from '../../ports/storage.ts'
 import { BlockCache } from './cache.ts'
-import { blockPlace } from './format.ts'
+import { blockAad } from './format.ts'
 import { account, append, random, remove, sealer } from './index.fixture.ts'
 import { mergeOnce } from './merge.ts'
-import { planMerge, usualPolicy } from './merge-plan.ts'
+import { planMerge, defaultMergePolicy } from './merge-plan.ts'
 import { toHex } from './prepare.ts'
 import { clearAccount } from './projection.ts'
 import { parseQuery } from './query.ts'
@@ -15,7 +15,7 @@ import { searchIndex } from './search.ts'
 import { searchMigration } from './tables.ts'
 
 const never = new AbortController().signal
-const soon = { ...usualPolicy, smallCount: 2 }
+const soon = { ...defaultMergePolicy, smallCount: 2 }
 let storage: MemoryStorage
 beforeEach(async () => {
   storage = await openMemoryStorage({ migrations: [{ version: 1, name: 'search', sql: searchMigration }] })
@@ -171,7 +171,7 @@ describe('a merge', () => {
       )
       return rows
         .map(({ segment, n, sealed }) =>
-          Buffer.from(sealer.open(blockPlace(account, toHex(segment), n), sealed)).toString('latin1'),
+          Buffer.from(sealer.open(blockAad(account, toHex(segment), n), sealed)).toString('latin1'),
         )
         .join('\n')
     }
@@ -196,18 +196,18 @@ describe('the plan of merging', () => {
     sizes.map((documents, seq) => ({ id: new Uint8Array(16), seq, documents, bytes: documents * 250 }))
   const sizes = (chosen: { documents: number }[]) => chosen.map(({ documents }) => documents)
   it('waits for enough segments of one size', () => {
-    expect(planMerge(rows(...Array.from({ length: 47 }, () => 1)), usualPolicy)).toEqual([])
-    expect(planMerge(rows(...Array.from({ length: 48 }, () => 1)), usualPolicy)).toHaveLength(48)
-    expect(planMerge(rows(1000, 1001, 1002, 1003, 1004, 1005, 1006), usualPolicy)).toEqual([])
+    expect(planMerge(rows(...Array.from({ length: 47 }, () => 1)), defaultMergePolicy)).toEqual([])
+    expect(planMerge(rows(...Array.from({ length: 48 }, () => 1)), defaultMergePolicy)).toHaveLength(48)
+    expect(planMerge(rows(1000, 1001, 1002, 1003, 1004, 1005, 1006), defaultMergePolicy)).toEqual([])
   })
   it('takes the smaller ones along and leaves the larger ones', () => {
-    expect(sizes(planMerge(rows(90_000, 1000, 1000, 1000, 7, 1000, 1000, 1000, 1000, 1000), usualPolicy))).toEqual([
+    expect(sizes(planMerge(rows(90_000, 1000, 1000, 1000, 7, 1000, 1000, 1000, 1000, 1000), defaultMergePolicy))).toEqual([
       7,
       ...Array.from({ length: 8 }, () => 1000),
     ])
   })
   it('takes no more than fits its memory', () => {
-    const chosen = planMerge(rows(...Array.from({ length: 1000 }, () => 5000)), usualPolicy)
+    const chosen = planMerge(rows(...Array.from({ length: 1000 }, () => 5000)), defaultMergePolicy)
     expect(chosen.length).toBeGreaterThan(8)
     expect(chosen.length * 256 * 1024).toBeLessThanOrEqual(32 * 1024 * 1024)
   })

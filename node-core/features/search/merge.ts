@@ -9,9 +9,9 @@ import type { RandomBytes } from '../../ports/clock.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Transaction, Transactor } from '../../ports/storage.ts'
 import { type Deletion, markDeleted, noneDeleted, readDeletions } from './deletions.ts'
-import { blockNumber, blockPlace, factsBlock } from './format.ts'
+import { blockNumber, blockAad, headerBlock } from './format.ts'
 import { keepNewest, MergeInput } from './merge-input.ts'
-import { type MergePolicy, planMerge, usualPolicy } from './merge-plan.ts'
+import { type MergePolicy, planMerge, defaultMergePolicy } from './merge-plan.ts'
 import { mergeSegments } from './merge-segments.ts'
 import { blockLoader, openSegment } from './open-segment.ts'
 import { toHex } from './prepare.ts'
@@ -35,9 +35,9 @@ const writeBytes = 384 * 1024
 /** Documents or terms, and bytes, to process before yielding to the event loop. */
 const callsPerTurn = 2048
 const bytesPerTurn = 64 * 1024
-const together = 64
+const IDS_PER_STATEMENT = 64
 const replaceInputs = `UPDATE search_segment SET state = ${dead} WHERE account = ? AND state = ${live}
-AND id IN (${Array.from({ length: together }, () => '?').join(', ')})`
+AND id IN (${Array.from({ length: IDS_PER_STATEMENT }, () => '?').join(', ')})`
 const showOutput = `UPDATE search_segment SET state = ?, documents = ?, bytes = ? WHERE account = ? AND id = ? AND state = ${building}`
 const hideOutput = `UPDATE search_segment SET state = ${dead} WHERE account = ? AND id = ?`
 const raiseSeq = `UPDATE search_segment SET seq = ? WHERE account = ? AND id = ? AND seq < ? AND state = ${live}`
@@ -58,7 +58,7 @@ export async function mergeOnce(
   await removeDead(storage, account, signal)
   const segments = await storage.all<LiveSegment>(selectLive, [account])
   const merger = { storage, account, sealer, random, signal }
-  const inputs = policy.purge ? await planPurge(merger, segments) : planMerge(segments, { ...usualPolicy, ...policy })
+  const inputs = policy.purge ? await planPurge(merger, segments) : planMerge(segments, { ...defaultMergePolicy, ...policy })
   if (inputs.length > 0) await merge(merger, inputs)
   await removeDead(storage, account, signal)
   await forgetDeletions(storage, account, signal)
@@ -108,7 +108,7 @@ async function merge(merger: Merger, rows: readonly LiveSegment[]): Promise<void
     const buffers = new SegmentBuffers(rows.reduce((sum, { documents }) => sum + documents, 0))
     const writer = new SegmentWriter((stream, index, bytes) => output.add(blockNumber(stream, index), bytes), buffers)
     const models = await mergeSegments(inputs, writer, pacer(writer, output))
-    output.add(factsBlock, writer.finish(models))
+    output.add(headerBlock, writer.finish(models))
     await output.flush()
     signal.throwIfAborted()
     await storage.transaction((tx) => replace(tx, account, rows, id, writer.documents, output.written))
@@ -151,10 +151,10 @@ async function replace(
   bytes: number,
 ): Promise<void> {
   let replaced = 0
-  for (let at = 0; at < rows.length; at += together) {
-    const ids = rows.slice(at, at + together).map((row) => row.id)
+  for (let at = 0; at < rows.length; at += IDS_PER_STATEMENT) {
+    const ids = rows.slice(at, at + IDS_PER_STATEMENT).map((row) => row.id)
     const filler = ids[0]
-    while (filler && ids.length < together) ids.push(filler)
+    while (filler && ids.length < IDS_PER_STATEMENT) ids.push(filler)
     replaced += (await tx.run(replaceInputs, [account, ...ids])).changes
   }
   const shown = await tx.run(showOutput, [documents > 0 ? live : dead, documents, bytes, account, id])
@@ -181,7 +181,7 @@ class Output {
 
   add(number: number, bytes: Uint8Array): void {
     const { sealer, account } = this.#merger
-    const sealed = sealer.seal(blockPlace(account, this.#hex, number), bytes)
+    const sealed = sealer.seal(blockAad(account, this.#hex, number), bytes)
     this.#blocks.push({ number, sealed })
     this.pending += sealed.length
     this.written += sealed.length

@@ -26,7 +26,7 @@ interface Needle {
 }
 
 /** Scanning stops after this many matches. */
-const most = 4000
+const MAX_OCCURRENCES = 4000
 const tokenizer = new Tokenizer()
 
 function needlesOf(clause: Clause, index: number): Needle[] {
@@ -68,12 +68,12 @@ export function occurrencesOf(text: string, { required }: Query): Occurrence[] {
         if (phrase.parts.size === needle.parts) found.push(...phrase.ranges.splice(0))
       }
     }
-    return found.length < most && phrases.size < most
+    return found.length < MAX_OCCURRENCES && phrases.size < MAX_OCCURRENCES
   })
   const misspelt = required.flatMap((clause, index) =>
     clause.kind === 'word' && clause.typos > 0 && !found.some((one) => one.clause === index) ? [{ ...clause, index }] : [],
   )
-  if (misspelt.length > 0) findAlike(text, misspelt, found)
+  if (misspelt.length > 0) findFuzzy(text, misspelt, found)
   return found
 }
 
@@ -95,7 +95,7 @@ function holds({ bytes, hash, prefix }: Needle, token: number): boolean {
 
 const codePoints = (word: string): number[] => Array.from(word, (character) => character.codePointAt(0)!)
 
-function findAlike(text: string, words: readonly { term: string; typos: number; index: number }[], found: Occurrence[]): void {
+function findFuzzy(text: string, words: readonly { term: string; typos: number; index: number }[], found: Occurrence[]): void {
   const decoder = new TextDecoder()
   const wanted = words.map(({ term, typos, index }) => ({
     letters: codePoints(term),
@@ -112,6 +112,6 @@ function findAlike(text: string, words: readonly { term: string; typos: number; 
       if (other[0] !== letters[0] || distance(other, other.length, letters, letters.length, typos) > typos) continue
       found.push({ start: tokenizer.start[token]!, end: tokenizer.end[token]!, clause: index })
     }
-    return found.length < most
+    return found.length < MAX_OCCURRENCES
   })
 }

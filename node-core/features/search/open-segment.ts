@@ -10,11 +10,11 @@ import { DocumentBlock, documentsPerBlock } from './columns.ts'
 import { blockFor, findInBlock, type TermEntry } from './dictionary.ts'
 import {
   blockNumber,
-  blockPlace,
-  decodeFacts,
+  blockAad,
+  decodeHeader,
   documentsIn,
-  factsBlock,
-  type SegmentFacts,
+  headerBlock,
+  type SegmentHeader,
   type Stream,
   streamBlockBytes,
 } from './format.ts'
@@ -30,37 +30,37 @@ export function blockLoader(reader: Reader, sealer: Sealer, account: number, id:
   return async (number) => {
     const row = await reader.get<{ sealed: Uint8Array }>(selectBlock, [account, id, number])
     if (!row) throw new VivimError('conflict', 'The segment was merged.')
-    return sealer.open(blockPlace(account, hex, number), row.sealed)
+    return sealer.open(blockAad(account, hex, number), row.sealed)
   }
 }
 
 export async function openSegment(row: LiveSegment, load: LoadBlock): Promise<OpenSegment> {
-  const bytes = await load(factsBlock)
-  return new OpenSegment(row, decodeFacts(bytes), bytes.length, load)
+  const bytes = await load(headerBlock)
+  return new OpenSegment(row, decodeHeader(bytes), bytes.length, load)
 }
 
 export class OpenSegment {
   readonly row: LiveSegment
-  readonly facts: SegmentFacts
+  readonly header: SegmentHeader
   /** Estimated memory use, in bytes. */
   readonly bytes: number
   readonly #load: LoadBlock
 
-  constructor(row: LiveSegment, facts: SegmentFacts, bytes: number, load: LoadBlock) {
+  constructor(row: LiveSegment, facts: SegmentHeader, bytes: number, load: LoadBlock) {
     this.row = row
-    this.facts = facts
+    this.header = facts
     this.bytes = bytes + 500 + facts.dictionary.length * 100 + facts.ranges.length * 100
     this.#load = load
   }
 
   /** A whole block of a stream. */
   block(stream: Stream, index: number): Uint8Array | Promise<Uint8Array> {
-    return this.facts.inline ? this.facts.inline[stream] : this.#load(blockNumber(stream, index))
+    return this.header.inline ? this.header.inline[stream] : this.#load(blockNumber(stream, index))
   }
 
   /** The bytes `from..to` of a stream of fixed blocks. */
   range(stream: 'lengths' | 'postings' | 'positions', from: number, to: number): Uint8Array | Promise<Uint8Array> {
-    const { inline } = this.facts
+    const { inline } = this.header
     if (inline) return inline[stream].subarray(from, to)
     const first = Math.floor(from / streamBlockBytes)
     const start = first * streamBlockBytes
@@ -86,7 +86,7 @@ export class OpenSegment {
   /** Block `index` of the documents. */
   documents(index: number): DocumentBlock | Promise<DocumentBlock> {
     const bytes = this.block('documents', index)
-    const count = documentsIn(this.facts, index)
+    const count = documentsIn(this.header, index)
     return bytes instanceof Uint8Array
       ? new DocumentBlock(bytes, count)
       : bytes.then((opened) => new DocumentBlock(opened, count))
@@ -94,7 +94,7 @@ export class OpenSegment {
 
   /** Looks up a term in the dictionary. */
   find(term: Uint8Array): TermEntry | undefined | Promise<TermEntry | undefined> {
-    const blocks = this.facts.dictionary
+    const blocks = this.header.dictionary
     if (blocks.length === 0) return undefined
     const index = blockFor(blocks, term)
     const bytes = this.block('dictionary', index)
@@ -105,7 +105,7 @@ export class OpenSegment {
 
   /** Number of the first document at or after (`conversation`, `ordinal`). */
   async lowerBound(conversation: number, ordinal: number): Promise<number> {
-    const { ranges } = this.facts
+    const { ranges } = this.header
     let low = 0
     let high = ranges.length
     while (low < high) {
@@ -114,7 +114,7 @@ export class OpenSegment {
       if (lastConversation < conversation || (lastConversation === conversation && lastOrdinal < ordinal)) low = middle + 1
       else high = middle
     }
-    if (low === ranges.length) return this.facts.documents
+    if (low === ranges.length) return this.header.documents
     const range = ranges[low]!
     const whole =
       range.firstConversation > conversation || (range.firstConversation === conversation && range.firstOrdinal >= ordinal)

@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { collectPlaces, positionSpan } from './postings.ts'
+import { collectPositions, positionSpan } from './postings.ts'
 
 /** The places of a word that stands once in each of these documents, at the document's number modulo 100. */
 function placesOf(documents: Uint32Array, wanted: Uint32Array): number[] {
   const keys: number[] = []
   const positions = Uint8Array.from(documents, (document) => document % 100)
-  collectPlaces({ documents, times: documents.map(() => 1) }, positions, wanted, 0, keys)
+  collectPositions({ documents, times: documents.map(() => 1) }, positions, wanted, 0, keys)
   return keys
 }
 

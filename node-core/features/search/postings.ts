@@ -2,11 +2,11 @@
 /** Decodes postings and positions. See format.ts for the encoding. */
 
 /** Term frequencies are capped at this value. */
-export const timesLimit = 0x7fff
+export const maxTermFrequency = 0x7fff
 
-/** Decodes `count` postings into `documents` and `times`. A 16-bit `times` is capped at {@link timesLimit}. */
+/** Decodes `count` postings into `documents` and `times`. A 16-bit `times` is capped at {@link maxTermFrequency}. */
 export function decodePostings(bytes: Uint8Array, count: number, documents: Uint32Array, times: Uint16Array | Uint32Array): void {
-  const most = times instanceof Uint16Array ? timesLimit : 0xffffffff
+  const most = times instanceof Uint16Array ? maxTermFrequency : 0xffffffff
   let document = 0
   let at = 0
   for (let i = 0; i < count; i++) {
@@ -54,7 +54,7 @@ export function addPostings(bytes: Uint8Array, from: number, count: number, time
       }
       sum += value
     }
-    times[document] = Math.min(sum, timesLimit)
+    times[document] = Math.min(sum, maxTermFrequency)
   }
 }
 
@@ -90,7 +90,7 @@ export interface Postings {
  * Appends `document index × positionSpan + position − offset` to `keys`, without duplicates, for each occurrence in the
  * sorted `wanted` documents. Positions below `offset` produce keys that match no phrase start.
  */
-export function collectPlaces(
+export function collectPositions(
   { documents, times }: Postings,
   positions: Uint8Array,
   wanted: Uint32Array,

@@ -2,7 +2,7 @@
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { SearchDocument } from '../../ports/documents.ts'
 import type { Sealer } from '../../ports/sealer.ts'
-import { blockNumber, blockPlace, factsBlock } from './format.ts'
+import { blockNumber, blockAad, headerBlock } from './format.ts'
 import { SegmentBuilder } from './segment.ts'
 import { Tokenizer } from './tokenize.ts'
 
@@ -66,11 +66,11 @@ function seal(builder: SegmentBuilder, sealer: Sealer, random: RandomBytes, acco
   const hex = toHex(id)
   const blocks: PreparedSegment['blocks'] = []
   const add = (number: number, bytes: Uint8Array) => {
-    blocks.push({ number, sealed: sealer.seal(blockPlace(account, hex, number), bytes) })
+    blocks.push({ number, sealed: sealer.seal(blockAad(account, hex, number), bytes) })
   }
   const { documents } = builder
   add(
-    factsBlock,
+    headerBlock,
     builder.finish((stream, index, bytes) => add(blockNumber(stream, index), bytes)),
   )
   return { id, documents, blocks }

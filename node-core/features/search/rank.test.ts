@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { Best } from './rank.ts'
+import { TopHits } from './rank.ts'
 
 describe('the best of many', () => {
   it('are the first of all in order, equal scores by document', () => {
@@ -9,7 +9,7 @@ describe('the best of many', () => {
         fc.array(fc.integer({ min: 0, max: 5 }), { maxLength: 60, size: 'max' }),
         fc.integer({ min: 1, max: 12 }),
         (scores, size) => {
-          const best = new Best(size)
+          const best = new TopHits(size)
           for (const [document, score] of scores.entries()) best.offer(score, document)
           const all = scores
             .map((score, document) => ({ score, document }))

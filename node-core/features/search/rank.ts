@@ -6,10 +6,10 @@ const k1 = 1.2
 const b = 0.75
 
 /** Subtracted per clause with only a fuzzy match. Exceeds any total score, so exact matches rank first. */
-export const alikePenalty = 4096
+export const fuzzyPenalty = 4096
 
 /** Inverse document frequency of a clause found in `matching` of `documents`. */
-export const rarity = (documents: number, matching: number): number =>
+export const inverseDocumentFrequency = (documents: number, matching: number): number =>
   Math.log(1 + (documents - matching + 0.5) / (matching + 0.5))
 
 /** BM25 length normalization per length code, given the `average` word count. */
@@ -20,7 +20,7 @@ export const lengthNorms = (average: number): Float64Array =>
 export const weight = (idf: number, times: number, norm: number): number => (idf * times * (k1 + 1)) / (times + norm)
 
 /** Keeps the top `size` documents by score, with ties going to the lower number. Offer documents in ascending order. */
-export class Best {
+export class TopHits {
   readonly #size: number
   readonly #scores: Float64Array
   readonly #documents: Uint32Array

@@ -3,9 +3,9 @@
 import type { Candidates } from './candidates.ts'
 import { type DocumentBlock, documentsPerBlock } from './columns.ts'
 import { streamBlockBytes } from './format.ts'
-import { alikeFlag } from './matches.ts'
+import { fuzzyFlag } from './matches.ts'
 import type { OpenSegment } from './open-segment.ts'
-import { alikePenalty, type Best, weight } from './rank.ts'
+import { fuzzyPenalty, type TopHits, weight } from './rank.ts'
 
 /** A matching document. `score` is BM25, or the timestamp when sorting by newest. */
 export interface Hit {
@@ -18,7 +18,7 @@ export interface Hit {
 }
 
 /** Inverse document frequency of each clause, and of the exact word for prefix clauses. */
-export interface Rarities {
+export interface ClauseIdfs {
   clauses: number[]
   exact: number[]
 }
@@ -27,7 +27,7 @@ export interface Rarities {
 export async function relevance(
   segment: OpenSegment,
   candidates: Candidates,
-  rarities: Rarities,
+  rarities: ClauseIdfs,
   norms: Float64Array,
 ): Promise<Float64Array> {
   const { count, times, exact } = candidates
@@ -39,8 +39,8 @@ export async function relevance(
     const idfExact = rarities.exact[c]!
     for (let i = 0; i < count; i++) {
       const time = of[i]!
-      scores[i]! += weight(idf, time & (alikeFlag - 1), norm[i]!)
-      if (time & alikeFlag) scores[i]! -= alikePenalty
+      scores[i]! += weight(idf, time & (fuzzyFlag - 1), norm[i]!)
+      if (time & fuzzyFlag) scores[i]! -= fuzzyPenalty
       if (alsoExact && alsoExact[i]! > 0) scores[i]! += weight(idfExact, alsoExact[i]!, norm[i]!)
     }
   }
@@ -82,16 +82,16 @@ export async function times(segment: OpenSegment, { count, documents }: Candidat
 }
 
 /** Pagination position. Later hits have a lower score, or an equal score and a higher id. */
-export type After = Pick<Hit, 'score' | 'conversation' | 'ordinal'>
+export type SearchAfter = Pick<Hit, 'score' | 'conversation' | 'ordinal'>
 
 /** Offers the candidates that come after `after` and score at least `least`. */
 export async function offerAll(
   segment: OpenSegment,
   { count, documents }: Candidates,
   scores: Float64Array,
-  best: Best,
+  best: TopHits,
   least: number,
-  after: After | undefined,
+  after: SearchAfter | undefined,
 ): Promise<void> {
   const bound = after ? await segment.lowerBound(after.conversation, after.ordinal + 1) : 0
   const most = after ? after.score : Number.POSITIVE_INFINITY
@@ -103,7 +103,7 @@ export async function offerAll(
 }
 
 /** Loads the metadata of the selected documents. */
-export async function hitsOf(segment: OpenSegment, best: Best): Promise<Hit[]> {
+export async function hitsOf(segment: OpenSegment, best: TopHits): Promise<Hit[]> {
   const hits: Hit[] = []
   for (const { score, document } of best.sorted()) {
     const block = await segment.documents(Math.floor(document / documentsPerBlock))

@@ -5,7 +5,7 @@ import type { SearchDocument } from '../../ports/documents.ts'
 import { BlockCache } from './cache.ts'
 import { account, append, arbitraries, countingBytes, random, remove, scan, sealer } from './index.fixture.ts'
 import { mergeOnce } from './merge.ts'
-import { usualPolicy } from './merge-plan.ts'
+import { defaultMergePolicy } from './merge-plan.ts'
 import { clearAccount } from './projection.ts'
 import { parseQuery } from './query.ts'
 import { type SearchIndex, type SearchOptions, searchIndex } from './search.ts'
@@ -173,7 +173,7 @@ describe('a search', () => {
         eachInNewStore(async () => {
           for (const part of cut(documents, sizes)) {
             await append(storage, part)
-            await mergeOnce(storage, account, sealer, random, { ...usualPolicy, smallCount }, never)
+            await mergeOnce(storage, account, sealer, random, { ...defaultMergePolicy, smallCount }, never)
           }
           const query = parseQuery(text)
           expect((await index.search(query, { limit: 10_000 })).hits).toEqual(scan(documents, query))

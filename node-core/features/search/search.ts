@@ -5,15 +5,15 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
-import { allOf, type Candidates, narrow, narrows, type SearchFilter, without } from './candidates.ts'
+import { allOf, type Candidates, applyFilter, hasFilters, type SearchFilter, removeExcluded } from './candidates.ts'
 import { match } from './match.ts'
-import { entriesWith, type Matches, type Wanted } from './matches.ts'
+import { entriesWith, type Matches, type ResolvedClause } from './matches.ts'
 import type { OpenSegment } from './open-segment.ts'
 import type { Clause, Query, Word } from './query.ts'
-import { Best, lengthNorms, rarity } from './rank.ts'
-import { type After, type Hit, hitsOf, offerAll, relevance, times } from './score.ts'
+import { TopHits, lengthNorms, inverseDocumentFrequency } from './rank.ts'
+import { type SearchAfter, type Hit, hitsOf, offerAll, relevance, times } from './score.ts'
 import { type IndexDeps, SegmentSet } from './segment-set.ts'
-import { spelledAlike } from './typos.ts'
+import { fuzzyTerms } from './typos.ts'
 
 export type { Hit }
 
@@ -23,7 +23,7 @@ export interface SearchOptions extends SearchFilter {
   /** Maximum number of hits. */
   limit: number
   /** The last hit of the previous page. */
-  after?: After | undefined
+  after?: SearchAfter | undefined
 }
 
 export interface SearchResult {
@@ -85,18 +85,18 @@ async function searchOnce(set: SegmentSet, query: Query, options: SearchOptions,
       if (candidates.count > 0) {
         const out: Matches[] = []
         for (const clause of excluded) out.push(await match(segment, clause))
-        without(candidates, await set.deleted(segment), out)
-        if (narrows(options)) await narrow(segment, candidates, options)
+        removeExcluded(candidates, await set.deleted(segment), out)
+        if (hasFilters(options)) await applyFilter(segment, candidates, options)
         if (candidates.count > 0) found.push({ segment, candidates })
       }
     }
-    if (segment.facts.documents > largeSegment) await giveWay(signal)
+    if (segment.header.documents > largeSegment) await yieldToEventLoop(signal)
   }
-  const documents = segments.reduce((sum, { facts }) => sum + facts.documents, 0)
-  const words = segments.reduce((sum, { facts }) => sum + facts.words, 0)
+  const documents = segments.reduce((sum, { header: facts }) => sum + facts.documents, 0)
+  const words = segments.reduce((sum, { header: facts }) => sum + facts.words, 0)
   const rarities = {
-    clauses: matching.map(({ clause }) => rarity(documents, clause)),
-    exact: matching.map(({ exact }) => rarity(documents, exact)),
+    clauses: matching.map(({ clause }) => inverseDocumentFrequency(documents, clause)),
+    exact: matching.map(({ exact }) => inverseDocumentFrequency(documents, exact)),
   }
   const norms = lengthNorms(words / Math.max(1, documents))
   const scoresOf = (segment: OpenSegment, candidates: Candidates) =>
@@ -119,19 +119,19 @@ async function bestOf(
   let hits: Hit[] = []
   for (const { segment, candidates } of found) {
     const least = hits.length > limit ? hits[limit]!.score : Number.NEGATIVE_INFINITY
-    const best = new Best(Math.min(limit + 1, candidates.count))
+    const best = new TopHits(Math.min(limit + 1, candidates.count))
     await offerAll(segment, candidates, await scoresOf(segment, candidates), best, least, after)
     if (best.count > 0) {
       hits = [...hits, ...(await hitsOf(segment, best))]
       hits.sort((a, b) => b.score - a.score || a.conversation - b.conversation || a.ordinal - b.ordinal)
       hits.length = Math.min(hits.length, limit + 1)
     }
-    if (candidates.count > largeSegment) await giveWay(signal)
+    if (candidates.count > largeSegment) await yieldToEventLoop(signal)
   }
   return hits
 }
 
-async function giveWay(signal: AbortSignal | undefined): Promise<void> {
+async function yieldToEventLoop(signal: AbortSignal | undefined): Promise<void> {
   await setImmediate()
   signal?.throwIfAborted()
 }
@@ -142,7 +142,7 @@ async function giveWay(signal: AbortSignal | undefined): Promise<void> {
  */
 async function matchAll(
   segment: OpenSegment,
-  clauses: readonly Wanted[],
+  clauses: readonly ResolvedClause[],
   matching: { clause: number; exact: number }[],
 ): Promise<Matches[] | undefined> {
   const all: Matches[] = []
@@ -167,12 +167,12 @@ async function matchAll(
 const bytesOf = (term: string): Uint8Array => new TextEncoder().encode(term)
 
 /** Encodes a clause and adds fuzzy variants if its word is rare in `segments`. */
-async function resolve(segments: readonly OpenSegment[], clause: Clause): Promise<Wanted> {
+async function resolve(segments: readonly OpenSegment[], clause: Clause): Promise<ResolvedClause> {
   if (clause.kind === 'phrase')
     return { kind: 'phrase', parts: clause.parts.map((part) => ({ ...part, term: bytesOf(part.term) })) }
   const term = bytesOf(clause.term)
   const rare = clause.typos > 0 && segments.length > 0 && (await isRare(segments, clause, term))
-  return { kind: 'word', term, prefix: clause.prefix, alike: rare ? await spelledAlike(segments, term, clause.typos) : [] }
+  return { kind: 'word', term, prefix: clause.prefix, alike: rare ? await fuzzyTerms(segments, term, clause.typos) : [] }
 }
 
 async function isRare(segments: readonly OpenSegment[], { prefix }: Word, term: Uint8Array): Promise<boolean> {

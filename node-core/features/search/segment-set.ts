@@ -3,7 +3,7 @@ import type { Sealer } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import type { BlockCache } from './cache.ts'
 import { DeletionMarks } from './deletions.ts'
-import { blockPlace, decodeFacts, factsBlock } from './format.ts'
+import { blockAad, decodeHeader, headerBlock } from './format.ts'
 import { blockLoader, type LoadBlock, OpenSegment, openSegment } from './open-segment.ts'
 import { toHex } from './prepare.ts'
 import { type LiveSegment, selectLive, selectVersion } from './tables.ts'
@@ -22,9 +22,9 @@ interface KeyedRow {
 }
 
 /** Header blocks read per query. */
-const together = 32
-const selectFacts = `SELECT segment, sealed FROM search_block WHERE account = ? AND n = ${factsBlock}
-AND segment IN (${Array.from({ length: together }, () => '?').join(', ')})`
+const HEADERS_PER_QUERY = 32
+const selectHeaders = `SELECT segment, sealed FROM search_block WHERE account = ? AND n = ${headerBlock}
+AND segment IN (${Array.from({ length: HEADERS_PER_QUERY }, () => '?').join(', ')})`
 
 export class SegmentSet {
   readonly #parts: IndexDeps
@@ -105,17 +105,17 @@ export class SegmentSet {
       cache.set(key, segment, segment.bytes)
     }
     const byHex = new Map(missing.map((one) => [toHex(one.row.id), one]))
-    for (let at = 0; at + together <= missing.length; at += together) {
-      const ids = missing.slice(at, at + together).map(({ row }) => row.id)
-      for (const { segment, sealed } of await reader.all<{ segment: Uint8Array; sealed: Uint8Array }>(selectFacts, [
+    for (let at = 0; at + HEADERS_PER_QUERY <= missing.length; at += HEADERS_PER_QUERY) {
+      const ids = missing.slice(at, at + HEADERS_PER_QUERY).map(({ row }) => row.id)
+      for (const { segment, sealed } of await reader.all<{ segment: Uint8Array; sealed: Uint8Array }>(selectHeaders, [
         account,
         ...ids,
       ])) {
         const hex = toHex(segment)
         const one = byHex.get(hex)
         if (!one) continue
-        const bytes = sealer.open(blockPlace(account, hex, factsBlock), sealed)
-        keep(one.key, new OpenSegment(one.row, decodeFacts(bytes), bytes.length, this.#loader(one.key, one.row)))
+        const bytes = sealer.open(blockAad(account, hex, headerBlock), sealed)
+        keep(one.key, new OpenSegment(one.row, decodeHeader(bytes), bytes.length, this.#loader(one.key, one.row)))
       }
     }
     for (const { key, row } of missing) if (!opened.has(key)) keep(key, await openSegment(row, this.#loader(key, row)))
@@ -126,7 +126,7 @@ export class SegmentSet {
     const { reader, sealer, account, cache } = this.#parts
     const load = blockLoader(reader, sealer, account, row.id)
     return (number) => {
-      if (number === factsBlock) return load(number)
+      if (number === headerBlock) return load(number)
       const place = `${key}/${number}`
       const kept = cache.get(place)
       if (kept instanceof Uint8Array) return kept

@@ -7,7 +7,7 @@ import {
   type DocumentRange,
   dictionaryBlockBytes,
   type EmitBlock,
-  encodeFacts,
+  encodeHeader,
   inlineBytes,
   type Stream,
   streamBlockBytes,
@@ -168,7 +168,7 @@ export class SegmentWriter {
         if (writer.length > 0) this.#emit(stream, this.#emitted[stream]++, writer.copy())
       }
     }
-    return encodeFacts({
+    return encodeHeader({
       documents: this.documents,
       words: this.#words,
       models: [...models],

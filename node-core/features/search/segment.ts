@@ -9,7 +9,7 @@ import { TermTable } from './terms.ts'
 import type { Tokenizer } from './tokenize.ts'
 
 /** Flags a token at the same position as the previous one (a camelCase part). */
-const samePlace = 0x80000000
+const samePosition = 0x80000000
 const idMask = 0x7fffffff
 
 const atLeast = (array: Uint32Array, length: number): Uint32Array =>
@@ -20,7 +20,7 @@ export class SegmentBuilder {
   documents = 0
   readonly #terms: TermTable
   readonly #tokenizer: Tokenizer
-  /** All documents' tokens in sequence: a term id, plus the {@link samePlace} flag. */
+  /** All documents' tokens in sequence: a term id, plus the {@link samePosition} flag. */
   #tokens: Uint32Array
   #tokenCount = 0
   #next: Uint32Array = new Uint32Array(256)
@@ -66,7 +66,7 @@ export class SegmentBuilder {
       for (let i = 0; i < count; i++) {
         const id = terms.intern(bytes, from[i]!, to[i]!, hash[i]!)
         const place = position[i]!
-        tokens[at++] = place === last ? id | samePlace : id
+        tokens[at++] = place === last ? id | samePosition : id
         last = place
       }
     }
@@ -124,7 +124,7 @@ export class SegmentBuilder {
       let position = -1
       for (let i = from; i < from + length; i++) {
         const token = tokens[i]!
-        if (token < samePlace) position++
+        if (token < samePosition) position++
         const slot = next[token & idMask]!++
         documentOf[slot] = number
         positionOf[slot] = position

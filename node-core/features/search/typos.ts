@@ -5,20 +5,20 @@ import { Distances, distance } from './distance.ts'
 import type { OpenSegment } from './open-segment.ts'
 
 /** Maximum variants per word, chosen by distance and then frequency. */
-const alikeLimit = 24
+const maxFuzzyTerms = 24
 
 const codePointsOf = (bytes: Uint8Array): number[] =>
   Array.from(new TextDecoder().decode(bytes), (character) => character.codePointAt(0)!)
 
-/** Up to {@link alikeLimit} other terms within `limit` edits of `term`. */
-export async function spelledAlike(segments: readonly OpenSegment[], term: Uint8Array, limit: number): Promise<Uint8Array[]> {
+/** Up to {@link maxFuzzyTerms} other terms within `limit` edits of `term`. */
+export async function fuzzyTerms(segments: readonly OpenSegment[], term: Uint8Array, limit: number): Promise<Uint8Array[]> {
   const letters = codePointsOf(term)
   const firstBytes = new TextEncoder().encode(String.fromCodePoint(letters[0]!))
   const found = new Map<string, { term: Uint8Array; slips: number; documents: number }>()
   for (const segment of segments) await collect(segment, term, letters, firstBytes, limit, found)
   return [...found]
     .sort(([a, x], [b, y]) => x.slips - y.slips || y.documents - x.documents || (a < b ? -1 : 1))
-    .slice(0, alikeLimit)
+    .slice(0, maxFuzzyTerms)
     .map(([, alike]) => alike.term)
 }
 
@@ -30,7 +30,7 @@ async function collect(
   limit: number,
   found: Map<string, { term: Uint8Array; slips: number; documents: number }>,
 ): Promise<void> {
-  const blocks = segment.facts.dictionary
+  const blocks = segment.header.dictionary
   const ascii = letters.length === term.length
   const distances = new Distances(letters, limit)
   /** Prefix length shared with the last term passed to `distances`. */
@@ -50,7 +50,7 @@ async function collect(
       if (ascii && isAscii(cursor)) {
         slips = distances.of(cursor.term, cursor.length, shared)
         shared = cursor.length
-      } else slips = slipsTo(cursor, letters, limit)
+      } else slips = editDistanceTo(cursor, letters, limit)
       if (slips === 0 || slips > limit) continue
       const bytes = cursor.term.slice(0, cursor.length)
       const key = new TextDecoder().decode(bytes)
@@ -75,7 +75,7 @@ function isAscii({ term, length }: DictionaryCursor): boolean {
   return true
 }
 
-function slipsTo(cursor: DictionaryCursor, letters: readonly number[], limit: number): number {
+function editDistanceTo(cursor: DictionaryCursor, letters: readonly number[], limit: number): number {
   const { term, length } = cursor
   for (let i = 0; i < length; i++) {
     if (term[i]! < 128) continue

@@ -65,18 +65,18 @@ export function createDeviceChallenges(
 }
 
 /** A device session's refresh token state. */
-export interface Family {
+export interface RefreshTokenFamily {
   readonly secret: Uint8Array
   /** The current token's counter. */
   turn: number
 }
 
-const markOf = (session: SessionId, turn: number, secret: Uint8Array): Uint8Array =>
+const refreshTokenMac = (session: SessionId, turn: number, secret: Uint8Array): Uint8Array =>
   createHmac('sha256', secret).update(`vivim/v1/refresh\0${session}\0${turn}`).digest()
 
 /** The current refresh token: `<session>.<turn>.<32 bytes in base64url>`. */
-export const refreshTokenOf = (session: SessionId, { secret, turn }: Family): string =>
-  `${session}.${turn}.${Buffer.from(markOf(session, turn, secret)).toString('base64url')}`
+export const refreshTokenOf = (session: SessionId, { secret, turn }: RefreshTokenFamily): string =>
+  `${session}.${turn}.${Buffer.from(refreshTokenMac(session, turn, secret)).toString('base64url')}`
 
 /** Parses a refresh token that already matched the contract's pattern. */
 export function splitRefreshToken(token: string): { session: SessionId; turn: number; mark: string } {
@@ -85,11 +85,11 @@ export function splitRefreshToken(token: string): { session: SessionId; turn: nu
 }
 
 /** `current`: valid. `used`: replayed, so it may be stolen. `none`: never issued by this family. */
-export function judgeToken(
+export function checkRefreshToken(
   { session, turn, mark }: { session: SessionId; turn: number; mark: string },
-  family: Family,
+  family: RefreshTokenFamily,
 ): 'current' | 'used' | 'none' {
-  const right = Buffer.from(markOf(session, turn, family.secret))
+  const right = Buffer.from(refreshTokenMac(session, turn, family.secret))
   const given = Buffer.from(mark, 'base64url')
   if (given.length !== right.length || !timingSafeEqual(given, right)) return 'none'
   return turn === family.turn ? 'current' : turn < family.turn ? 'used' : 'none'

@@ -9,13 +9,13 @@ import type { Clock, RandomBytes } from '../../ports/clock.ts'
 
 export const linkLifetime = 5 * 60_000
 /** Maximum unused links. The oldest is evicted. */
-const most = 50
+const MAX_LINKS = 50
 
 export interface LinkGrant {
   readonly account: Did
   readonly capabilities: readonly Capability[]
 }
-interface Open extends LinkGrant {
+interface PendingLink extends LinkGrant {
   readonly hash: Uint8Array
   readonly expires: number
 }
@@ -31,12 +31,12 @@ export interface Links {
 }
 
 export function createLinks({ clock, random }: { clock: Clock; random: RandomBytes }): Links {
-  let open: Open[] = []
+  let open: PendingLink[] = []
   return {
     create(grant) {
       const secret = Buffer.from(random(32)).toString('base64url')
       const expires = clock.now() + linkLifetime
-      open = [...open.filter((link) => link.expires > clock.now()).slice(1 - most), { ...grant, hash: hashOf(secret), expires }]
+      open = [...open.filter((link) => link.expires > clock.now()).slice(1 - MAX_LINKS), { ...grant, hash: hashOf(secret), expires }]
       return { secret, expires }
     },
     redeem(secret) {

@@ -8,8 +8,8 @@ import type { Clock, RandomBytes } from '../../ports/clock.ts'
 
 export const challengeLifetime = 60_000
 /** Pending challenges per session. */
-const mostEach = 8
-const mostSessions = 1000
+const MAX_CHALLENGES_PER_SESSION = 8
+const MAX_SESSIONS = 1000
 
 /** The signed bytes, with a prefix for domain separation. */
 export const proofBytes = (challenge: string, audience: Did, session: SessionId): Uint8Array =>
@@ -47,10 +47,10 @@ export function createChallenges({ clock, random }: { clock: Clock; random: Rand
       const challenge = Buffer.from(random(32)).toString('base64url')
       const expires = clock.now() + challengeLifetime
       if (!known) return { challenge, expires }
-      const mine = [...(open.get(session) ?? [])].filter(([, end]) => end > clock.now()).slice(1 - mostEach)
+      const mine = [...(open.get(session) ?? [])].filter(([, end]) => end > clock.now()).slice(1 - MAX_CHALLENGES_PER_SESSION)
       open.delete(session)
       for (const eldest of open.keys()) {
-        if (open.size < mostSessions) break
+        if (open.size < MAX_SESSIONS) break
         open.delete(eldest)
       }
       open.set(session, new Map([...mine, [challenge, expires]]))

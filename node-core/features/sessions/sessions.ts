@@ -6,7 +6,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Capability, SessionId } from '../../contract/method.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
-import { createDeviceChallenges, judgeToken, refreshTokenOf, splitRefreshToken } from './device-proofs.ts'
+import { createDeviceChallenges, checkRefreshToken, refreshTokenOf, splitRefreshToken } from './device-proofs.ts'
 import { createLinks } from './links.ts'
 import { createChallenges, parsePublicKey, proofBytes, verifyProof } from './proofs.ts'
 import type { SessionRecord, SessionStore } from './store.ts'
@@ -15,9 +15,9 @@ import { createTokens, type NodeKey, tokenLifetime } from './tokens.ts'
 /** A session expires after this long without renewal. */
 export const sessionLifetime = 90 * 24 * 3_600_000
 /** Sessions per account. The least recently used is evicted. */
-const mostSessions = 100
+const MAX_SESSIONS_PER_ACCOUNT = 100
 /** Sessions per device. Each browser tab has its own. */
-const mostOfDevice = 16
+const MAX_SESSIONS_PER_DEVICE = 16
 
 interface Live {
   readonly record: SessionRecord
@@ -124,16 +124,16 @@ export async function createSessions({
    * free space.
    */
   const begin = async (record: SessionRecord): Promise<void> => {
-    await unlessFull(endAll((one) => endOf(one) <= record.created))
+    await ignoreStorageFull(endAll((one) => endOf(one) <= record.created))
     const mine = [...live.values()].map((one) => one.record).filter(({ account }) => account === record.account)
     mine.sort((a, b) => b.used - a.used)
-    const surplus = new Set(mine.slice(mostSessions - 1))
+    const surplus = new Set(mine.slice(MAX_SESSIONS_PER_ACCOUNT - 1))
     if (record.device) {
       const { did } = record.device
-      for (const one of mine.filter(({ device }) => device?.did === did).slice(mostOfDevice - 1)) surplus.add(one)
+      for (const one of mine.filter(({ device }) => device?.did === did).slice(MAX_SESSIONS_PER_DEVICE - 1)) surplus.add(one)
     }
-    if (surplus.size > 0) await unlessFull(endAll((one) => surplus.has(one)))
-    await unlessFull(store.put(record))
+    if (surplus.size > 0) await ignoreStorageFull(endAll((one) => surplus.has(one)))
+    await ignoreStorageFull(store.put(record))
     admit(record)
   }
   const deviceTokenFor = async (record: SessionRecord): Promise<DeviceToken> => {
@@ -149,7 +149,7 @@ export async function createSessions({
 
   for (const record of await store.all()) admit(record)
   const sweep = () => endAll((record) => endOf(record) <= clock.now())
-  await unlessFull(sweep())
+  await ignoreStorageFull(sweep())
 
   return {
     /** Creates a sign-in link and returns its path and fragment. */
@@ -190,7 +190,7 @@ export async function createSessions({
       if (!proven) throw new VivimError('unauthenticated', 'Invalid signature or challenge. Request a new challenge.')
       found.record.used = clock.now()
       // A full disk must not sign users out. Only the last-used time is lost.
-      await unlessFull(store.touch(found.record))
+      await ignoreStorageFull(store.touch(found.record))
       // The session may have ended during the write.
       if (live.get(session) !== found) throw new VivimError('session-expired')
       return tokenFor(found.record)
@@ -239,7 +239,7 @@ export async function createSessions({
       const found = find(given.session)
       const device = found?.record.device
       if (!device) throw new VivimError('session-expired')
-      const verdict = judgeToken(given, device.family)
+      const verdict = checkRefreshToken(given, device.family)
       if (verdict === 'none') throw new VivimError('unauthenticated')
       if (verdict === 'used' || !devices.capabilitiesOf(found.record.account, device.did)) {
         await endAll((record) => record.id === given.session)
@@ -249,7 +249,7 @@ export async function createSessions({
       found.record.used = clock.now()
       const next = deviceTokenFor(found.record)
       // On a full disk the counter is not saved, so the device must sign in again after a restart.
-      await unlessFull(store.touch(found.record))
+      await ignoreStorageFull(store.touch(found.record))
       if (live.get(given.session) !== found) throw new VivimError('session-expired')
       return next
     },
@@ -308,7 +308,7 @@ export async function createSessions({
 }
 
 /** Awaits a best-effort write, ignoring a full disk or busy database. */
-const unlessFull = (written: Promise<void>): Promise<void> =>
+const ignoreStorageFull = (written: Promise<void>): Promise<void> =>
   written.catch((error: unknown) => {
     if (!isVivimError(error, 'storage-full', 'storage-busy')) throw error
   })

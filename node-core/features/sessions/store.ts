@@ -6,7 +6,7 @@ import { type Did, fromBase32, toBase32 } from '../../contract/ids.ts'
 import { type Capability, capabilities, type SessionId } from '../../contract/method.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Transactor } from '../../ports/storage.ts'
-import type { Family } from './device-proofs.ts'
+import type { RefreshTokenFamily } from './device-proofs.ts'
 
 /**
  * Link sessions renew with the public `key`. Device sessions derive refresh tokens from `family` and `turn`. `name` and
@@ -39,7 +39,7 @@ export interface SessionRecord {
   /** The renewal key. Without it or a device, the session ends when its first token expires. */
   readonly key: PublicKey | undefined
   /** The authenticated device. */
-  readonly device?: { readonly did: Did; readonly family: Family }
+  readonly device?: { readonly did: Did; readonly family: RefreshTokenFamily }
 }
 
 export interface SessionStore {

@@ -14,9 +14,9 @@ import type { Clock } from '../../ports/clock.ts'
 
 export const tokenLifetime = 15 * 60_000
 /** Capacity of the verified-token cache. */
-const mostCached = 4096
+const MAX_CACHED_TOKENS = 4096
 /** Maximum token length. */
-const longest = 2048
+const MAX_TOKEN_LENGTH = 2048
 
 /** The node's key, independent of any account. */
 export interface NodeKey {
@@ -79,7 +79,7 @@ export function createTokens({ clock, nodeKey }: { clock: Clock; nodeKey: NodeKe
       expires: exp * 1000,
     }
     for (const eldest of cache.keys()) {
-      if (cache.size < mostCached) break
+      if (cache.size < MAX_CACHED_TOKENS) break
       cache.delete(eldest)
     }
     cache.set(digest, claims)
@@ -101,7 +101,7 @@ export function createTokens({ clock, nodeKey }: { clock: Clock; nodeKey: NodeKe
       return { token, expires: exp * 1000 }
     },
     verify(token) {
-      if (token.length > longest) throw new VivimError('unauthenticated')
+      if (token.length > MAX_TOKEN_LENGTH) throw new VivimError('unauthenticated')
       const digest = hash('sha256', token, 'base64url')
       const known = cache.get(digest)
       if (!known) return verifyAnew(token, digest)

@@ -15,9 +15,9 @@ CREATE TABLE acknowledged (
 ) STRICT, WITHOUT ROWID;
 `
 /** Minimum milliseconds between writes per device, since live devices acknowledge every event. */
-const EVERY = 60_000
+const SAVE_INTERVAL_MS = 60_000
 
-interface Known {
+interface AckEntry {
   synced: number
   /** When this entry was last saved, if at all. */
   written: number | undefined
@@ -31,21 +31,21 @@ export interface AcknowledgedDeps {
 export type Acknowledged = ReturnType<typeof createAcknowledged>
 
 export function createAcknowledged({ reader, clock, write }: AcknowledgedDeps) {
-  const accounts = new Map<number, Promise<Map<Did, Known>>>()
+  const accounts = new Map<number, Promise<Map<Did, AckEntry>>>()
   const writing = new Set<Promise<void>>()
-  const read = async (account: number): Promise<Map<Did, Known>> => {
+  const read = async (account: number): Promise<Map<Did, AckEntry>> => {
     const rows = await reader.all<{ device: Did; synced: number }>('SELECT device, synced FROM acknowledged WHERE account = ?', [
       account,
     ])
     return new Map(rows.map(({ device, synced }) => [device, { synced, written: undefined, dirty: false }]))
   }
-  const of = (account: number): Promise<Map<Did, Known>> => {
+  const of = (account: number): Promise<Map<Did, AckEntry>> => {
     const known = accounts.get(account) ?? read(account)
     accounts.set(account, known)
     known.catch(() => accounts.delete(account))
     return known
   }
-  const put = (account: number, device: Did, known: Known): Query => {
+  const put = (account: number, device: Did, known: AckEntry): Query => {
     known.written = clock.now()
     known.dirty = false
     return {
@@ -62,7 +62,7 @@ export function createAcknowledged({ reader, clock, write }: AcknowledgedDeps) {
       devices.set(device, known)
       known.synced = clock.now()
       known.dirty = true
-      if (known.written !== undefined && clock.now() - known.written < EVERY) return
+      if (known.written !== undefined && clock.now() - known.written < SAVE_INTERVAL_MS) return
       // Best effort: a failed write is retried later.
       const written = write([put(account, device, known)]).catch(() => {
         known.dirty = true

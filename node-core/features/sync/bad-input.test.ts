@@ -10,10 +10,10 @@ import { type MadeEvent, otherDevice } from '../../../tests/kit/other-device.ts'
 import { eventsOf, secondNode } from '../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
 import { idsOf } from '../../../tests/kit/sync-simulator.ts'
-import type { SignedEvent, SyncAnswer } from '../../contract/api/sync.ts'
+import type { SignedEvent, SyncResponse } from '../../contract/api/sync.ts'
 import type { ErrorCode } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Incoming } from '../../log/accept-check.ts'
+import type { IncomingEvent } from '../../log/accept-check.ts'
 import { limits } from '../../log/envelope.ts'
 import { verifyLog } from '../../log/verify.ts'
 import type { PeerTransport } from '../../ports/peer-transport.ts'
@@ -37,21 +37,21 @@ afterEach(async () => {
 
 const tag = (name: string) => [{ target: { conversation: new Uint8Array(16) }, tag: name, on: true }]
 const forged = (fields: object, parts: unknown[] = tag('x'), type = 'library.tagged') => other.forge(type, parts, fields)
-const altered = (made: MadeEvent, change: (bytes: Buffer) => Uint8Array): Incoming => ({
+const altered = (made: MadeEvent, change: (bytes: Buffer) => Uint8Array): IncomingEvent => ({
   ...made,
   envelope: Uint8Array.from(change(Buffer.from(made.envelope))),
 })
-const asSent = ({ envelope, chunks }: Incoming): SignedEvent => ({ envelope, chunks: [...chunks] })
-const ask = async (store: TestStore, request: object): Promise<SyncAnswer> => {
+const asSent = ({ envelope, chunks }: IncomingEvent): SignedEvent => ({ envelope, chunks: [...chunks] })
+const ask = async (store: TestStore, request: object): Promise<SyncResponse> => {
   const body = encode({ cursor: null, vectorClock: {}, changes: [], ...request })
-  return decode<SyncAnswer>((await doorOf(store).ask('/api/v1/sync', body, signal)).body)
+  return decode<SyncResponse>((await doorOf(store).ask('/api/v1/sync', body, signal)).body)
 }
 /** A node that gives these beside what it holds. */
-const giving = (store: TestStore, events: readonly Incoming[]): PeerTransport => ({
+const giving = (store: TestStore, events: readonly IncomingEvent[]): PeerTransport => ({
   async ask(...call) {
     const answer = await doorOf(store).ask(...call)
     if (!call[0].endsWith('/sync')) return answer
-    const message = decode<SyncAnswer>(answer.body)
+    const message = decode<SyncResponse>(answer.body)
     return { ...answer, body: encode({ ...message, events: [...message.events, ...events.map(asSent)] }) }
   },
 })
@@ -65,7 +65,7 @@ const same = async () => {
   await sound()
 }
 
-const rows: [what: string, make: () => Incoming, code: ErrorCode][] = [
+const rows: [what: string, make: () => IncomingEvent, code: ErrorCode][] = [
   ['bytes that are nothing', () => ({ envelope: new Uint8Array(40).fill(7), chunks: [] }), 'event-not-canonical'],
   [
     'an envelope with a byte more',

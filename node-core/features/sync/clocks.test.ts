@@ -8,7 +8,7 @@ import { secondNode } from '../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
 import { verifyLog } from '../../log/verify.ts'
 import { syncOnce, unknownPeer } from './outbound.ts'
-import { readHeld } from './read.ts'
+import { readLogSnapshot } from './read.ts'
 
 const DAY = 86_400_000
 const signal = new AbortController().signal
@@ -99,7 +99,7 @@ describe('what another device gave a node while its clock was ahead', () => {
     await sync()
     await same()
     expect((await second.events()).filter((type) => type === 'library.tagged')).toHaveLength(2)
-    const { heads } = await readHeld(first.reader, 1)
+    const { heads } = await readLogSnapshot(first.reader, 1)
     expect(heads.find(({ device }) => device === phone.did)?.seq).toBe(2)
   })
 
@@ -109,7 +109,7 @@ describe('what another device gave a node while its clock was ahead', () => {
     await ahead(() => first.writer.accept(1, [...before, phone.make('library.tagged', [tag('ahead')])], 'any'))
     expect(await sync()).toMatchObject({ equal: true, refused: [] })
     await same()
-    const { heads } = await readHeld(second.reader, 1)
+    const { heads } = await readLogSnapshot(second.reader, 1)
     expect(heads.find(({ device }) => device === phone.did)?.seq).toBe(2)
   })
 })

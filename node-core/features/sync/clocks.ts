@@ -2,13 +2,13 @@
  * Detects clock skew from the times that devices report during sync (PROTOCOL.md, Events). Peers reject future-dated events,
  * so these are re-signed once two nodes agree on the time.
  */
-import type { Times } from '../../contract/api/sync.ts'
+import type { ClockReport } from '../../contract/api/sync.ts'
 import { limits } from '../../log/envelope.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Reader } from '../../ports/storage.ts'
 
 /** A detected clock problem. `by` is in milliseconds. */
-export interface ClockTrouble {
+export interface ClockProblem {
   /** differs: this clock is ahead of another device's by `by` (negative: behind). past: the log's newest event is ahead of this clock. */
   kind: 'differs' | 'past'
   by: number
@@ -24,23 +24,23 @@ export interface ClockDeps {
 export type Clocks = ReturnType<typeof createClocks>
 
 /** A clock jump this large (adjustment or sleep) invalidates earlier comparisons. */
-const MOVED = 60_000
+const CLOCK_JUMP_MS = 60_000
 /** The earliest plausible time. A clock that was reset reads far earlier. */
-const FIRST = Date.UTC(2026, 0, 1)
+const EARLIEST_VALID_TIME = Date.UTC(2026, 0, 1)
 
 export function createClocks({ reader, clock, redate, onAhead }: ClockDeps) {
   const compared = new Map<number, Map<string, { by: number; started: number }>>()
   const started = (): number => clock.now() - clock.monotonic()
   return {
-    times: (account: number): Promise<Times> => timesOf({ reader, clock }, account),
+    times: (account: number): Promise<ClockReport> => timesOf({ reader, clock }, account),
     /** Processes a peer's clock reading. Returns true if local events were re-signed. Throws storage errors. */
-    async heard(account: number, device: string, { now, newest }: Times): Promise<boolean> {
+    async heard(account: number, device: string, { now, newest }: ClockReport): Promise<boolean> {
       if (now === undefined) return false
       const by = clock.now() - now
       const others = compared.get(account) ?? new Map<string, { by: number; started: number }>()
       compared.set(account, others.set(device, { by, started: started() }))
       // Browser clients have no log, so they omit `newest`.
-      if (newest === undefined || clock.now() < FIRST) return false
+      if (newest === undefined || clock.now() < EARLIEST_VALID_TIME) return false
       if (by > limits.clockAheadMs) await onAhead(account, now)
       // There is no way to tell which clock is wrong.
       if (Math.abs(by) > limits.clockAheadMs) return false
@@ -50,8 +50,8 @@ export function createClocks({ reader, clock, redate, onAhead }: ClockDeps) {
       return (await newestTime(reader, account)) > latest && (await redate(account, latest)) > 0
     },
     /** Reports any skew against peers, or else future-dated events in the log. */
-    async troubleOf(account: number): Promise<ClockTrouble | undefined> {
-      const valid = [...(compared.get(account)?.values() ?? [])].filter((one) => Math.abs(started() - one.started) < MOVED)
+    async troubleOf(account: number): Promise<ClockProblem | undefined> {
+      const valid = [...(compared.get(account)?.values() ?? [])].filter((one) => Math.abs(started() - one.started) < CLOCK_JUMP_MS)
       const by = valid.reduce((most, one) => (Math.abs(one.by) > Math.abs(most) ? one.by : most), 0)
       if (Math.abs(by) > limits.clockAheadMs) return { kind: 'differs', by }
       const ahead = (await newestTime(reader, account)) - clock.now()
@@ -61,7 +61,7 @@ export function createClocks({ reader, clock, redate, onAhead }: ClockDeps) {
 }
 
 /** The local time and newest event timestamp to send to peers. */
-export const timesOf = async ({ reader, clock }: Pick<ClockDeps, 'reader' | 'clock'>, account: number): Promise<Times> => ({
+export const timesOf = async ({ reader, clock }: Pick<ClockDeps, 'reader' | 'clock'>, account: number): Promise<ClockReport> => ({
   now: clock.now(),
   newest: await newestTime(reader, account),
 })

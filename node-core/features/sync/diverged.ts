@@ -3,23 +3,23 @@ import type { ChainId } from '../../contract/ids.ts'
 import { eventIdOf } from '../../log/cid.ts'
 import type { Reader } from '../../ports/storage.ts'
 import type { SyncPeer } from './peer.ts'
-import { type Held, readId } from './read.ts'
+import { type LogSnapshot, readId } from './read.ts'
 
 /** A chain and the first sequence number at which the nodes differ. */
-export interface Parting {
+export interface ForkPoint {
   device: ChainId
   seq: number
 }
 
 /** Returns the first fork found, ignoring the chains in `known`. */
-export async function partingOf(
+export async function findForkPoint(
   reader: Reader,
   account: number,
-  held: Held,
+  held: LogSnapshot,
   peer: SyncPeer,
   signal: AbortSignal,
   known: ReadonlySet<ChainId> = new Set(),
-): Promise<Parting | undefined> {
+): Promise<ForkPoint | undefined> {
   const { heads: theirs } = await peer.heads({}, signal)
   for (const { device, seq: newest, id } of theirs) {
     const ours = held.heads.find((head) => head.device === device)

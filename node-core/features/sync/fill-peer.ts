@@ -1,11 +1,11 @@
 /** Exchanges missing chunks and blobs with a peer. */
-import type { Behind, Given, Wanted } from '../../contract/api/sync.ts'
-import type { AccountRef, Filler } from './fill.ts'
+import type { FillCursor, FillPayload, FillWants } from '../../contract/api/sync.ts'
+import type { AccountRef, Backfiller } from './fill.ts'
 import type { SyncPeer } from './peer.ts'
 
 export interface FillPeerDeps {
   account: AccountRef
-  filler: Filler
+  filler: Backfiller
   peer: Pick<SyncPeer, 'fill'>
 }
 /** Counts of chunks and blob pieces transferred, and whether either node is still missing data. */
@@ -15,14 +15,14 @@ export interface FillReport {
   lacking: { here: boolean; there: boolean }
 }
 
-const nothing: Given & Wanted = { parts: [], blobs: [] }
-const isNothing = ({ parts, blobs }: Given | Wanted): boolean => parts.length + blobs.length === 0
+const nothing: FillPayload & FillWants = { parts: [], blobs: [] }
+const isEmpty = ({ parts, blobs }: FillPayload | FillWants): boolean => parts.length + blobs.length === 0
 
 /**
  * Transfers in both directions until no progress is possible. Resumes interrupted transfers.
  * Errors: peer and storage errors, including `quota-exceeded` and `storage-full`.
  */
-export async function fillOnce(parts: FillPeerDeps, signal: AbortSignal): Promise<FillReport> {
+export async function backfillOnce(parts: FillPeerDeps, signal: AbortSignal): Promise<FillReport> {
   const pulled = await pull(parts, signal)
   const pushed = await push(parts, signal)
   return { pulled: pulled.moved, pushed: pushed.moved, lacking: { here: pulled.left, there: pushed.left } }
@@ -31,15 +31,15 @@ export async function fillOnce(parts: FillPeerDeps, signal: AbortSignal): Promis
 async function pull({ account, filler, peer }: FillPeerDeps, signal: AbortSignal) {
   let moved = 0
   let left = false
-  for (let after: Behind | null = null; ; ) {
+  for (let after: FillCursor | null = null; ; ) {
     signal.throwIfAborted()
     const { wanted, next } = await filler.lacking(account, after)
-    const { given } = isNothing(wanted) ? { given: nothing } : await peer.fill({ given: nothing, wanted, after: null }, signal)
-    const taken = isNothing(given) ? 0 : await filler.take(account, given)
+    const { given } = isEmpty(wanted) ? { given: nothing } : await peer.fill({ given: nothing, wanted, after: null }, signal)
+    const taken = isEmpty(given) ? 0 : await filler.take(account, given)
     moved += taken
     // Completed items leave the list, so read the same page again.
     if (taken > 0) continue
-    left ||= !isNothing(wanted)
+    left ||= !isEmpty(wanted)
     if (next === null) return { moved, left }
     after = next
   }
@@ -48,21 +48,21 @@ async function pull({ account, filler, peer }: FillPeerDeps, signal: AbortSignal
 async function push({ account, filler, peer }: FillPeerDeps, signal: AbortSignal) {
   let moved = 0
   let left = false
-  let given: Given = nothing
+  let given: FillPayload = nothing
   let before = ''
-  for (let after: Behind | null = null; ; ) {
+  for (let after: FillCursor | null = null; ; ) {
     signal.throwIfAborted()
     const { lacking, next } = await peer.fill({ given, wanted: nothing, after }, signal)
     given = await filler.read(account, lacking)
     const said = JSON.stringify(lacking, (_, value: unknown) => (value instanceof Uint8Array ? [...value] : value))
     // An unchanged list means that the peer is rejecting the data.
-    if (!isNothing(given) && said !== before) {
+    if (!isEmpty(given) && said !== before) {
       moved += given.parts.length + given.blobs.length
       before = said
       continue
     }
     given = nothing
-    left ||= !isNothing(lacking)
+    left ||= !isEmpty(lacking)
     if (next === null) return { moved, left }
     after = next
   }

@@ -7,8 +7,8 @@ import { dumpRows, dumpShown } from '../../../tests/kit/library-dump.ts'
 import { otherDevice } from '../../../tests/kit/other-device.ts'
 import { eventsOf, secondNode } from '../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
-import { httpPeerDoor } from '../../adapters/peer-http/transport.ts'
-import { type FillAnswer, PIECE_BYTES } from '../../contract/api/sync.ts'
+import { httpPeerTransport } from '../../adapters/peer-http/transport.ts'
+import { type FillResponse, PIECE_BYTES } from '../../contract/api/sync.ts'
 import type { Conversation } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { BlobId } from '../../contract/ids.ts'
@@ -16,8 +16,8 @@ import { verifyLog } from '../../log/verify.ts'
 import type { PeerTransport } from '../../ports/peer-transport.ts'
 import { erasableImports } from '../library/deletion/erasable.ts'
 import { leftoverTombstones } from '../library/deletion/leftover.ts'
-import { dropLate } from '../notes/compaction.ts'
-import { fillOnce } from './fill-peer.ts'
+import { eraseLateNoteWrites } from '../notes/compaction.ts'
+import { backfillOnce } from './fill-peer.ts'
 import { syncOnce, unknownPeer } from './outbound.ts'
 
 const signal = new AbortController().signal
@@ -88,7 +88,7 @@ describe('files', () => {
     await first.import([conversation('a', long, [small, large]), conversation('b', 'plain')])
     await using door = await openDoor({ handlers: handlersOf(first), accounts: [first.account.did], checkOutputs: true })
     const { accessToken } = await door.signIn(first.account.did)
-    const http = httpPeerDoor(`http://127.0.0.1:${door.port}`, async () => accessToken)
+    const http = httpPeerTransport(`http://127.0.0.1:${door.port}`, async () => accessToken)
 
     expect(await sync(second, http)).toMatchObject({ equal: true, refused: [], lacks: 0 })
     expect(await lacking(second)).toBe(3)
@@ -99,7 +99,7 @@ describe('files', () => {
     expect([await found(second, 'walnut'), await found(second, 'plain')]).toEqual([0, 1])
     expect(await second.call('conversations.units', { conversation: id })).toEqual(before)
 
-    expect(await fillOnce(fillOf(second, http), signal)).toEqual({
+    expect(await backfillOnce(fillOf(second, http), signal)).toEqual({
       pulled: 6,
       pushed: 0,
       lacking: { here: false, there: false },
@@ -114,7 +114,7 @@ describe('files', () => {
     // it is indexed once: an edit elsewhere in the conversation changes nothing of that
     await second.rebuild()
     expect(await found(second, 'walnut')).toBe(1)
-    expect(await fillOnce(fillOf(second, http), signal)).toEqual({ pulled: 0, pushed: 0, lacking: { here: false, there: false } })
+    expect(await backfillOnce(fillOf(second, http), signal)).toEqual({ pulled: 0, pushed: 0, lacking: { here: false, there: false } })
     await same()
   })
 
@@ -122,7 +122,7 @@ describe('files', () => {
     const picture = await put(second, noise(2_200_000))
     await second.import([conversation('a', long, [picture])])
     expect(await sync()).toMatchObject({ equal: true, lacks: 2 })
-    expect(await fillOnce(fillOf(second, doorOf(first)), signal)).toMatchObject({ pushed: 4, lacking: { there: false } })
+    expect(await backfillOnce(fillOf(second, doorOf(first)), signal)).toMatchObject({ pushed: 4, lacking: { there: false } })
     expect(await bytesOf(first, picture)).toEqual(Buffer.from(noise(2_200_000)))
     expect(await found(first, 'walnut')).toBe(1)
     await same()
@@ -139,12 +139,12 @@ describe('files', () => {
       async ask(...call) {
         if (++calls % 3 === 0) throw new VivimError('unavailable')
         const answer = await whole.ask(...call)
-        bytes += decode<FillAnswer>(answer.body).given.blobs.reduce((sum, piece) => sum + piece.bytes.length, 0)
+        bytes += decode<FillResponse>(answer.body).given.blobs.reduce((sum, piece) => sum + piece.bytes.length, 0)
         return answer
       },
     }
     for (let tries = 0; (await lacking(second)) > 0 && tries < 10; tries++)
-      await fillOnce(fillOf(second, breaking), signal).catch((error: VivimError) => expect(error.code).toBe('unavailable'))
+      await backfillOnce(fillOf(second, breaking), signal).catch((error: VivimError) => expect(error.code).toBe('unavailable'))
     expect(bytes).toBe(4_500_000)
     expect(await bytesOf(second, large)).toEqual(Buffer.from(noise(4_500_000)))
   })
@@ -153,12 +153,12 @@ describe('files', () => {
     const large = await put(first, noise(2_500_000))
     await first.import([conversation('a', 'a', [large])])
     await sync()
-    const { given } = decode<FillAnswer>((await fillFrom(first, { blobs: [{ blob: large, from: 0 }] })).body)
+    const { given } = decode<FillResponse>((await fillFrom(first, { blobs: [{ blob: large, from: 0 }] })).body)
     const { account } = second
     expect(await fillerOf(second).take(account, given)).toBe(1)
     await second.blobs.sweep(account.did, new Set(), Number.MAX_SAFE_INTEGER)
-    await fillOnce(fillOf(second, doorOf(first)), signal)
-    await fillOnce(fillOf(second, doorOf(first)), signal)
+    await backfillOnce(fillOf(second, doorOf(first)), signal)
+    await backfillOnce(fillOf(second, doorOf(first)), signal)
     expect(await bytesOf(second, large)).toEqual(Buffer.from(noise(2_500_000)))
   })
 
@@ -179,11 +179,11 @@ describe('files', () => {
     expect(await take(large, PIECE_BYTES, 1_900_000, noise(1_900_000 - PIECE_BYTES))).toBe(0)
     expect(await take(large, PIECE_BYTES, 2_000_000, noise(2_000_000 - PIECE_BYTES))).toBe(0)
     expect(await second.blobs.used(account.did)).toBe(before)
-    await fillOnce(fillOf(second, doorOf(first)), signal)
+    await backfillOnce(fillOf(second, doorOf(first)), signal)
     expect(await bytesOf(second, large)).toEqual(Buffer.from(noise(2_000_000)))
     // and what no conversation uses is given to nobody
     const stray = await put(first, noise(77))
-    const answer = decode<FillAnswer>((await fillFrom(first, { blobs: [{ blob: stray, from: 0 }] })).body)
+    const answer = decode<FillResponse>((await fillFrom(first, { blobs: [{ blob: stray, from: 0 }] })).body)
     expect(answer.given.blobs).toEqual([])
   })
 
@@ -193,18 +193,18 @@ describe('files', () => {
     const { used } = (await second.reader.get<{ used: number }>('SELECT sum(used) AS used FROM device')) ?? { used: 0 }
     await second.storage.transaction((tx) => tx.run('UPDATE account SET quota = ?', [used + 400_000]))
     expect(await sync()).toMatchObject({ equal: true })
-    await expect(fillOnce(fillOf(second, doorOf(first)), signal)).rejects.toMatchObject({ code: 'quota-exceeded' })
+    await expect(backfillOnce(fillOf(second, doorOf(first)), signal)).rejects.toMatchObject({ code: 'quota-exceeded' })
     expect([await found(second, 'quince'), await lacking(second)]).toEqual([1, 1])
     await second.storage.transaction((tx) => tx.run('UPDATE account SET quota = 0'))
-    expect(await fillOnce(fillOf(second, doorOf(first)), signal)).toMatchObject({ pulled: 1 })
+    expect(await backfillOnce(fillOf(second, doorOf(first)), signal)).toMatchObject({ pulled: 1 })
   })
 
   it('are given only by who may write, and to who may read', async () => {
     const picture = await put(second, noise(10))
     await second.import([conversation('a', 'a', [picture])])
     await sync()
-    await expect(fillOnce(fillOf(second, doorOf(first, ['read'])), signal)).rejects.toMatchObject({ code: 'forbidden' })
-    await expect(fillOnce(fillOf(second, doorOf(first, [])), signal)).rejects.toMatchObject({ code: 'forbidden' })
+    await expect(backfillOnce(fillOf(second, doorOf(first, ['read'])), signal)).rejects.toMatchObject({ code: 'forbidden' })
+    await expect(backfillOnce(fillOf(second, doorOf(first, [])), signal)).rejects.toMatchObject({ code: 'forbidden' })
   })
 
   it('go from both nodes when what uses them is deleted', async () => {
@@ -238,7 +238,7 @@ describe('parts', () => {
     // it passes them on as they are, and says so
     expect((await eventsOf(second)).at(-1)?.chunks).toEqual([null])
     expect((await problems(second)).map(({ code }) => code)).toEqual(['event-chunks'])
-    expect(await fillOnce(fillOf(second, doorOf(first)), signal)).toMatchObject({ pulled: 1, lacking: { here: false } })
+    expect(await backfillOnce(fillOf(second, doorOf(first)), signal)).toMatchObject({ pulled: 1, lacking: { here: false } })
     expect([await lacking(second), await tags(second)]).toEqual([0, 1])
     await sync()
     await same()
@@ -254,12 +254,12 @@ describe('parts', () => {
     await first.writer.accept(1, [other.grant, bare], 'any')
     await second.writer.accept(1, [other.grant, made], 'none')
     expect(await sync()).toMatchObject({ equal: true, lacks: 1 })
-    expect(await fillOnce(fillOf(second, doorOf(first)), signal)).toMatchObject({ pushed: 1, lacking: { there: false } })
+    expect(await backfillOnce(fillOf(second, doorOf(first)), signal)).toMatchObject({ pushed: 1, lacking: { there: false } })
     await same()
     // what is gone everywhere is said, and asked for again
     const gone = { ...other.make('library.tagged', [{ target: { conversation: new Uint8Array(16) }, tag: 'x', on: true }]) }
     for (const store of [first, second]) await store.writer.accept(1, [{ ...gone, chunks: [null] }], 'none')
-    expect(await fillOnce(fillOf(second, doorOf(first)), signal)).toEqual({
+    expect(await backfillOnce(fillOf(second, doorOf(first)), signal)).toEqual({
       pulled: 0,
       pushed: 0,
       lacking: { here: true, there: true },
@@ -308,7 +308,7 @@ describe('what is deleted', () => {
     const tombstones = await leftoverTombstones(store.reader, store.account.id, store.keys)
     if (tombstones.length > 0) await store.writer.append(store.account.id, tombstones)
     const append: TestStore['writer']['append'] = (account, changes) => store.writer.append(account, changes)
-    await dropLate({ reader: store.reader, keysOf: store.keyring.keysOf, append }, store.account.id)
+    await eraseLateNoteWrites({ reader: store.reader, keysOf: store.keyring.keysOf, append }, store.account.id)
   }
 
   it('goes with what was said of it elsewhere at the same time, whichever came first', async () => {
@@ -373,7 +373,7 @@ describe('an import that is erased while another vouches for it', () => {
     await erase(first)
     expect(await found(first, 'quince')).toBe(0)
     expect(await sync()).toMatchObject({ equal: true, lacks: 1 })
-    await fillOnce(fillOf(second, doorOf(first)), signal)
+    await backfillOnce(fillOf(second, doorOf(first)), signal)
     expect([await found(first, 'quince'), await found(second, 'quince')]).toEqual([1, 1])
     await same()
     for (const store of [first, second]) {
@@ -395,7 +395,7 @@ describe('an import that is erased while another vouches for it', () => {
     // here it is awaited no longer once the last that holds it is erased
     await erase(second)
     await sync()
-    await fillOnce(fillOf(second, doorOf(first)), signal)
+    await backfillOnce(fillOf(second, doorOf(first)), signal)
     for (const store of [first, second]) {
       expect(await lacking(store)).toBe(0)
       const left = await store.reader.all(
@@ -411,7 +411,7 @@ describe('an import that is erased while another vouches for it', () => {
     await second.import([conversation('a', 'quince')])
     await erase(first)
     await sync()
-    await fillOnce(fillOf(second, doorOf(first)), signal)
+    await backfillOnce(fillOf(second, doorOf(first)), signal)
     expect(id).toHaveLength(16)
     await same()
     expect(await found(first, 'quince')).toBe(1)

@@ -3,7 +3,7 @@
  * Event sync never waits for this.
  * Invariant: completed data matches its digest. Pieces of a large file are kept, so transfers resume.
  */
-import { type Behind, FILL_MOST, type FilePiece, type Given, PIECE_BYTES, type Wanted } from '../../contract/api/sync.ts'
+import { type FillCursor, FILL_LIMITS, type FilePiece, type FillPayload, PIECE_BYTES, type FillWants } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import { blobIdOf } from '../../crypto/blob-id.ts'
@@ -32,31 +32,31 @@ export interface AccountRef {
   did: Did
 }
 /** One page of missing items. */
-export interface Lacking {
-  wanted: Wanted
+export interface MissingPage {
+  wanted: FillWants
   /** Cursor for the next page, or null on the last. */
-  next: Behind | null
+  next: FillCursor | null
 }
-export interface Filler {
+export interface Backfiller {
   /** Number of chunks and blobs known to be missing. */
   count(account: number): Promise<number>
-  lacking(account: AccountRef, after: Behind | null): Promise<Lacking>
+  lacking(account: AccountRef, after: FillCursor | null): Promise<MissingPage>
   /** Reads the requested items that are available locally. Errors: `seal-broken`, `storage-corrupt`. */
-  read(account: AccountRef, wanted: Wanted): Promise<Given>
+  read(account: AccountRef, wanted: FillWants): Promise<FillPayload>
   /**
    * Stores missing items and returns how many were accepted. Errors: `quota-exceeded`, `storage-full`, chunk validation
    * errors.
    */
-  take(account: AccountRef, given: Given): Promise<number>
+  take(account: AccountRef, given: FillPayload): Promise<number>
 }
 
 /** Random bytes prepended to a piece, so it never shares a blob with another file. */
 const SALT = 16
 /** Files checked per query. */
-const LOOK = 64
-const START: Behind = { part: 0, blob: new Uint8Array(0) }
+const SCAN_BATCH = 64
+const START: FillCursor = { part: 0, blob: new Uint8Array(0) }
 
-export function createFiller(parts: FillDeps): Filler {
+export function createBackfiller(parts: FillDeps): Backfiller {
   const { reader, keysOf, blobs, files, writer } = parts
   const turns = new Map<number, Promise<unknown>>()
   /** Serializes writes per account, since two peers may send the same data. */
@@ -70,20 +70,20 @@ export function createFiller(parts: FillDeps): Filler {
   async function lackingFiles(
     { id, did }: AccountRef,
     after: Uint8Array,
-  ): Promise<Pick<Lacking, 'next'> & { blobs: Wanted['blobs'] }> {
-    const found: Wanted['blobs'] = []
+  ): Promise<Pick<MissingPage, 'next'> & { blobs: FillWants['blobs'] }> {
+    const found: FillWants['blobs'] = []
     for (let at = after; ; ) {
-      const page = await files.list(id, at, LOOK)
+      const page = await files.list(id, at, SCAN_BATCH)
       const here: BlobId[] = []
       for (const file of page) {
         at = file.name
         if ((await blobs.size(did, file.id)) !== undefined) here.push(file.id)
         else found.push({ blob: file.id, from: received(file.pieces) })
-        if (found.length === FILL_MOST.blobs) break
+        if (found.length === FILL_LIMITS.blobs) break
       }
       if (here.length > 0) await files.arrived(id, here)
-      if (found.length === FILL_MOST.blobs) return { blobs: found, next: { part: 0, blob: plain(at) } }
-      if (page.length < LOOK) return { blobs: found, next: null }
+      if (found.length === FILL_LIMITS.blobs) return { blobs: found, next: { part: 0, blob: plain(at) } }
+      if (page.length < SCAN_BATCH) return { blobs: found, next: null }
     }
   }
 
@@ -153,8 +153,8 @@ export function createFiller(parts: FillDeps): Filler {
     count: async (account) => (await awaitedCount(reader, account)) + (await files.count(account)),
     async lacking(account, after) {
       const { part, blob } = after ?? START
-      const listed = blob.length > 0 ? [] : await awaitedChunks(reader, account.id, part, FILL_MOST.parts)
-      const more = listed.length === FILL_MOST.parts
+      const listed = blob.length > 0 ? [] : await awaitedChunks(reader, account.id, part, FILL_LIMITS.parts)
+      const more = listed.length === FILL_LIMITS.parts
       const found = more
         ? { blobs: [], next: { part: listed.at(-1)?.id ?? 0, blob: START.blob } }
         : await lackingFiles(account, blob)
@@ -162,12 +162,12 @@ export function createFiller(parts: FillDeps): Filler {
     },
     async read(account, { parts: digests, blobs: pieces }) {
       const { sealer } = keysOf(account.id)
-      const given: Given = { parts: [], blobs: [] }
-      for (const digest of digests.slice(0, FILL_MOST.parts)) {
+      const given: FillPayload = { parts: [], blobs: [] }
+      for (const digest of digests.slice(0, FILL_LIMITS.parts)) {
         const bytes = await chunkBytes(reader, account.id, sealer, digest)
         if (bytes) given.parts.push(plain(bytes))
       }
-      for (const { blob, from } of pieces.slice(0, FILL_MOST.blobs)) {
+      for (const { blob, from } of pieces.slice(0, FILL_LIMITS.blobs)) {
         const size = (await files.isUsed(account.id, blob)) ? await blobs.size(account.did, blob) : undefined
         if (size === undefined || from > size) continue
         const range = { start: from, end: Math.min(size, from + PIECE_BYTES) }

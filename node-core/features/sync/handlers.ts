@@ -1,28 +1,28 @@
 /** The server side of the sync API. */
 
-import type { SyncAnswer, sync } from '../../contract/api/sync.ts'
+import type { SyncResponse, sync } from '../../contract/api/sync.ts'
 import { catalogue, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { EventOrigin, Outcome } from '../../log/accept.ts'
-import type { Incoming } from '../../log/accept-check.ts'
+import type { IncomingEvent } from '../../log/accept-check.ts'
 import { eventIdOf } from '../../log/cid.ts'
 import type { Scopes } from '../../ports/scopes.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import type { Acknowledged } from './acknowledged.ts'
 import type { Clocks } from './clocks.ts'
-import type { Filler } from './fill.ts'
+import type { Backfiller } from './fill.ts'
 import { merkleRoot } from './merkle.ts'
-import { type ChainEnd, clockOf, epochOf, floorOf, readHeld, readId, readLacking, readParts } from './read.ts'
+import { type ChainEnd, clockOf, epochOf, resumePosition, readLogSnapshot, readId, readMissingEvents, readParts } from './read.ts'
 import type { StalledDevices } from './stalled-devices.ts'
 
 export interface SyncDeps {
   reader: Reader
   keysOf: KeysOf
   accountOf(did: Did): { id: number; did: Did }
-  accept(account: number, events: readonly Incoming[], makers: EventOrigin): Promise<Outcome[]>
-  filler: Filler
+  accept(account: number, events: readonly IncomingEvent[], makers: EventOrigin): Promise<Outcome[]>
+  filler: Backfiller
   scopes: Scopes
   /** Records which devices are fully synced. */
   acknowledged?: Acknowledged
@@ -33,24 +33,24 @@ export interface SyncDeps {
 
 /** Narrows the return type of `sync.exchange`, which live connections call directly. */
 export type SyncHandlers = Omit<Handlers<typeof sync>, 'sync.exchange'> & {
-  'sync.exchange'(...call: Parameters<Handlers<typeof sync>['sync.exchange']>): Promise<SyncAnswer>
+  'sync.exchange'(...call: Parameters<Handlers<typeof sync>['sync.exchange']>): Promise<SyncResponse>
 }
 
 export function syncHandlers(parts: SyncDeps): SyncHandlers {
   const { reader, keysOf, accountOf, accept, filler, scopes, acknowledged, clocks } = parts
   return {
-    async 'sync.exchange'({ cursor, vectorClock, changes, scope, ...times }, call): Promise<SyncAnswer> {
+    async 'sync.exchange'({ cursor, vectorClock, changes, scope, ...times }, call): Promise<SyncResponse> {
       const { id } = accountOf(call.account)
       if (changes.length > 0 && !call.capabilities.includes('write')) throw new VivimError('forbidden')
       if (call.device) await clocks.heard(id, call.device, times)
       const outcomes = changes.length > 0 ? await accept(id, changes, call.device ?? 'any') : []
       const epoch = await epochOf(reader, id)
-      const held = await readHeld(reader, id)
+      const held = await readLogSnapshot(reader, id)
       const whole = held.heads.every(({ device, seq }) => seq <= (vectorClock[device] ?? 0))
       if (call.device && whole) await acknowledged?.note(id, call.device)
       const { sealer } = keysOf(id)
       const within = scope && (() => scopes.partsIn(id, scope))
-      const page = await readLacking(reader, { id, sealer, within }, held, vectorClock, floorOf(cursor, epoch, held))
+      const page = await readMissingEvents(reader, { id, sealer, within }, held, vectorClock, resumePosition(cursor, epoch, held))
       if (call.device && (cursor === null || whole)) parts.stalled?.sent(call.device, page.events[0]?.envelope)
       return {
         events: page.events,
@@ -86,7 +86,7 @@ export function syncHandlers(parts: SyncDeps): SyncHandlers {
     },
     async 'sync.heads'({ device, seq }, call) {
       const { id } = accountOf(call.account)
-      const held = await readHeld(reader, id)
+      const held = await readLogSnapshot(reader, id)
       let heads: ChainEnd[] = held.heads.filter((head) => device === undefined || head.device === device)
       if (device !== undefined && seq !== undefined) {
         const found = await readId(reader, id, held, device, seq)

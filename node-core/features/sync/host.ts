@@ -1,15 +1,15 @@
 /** Checks that a peer node's device is authorized. */
 import { VivimError } from '../../contract/errors.ts'
-import { type OutboundDeps, takeUntil } from './outbound.ts'
+import { type OutboundDeps, pullUntil } from './outbound.ts'
 
 /** A device's state in the local log: `stands` (authorized), `revoked`, or undefined (unknown). */
-export type HostStanding = 'stands' | 'revoked' | undefined
+export type HostAuthorization = 'stands' | 'revoked' | undefined
 
 /**
  * Call before sending any events to a peer. If its device is unknown, first pulls events to find its grant.
  * Errors: `node-revoked`, peer and storage errors.
  */
-export async function checkHost(parts: OutboundDeps, standing: () => Promise<HostStanding>, signal: AbortSignal): Promise<void> {
-  if (!(await standing())) await takeUntil(parts, async () => !!(await standing()), signal)
+export async function checkHost(parts: OutboundDeps, standing: () => Promise<HostAuthorization>, signal: AbortSignal): Promise<void> {
+  if (!(await standing())) await pullUntil(parts, async () => !!(await standing()), signal)
   if ((await standing()) !== 'stands') throw new VivimError('node-revoked')
 }

@@ -1,2 +1,2 @@
 /** The sync feature's interface for other features. */
-export type { ClockTrouble } from './clocks.ts'
+export type { ClockProblem } from './clocks.ts'

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { liveDoor } from '../../../tests/kit/live-sync.ts'
 import { otherDevice } from '../../../tests/kit/other-device.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
-import type { Incoming } from '../../log/accept-check.ts'
+import type { IncomingEvent } from '../../log/accept-check.ts'
 
 const conversation = (key: string, text = key) => ({
   source: 'chatgpt' as const,
@@ -11,7 +11,7 @@ const conversation = (key: string, text = key) => ({
   messages: [{ id: 'm', parent: null, role: 'user' as const, parts: [{ type: 'text' as const, text }] }],
 })
 const text = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64url')
-const asJson = ({ envelope, chunks }: Incoming) => ({ envelope: text(envelope), chunks: chunks.map((one) => one && text(one)) })
+const asJson = ({ envelope, chunks }: IncomingEvent) => ({ envelope: text(envelope), chunks: chunks.map((one) => one && text(one)) })
 
 let store: TestStore
 let node: Awaited<ReturnType<typeof liveDoor>>

@@ -2,16 +2,16 @@
  * The sync channel for live connections. Serves exchanges until the client has caught up, then pushes new events. Progress
  * is kept only in memory, since a reconnecting client sends its vector clock.
  */
-import { type SyncAnswer, type SyncRequest, sync, type VectorClock } from '../../contract/api/sync.ts'
+import { type SyncResponse, type SyncRequest, sync, type VectorClock } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { ChainId, Did } from '../../contract/ids.ts'
-import type { LiveChannel, LiveEnd, LiveLink } from '../../ports/live.ts'
-import { type Given, isTooLarge, type NewsDeps, newsOf, readNews } from './notifications.ts'
+import type { LiveChannel, ChannelHandler, LiveLink } from '../../ports/live.ts'
+import { type SubscriberState, isTooLarge, type SyncUpdateDeps, watchUpdates, readSyncUpdate } from './notifications.ts'
 
-export interface SyncChannelDeps extends NewsDeps {
+export interface SyncChannelDeps extends SyncUpdateDeps {
   accountOf(did: Did): { id: number }
   /** Answers an exchange for a caller. */
-  exchange(request: SyncRequest, link: LiveLink): Promise<SyncAnswer>
+  exchange(request: SyncRequest, link: LiveLink): Promise<SyncResponse>
   onError(error: unknown): void
 }
 
@@ -19,16 +19,16 @@ export function syncChannel(parts: SyncChannelDeps): LiveChannel {
   return {
     type: 'sync',
     capability: 'read',
-    open: (link) => openEnd(parts, link),
+    open: (link) => openSyncHandler(parts, link),
   }
 }
 
-function openEnd(parts: SyncChannelDeps, link: LiveLink): LiveEnd {
+function openSyncHandler(parts: SyncChannelDeps, link: LiveLink): ChannelHandler {
   const { accountOf, exchange, changed, onError } = parts
   const { signal } = link
   const { id } = accountOf(link.caller.account)
   /** Undefined until the client has caught up. */
-  let given: Given | undefined
+  let given: SubscriberState | undefined
   let pushing = false
   let turn: Promise<unknown> = Promise.resolve()
   const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
@@ -39,7 +39,7 @@ function openEnd(parts: SyncChannelDeps, link: LiveLink): LiveEnd {
 
   /** Pushes one page of new events and returns whether more remain. */
   async function pushPage(): Promise<{ more: boolean } | undefined> {
-    const news = given && !signal.aborted ? await readNews(parts, id, given) : undefined
+    const news = given && !signal.aborted ? await readSyncUpdate(parts, id, given) : undefined
     if (!news) return undefined
     link.send(news.answer)
     given = news.fits ? news.next : undefined
@@ -48,7 +48,7 @@ function openEnd(parts: SyncChannelDeps, link: LiveLink): LiveEnd {
   async function push(): Promise<void> {
     pushing = true
     try {
-      const pages = newsOf(
+      const pages = watchUpdates(
         (ends) => changed(id, ends),
         signal,
         () => inTurn(pushPage),

@@ -1,13 +1,13 @@
 /** Reads pages of new events for live connections and event streams. */
-import type { SyncAnswer, SyncScope, VectorClock } from '../../contract/api/sync.ts'
+import type { SyncResponse, SyncScope, VectorClock } from '../../contract/api/sync.ts'
 import { liveMessageBytes } from '../../contract/live.ts'
 import type { Scopes } from '../../ports/scopes.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { merkleRoot } from './merkle.ts'
-import { clockOf, epochOf, type Held, type Page, readHeld, readLacking } from './read.ts'
+import { clockOf, epochOf, type LogSnapshot, type Page, readLogSnapshot, readMissingEvents } from './read.ts'
 
-export interface NewsDeps {
+export interface SyncUpdateDeps {
   reader: Reader
   keysOf: KeysOf
   /** Resolves when an account has new events after the call, or the signal aborts. */
@@ -18,48 +18,48 @@ export interface NewsDeps {
 }
 
 /** Event bytes per message, leaving room for base64url and framing. */
-const MOST = (liveMessageBytes / 4) * 3 - 64 * 1024
+const MAX_EVENT_BYTES = (liveMessageBytes / 4) * 3 - 64 * 1024
 
 /** The events a subscriber is known to have. */
-export interface Given {
+export interface SubscriberState {
   /** If absent, the subscriber has exactly the events up to `floor`. */
   clock?: VectorClock
   floor: number
   /** The subscriber's partial-sync filter. */
   scope: SyncScope | undefined
 }
-export interface News {
-  answer: SyncAnswer
+export interface SyncUpdate {
+  answer: SyncResponse
   /** False if the events exceed the message limit. The response then only signals that more exist. */
   fits: boolean
   /** The subscriber's state after this page. */
-  next: Given
+  next: SubscriberState
 }
 
 /** A subscriber's next page of events, or undefined if it is up to date. */
-export async function readNews(parts: NewsDeps, id: number, given: Given): Promise<News | undefined> {
+export async function readSyncUpdate(parts: SyncUpdateDeps, id: number, given: SubscriberState): Promise<SyncUpdate | undefined> {
   const { reader, keysOf, scopes } = parts
-  const held = await readHeld(reader, id)
+  const held = await readLogSnapshot(reader, id)
   const { clock, floor, scope } = given
   const within = scope && (() => scopes.partsIn(id, scope))
-  const page = await readLacking(reader, { id, sealer: keysOf(id).sealer, within }, held, clock, floor)
+  const page = await readMissingEvents(reader, { id, sealer: keysOf(id).sealer, within }, held, clock, floor)
   if (page.events.length === 0) return undefined
-  const fits = sizeOf(page) <= MOST
+  const fits = sizeOf(page) <= MAX_EVENT_BYTES
   const said = fits ? page : { events: [], position: floor, more: true }
   return {
-    answer: await answerWith(parts, id, held, said),
+    answer: await pushResponse(parts, id, held, said),
     fits,
     next: { ...given, ...(clock && { clock: advanced(clock, page.places) }), floor: page.position },
   }
 }
 
 /** Builds an exchange response for a server push. */
-export async function answerWith(
-  { reader, lacking }: Pick<NewsDeps, 'reader' | 'lacking'>,
+export async function pushResponse(
+  { reader, lacking }: Pick<SyncUpdateDeps, 'reader' | 'lacking'>,
   id: number,
-  held: Held,
+  held: LogSnapshot,
   { events, position, more }: Pick<Page, 'events' | 'position' | 'more'>,
-): Promise<SyncAnswer> {
+): Promise<SyncResponse> {
   return {
     events,
     newCursor: { epoch: await epochOf(reader, id), seq: position },
@@ -75,7 +75,7 @@ export async function answerWith(
  * Yields the results of `read`, immediately and after each change, until the signal aborts. Never reads ahead of the
  * consumer.
  */
-export async function* newsOf<T extends { more: boolean }>(
+export async function* watchUpdates<T extends { more: boolean }>(
   changed: (signal: AbortSignal) => Promise<void>,
   signal: AbortSignal,
   read: () => Promise<T | undefined>,
@@ -95,9 +95,9 @@ export async function* newsOf<T extends { more: boolean }>(
 }
 
 /** Whether the events exceed the message limit. */
-export const isTooLarge = (answer: Pick<SyncAnswer, 'events'>): boolean => sizeOf(answer) > MOST
+export const isTooLarge = (answer: Pick<SyncResponse, 'events'>): boolean => sizeOf(answer) > MAX_EVENT_BYTES
 
-const sizeOf = ({ events }: Pick<Page | SyncAnswer, 'events'>): number =>
+const sizeOf = ({ events }: Pick<Page | SyncResponse, 'events'>): number =>
   events.reduce(
     (sum, { envelope, chunks }) => sum + envelope.length + chunks.reduce((all, one) => all + (one?.length ?? 0), 0),
     0,

@@ -2,26 +2,26 @@
  * Two-way sync with another node of the same account. Each exchange carries vector clocks, so sync is resumable and
  * idempotent.
  */
-import type { SignedEvent, SyncAnswer, SyncPosition, Times, VectorClock } from '../../contract/api/sync.ts'
+import type { SignedEvent, SyncResponse, SyncPosition, ClockReport, VectorClock } from '../../contract/api/sync.ts'
 import { type ErrorCode, isVivimError } from '../../contract/errors.ts'
 import type { ChainId, EventId } from '../../contract/ids.ts'
 import type { EventOrigin, Outcome } from '../../log/accept.ts'
-import type { Incoming } from '../../log/accept-check.ts'
+import type { IncomingEvent } from '../../log/accept-check.ts'
 import { eventIdOf } from '../../log/cid.ts'
 import type { Reader } from '../../ports/storage.ts'
-import { type Parting, partingOf } from './diverged.ts'
+import { type ForkPoint, findForkPoint } from './diverged.ts'
 import type { FillReport } from './fill-peer.ts'
 import { merkleRoot } from './merkle.ts'
 import type { SyncPeer } from './peer.ts'
-import { type Account, clockOf, type Held, readHeld, readLacking } from './read.ts'
+import { type Account, clockOf, type LogSnapshot, readLogSnapshot, readMissingEvents } from './read.ts'
 
 export interface OutboundDeps {
   reader: Reader
   account: Account
-  accept(account: number, events: readonly Incoming[], makers: EventOrigin): Promise<Outcome[]>
+  accept(account: number, events: readonly IncomingEvent[], makers: EventOrigin): Promise<Outcome[]>
   peer: SyncPeer
   /** Exchanges clock readings. `heard` returns true if local events were re-signed as a result. */
-  clocks: { times(): Promise<Times>; heard?(theirs: Times): Promise<boolean> }
+  clocks: { times(): Promise<ClockReport>; heard?(theirs: ClockReport): Promise<boolean> }
   /** Transfers missing chunks and blobs in the background, without blocking events. */
   filling?: {
     /** Number of chunks and blobs missing locally. */
@@ -30,7 +30,7 @@ export interface OutboundDeps {
   }
 }
 /** An event that either node rejected. */
-export interface Refused {
+export interface RejectedEvent {
   /** The node that rejected it. */
   by: 'here' | 'there'
   event: EventId | null
@@ -39,13 +39,13 @@ export interface Refused {
 export interface SyncReport {
   pulled: number
   pushed: number
-  refused: Refused[]
+  refused: RejectedEvent[]
   /** Whether both nodes have the same Merkle root. */
   equal: boolean
   /** Number of chunks and blobs the peer is missing. {@link fillOnce} sends them. */
   lacks: number
   /** Where a device's chain forked. Both nodes now have both branches, except for rejected events. */
-  fork?: Parting
+  fork?: ForkPoint
 }
 
 /** Peer state cached between syncs. Safe to lose. */
@@ -65,15 +65,15 @@ export async function syncOnce(parts: OutboundDeps, state: PeerState, signal: Ab
   /** Chains with a known fork. */
   const parted = new Set<ChainId>()
   /** A fork point from which to request the chain again. */
-  let again: Parting | undefined
+  let again: ForkPoint | undefined
   for (;;) {
     signal.throwIfAborted()
-    const before = await readHeld(reader, account.id)
-    const page = state.clock ? await readLacking(reader, account, before, state.clock, 0, stuck) : undefined
+    const before = await readLogSnapshot(reader, account.id)
+    const page = state.clock ? await readMissingEvents(reader, account, before, state.clock, 0, stuck) : undefined
     const changes = page?.events ?? []
     const parting = again
     again = undefined
-    const counted = (held: Held) => upTo(clockOf(held), parting)
+    const counted = (held: LogSnapshot) => rewindToFork(clockOf(held), parting)
     const first = await peer.exchange(
       { cursor: state.cursor, vectorClock: counted(before), changes, ...(await clocks.times()) },
       signal,
@@ -88,30 +88,30 @@ export async function syncOnce(parts: OutboundDeps, state: PeerState, signal: Ab
       if (place) stuck.add(place.device)
     }
     report.pushed += changes.length - first.rejected.length
-    const advanced = state.clock === undefined || grew(state.clock, first.vectorClock)
+    const advanced = state.clock === undefined || clockAdvanced(state.clock, first.vectorClock)
     // Save now, so accepted events are not resent if the download fails.
     state.clock = first.vectorClock
-    const { answer, took } = await takePages(parts, first, counted, report, signal)
+    const { answer, took } = await pullPages(parts, first, counted, report, signal)
     state.clock = answer.vectorClock
     report.lacks = answer.lacks ?? 0
     // Locally rejected events are not in our vector clock, so the next sync requests them again.
     const lost = report.refused.some(({ by }) => by === 'here')
     state.cursor = answer.newCursor
     const moved = took > 0 || (changes.length > 0 && advanced)
-    const held = await readHeld(reader, account.id)
-    const unsent = lacks(held, answer.vectorClock, stuck)
+    const held = await readLogSnapshot(reader, account.id)
+    const unsent = hasUnsentEvents(held, answer.vectorClock, stuck)
     if (moved || (unsent && page === undefined) || (unsent && changes.length > 0 && first.rejected.length > 0)) continue
     if (lost) state.cursor = null
     report.equal = Buffer.compare(merkleRoot(held.heads), answer.merkleRoot) === 0
     if (report.equal) return report
     // Roots differ although the clocks show nothing missing: either a fork, or the cursor skipped events.
     state.cursor = null
-    again = await partingOf(reader, account.id, held, peer, signal, parted)
+    again = await findForkPoint(reader, account.id, held, peer, signal, parted)
     if (!again) return report
     report.fork = again
     parted.add(again.device)
     // Exchange both branches and the events that depend on them.
-    state.clock = upTo(answer.vectorClock, again)
+    state.clock = rewindToFork(answer.vectorClock, again)
     stuck.clear()
   }
 }
@@ -120,17 +120,17 @@ export async function syncOnce(parts: OutboundDeps, state: PeerState, signal: Ab
  * Stores this page and all later ones, downloading the next while the previous is written. `counted` gives the vector clock
  * to send. Returns the last page and the number of new events. Always waits for pending writes, even on failure.
  */
-async function takePages(
+async function pullPages(
   parts: OutboundDeps,
-  first: SyncAnswer,
-  counted: (held: Held) => VectorClock,
+  first: SyncResponse,
+  counted: (held: LogSnapshot) => VectorClock,
   report: SyncReport,
   signal: AbortSignal,
-): Promise<{ answer: SyncAnswer; took: number }> {
+): Promise<{ answer: SyncResponse; took: number }> {
   const { reader, account, peer } = parts
   const storing: Promise<number>[] = []
-  const store = ({ events }: SyncAnswer): void => {
-    const taken = takeIn(parts, events, report)
+  const store = ({ events }: SyncResponse): void => {
+    const taken = storeReceived(parts, events, report)
     // Avoid an unhandled rejection before this is awaited.
     taken.catch(() => {})
     storing.push(taken)
@@ -142,7 +142,7 @@ async function takePages(
     while (answer.more) {
       signal.throwIfAborted()
       // Send the latest clock, since the peer scans every event the clock does not cover.
-      const vectorClock = counted(await readHeld(reader, account.id))
+      const vectorClock = counted(await readLogSnapshot(reader, account.id))
       answer = await peer.exchange({ cursor: answer.newCursor, vectorClock, changes: [] }, signal)
       store(answer)
       took += (await storing.shift()) ?? 0
@@ -154,29 +154,29 @@ async function takePages(
 }
 
 /** Pulls, without pushing, until `enough` is true or no events remain. Throws peer and storage errors. */
-export async function takeUntil(parts: OutboundDeps, enough: () => Promise<boolean>, signal: AbortSignal): Promise<void> {
+export async function pullUntil(parts: OutboundDeps, enough: () => Promise<boolean>, signal: AbortSignal): Promise<void> {
   const report: SyncReport = { pulled: 0, pushed: 0, refused: [], equal: false, lacks: 0 }
-  const vectorClock = clockOf(await readHeld(parts.reader, parts.account.id))
+  const vectorClock = clockOf(await readLogSnapshot(parts.reader, parts.account.id))
   for (let cursor: SyncPosition | null = null, more = true; more && !(await enough()); ) {
     const answer = await parts.peer.exchange({ cursor, vectorClock, changes: [], ...(await parts.clocks.times()) }, signal)
-    await takeIn(parts, answer.events, report)
+    await storeReceived(parts, answer.events, report)
     ;({ newCursor: cursor, more } = answer)
   }
 }
 
 /** Whether any entry of a vector clock advanced. */
-const grew = (before: VectorClock, after: VectorClock): boolean =>
+const clockAdvanced = (before: VectorClock, after: VectorClock): boolean =>
   (Object.keys(after) as ChainId[]).some((chain) => (after[chain] ?? 0) > (before[chain] ?? 0))
 
 /** Rewinds a vector clock to just before a fork. */
-function upTo(clock: VectorClock, parting: Parting | undefined): VectorClock {
+function rewindToFork(clock: VectorClock, parting: ForkPoint | undefined): VectorClock {
   if (!parting) return clock
   const { [parting.device]: _, ...rest } = clock
   return parting.seq > 1 ? { ...rest, [parting.device]: parting.seq - 1 } : rest
 }
 
 /** Stores received events and returns how many were new. */
-export async function takeIn(
+export async function storeReceived(
   { account, accept }: OutboundDeps,
   events: readonly SignedEvent[],
   report: SyncReport,
@@ -192,11 +192,11 @@ export async function takeIn(
 }
 
 /** Whether there are local events beyond `clock`, ignoring the chains in `without`. */
-export const lacks = ({ heads }: Held, clock: VectorClock, without: ReadonlySet<ChainId>): boolean =>
+export const hasUnsentEvents = ({ heads }: LogSnapshot, clock: VectorClock, without: ReadonlySet<ChainId>): boolean =>
   heads.some(({ device, seq }) => seq > (clock[device] ?? 0) && !without.has(device))
 
 /** Scheduling hooks and callbacks for the sync loop. */
-export interface Pace {
+export interface SyncLoopHooks {
   /** Resolves on the next local change or when the signal aborts. */
   changed(signal: AbortSignal): Promise<void>
   /** Resolves after the delay or when the signal aborts. */
@@ -215,15 +215,15 @@ export interface Pace {
  * The idle polling interval and the bounds of the exponential backoff, in milliseconds. Polling is cheap, so the cap is low:
  * a node that comes back online catches up within a minute.
  */
-export const pace = { idle: 30_000, first: 1_000, most: 60_000 } as const
+export const syncDelays = { idle: 30_000, first: 1_000, most: 60_000 } as const
 
 /**
  * Syncs on each local change and every 30 seconds, backing off after failures, until the signal aborts. Updates `state` in
  * place.
  */
-export async function followPeer(
+export async function runSyncLoop(
   parts: OutboundDeps,
-  { changed, wait, meanwhile, chance, onReport, onFilled, onError }: Pace,
+  { changed, wait, meanwhile, chance, onReport, onFilled, onError }: SyncLoopHooks,
   signal: AbortSignal,
   state: PeerState = unknownPeer(),
 ): Promise<void> {
@@ -249,12 +249,12 @@ export async function followPeer(
       failures = 0
       onReport?.(report)
       await fill(report.lacks > 0)
-      await (meanwhile ? meanwhile(state, report, either) : Promise.race([news, wait(pace.idle, either)]))
+      await (meanwhile ? meanwhile(state, report, either) : Promise.race([news, wait(syncDelays.idle, either)]))
     } catch (error) {
       if (signal.aborted) return
       if (!isVivimError(error, 'unavailable')) Object.assign(state, unknownPeer())
       onError?.(error)
-      const delay = Math.min(pace.most, pace.first * 2 ** failures++)
+      const delay = Math.min(syncDelays.most, syncDelays.first * 2 ** failures++)
       // Add jitter, so nodes that lost the same peer do not all reconnect at once.
       await wait(delay * (0.5 + chance() / 2), signal)
     } finally {

@@ -47,7 +47,7 @@ describe('a node that signs in at another', () => {
     door.clock.advance(14.5 * 60_000)
     const second = await next()
     expect(second).not.toBe(first)
-    const answered = peer.door(async (refused) => (refused === undefined ? second : next(refused)))
+    const answered = peer.transport(async (refused) => (refused === undefined ? second : next(refused)))
     expect((await answered.ask('/api/v1/devices', undefined, signal)).status).toBe(200)
     expect(sessionsOf()).toBe(1)
     // asked for twice at once, it is renewed once
@@ -60,7 +60,7 @@ describe('a node that signs in at another', () => {
     const { next, peer } = tokens()
     const first = await next()
     for (const { id } of door.sessions.list(account)) await door.sessions.end(account, id)
-    expect((await peer.door(next).ask('/api/v1/devices', undefined, signal)).status).toBe(200)
+    expect((await peer.transport(next).ask('/api/v1/devices', undefined, signal)).status).toBe(200)
     expect(await next()).not.toBe(first)
   })
 

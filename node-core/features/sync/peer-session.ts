@@ -10,7 +10,7 @@ import { addressOf, type Method } from '../../contract/method.ts'
 import { signFor, verifyFor } from '../../crypto/signing.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { PeerAddress } from '../../ports/peer-transport.ts'
-import { answerOf } from './peer.ts'
+import { parsePeerResponse } from './peer.ts'
 
 export interface PeerIdentity {
   account: Did
@@ -24,16 +24,16 @@ export interface PeerIdentity {
   meets?(host: Did, token: string): Promise<void>
 }
 /** How long before expiry a token is refreshed, in milliseconds. */
-const EARLY = 60_000
+const REFRESH_MARGIN_MS = 60_000
 
 /** Calls an unauthenticated method on a peer. Throws the peer's error, or `unavailable` for an invalid response. */
-export async function askOpen<Output extends z.ZodType>(
+export async function callPublicMethod<Output extends z.ZodType>(
   peer: PeerAddress,
   method: Method & { output: Output },
   input: object,
   signal: AbortSignal,
 ): Promise<z.output<Output>> {
-  return answerOf(method.output, await peer.post(addressOf(method).path, JSON.stringify(input), signal))
+  return parsePeerResponse(method.output, await peer.post(addressOf(method).path, JSON.stringify(input), signal))
 }
 
 /**
@@ -46,14 +46,14 @@ export function peerTokens(peer: PeerAddress, who: PeerIdentity, clock: Clock, s
 
   async function signIn(first?: SignedEvent): Promise<DeviceToken> {
     const { account, device, deviceKey, instance } = who
-    const { challenge, audience } = await askOpen(peer, auth['auth.challenge'], { did: account }, signal)
+    const { challenge, audience } = await callPublicMethod(peer, auth['auth.challenge'], { did: account }, signal)
     // Signing for another audience would let the peer replay the signature to sign in there.
     if (audience !== instance) throw new VivimError('other-node')
     const signed = encode([challenge, audience, account])
     const proof = signFor('challenge', signed, deviceKey)
     const signature = Buffer.from(proof).toString('base64url')
-    const shown = { did: account, device, challenge, signature, ...shownAs(first) }
-    const { host, ...token } = await askOpen(peer, auth['auth.session'], shown, signal)
+    const shown = { did: account, device, challenge, signature, ...encodeFirstEvent(first) }
+    const { host, ...token } = await callPublicMethod(peer, auth['auth.session'], shown, signal)
     const proven = Buffer.from(host.signature, 'base64url')
     if (!verifyFor('host', signed, proven, host.device)) throw new VivimError('other-node')
     await who.meets?.(host.device, token.accessToken)
@@ -74,14 +74,14 @@ export function peerTokens(peer: PeerAddress, who: PeerIdentity, clock: Clock, s
     held = undefined
     if (refreshToken === undefined) return await signInOrIntroduce()
     try {
-      return await askOpen(peer, auth['auth.refresh'], { refreshToken }, signal)
+      return await callPublicMethod(peer, auth['auth.refresh'], { refreshToken }, signal)
     } catch (error) {
       if (!isVivimError(error, 'session-expired', 'unauthenticated')) throw error
       return await signInOrIntroduce()
     }
   }
   return async (refused?: string): Promise<string> => {
-    if (held && held.accessToken !== refused && held.expiresAt - EARLY > clock.now()) return held.accessToken
+    if (held && held.accessToken !== refused && held.expiresAt - REFRESH_MARGIN_MS > clock.now()) return held.accessToken
     renewing ??= renew().finally(() => {
       renewing = undefined
     })
@@ -91,7 +91,7 @@ export function peerTokens(peer: PeerAddress, who: PeerIdentity, clock: Clock, s
 }
 
 /** Encodes an event for JSON. */
-function shownAs(first: SignedEvent | undefined) {
+function encodeFirstEvent(first: SignedEvent | undefined) {
   const text = (bytes: Uint8Array): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64url')
   return first ? { first: { envelope: text(first.envelope), chunks: first.chunks.map((chunk) => chunk && text(chunk)) } } : {}
 }

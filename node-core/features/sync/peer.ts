@@ -2,14 +2,14 @@
 import { decode, encode } from '@ipld/dag-cbor'
 import type { z } from 'zod'
 import {
-  type FillAnswer,
+  type FillResponse,
   type FillRequest,
-  fillAnswer,
-  type SyncAnswer,
+  fillResponse,
+  type SyncResponse,
   type SyncHeads,
   type SyncRequest,
   sync,
-  syncAnswer,
+  syncResponse,
   syncHeads,
 } from '../../contract/api/sync.ts'
 import { catalogue, type ErrorCode, VivimError } from '../../contract/errors.ts'
@@ -20,8 +20,8 @@ import type { PeerTransport } from '../../ports/peer-transport.ts'
 
 /** Methods throw the peer's error code, or `unavailable` for an invalid response. */
 export interface SyncPeer {
-  exchange(request: SyncRequest, signal: AbortSignal): Promise<SyncAnswer>
-  fill(request: FillRequest, signal: AbortSignal): Promise<FillAnswer>
+  exchange(request: SyncRequest, signal: AbortSignal): Promise<SyncResponse>
+  fill(request: FillRequest, signal: AbortSignal): Promise<FillResponse>
   heads(of: { device?: ChainId; seq?: number }, signal: AbortSignal): Promise<SyncHeads>
 }
 
@@ -29,15 +29,15 @@ export function syncPeer(door: PeerTransport): SyncPeer {
   return {
     async exchange(request, signal) {
       const { path } = addressOf(sync['sync.exchange'])
-      return answerOf(syncAnswer, await door.ask(path, encode(request), signal), decode)
+      return parsePeerResponse(syncResponse, await door.ask(path, encode(request), signal), decode)
     },
     async fill(request, signal) {
       const { path } = addressOf(sync['sync.fill'])
-      return answerOf(fillAnswer, await door.ask(path, encode(request), signal), decode)
+      return parsePeerResponse(fillResponse, await door.ask(path, encode(request), signal), decode)
     },
     async heads(of, signal) {
       const { target } = toRequest(sync['sync.heads'], of)
-      return answerOf(syncHeads, await door.ask(target, undefined, signal))
+      return parsePeerResponse(syncHeads, await door.ask(target, undefined, signal))
     },
   }
 }
@@ -45,7 +45,7 @@ export function syncPeer(door: PeerTransport): SyncPeer {
 const fromJson = (bytes: Uint8Array): unknown => JSON.parse(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString())
 
 /** Parses a response. Throws the peer's error code, or `unavailable` if the response is invalid. */
-export function answerOf<T extends z.ZodType>(
+export function parsePeerResponse<T extends z.ZodType>(
   type: T,
   { status, body }: { status: number; body: Uint8Array },
   decoded: (bytes: Uint8Array) => unknown = fromJson,

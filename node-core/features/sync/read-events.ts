@@ -2,7 +2,7 @@
 import type { SignedEvent } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { openChunk } from '../../log/chunk.ts'
-import { chunksBetween } from '../../log/chunk-place.ts'
+import { chunkKeyRange } from '../../log/chunk-place.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 
@@ -40,7 +40,7 @@ export async function* readEvents(
     const last = first + count - 1
     const rows = await reader.all<EventRow>(selectEnvelopes, [id, first, last])
     if (rows.length < count) throw new VivimError('storage-corrupt', 'An event is missing.')
-    const parts = await reader.all<ChunkRow>(selectChunks, chunksBetween(id, first, last))
+    const parts = await reader.all<ChunkRow>(selectChunks, chunkKeyRange(id, first, last))
     let part = 0
     for (const { position, local, seq, type, envelope } of rows) {
       const scoped = within !== undefined && type === 'library.conversations-imported'

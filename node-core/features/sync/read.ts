@@ -22,7 +22,7 @@ export interface StoredHead extends ChainEnd {
   position: number
 }
 /** A snapshot of the local chain heads. */
-export interface Held {
+export interface LogSnapshot {
   heads: StoredHead[]
   /** The newest event's log position, or 0 if the log is empty. */
   position: number
@@ -49,14 +49,14 @@ export interface Page {
 /** Target page size, counting envelopes and payloads. A single signed run may exceed it. */
 const PAGE_BYTES = 1024 * 1024
 /** Maximum length of a page, and of a signed run, which arrives in one request. */
-const PLACES = SYNC_CHANGES
+const MAX_POSITIONS = SYNC_CHANGES
 /** Leaves one event of lookahead to find the end of the last run. */
-const PAGE_EVENTS = PLACES - 1
+const PAGE_EVENTS = MAX_POSITIONS - 1
 
 const selectHeads =
   'SELECT id AS local, did, part, first, parent, seq, head AS id, position FROM device WHERE account = ? AND seq > 0 ORDER BY did, part'
 const selectPlaced = `SELECT position FROM event_seq WHERE account = ? AND device = ? AND seq > ? AND position > ? AND position <= ?
-  ORDER BY seq LIMIT ${PLACES}`
+  ORDER BY seq LIMIT ${MAX_POSITIONS}`
 const selectTail =
   'SELECT position, device, seq FROM event WHERE account = ? AND position > ? AND position <= ? ORDER BY position'
 const selectHere = 'SELECT digest FROM chunk WHERE id = ? AND sealed IS NOT NULL'
@@ -65,7 +65,7 @@ const selectId = `SELECT e.id FROM event_seq s JOIN event e ON e.account = s.acc
 const selectTailId = 'SELECT id FROM event WHERE account = ? AND position > ? AND device = ? AND seq = ?'
 
 /** The newest events of all devices. */
-export async function readHeld(reader: Reader, account: number): Promise<Held> {
+export async function readLogSnapshot(reader: Reader, account: number): Promise<LogSnapshot> {
   const rows = await reader.all<StoredHead & { did: Did; part: Uint8Array }>(selectHeads, [account])
   const heads = rows.map(({ did, part, ...head }): StoredHead => {
     return { ...head, device: chainIdOf(did, part.length > 0 ? eventIdOf(part) : undefined) }
@@ -74,7 +74,7 @@ export async function readHeld(reader: Reader, account: number): Promise<Held> {
 }
 
 /** The local vector clock: `{device: seq}`. */
-export const clockOf = ({ heads }: Held): VectorClock => Object.fromEntries(heads.map(({ device, seq }) => [device, seq]))
+export const clockOf = ({ heads }: LogSnapshot): VectorClock => Object.fromEntries(heads.map(({ device, seq }) => [device, seq]))
 
 /** An account's log epoch: a random value that changes whenever log positions become invalid. */
 export async function epochOf(reader: Reader, account: number): Promise<Uint8Array> {
@@ -83,14 +83,14 @@ export async function epochOf(reader: Reader, account: number): Promise<Uint8Arr
 }
 
 /** The position to resume after: the cursor if valid for this log, otherwise 0. */
-export const floorOf = (cursor: SyncPosition | null, epoch: Uint8Array, held: Held): number =>
+export const resumePosition = (cursor: SyncPosition | null, epoch: Uint8Array, held: LogSnapshot): number =>
   cursor && Buffer.compare(cursor.epoch, epoch) === 0 && cursor.seq <= held.position ? cursor.seq : 0
 
 /** Reads the next page of events after `floor` that `clock` does not cover. Skips the chains in `without`. */
-export async function readLacking(
+export async function readMissingEvents(
   reader: Reader,
   { within, ...account }: Account,
-  held: Held,
+  held: LogSnapshot,
   clock: VectorClock | undefined,
   floor: number,
   without: ReadonlySet<ChainId> = new Set(),
@@ -103,7 +103,7 @@ export async function readLacking(
   if (lagging.size === 0) return { events: [], places: [], position: held.position, more: false }
   const positions = clock
     ? await positionsOf(reader, account.id, held, lagging, floor)
-    : Array.from({ length: Math.min(PLACES, held.position - floor) }, (_, n) => floor + 1 + n)
+    : Array.from({ length: Math.min(MAX_POSITIONS, held.position - floor) }, (_, n) => floor + 1 + n)
   const given = { ...account, within: await within?.() }
   const events: SignedEvent[] = []
   const places: Page['places'] = []
@@ -130,7 +130,7 @@ export async function readLacking(
     else open.add(local)
     if (open.size === 0) whole = { count: events.length, position: next }
   }
-  const more = positions.length === PLACES
+  const more = positions.length === MAX_POSITIONS
   return { events, places, position: more ? (positions.at(-1) ?? floor) : held.position, more }
 }
 
@@ -138,12 +138,12 @@ export async function readLacking(
 async function positionsOf(
   reader: Reader,
   account: number,
-  held: Held,
+  held: LogSnapshot,
   lagging: ReadonlyMap<number, number>,
   floor: number,
 ): Promise<number[]> {
   // Read first, so an event indexed concurrently is found twice instead of missed.
-  const named = await namedUpTo(reader, account)
+  const named = await indexedUpTo(reader, account)
   const found = new Set<number>()
   for (const [local, seq] of lagging) {
     const rows = await reader.all<{ position: number }>(selectPlaced, [account, local, seq, floor, held.position])
@@ -155,10 +155,10 @@ async function positionsOf(
     held.position,
   ])
   for (const { position, device, seq } of tail) if (seq > (lagging.get(device) ?? Number.POSITIVE_INFINITY)) found.add(position)
-  return [...found].sort((a, b) => a - b).slice(0, PLACES)
+  return [...found].sort((a, b) => a - b).slice(0, MAX_POSITIONS)
 }
 
-async function namedUpTo(reader: Reader, account: number): Promise<number> {
+async function indexedUpTo(reader: Reader, account: number): Promise<number> {
   return (await reader.get<{ named: number }>('SELECT named FROM account WHERE id = ?', [account]))?.named ?? 0
 }
 
@@ -180,7 +180,7 @@ export async function readParts(
 
 /** A device's first event, or undefined if it has none or its chain forked. */
 export async function readFirst(reader: Reader, account: Omit<Account, 'within'>, device: Did): Promise<SignedEvent | undefined> {
-  const held = await readHeld(reader, account.id)
+  const held = await readLogSnapshot(reader, account.id)
   const head = held.heads.find((one) => one.device === device)
   const [position] = head ? await positionsOf(reader, account.id, held, new Map([[head.local, 0]]), 0) : []
   if (position === undefined) return undefined
@@ -192,13 +192,13 @@ export async function readFirst(reader: Reader, account: Omit<Account, 'within'>
 export async function readId(
   reader: Reader,
   account: number,
-  held: Held,
+  held: LogSnapshot,
   device: ChainId,
   seq: number,
 ): Promise<Uint8Array | undefined> {
   const head = held.heads.find((one) => one.device === device)
   if (!head || seq > head.seq) return undefined
-  const named = await namedUpTo(reader, account)
+  const named = await indexedUpTo(reader, account)
   const row =
     (await reader.get<{ id: Uint8Array }>(selectId, [account, head.local, seq])) ??
     (await reader.get<{ id: Uint8Array }>(selectTailId, [account, named, head.local, seq]))

@@ -6,11 +6,11 @@ import { liveDoor } from '../../../tests/kit/live-sync.ts'
 import { otherDevice } from '../../../tests/kit/other-device.ts'
 import { secondNode } from '../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
-import { httpPeerDoor } from '../../adapters/peer-http/transport.ts'
+import { httpPeerTransport } from '../../adapters/peer-http/transport.ts'
 import { createWakeups } from '../../log/consumer.ts'
-import type { LiveDoor } from '../../ports/peer-transport.ts'
-import { followPeer, pace, type SyncReport } from './outbound.ts'
-import { liveMeanwhile } from './replicate-live.ts'
+import type { LivePeerTransport } from '../../ports/peer-transport.ts'
+import { runSyncLoop, syncDelays, type SyncReport } from './outbound.ts'
+import { liveSyncStep } from './replicate-live.ts'
 
 const conversation = (key: string, text = key) => ({
   source: 'chatgpt' as const,
@@ -39,12 +39,12 @@ async function follow() {
   const wakeups = createWakeups()
   const stop = new AbortController()
   let token = await node.token()
-  const http = httpPeerDoor(node.origin, async (refused) => {
+  const http = httpPeerTransport(node.origin, async (refused) => {
     if (refused === token) token = await node.token()
     return token
   })
   const counts = { requests: 0, opened: 0, idles: 0 }
-  const door: LiveDoor = {
+  const door: LivePeerTransport = {
     ask(...call) {
       counts.requests++
       return http.ask(...call)
@@ -62,7 +62,7 @@ async function follow() {
     chance: () => 0,
     wait: (milliseconds: number, signal: AbortSignal) =>
       new Promise<void>((resolve) => {
-        if (milliseconds === pace.idle) signal.addEventListener('abort', () => resolve(), { once: true })
+        if (milliseconds === syncDelays.idle) signal.addEventListener('abort', () => resolve(), { once: true })
         else setImmediate(resolve)
       }),
     onReport(report: SyncReport) {
@@ -76,7 +76,7 @@ async function follow() {
     onError: (error: unknown) => errors.push(error),
   }
   const parts = { ...outboundOf(second, door), door }
-  const done = followPeer(parts, { ...pacing, meanwhile: liveMeanwhile(parts, pacing, stop.signal) }, stop.signal)
+  const done = runSyncLoop(parts, { ...pacing, meanwhile: liveSyncStep(parts, pacing, stop.signal) }, stop.signal)
   return {
     counts,
     reports,

@@ -3,35 +3,35 @@
  * dropped connection, is left to the next sync.
  */
 import { z } from 'zod'
-import { type SyncAnswer, type SyncRequest, syncAnswer } from '../../contract/api/sync.ts'
+import { type SyncResponse, type SyncRequest, syncResponse } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
-import type { FollowedChannel } from '../../ports/live.ts'
-import type { LiveDoor } from '../../ports/peer-transport.ts'
+import type { ReplicationChannel } from '../../ports/live.ts'
+import type { LivePeerTransport } from '../../ports/peer-transport.ts'
 import { merkleRoot } from './merkle.ts'
-import { lacks, type OutboundDeps, type Pace, type PeerState, pace, type SyncReport, takeIn } from './outbound.ts'
-import { clockOf, readHeld, readLacking } from './read.ts'
-import { type Said, type SharedLink, shareLink } from './shared-link.ts'
+import { hasUnsentEvents, type OutboundDeps, type SyncLoopHooks, type PeerState, syncDelays, type SyncReport, storeReceived } from './outbound.ts'
+import { clockOf, readLogSnapshot, readMissingEvents } from './read.ts'
+import { type IncomingLiveMessage, type SharedLink, shareLink } from './shared-link.ts'
 
 export interface LiveDeps extends OutboundDeps {
-  door: LiveDoor
+  door: LivePeerTransport
   /** Other channels that share the connection. */
-  channels?: readonly FollowedChannel[]
+  channels?: readonly ReplicationChannel[]
 }
-type LivePace = Pick<Pace, 'changed' | 'wait' | 'onReport'> & {
+type LiveHooks = Pick<SyncLoopHooks, 'changed' | 'wait' | 'onReport'> & {
   /** Called when the connection opens or closes. */
   onLive?(live: boolean): void
 }
-const nobody: ReadonlySet<never> = new Set()
+const noChains: ReadonlySet<never> = new Set()
 
 /**
  * Creates the between-syncs step for {@link followPeer}, which resolves when the next sync is due. The connection stays open
  * until it drops or `ends` aborts.
  */
-export function liveMeanwhile(
+export function liveSyncStep(
   parts: LiveDeps,
-  { changed, wait, onReport, onLive }: LivePace,
+  { changed, wait, onReport, onLive }: LiveHooks,
   ends: AbortSignal,
-): NonNullable<Pace['meanwhile']> {
+): NonNullable<SyncLoopHooks['meanwhile']> {
   let link: SharedLink | undefined
   const end = (): void => {
     link?.close()
@@ -52,14 +52,14 @@ export function liveMeanwhile(
     }
     const open = link
     if (!open) {
-      await Promise.race([news(), wait(pace.idle, signal)])
+      await Promise.race([news(), wait(syncDelays.idle, signal)])
       return
     }
-    const talk = createTalk(parts, state, open, onReport)
+    const talk = createLiveExchange(parts, state, open, onReport)
     let incoming = open.next()
     try {
       await talk.begin()
-      const idle = wait(pace.idle, signal).then(() => 'idle' as const)
+      const idle = wait(syncDelays.idle, signal).then(() => 'idle' as const)
       let fresh = news().then(() => 'news' as const)
       // Push changes made since the sync.
       if (!(await talk.tell())) return
@@ -68,7 +68,7 @@ export function liveMeanwhile(
         if (what === undefined || signal.aborted) {
           end()
           // Wait, to avoid a reconnect loop if the peer closes immediately.
-          await Promise.race([fresh, wait(pace.first, signal)])
+          await Promise.race([fresh, wait(syncDelays.first, signal)])
           return
         }
         if (what === 'idle') return
@@ -91,7 +91,7 @@ export function liveMeanwhile(
 }
 
 /** The sync protocol on one connection. Methods return false to fall back to a full sync. */
-function createTalk(parts: LiveDeps, state: PeerState, link: SharedLink, onReport: ((report: SyncReport) => void) | undefined) {
+function createLiveExchange(parts: LiveDeps, state: PeerState, link: SharedLink, onReport: ((report: SyncReport) => void) | undefined) {
   const { reader, account } = parts
   /** ID of the single pending request. */
   let open: number | undefined
@@ -110,7 +110,7 @@ function createTalk(parts: LiveDeps, state: PeerState, link: SharedLink, onRepor
   return {
     /** Sends the local vector clock, which subscribes to new events. */
     async begin(): Promise<void> {
-      ask({ cursor: state.cursor, vectorClock: clockOf(await readHeld(reader, account.id)), changes: [] })
+      ask({ cursor: state.cursor, vectorClock: clockOf(await readLogSnapshot(reader, account.id)), changes: [] })
     },
     /** Sends the events the peer is missing. */
     async tell(): Promise<boolean> {
@@ -118,21 +118,21 @@ function createTalk(parts: LiveDeps, state: PeerState, link: SharedLink, onRepor
         again = true
         return true
       }
-      const held = await readHeld(reader, account.id)
-      if (!state.clock || !lacks(held, state.clock, nobody)) return true
-      const { events, more } = await readLacking(reader, account, held, state.clock, 0)
+      const held = await readLogSnapshot(reader, account.id)
+      if (!state.clock || !hasUnsentEvents(held, state.clock, noChains)) return true
+      const { events, more } = await readMissingEvents(reader, account, held, state.clock, 0)
       again = more
       return ask({ cursor: state.cursor, vectorClock: clockOf(held), changes: events })
     },
     /** Handles a message from the peer. */
-    async hear({ type, id, payload }: Said): Promise<boolean> {
+    async hear({ type, id, payload }: IncomingLiveMessage): Promise<boolean> {
       const isAnswer = id !== undefined && id === open
-      if (type === 'error') return isAnswer ? refused(payload) : true
+      if (type === 'error') return isAnswer ? handlePeerError(payload) : true
       if (!isBegun && !isAnswer) return true
       isBegun = true
-      const answer = answerIn(payload)
+      const answer = parseSyncResponse(payload)
       const report: SyncReport = { pulled: 0, pushed: 0, refused: [], equal: false, lacks: 0 }
-      await takeIn(parts, answer.events, report)
+      await storeReceived(parts, answer.events, report)
       state.clock = answer.vectorClock
       state.cursor = report.refused.length > 0 ? null : answer.newCursor
       if (isAnswer) {
@@ -140,7 +140,7 @@ function createTalk(parts: LiveDeps, state: PeerState, link: SharedLink, onRepor
         report.pushed = pushed - answer.rejected.length
       }
       report.lacks = answer.lacks ?? 0
-      const held = await readHeld(reader, account.id)
+      const held = await readLogSnapshot(reader, account.id)
       report.equal = Buffer.compare(merkleRoot(held.heads), answer.merkleRoot) === 0
       onReport?.(report)
       if (answer.more || answer.rejected.length > 0) return false
@@ -155,14 +155,14 @@ function createTalk(parts: LiveDeps, state: PeerState, link: SharedLink, onRepor
 }
 
 /** Falls back to HTTP for `too-large`. Other errors throw, causing a retry with backoff. */
-function refused(payload: unknown): false {
+function handlePeerError(payload: unknown): false {
   const { data: problem } = z.object({ code: z.string() }).safeParse(payload)
   if (problem?.code === 'too-large') return false
   throw new VivimError('unavailable', `The other node returned ${problem?.code ?? 'an error'}.`)
 }
 
-function answerIn(payload: unknown): SyncAnswer {
-  const answer = syncAnswer.safeParse(payload)
+function parseSyncResponse(payload: unknown): SyncResponse {
+  const answer = syncResponse.safeParse(payload)
   if (!answer.success) throw new VivimError('unavailable', 'The other node sent an invalid response.', { cause: answer.error })
   return answer.data
 }

@@ -3,12 +3,12 @@ import { X509Certificate } from 'node:crypto'
 import type { OtherNode } from '../../contract/api/nodes.ts'
 import { catalogue } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Pace } from '../../ports/work-policy.ts'
+import type { WorkPolicy } from '../../ports/work-policy.ts'
 import type { KnownNode } from './nodes/known-nodes.ts'
 import type { PeerState, SyncReport } from './outbound.ts'
-import type { Held } from './read.ts'
+import type { LogSnapshot } from './read.ts'
 
-export interface Followed {
+export interface ReplicatedNode {
   readonly account: number
   readonly node: KnownNode
   readonly stop: AbortController
@@ -27,14 +27,14 @@ export interface Followed {
   lastSynced: number | null
   trouble: OtherNode['trouble']
 }
-export function noteReport(one: Followed, { refused: [first], fork, equal }: SyncReport, now: number): void {
+export function recordSyncReport(one: ReplicatedNode, { refused: [first], fork, equal }: SyncReport, now: number): void {
   if (equal) one.lastSynced = now
-  if (fork && !equal) inTrouble(one, 'event-fork', `${catalogue['event-fork'].title} (${fork.device}, number ${fork.seq})`, now)
+  if (fork && !equal) recordFailure(one, 'event-fork', `${catalogue['event-fork'].title} (${fork.device}, number ${fork.seq})`, now)
   else if (first?.code === 'event-schema') {
     const [code, who] = first.by === 'there' ? ['peer-needs-update', 'The other node'] : [first.code, 'This node']
-    inTrouble(one, code, `${who} needs an update to read newer changes. Sync resumes afterwards and nothing is lost.`, now)
+    recordFailure(one, code, `${who} needs an update to read newer changes. Sync resumes afterwards and nothing is lost.`, now)
   } else if (first && !(fork && equal))
-    inTrouble(
+    recordFailure(
       one,
       first.code,
       `${first.by === 'here' ? 'This' : 'The other'} node rejected an event. ${catalogue[first.code].title}`,
@@ -44,24 +44,24 @@ export function noteReport(one: Followed, { refused: [first], fork, equal }: Syn
 }
 
 /** Records a failure. `since` stays at the first of consecutive failures. */
-export function inTrouble(one: Followed, code: string, text: string, now: number): void {
+export function recordFailure(one: ReplicatedNode, code: string, text: string, now: number): void {
   one.trouble = { code, text, since: one.trouble?.since ?? now }
 }
 
-export function tell(one: Followed): void {
+export function notifyWaiters(one: ReplicatedNode): void {
   for (const go of one.asked.splice(0)) go()
 }
 
-export function shown({ node, state, live, lastSynced, trouble }: Followed, held: Held, pace: Pace): OtherNode {
+export function toNodeStatus({ node, state, live, lastSynced, trouble }: ReplicatedNode, held: LogSnapshot, pace: WorkPolicy): OtherNode {
   const { id, url, instance, added, authority } = node
   return {
-    ...{ id, url, instance, added, lastSynced, trouble, behind: behindOf(held, state) },
+    ...{ id, url, instance, added, lastSynced, trouble, behind: replicationLag(held, state) },
     authority: authority ? new X509Certificate(authority).fingerprint256 : null,
     state: !pace.allows('sync') ? 'paused' : trouble ? 'trouble' : live ? 'live' : lastSynced === null ? 'starting' : 'polling',
   }
 }
 
-function behindOf({ heads }: Held, { clock }: PeerState): OtherNode['behind'] {
+function replicationLag({ heads }: LogSnapshot, { clock }: PeerState): OtherNode['behind'] {
   if (!clock) return null
   const own = new Map<string, number>(heads.map(({ device, seq }) => [device, seq]))
   const above = (more: number, less: number): number => Math.max(0, more - less)

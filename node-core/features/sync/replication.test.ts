@@ -5,13 +5,13 @@ import { secondNode } from '../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { createWakeups } from '../../log/consumer.ts'
-import type { LiveDoor } from '../../ports/peer-transport.ts'
-import { createPace } from '../admin/work-policy.ts'
-import { createFollowing, type Following } from './replication.ts'
+import type { LivePeerTransport } from '../../ports/peer-transport.ts'
+import { createWorkPolicy } from '../admin/work-policy.ts'
+import { createReplication, type Replication } from './replication.ts'
 
 let first: TestStore
 let second: TestStore
-let following: Following | undefined
+let following: Replication | undefined
 beforeEach(async () => {
   first = await testStore()
   second = await secondNode(first, 'second')
@@ -24,12 +24,12 @@ afterEach(async () => {
 
 /** The second node follows the first. Time stands still: whatever happens was not waited for. */
 async function follow() {
-  const pace = createPace()
+  const pace = createWorkPolicy()
   const asked: string[] = []
   const errors: unknown[] = []
   const reach = { there: true }
   const door = doorOf(first)
-  const live: LiveDoor = {
+  const live: LivePeerTransport = {
     async ask(path, ...rest) {
       asked.push(path)
       if (!reach.there) throw new VivimError('unavailable')
@@ -38,7 +38,7 @@ async function follow() {
     connect: () => Promise.reject(new VivimError('unavailable')),
   }
   const { writer, reader, keyring, clock, random, account } = second
-  following = createFollowing({
+  following = createReplication({
     ...{ reader, keysOf: keyring.keysOf, clock, random, pace, filler: fillerOf(second) },
     clocks: clocksOf(second),
     write: (queries) => writer.write(queries),
@@ -47,7 +47,7 @@ async function follow() {
     after: () => () => {},
     standingOf: async () => 'stands',
     channels: [],
-    peers: { at: () => ({ post: () => Promise.reject(new VivimError('unavailable')), door: () => live }) },
+    peers: { at: () => ({ post: () => Promise.reject(new VivimError('unavailable')), transport: () => live }) },
     onForked: () => {},
     onError: (error) => void errors.push(error),
   })
@@ -126,7 +126,7 @@ it('asks again at once after a sleep, however long it would have waited', async 
   expect((await of())?.state).toBe('trouble')
   reach.there = true
   const before = asked.length
-  pace.look()
+  pace.requestPoll()
   await expect.poll(titles).toEqual(['meanwhile'])
   expect(asked.length).toBeGreaterThan(before)
   expect((await of())?.state).toBe('polling')

@@ -1,34 +1,34 @@
 /** Runs an independent replication loop for each of an account's other nodes. */
 import type { KeyObject } from 'node:crypto'
 import type { OtherNode } from '../../contract/api/nodes.ts'
-import type { Times } from '../../contract/api/sync.ts'
+import type { ClockReport } from '../../contract/api/sync.ts'
 import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
-import type { FollowedChannel } from '../../ports/live.ts'
+import type { ReplicationChannel } from '../../ports/live.ts'
 import type { Peers } from '../../ports/peer-transport.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
-import type { Pace } from '../../ports/work-policy.ts'
+import type { WorkPolicy } from '../../ports/work-policy.ts'
 import type { Clocks } from './clocks.ts'
-import type { Filler } from './fill.ts'
-import { type FillReport, fillOnce } from './fill-peer.ts'
-import { checkHost, type HostStanding } from './host.ts'
+import type { Backfiller } from './fill.ts'
+import { type FillReport, backfillOnce } from './fill-peer.ts'
+import { checkHost, type HostAuthorization } from './host.ts'
 import { dropNode, type KnownNode, putNode, readNodes } from './nodes/known-nodes.ts'
-import { followPeer, type OutboundDeps, type SyncReport, unknownPeer } from './outbound.ts'
+import { runSyncLoop, type OutboundDeps, type SyncReport, unknownPeer } from './outbound.ts'
 import { syncPeer } from './peer.ts'
 import { peerTokens } from './peer-session.ts'
-import { readFirst, readHeld } from './read.ts'
-import { liveMeanwhile } from './replicate-live.ts'
-import { type Followed, inTrouble, noteReport, shown, tell } from './replicated-node.ts'
+import { readFirst, readLogSnapshot } from './read.ts'
+import { liveSyncStep } from './replicate-live.ts'
+import { type ReplicatedNode, recordFailure, recordSyncReport, toNodeStatus, notifyWaiters } from './replicated-node.ts'
 
-export interface FollowedAccount {
+export interface ReplicatedAccount {
   readonly id: number
   readonly did: Did
   readonly device: Did
   readonly deviceKey: KeyObject
 }
-export interface FollowingDeps {
+export interface ReplicationDeps {
   reader: Reader
   keysOf: KeysOf
   clock: Clock
@@ -36,39 +36,39 @@ export interface FollowingDeps {
   random: RandomBytes
   write(queries: readonly Query[]): Promise<void>
   accept: OutboundDeps['accept']
-  filler: Filler
+  filler: Backfiller
   /** A device's authorization state according to the local log. */
-  standingOf(account: number, device: Did): Promise<HostStanding>
+  standingOf(account: number, device: Did): Promise<HostAuthorization>
   /** Resolves when an account has new events after the call, or the signal aborts. */
   changed(account: number, signal: AbortSignal): Promise<void>
   /** Schedules `run` and returns a cancel function. */
   after(milliseconds: number, run: () => void): () => void
   peers: Pick<Peers, 'at'>
   /** Other features' channels on the replication connections. */
-  channels: readonly FollowedChannel[]
-  pace: Pace
+  channels: readonly ReplicationChannel[]
+  pace: WorkPolicy
   /** Called when a peer rejects this device because its chain has forked. */
   onForked(account: number, by: Did): void
   /** Called for unexpected local errors. */
   onError(error: unknown): void
 }
-const notKnown =
+const unknownDeviceMessage =
   'The other node does not recognize this device. To pair again, run “vivim pair” there, then “vivim device add-node” here.'
 /** How long to wait for peers to respond, in milliseconds. */
-const HEARING = 5000
-export type Following = ReturnType<typeof createFollowing>
+const PEER_WAIT_MS = 5000
+export type Replication = ReturnType<typeof createReplication>
 
-export function createFollowing(parts: FollowingDeps) {
+export function createReplication(parts: ReplicationDeps) {
   const { reader, keysOf, clock, clocks, random, write, accept, filler, changed, after, peers, channels, pace } = parts
   const { standingOf, onForked, onError } = parts
-  const all = new Map<string, Followed>()
+  const all = new Map<string, ReplicatedNode>()
   /** Loops deferred until the node is listening, so offline commands contact no peers. */
   let waiting: (() => void)[] | undefined = []
   const accountIn = (account: number) => ({ id: account, sealer: keysOf(account).sealer })
 
-  function follow(account: FollowedAccount, node: KnownNode): Followed {
+  function follow(account: ReplicatedAccount, node: KnownNode): ReplicatedNode {
     const stop = new AbortController()
-    const one: Followed = {
+    const one: ReplicatedNode = {
       ...{ account: account.id, node, stop, done: Promise.resolve(), host: undefined },
       ...{ state: unknownPeer(), nudge: new AbortController(), round: new AbortController(), asked: [] },
       ...{ live: false, lastSynced: null, trouble: null },
@@ -79,24 +79,24 @@ export function createFollowing(parts: FollowingDeps) {
       ...{ reader, account: accountIn(account.id), accept },
       clocks: {
         times: () => clocks.times(account.id),
-        heard: (theirs: Times) => clocks.heard(account.id, node.instance, theirs),
+        heard: (theirs: ClockReport) => clocks.heard(account.id, node.instance, theirs),
       },
     }
     const who = {
       ...{ ...account, account: account.did, instance: node.instance, first },
       async meets(host: Did, token: string) {
-        const from = syncPeer(peer.door(() => Promise.resolve(token)))
+        const from = syncPeer(peer.transport(() => Promise.resolve(token)))
         await checkHost({ ...own, peer: from }, () => standingOf(account.id, host), stop.signal)
         one.host = host
       },
     }
-    const door = peer.door(peerTokens(peer, who, clock, stop.signal))
+    const door = peer.transport(peerTokens(peer, who, clock, stop.signal))
     const outbound = {
       ...{ ...own, door, channels, peer: syncPeer(door) },
       filling: {
         count: () => filler.count(account.id),
         once: (signal: AbortSignal) =>
-          whileAllowed(pace, signal, (ends) => fillOnce({ account, filler, peer: syncPeer(door) }, ends)),
+          whileAllowed(pace, signal, (ends) => backfillOnce({ account, filler, peer: syncPeer(door) }, ends)),
       },
     }
     const pacing = {
@@ -108,8 +108,8 @@ export function createFollowing(parts: FollowingDeps) {
       },
       chance: () => Buffer.from(random(4)).readUInt32BE() / 2 ** 32,
       onReport(report: SyncReport) {
-        noteReport(one, report, clock.now())
-        tell(one)
+        recordSyncReport(one, report, clock.now())
+        notifyWaiters(one)
       },
       onLive(live: boolean) {
         one.live = live
@@ -117,8 +117,8 @@ export function createFollowing(parts: FollowingDeps) {
       onError(error: unknown) {
         const { code, title, detail } = toProblem(error)
         const told = code === 'unavailable' ? (detail ?? title) : [title, detail].filter(Boolean).join(' ')
-        inTrouble(one, code, code === 'unauthenticated' ? notKnown : told, clock.now())
-        tell(one)
+        recordFailure(one, code, code === 'unauthenticated' ? unknownDeviceMessage : told, clock.now())
+        notifyWaiters(one)
         if (code === 'device-forked') onForked(account.id, node.instance)
         if (!isVivimError(error)) onError(error)
       },
@@ -126,9 +126,9 @@ export function createFollowing(parts: FollowingDeps) {
     const round = async (): Promise<void> => {
       one.round = new AbortController()
       const ends = AbortSignal.any([stop.signal, one.round.signal, pace.during('sync')])
-      await followPeer(outbound, { ...pacing, meanwhile: liveMeanwhile(outbound, pacing, ends) }, ends, one.state)
+      await runSyncLoop(outbound, { ...pacing, meanwhile: liveSyncStep(outbound, pacing, ends) }, ends, one.state)
       one.live = false
-      if (!pace.allows('sync')) tell(one)
+      if (!pace.allows('sync')) notifyWaiters(one)
     }
     const rounds = async (): Promise<void> => {
       while (!stop.signal.aborted) {
@@ -139,7 +139,7 @@ export function createFollowing(parts: FollowingDeps) {
     const run = (): void => {
       one.done = rounds()
         .catch(onError)
-        .finally(() => tell(one))
+        .finally(() => notifyWaiters(one))
     }
     if (waiting) waiting.push(run)
     else run()
@@ -147,7 +147,7 @@ export function createFollowing(parts: FollowingDeps) {
     return one
   }
 
-  const found = (account: number, id: string): Followed => {
+  const found = (account: number, id: string): ReplicatedNode => {
     const one = all.get(id)
     if (one?.account !== account) throw new VivimError('not-found')
     return one
@@ -163,7 +163,7 @@ export function createFollowing(parts: FollowingDeps) {
   }
 
   /** Restarts replication with the selected nodes, including sign-in. */
-  async function anew(account: FollowedAccount, which: (one: Followed) => boolean): Promise<void> {
+  async function anew(account: ReplicatedAccount, which: (one: ReplicatedNode) => boolean): Promise<void> {
     const before = [...all.values()].filter((one) => one.account === account.id && which(one))
     for (const { stop, node } of before) {
       stop.abort()
@@ -174,7 +174,7 @@ export function createFollowing(parts: FollowingDeps) {
   }
 
   // After sleep, connections may be silently dead and loops may be in a long backoff.
-  pace.onLook(() => {
+  pace.onPollRequest(() => {
     for (const { round } of all.values()) round.abort()
   })
 
@@ -186,34 +186,34 @@ export function createFollowing(parts: FollowingDeps) {
       for (const run of runs) run()
     },
     /** Loads an account's saved nodes. */
-    async start(account: FollowedAccount): Promise<void> {
+    async start(account: ReplicatedAccount): Promise<void> {
       for (const node of await readNodes(reader, accountIn(account.id))) follow(account, node)
     },
     /** Reconnects to an account's nodes with its current device key. */
-    restart: (account: FollowedAccount): Promise<void> => anew(account, () => true),
+    restart: (account: ReplicatedAccount): Promise<void> => anew(account, () => true),
     /** Stops sending to a node whose device lost access, until it presents a valid device. */
-    async leave(account: FollowedAccount, device: Did): Promise<void> {
-      const isIt = (one: Followed): boolean => one.account === account.id && one.host === device
+    async leave(account: ReplicatedAccount, device: Did): Promise<void> {
+      const isIt = (one: ReplicatedNode): boolean => one.account === account.id && one.host === device
       if ([...all.values()].some(isIt) && (await standingOf(account.id, device)) !== 'stands') await anew(account, isIt)
     },
     async list(account: number): Promise<OtherNode[]> {
-      const held = await readHeld(reader, account)
-      return [...all.values()].filter((one) => one.account === account).map((one) => shown(one, held, pace))
+      const held = await readLogSnapshot(reader, account)
+      return [...all.values()].filter((one) => one.account === account).map((one) => toNodeStatus(one, held, pace))
     },
     /** Syncs now and returns the node's status. Returns immediately if replication is not running. Error: `not-found`. */
     async sync(account: number, id: string, signal: AbortSignal): Promise<OtherNode> {
       const one = found(account, id)
-      if (!waiting && pace.allows('sync')) await nextOf(one, signal)
-      return shown(one, await readHeld(reader, account), pace)
+      if (!waiting && pace.allows('sync')) await triggerSync(one, signal)
+      return toNodeStatus(one, await readLogSnapshot(reader, account), pace)
     },
     /** Syncs with all of an account's nodes, waiting briefly for them. Returns false if replication has not started. */
     async hearAll(account: number, signal: AbortSignal): Promise<boolean> {
       if (waiting) return false
       const patience = new AbortController()
-      const cancelTimer = after(HEARING, () => patience.abort())
+      const cancelTimer = after(PEER_WAIT_MS, () => patience.abort())
       const ends = AbortSignal.any([signal, patience.signal])
       const own = [...all.values()].filter((one) => one.account === account)
-      if (pace.allows('sync')) await Promise.all(own.map((one) => nextOf(one, ends)))
+      if (pace.allows('sync')) await Promise.all(own.map((one) => triggerSync(one, ends)))
       cancelTimer()
       return true
     },
@@ -222,7 +222,7 @@ export function createFollowing(parts: FollowingDeps) {
      * just re-authorized.
      */
     async add(
-      account: FollowedAccount,
+      account: ReplicatedAccount,
       other: Pick<KnownNode, 'url' | 'instance' | 'authority'>,
       { again = false } = {},
     ): Promise<OtherNode> {
@@ -234,7 +234,7 @@ export function createFollowing(parts: FollowingDeps) {
         if (node.url === other.url || node.instance === other.instance) await remove(account.id, node.id)
       const node: KnownNode = { ...other, id: toBase32(random(16)), added: clock.now() }
       await write([putNode(accountIn(account.id), node)])
-      return shown(follow(account, node), await readHeld(reader, account.id), pace)
+      return toNodeStatus(follow(account, node), await readLogSnapshot(reader, account.id), pace)
     },
     remove,
     async close(): Promise<void> {
@@ -245,7 +245,7 @@ export function createFollowing(parts: FollowingDeps) {
 }
 
 /** Triggers a sync. Resolves when it finishes or the signal aborts. */
-const nextOf = (one: Followed, signal: AbortSignal): Promise<void> =>
+const triggerSync = (one: ReplicatedNode, signal: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
     const go = (): void => {
       one.asked = one.asked.filter((other) => other !== go)
@@ -259,7 +259,7 @@ const nextOf = (one: Followed, signal: AbortSignal): Promise<void> =>
 
 /** Transfers files while the work policy allows. The rest are requested when it next does. */
 async function whileAllowed(
-  pace: Pace,
+  pace: WorkPolicy,
   signal: AbortSignal,
   work: (ends: AbortSignal) => Promise<FillReport>,
 ): Promise<FillReport> {
@@ -275,7 +275,7 @@ async function whileAllowed(
 }
 
 /** Resolves after the delay or when the signal aborts. */
-export const waitFor = (after: FollowingDeps['after'], milliseconds: number, signal: AbortSignal): Promise<void> =>
+export const waitFor = (after: ReplicationDeps['after'], milliseconds: number, signal: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
     if (signal.aborted) return resolve()
     const go = (): void => {

@@ -7,13 +7,13 @@ import { dumpRows, dumpShown } from '../../../tests/kit/library-dump.ts'
 import { liveDoor } from '../../../tests/kit/live-sync.ts'
 import { secondNode } from '../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
-import type { SignedEvent, SyncAnswer, SyncScope } from '../../contract/api/sync.ts'
+import type { SignedEvent, SyncResponse, SyncScope } from '../../contract/api/sync.ts'
 import { toBase32 } from '../../contract/ids.ts'
-import { valueIn } from '../../log/chunk.ts'
+import { decodeChunk } from '../../log/chunk.ts'
 import { parseEnvelope } from '../../log/envelope.ts'
 import type { PeerTransport } from '../../ports/peer-transport.ts'
 import type { Scopes } from '../../ports/scopes.ts'
-import { fillOnce } from './fill-peer.ts'
+import { backfillOnce } from './fill-peer.ts'
 import { syncOnce, unknownPeer } from './outbound.ts'
 import { syncPeer } from './peer.ts'
 
@@ -42,7 +42,7 @@ function scopedDoor(door: PeerTransport, scope: SyncScope) {
     async ask(path, body, ended) {
       const exchange = path === '/api/v1/sync' && body
       const answer = await door.ask(path, exchange ? encode({ ...decode<object>(body), scope }) : body, ended)
-      if (exchange) events.push(...decode<SyncAnswer>(answer.body).events)
+      if (exchange) events.push(...decode<SyncResponse>(answer.body).events)
       return answer
     },
   }
@@ -55,7 +55,7 @@ function conversationsIn(events: readonly SignedEvent[]): Set<string> {
     if (parseEnvelope(envelope).envelope.type !== 'library.conversations-imported') continue
     for (const chunk of chunks) {
       if (!chunk) continue
-      const [{ conversation: id }] = valueIn(chunk) as [{ conversation: Uint8Array }]
+      const [{ conversation: id }] = decodeChunk(chunk) as [{ conversation: Uint8Array }]
       found.add(toBase32(id))
     }
   }
@@ -142,7 +142,7 @@ describe('a scope', () => {
           }
         }
         await syncOnce(outboundOf(second, doorOf(first)), unknownPeer(), signal)
-        await fillOnce(fillOf(second, doorOf(first)), signal)
+        await backfillOnce(fillOf(second, doorOf(first)), signal)
         expect(await rootOf(second)).toBe(await rootOf(first))
         expect(await dumpShown(second)).toEqual(await dumpShown(first))
         expect(await dumpRows(second)).toEqual(await dumpRows(first))
@@ -209,7 +209,7 @@ describe('a scope', () => {
     try {
       using live = await node.connect(['read'])
       live.send('sync', { cursor: null, vectorClock: {}, changes: [] }, 1)
-      const { vectorClock } = (await live.next()).payload as SyncAnswer
+      const { vectorClock } = (await live.next()).payload as SyncResponse
       const request = { cursor: null, vectorClock, changes: [], scope: { recent: 1 } }
       live.send('sync', request, 2)
       expect((await live.next()).payload).toMatchObject({ events: [], more: false })

@@ -4,10 +4,10 @@ import type { z } from 'zod'
 import type { SyncRequest } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { liveMessage, liveMessageBytes } from '../../contract/live.ts'
-import type { FollowedChannel } from '../../ports/live.ts'
+import type { ReplicationChannel } from '../../ports/live.ts'
 import type { PeerLink } from '../../ports/peer-transport.ts'
 
-export type Said = z.output<typeof liveMessage>
+export type IncomingLiveMessage = z.output<typeof liveMessage>
 export interface SharedLink {
   /** Sends an exchange request and returns its ID, or undefined if it exceeds the message limit. */
   ask(request: SyncRequest): number | undefined
@@ -15,14 +15,14 @@ export interface SharedLink {
    * The next sync message, or undefined once the connection closes. Reading pauses between calls. Throws `unavailable` for a
    * malformed message.
    */
-  next(): Promise<Said | undefined>
+  next(): Promise<IncomingLiveMessage | undefined>
   /** Discards sync messages until `next` is called again. The next exchange recovers them. */
   rest(): void
   readonly gone: AbortSignal
   close(): void
 }
 
-export function shareLink(link: PeerLink, account: number, channels: readonly FollowedChannel[]): SharedLink {
+export function shareLink(link: PeerLink, account: number, channels: readonly ReplicationChannel[]): SharedLink {
   let last = 0
   const number = (): number => ++last
   const ends = new Map(
@@ -34,9 +34,9 @@ export function shareLink(link: PeerLink, account: number, channels: readonly Fo
   )
   let isResting = true
   /** The pending `next` call. The read loop waits until there is one. */
-  let asked: PromiseWithResolvers<Said | undefined> | undefined
+  let asked: PromiseWithResolvers<IncomingLiveMessage | undefined> | undefined
   let wake = (): void => {}
-  const hand = async (said: Said): Promise<void> => {
+  const hand = async (said: IncomingLiveMessage): Promise<void> => {
     while (!isResting && !asked)
       await new Promise<void>((resolve) => {
         wake = resolve
@@ -46,7 +46,7 @@ export function shareLink(link: PeerLink, account: number, channels: readonly Fo
   }
   async function read(): Promise<undefined> {
     for (let bytes = await link.next(); bytes; bytes = await link.next()) {
-      const said = messageIn(bytes)
+      const said = parseMessage(bytes)
       const { type, id, payload } = said
       // Errors carry no channel name, so each channel checks the request ID.
       if (type === 'error' && id !== undefined) for (const end of ends.values()) end.refused(id)
@@ -88,7 +88,7 @@ export function shareLink(link: PeerLink, account: number, channels: readonly Fo
     close: link.close,
   }
 }
-function messageIn(bytes: Uint8Array): Said {
+function parseMessage(bytes: Uint8Array): IncomingLiveMessage {
   let value: unknown
   try {
     value = decode(bytes)

@@ -8,7 +8,7 @@ import { otherDevice } from '../../../tests/kit/other-device.ts'
 import { type Event, eventsIn } from '../../../tests/kit/plain-http.ts'
 import { eventsOf } from '../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
-import type { Incoming } from '../../log/accept-check.ts'
+import type { IncomingEvent } from '../../log/accept-check.ts'
 
 const conversation = (key: string) => ({
   source: 'chatgpt' as const,
@@ -17,7 +17,7 @@ const conversation = (key: string) => ({
   messages: [{ id: 'm', parent: null, role: 'user' as const, parts: [{ type: 'text' as const, text: key }] }],
 })
 const textOf = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64url')
-const asJson = ({ envelope, chunks }: Incoming) => ({
+const asJson = ({ envelope, chunks }: IncomingEvent) => ({
   envelope: textOf(envelope),
   chunks: chunks.map((one) => one && textOf(one)),
 })

@@ -8,12 +8,12 @@ import { dumpRows, dumpShown } from '../../../tests/kit/library-dump.ts'
 import { otherDevice } from '../../../tests/kit/other-device.ts'
 import { eventsOf, secondNode } from '../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
-import { httpPeerDoor } from '../../adapters/peer-http/transport.ts'
-import type { SignedEvent, SyncAnswer } from '../../contract/api/sync.ts'
+import { httpPeerTransport } from '../../adapters/peer-http/transport.ts'
+import type { SignedEvent, SyncResponse } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { createWakeups } from '../../log/consumer.ts'
 import type { PeerTransport } from '../../ports/peer-transport.ts'
-import { followPeer, pace, type SyncReport, syncOnce, unknownPeer } from './outbound.ts'
+import { runSyncLoop, syncDelays, type SyncReport, syncOnce, unknownPeer } from './outbound.ts'
 
 const signal = new AbortController().signal
 let first: TestStore
@@ -40,7 +40,7 @@ const conversation = (key: string, text = key) => ({
 })
 const exchange = (door: PeerTransport, request: object) =>
   door.ask('/api/v1/sync', encode({ cursor: null, vectorClock: {}, changes: [], ...request }), signal)
-const answerOf = async (door: PeerTransport, request: object) => decode<SyncAnswer>((await exchange(door, request)).body)
+const answerOf = async (door: PeerTransport, request: object) => decode<SyncResponse>((await exchange(door, request)).body)
 const same = async () => {
   expect(await rootOf(second)).toBe(await rootOf(first))
   expect(await dumpShown(second)).toEqual(await dumpShown(first))
@@ -71,7 +71,7 @@ describe('two nodes', () => {
     for (const one of large) await first.import([one])
     await second.import([conversation('own')])
     const asked: number[] = []
-    const http = httpPeerDoor(`http://127.0.0.1:${door.port}`, async () => accessToken)
+    const http = httpPeerTransport(`http://127.0.0.1:${door.port}`, async () => accessToken)
     const counted: PeerTransport = {
       async ask(...call) {
         const answer = await http.ask(...call)
@@ -322,7 +322,7 @@ describe('following another node', () => {
         return whole.ask(...call)
       },
     }
-    await followPeer(
+    await runSyncLoop(
       outboundOf(second, door),
       {
         changed: (signal) => wakeups.next(1, signal),
@@ -348,7 +348,7 @@ describe('following another node', () => {
     )
     expect(waits.slice(0, 4)).toEqual([500, 1000, 2000, 4000])
     expect(waits).toHaveLength(12)
-    expect(Math.max(...waits)).toBe(pace.most / 2)
+    expect(Math.max(...waits)).toBe(syncDelays.most / 2)
     expect(reports.map(({ equal }) => equal)).toEqual([true, true])
     expect(reports[1]?.pushed).toBeGreaterThan(0)
     await same()

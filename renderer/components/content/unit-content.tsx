@@ -1,5 +1,5 @@
 import { memo } from 'react'
-import { Boundary } from '../boundary.tsx'
+import { ErrorBoundary } from '../boundary.tsx'
 import { Artifact } from './artifact/artifact.tsx'
 import { Attachment } from './attachment/attachment.tsx'
 import { CodeBlock } from './code/code-block.tsx'
@@ -22,20 +22,20 @@ export interface UnitContentProps {
 /** Renders a unit without executing its content or loading remote resources. */
 export const UnitContent = memo(function UnitContent({ unit, around, under }: UnitContentProps) {
   return (
-    <Boundary fallback={<AsItCame text={unit.text} />}>
-      <Shown unit={unit} around={around} under={under} />
-    </Boundary>
+    <ErrorBoundary fallback={<RawText text={unit.text} />}>
+      <UnitBody unit={unit} around={around} under={under} />
+    </ErrorBoundary>
   )
 })
 
-function Shown({ unit, around, under }: UnitContentProps) {
+function UnitBody({ unit, around, under }: UnitContentProps) {
   switch (unit.kind) {
     case 'code':
       return <CodeBlock code={unit.code ?? unit.text} language={unit.language} id={unit.id} />
     case 'math':
       return <Formula source={formulaIn(unit.text)} display />
     case 'html':
-      return <AsItCame text={unit.text.trim()} />
+      return <RawText text={unit.text.trim()} />
     case 'quote':
       return <Quote unit={unit} around={around} />
     case 'reasoning':
@@ -56,7 +56,7 @@ function Shown({ unit, around, under }: UnitContentProps) {
 }
 
 /** Raw text. Also the fallback that keeps a render error from breaking the conversation. */
-const AsItCame = ({ text }: { text: string }) => (
+const RawText = ({ text }: { text: string }) => (
   <pre className={css.html} dir="auto">
     {text}
   </pre>

@@ -1,14 +1,14 @@
 import { SlidersHorizontal } from 'lucide-react'
 import { useRef, useState } from 'react'
-import { chunk } from '../../app/chunk.tsx'
+import { lazyComponent } from '../../app/chunk.tsx'
 import { useText } from '../../app/language.tsx'
 import type { FilterPopoverProps } from './filter-popover.tsx'
 import css from './filters.module.css'
 import { countFilters } from './filters.ts'
 
-const popover = chunk(() => import('./filter-popover.tsx'))
+const popover = lazyComponent(() => import('./filter-popover.tsx'))
 /** Preloads the popover. */
-export const beginFilters = popover.begin
+export const preloadFilters = popover.begin
 
 /** Opens the filters and shows how many are active. */
 export function FilterButton(props: Omit<FilterPopoverProps, 'button' | 'open' | 'setOpen'>) {

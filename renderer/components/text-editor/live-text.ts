@@ -1,24 +1,24 @@
 /** A note as a collaborative Yjs document. Local edits are sent immediately. */
 import * as Y from 'yjs'
-import { liveNotes, nobody } from '../../../node-core/contract/api/live-notes.ts'
+import { liveNotes, OFFLINE_PEER } from '../../../node-core/contract/api/live-notes.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { NoteId } from '../../../node-core/contract/ids.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
-import { cutUpdate } from '../../../node-core/text/split.ts'
+import { splitTextUpdate } from '../../../node-core/text/split.ts'
 import { textName } from '../../../node-core/text/update.ts'
 import { fromBase64url, toBase64url } from '../../base64url.ts'
 import type { Client } from '../../client.ts'
 
-type Letter = Output<(typeof liveNotes)['notes.follow']>
+type NoteStreamEvent = Output<(typeof liveNotes)['notes.follow']>
 /** Another editor's presence. */
-export type Seen = Extract<Letter, { event: 'seen' }>['data']
+export type PeerPresence = Extract<NoteStreamEvent, { event: 'seen' }>['data']
 /** A caret position in wire format. */
-export type Caret = Seen['caret']
+export type Caret = PeerPresence['caret']
 
 export interface LiveState {
   /** `away`: offline, so edits are sent on reconnect. `gone`: the note was deleted. */
   readonly link: 'open' | 'away' | 'gone'
-  readonly others: readonly Seen[]
+  readonly others: readonly PeerPresence[]
 }
 export interface LiveText {
   readonly text: Y.Text
@@ -32,11 +32,11 @@ export interface LiveText {
 }
 
 const FROM_NODE = 'node'
-const pauses = { first: 500, longest: 15_000 }
+const backoffMs = { first: 500, longest: 15_000 }
 /** Byte length of an empty Yjs update. */
 const EMPTY = 2
 /** Limits save retries caused by reconnects. */
-const mostTries = 4
+const maxAttempts = 4
 
 /**
  * Opens a note. `network` emits `offline` and `online`, like a window.
@@ -50,7 +50,7 @@ export async function openLiveText(
   const doc = new Y.Doc()
   const stopping = new AbortController()
   const listeners = new Set<() => void>()
-  const others = new Map<string, Seen>()
+  const others = new Map<string, PeerPresence>()
   let state: LiveState = { link: 'away', others: [] }
   let peer: string | undefined
   let stream = new AbortController()
@@ -102,14 +102,14 @@ export async function openLiveText(
     sendOrReopen()
   })
 
-  const read = (letter: Letter): void => {
+  const read = (letter: NoteStreamEvent): void => {
     switch (letter.event) {
       case 'changed':
         Y.applyUpdate(doc, fromBase64url(letter.data.update), FROM_NODE)
         return
       case 'opened': {
         // Opened from the offline cache. Edits are queued on save.
-        if (letter.data.peer === nobody) {
+        if (letter.data.peer === OFFLINE_PEER) {
           if (isFresh) given = text.toString()
           isFresh = false
           return
@@ -152,14 +152,14 @@ export async function openLiveText(
 
   const opened = Promise.withResolvers<void>()
   const follow = async (): Promise<void> => {
-    for (let pause = pauses.first; !stopping.signal.aborted; pause = Math.min(pause * 2, pauses.longest)) {
+    for (let pause = backoffMs.first; !stopping.signal.aborted; pause = Math.min(pause * 2, backoffMs.longest)) {
       stream = new AbortController()
       const signal = AbortSignal.any([stream.signal, stopping.signal])
       try {
         for await (const letter of listen(liveNotes['notes.follow'], { note }, signal)) {
           read(letter)
           if (letter.event !== 'opened') continue
-          if (peer !== undefined) pause = pauses.first
+          if (peer !== undefined) pause = backoffMs.first
           opened.resolve()
         }
       } catch (error) {
@@ -205,8 +205,8 @@ export async function openLiveText(
   /** Sends the whole document, because the offline layer does not know what the stream delivered. */
   const handOver = async (): Promise<void> => {
     const words = text.toString()
-    for (const update of cutUpdate(Y.encodeStateAsUpdate(doc)))
-      await call(liveNotes['notes.change'], { note, peer: nobody, update: toBase64url(update), save: true })
+    for (const update of splitTextUpdate(Y.encodeStateAsUpdate(doc)))
+      await call(liveNotes['notes.change'], { note, peer: OFFLINE_PEER, update: toBase64url(update), save: true })
     if (text.toString() === words) unsent = []
     has(words)
   }
@@ -227,7 +227,7 @@ export async function openLiveText(
         return await saveBy(open)
       } catch (error) {
         // The node no longer knows this stream. Reconnect and retry.
-        if (!isVivimError(error, 'conflict') || tries === mostTries || stopping.signal.aborted) throw error
+        if (!isVivimError(error, 'conflict') || tries === maxAttempts || stopping.signal.aborted) throw error
         if (peer !== open) continue
         const next = turned.promise
         stream.abort()

@@ -3,12 +3,12 @@ import { RangeSetBuilder, StateEffect, StateField } from '@codemirror/state'
 import { Decoration, type DecorationSet, EditorView, WidgetType } from '@codemirror/view'
 import * as Y from 'yjs'
 import { fromBase64url } from '../../base64url.ts'
-import type { Seen } from './live-text.ts'
+import type { PeerPresence } from './live-text.ts'
 
 /** Number of cursor colours; see the theme. */
-export const looks = 5
+export const cursorColors = 5
 
-interface Place {
+interface RemoteCursor {
   readonly from: number
   readonly to: number
   readonly head: number
@@ -16,11 +16,11 @@ interface Place {
   readonly look: number
 }
 /** Updates the remote cursors. */
-export const showOthers = StateEffect.define<readonly Place[]>()
+export const setRemoteCursors = StateEffect.define<readonly RemoteCursor[]>()
 
 /** Resolves remote cursors to offsets, skipping invalid ones. */
-export function placesOf(others: readonly Seen[], text: Y.Text, unnamed: string): Place[] {
-  const places: Place[] = []
+export function resolveCursors(others: readonly PeerPresence[], text: Y.Text, unnamed: string): RemoteCursor[] {
+  const places: RemoteCursor[] = []
   for (const { peer, name, caret } of others) {
     const [anchor, head] = caret ? [indexOf(caret.anchor, text), indexOf(caret.head, text)] : []
     if (anchor === undefined || head === undefined) continue
@@ -29,7 +29,7 @@ export function placesOf(others: readonly Seen[], text: Y.Text, unnamed: string)
       to: Math.max(anchor, head),
       head,
       name: name ?? unnamed,
-      look: [...peer].reduce((sum, letter) => sum + letter.charCodeAt(0), 0) % looks,
+      look: [...peer].reduce((sum, letter) => sum + letter.charCodeAt(0), 0) % cursorColors,
     })
   }
   return places
@@ -77,17 +77,17 @@ class CaretWidget extends WidgetType {
   }
 }
 
-export const others = StateField.define<DecorationSet>({
+export const remoteCursors = StateField.define<DecorationSet>({
   create: () => Decoration.none,
   update(shown, transaction) {
     let next = shown.map(transaction.changes)
-    for (const effect of transaction.effects) if (effect.is(showOthers)) next = drawn(effect.value, transaction.state.doc.length)
+    for (const effect of transaction.effects) if (effect.is(setRemoteCursors)) next = buildDecorations(effect.value, transaction.state.doc.length)
     return next
   },
   provide: (field) => EditorView.decorations.from(field),
 })
 
-function drawn(places: readonly Place[], length: number): DecorationSet {
+function buildDecorations(places: readonly RemoteCursor[], length: number): DecorationSet {
   const found = places
     .filter(({ to }) => to <= length)
     .flatMap(({ from, to, head, name, look }) => [

@@ -7,7 +7,7 @@ import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { useToast } from '../toasts.tsx'
 import { type LiveState, type LiveText, openLiveText } from './live-text.ts'
-import { placesOf, showOthers } from './others.ts'
+import { resolveCursors, setRemoteCursors } from './others.ts'
 import css from './text-editor.module.css'
 import { createTextView } from './view.ts'
 
@@ -112,7 +112,7 @@ export default function TextEditor({ handle, note, begun = '', label, onText, on
   const unnamed = text('reader.note.device')
   useEffect(() => {
     if (!source || !state) return
-    view.current?.dispatch({ effects: showOthers.of(placesOf(state.others, source.text, unnamed)) })
+    view.current?.dispatch({ effects: setRemoteCursors.of(resolveCursors(state.others, source.text, unnamed)) })
     if (state.link === 'gone') latest.current.onGone()
   }, [source, state, unnamed])
 

@@ -1,6 +1,6 @@
 /** The editor theme, using the app's design tokens. */
 import { EditorView } from '@codemirror/view'
-import { looks } from './others.ts'
+import { cursorColors } from './others.ts'
 
 /** Distinct hues that keep white text readable in both themes. */
 const hues = [250, 20, 145, 305, 75] as const
@@ -50,6 +50,6 @@ export const theme = EditorView.theme({
   '.cm-line:first-child .cm-other-name': { insetBlockEnd: 'auto', insetBlockStart: '1.25em' },
   '.cm-other-range': { background: 'color-mix(in oklab, var(--other) 25%, transparent)' },
   ...Object.fromEntries(
-    Array.from({ length: looks }, (_, look) => [`.cm-other-${look}`, { '--other': `oklch(0.5 0.15 ${hues[look] ?? 0})` }]),
+    Array.from({ length: cursorColors }, (_, look) => [`.cm-other-${look}`, { '--other': `oklch(0.5 0.15 ${hues[look] ?? 0})` }]),
   ),
 })

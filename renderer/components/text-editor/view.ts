@@ -15,11 +15,11 @@ import { yCollab, ySyncAnnotation, yUndoManagerKeymap } from 'y-codemirror.next'
 import * as Y from 'yjs'
 import { toBase64url } from '../../base64url.ts'
 import type { Caret } from './live-text.ts'
-import { others } from './others.ts'
+import { remoteCursors } from './others.ts'
 import { theme } from './theme.ts'
 
 /** The node's text limit, in characters. */
-export const longest = 100_000
+export const maxTextLength = 100_000
 
 export interface TextViewDeps {
   readonly parent: HTMLElement
@@ -59,7 +59,7 @@ export function createTextView({ parent, text, undo, label, onSave, onCancel, on
         EditorView.lineWrapping,
         EditorView.perLineTextDirection.of(true),
         directions,
-        others,
+        remoteCursors,
         limit,
         placeholder(label),
         EditorView.contentAttributes.of({
@@ -69,7 +69,7 @@ export function createTextView({ parent, text, undo, label, onSave, onCancel, on
           autocapitalize: 'sentences',
         }),
         theme,
-        onCaret ? caretTold(text, onCaret) : [],
+        onCaret ? caretListener(text, onCaret) : [],
       ],
     }),
   })
@@ -77,7 +77,7 @@ export function createTextView({ parent, text, undo, label, onSave, onCancel, on
 
 /** Enforces the length limit on local edits only. */
 const limit: Extension = EditorState.changeFilter.of(
-  (transaction) => transaction.annotation(ySyncAnnotation) !== undefined || transaction.newDoc.length <= longest,
+  (transaction) => transaction.annotation(ySyncAnnotation) !== undefined || transaction.newDoc.length <= maxTextLength,
 )
 
 /** Sets text direction per line. */
@@ -105,7 +105,7 @@ function linesOf({ visibleRanges, state: { doc } }: EditorView): DecorationSet {
   return builder.finish()
 }
 
-function caretTold(text: Y.Text, onCaret: (caret: Caret) => void): Extension {
+function caretListener(text: Y.Text, onCaret: (caret: Caret) => void): Extension {
   let last = ''
   const place = (index: number): string =>
     toBase64url(Y.encodeRelativePosition(Y.createRelativePositionFromTypeIndex(text, index)))

@@ -1,7 +1,7 @@
 import { type FormEvent, type KeyboardEvent, useEffect, useId, useRef } from 'react'
 import { useIntl } from 'react-intl'
-import { longestSnippet, mostSnippetTags } from '../../../node-core/contract/api/snippets.ts'
-import { longestTag } from '../../../node-core/contract/content.ts'
+import { MAX_SNIPPET_LENGTH, MAX_SNIPPET_TAGS } from '../../../node-core/contract/api/snippets.ts'
+import { MAX_TAG_LENGTH } from '../../../node-core/contract/content.ts'
 import { type ConversationId, toBase32 } from '../../../node-core/contract/ids.ts'
 import { useRandom } from '../../app/chance.tsx'
 import { useDraft } from '../../app/drafts-context.tsx'
@@ -16,7 +16,7 @@ import css from './capture.module.css'
 
 /** Parses comma-separated tags and removes duplicates. */
 const tagsIn = (words: string): string[] =>
-  [...new Set(words.split(/[,،、]/).map((one) => one.trim().slice(0, longestTag)))].filter(Boolean).slice(0, mostSnippetTags)
+  [...new Set(words.split(/[,،、]/).map((one) => one.trim().slice(0, MAX_TAG_LENGTH)))].filter(Boolean).slice(0, MAX_SNIPPET_TAGS)
 
 /** The draft's idempotency key. Module-level, so it lives as long as the draft. */
 let key: string | undefined
@@ -35,7 +35,7 @@ export function SnippetForm({ kept, close }: { kept: (id: ConversationId) => voi
   const capture = useCapture()
   const { isPending: busy, failureCount } = capture
   const empty = words.trim() === ''
-  const long = words.length > longestSnippet
+  const long = words.length > MAX_SNIPPET_LENGTH
 
   useEffect(() => area.current?.focus(), [])
 
@@ -111,7 +111,7 @@ export function SnippetForm({ kept, close }: { kept: (id: ConversationId) => voi
       />
       {long && (
         <Notice kind="warning">
-          <p>{text('capture.long', { most: intl.formatNumber(longestSnippet) })}</p>
+          <p>{text('capture.long', { most: intl.formatNumber(MAX_SNIPPET_LENGTH) })}</p>
         </Notice>
       )}
       {busy && failureCount > 0 && (

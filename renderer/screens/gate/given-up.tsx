@@ -2,19 +2,19 @@ import type { Host } from '../../app/host.ts'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { Actions } from '../../components/parts.tsx'
-import { Problem, useAct } from '../locked/use-act.tsx'
+import { ActionError, useAsyncAction } from '../locked/use-act.tsx'
 import { Gate } from './gate.tsx'
 
 /** Recovery options after repeated node crashes. */
-export default function GivenUp({ host, ends }: { host: Host; ends: number }) {
+export default function NodeCrashed({ host, ends }: { host: Host; ends: number }) {
   const text = useText()
-  const [run, pending, error] = useAct()
+  const [run, pending, error] = useAsyncAction()
   return (
     <Gate>
       <h1>{text('computer.given-up')}</h1>
       <p>{text('computer.given-up.text', { ends })}</p>
       <p>{text('computer.given-up.help')}</p>
-      <Problem error={error} />
+      <ActionError error={error} />
       <Actions>
         <Button kind="primary" disabled={pending} onClick={() => run(() => host.call('node.start', undefined))}>
           {text('app.again')}

@@ -1,19 +1,19 @@
 import { useText } from '../../app/language.tsx'
-import { useOfflineStanding } from '../../app/offline-context.tsx'
+import { useOfflineState } from '../../app/offline-context.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
-import type { SignedOutWhy } from '../../app/session.ts'
+import type { SignOutReason } from '../../app/session.ts'
 import { Button } from '../../components/button.tsx'
 import { Command } from '../../components/command.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { Gate } from './gate.tsx'
 
 /** Says why there is no session, and how to get a link. */
-export function SignedOut({ why: said, pair }: { why: SignedOutWhy; pair: () => void }) {
+export function SignedOut({ why: said, pair }: { why: SignOutReason; pair: () => void }) {
   const text = useText()
   const [{ held }] = usePreference()
   // Preferences record a cache but the credentials are gone, so the browser evicted them.
   const why = said === 'no-session' && held ? 'dropped' : said
-  const { figures } = useOfflineStanding()
+  const { figures } = useOfflineState()
   const waiting = (figures?.waiting ?? 0) + (figures?.refused.length ?? 0)
   // This was a paired device that may have local data, so suggest pairing again.
   const again = why === 'other-node' || why === 'forked' || why === 'dropped'
@@ -40,15 +40,15 @@ export function SignedOut({ why: said, pair }: { why: SignedOutWhy; pair: () => 
       <Button kind={again ? 'primary' : 'plain'} onClick={pair}>
         {text(why === 'forked' ? 'app.signed-out.forked.action' : 'app.signed-out.pair.action')}
       </Button>
-      <Lost />
+      <LostChanges />
     </Gate>
   )
 }
 
 /** Shows unsynced changes one last time after the cache is deleted. */
-function Lost() {
+function LostChanges() {
   const text = useText()
-  const { lost } = useOfflineStanding()
+  const { lost } = useOfflineState()
   if (lost.length === 0) return null
   return (
     <section>

@@ -3,7 +3,7 @@ import { Link } from 'wouter'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { Command } from '../../components/command.tsx'
-import { Page, Part, Soft } from '../../components/parts.tsx'
+import { Page, PageSection, HelpText } from '../../components/parts.tsx'
 import { SectionList, Sections } from '../../components/sections.tsx'
 import { useMedia } from '../../components/use-media.ts'
 import { DataFolder } from '../settings/data-folder.tsx'
@@ -22,8 +22,8 @@ export default function Help() {
   // This screen loads lazily, after the browser has tried to scroll to the fragment.
   useEffect(() => document.getElementById(location.hash.slice(1))?.scrollIntoView(), [])
   const answers: Readonly<Record<Topic, ReactNode>> = {
-    in: <GettingIn />,
-    search: <Finding />,
+    in: <ImportHelp />,
+    search: <SearchHelp />,
     keys: <Shortcuts />,
     sealed: (
       <>
@@ -44,7 +44,7 @@ export default function Help() {
         <Command line="vivim link" hint={text('help.browser.command')} />
       </>
     ),
-    move: <Moving />,
+    move: <MigrationHelp />,
     commands: <Commands />,
     wrong: (
       <>
@@ -67,7 +67,7 @@ export default function Help() {
         {narrow && list}
         {shown.map((topic) => (
           <div key={topic} id={`help-${topic}`} className={css.topic}>
-            <Part title={text(`help.${topic}`)}>{answers[topic]}</Part>
+            <PageSection title={text(`help.${topic}`)}>{answers[topic]}</PageSection>
           </div>
         ))}
       </Page>
@@ -75,7 +75,7 @@ export default function Help() {
   )
 }
 
-function GettingIn() {
+function ImportHelp() {
   const text = useText()
   return (
     <>
@@ -88,7 +88,7 @@ function GettingIn() {
 
 const questions = ['words', 'phrase', 'begun', 'without'] as const
 
-function Finding() {
+function SearchHelp() {
   const text = useText()
   return (
     <>
@@ -110,13 +110,13 @@ function Finding() {
           ))}
         </tbody>
       </table>
-      <Soft>{text('help.search.more')}</Soft>
+      <HelpText>{text('help.search.more')}</HelpText>
       <Link href="/search">{text('help.search.link')}</Link>
     </>
   )
 }
 
-function Moving() {
+function MigrationHelp() {
   const text = useText()
   const { commandLine } = useHost()
   return (
@@ -144,7 +144,7 @@ function Moving() {
           <li>{text('help.move.app')}</li>
         )}
       </ol>
-      <Soft>{text('help.move.old')}</Soft>
+      <HelpText>{text('help.move.old')}</HelpText>
     </>
   )
 }
@@ -185,7 +185,7 @@ function Commands() {
           ))}
         </tbody>
       </table>
-      <Soft>{text('settings.commands')}</Soft>
+      <HelpText>{text('settings.commands')}</HelpText>
     </>
   )
 }

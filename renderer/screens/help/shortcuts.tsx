@@ -1,6 +1,6 @@
 import { Fragment } from 'react'
 import { commandTable, keysOf } from '../../../node-core/contract/commands.ts'
-import { appCommands, commands, shortcutPlaces, shortcuts } from '../../app/commands.ts'
+import { appCommands, commands, shortcutScopes, shortcuts } from '../../app/commands.ts'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { isMac } from '../../app/shell.tsx'
@@ -18,7 +18,7 @@ export function Shortcuts() {
   const text = useText()
   const host = useHost()
   const places = [
-    ...shortcutPlaces.map((place) => ({ place, here: shortcuts.filter((one) => one.place === place) })),
+    ...shortcutScopes.map((place) => ({ place, here: shortcuts.filter((one) => one.place === place) })),
     { place: 'app' as const, here: host.offers('commands.do') ? appShortcuts : [] },
   ]
   return (
@@ -38,7 +38,7 @@ export function Shortcuts() {
               {here.map(({ name, keys }) => (
                 <tr key={name}>
                   <th scope="row">
-                    <Ways keys={keys} />
+                    <KeyCombinations keys={keys} />
                   </th>
                   <td>{text(name)}</td>
                 </tr>
@@ -52,7 +52,7 @@ export function Shortcuts() {
 }
 
 /** Alternative key combinations. */
-const Ways = ({ keys }: { keys: readonly (readonly string[])[] }) => (
+const KeyCombinations = ({ keys }: { keys: readonly (readonly string[])[] }) => (
   <span className={css.ways} dir="ltr">
     {keys.map((together) => (
       <span key={together.join(' ')}>

@@ -3,13 +3,13 @@ import { Link } from 'wouter'
 import type { ImportId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { Dotted } from '../../components/dotted.tsx'
+import { DotSeparated } from '../../components/dotted.tsx'
 import { useImportedConversations } from '../../queries/imports.ts'
 import { presetLibrary } from '../library/library-state.ts'
 import css from './report.module.css'
 
 /** Conversations that an import added or changed. */
-export function Brought({ import: id }: { import: ImportId }) {
+export function ImportedConversations({ import: id }: { import: ImportId }) {
   const text = useText()
   const intl = useIntl()
   const { items, hasNextPage, fetchNextPage, isFetchingNextPage } = useImportedConversations(id, true)
@@ -27,7 +27,7 @@ export function Brought({ import: id }: { import: ImportId }) {
             <Link href={`/c/${conversation}`}>
               <span dir="auto">{title ?? text('imports.untitled')}</span>
               <small>
-                <Dotted facts={[dateOf(updated ?? created), text('imports.messages', { count: messages })]} />
+                <DotSeparated facts={[dateOf(updated ?? created), text('imports.messages', { count: messages })]} />
               </small>
             </Link>
           </li>

@@ -20,7 +20,7 @@ const countedWhenStopped: ReadonlySet<MessageId> = new Set([
 ])
 
 /** The report's statistics and warnings. */
-export function Figures({ report }: { report: ImportReport }) {
+export function ImportStats({ report }: { report: ImportReport }) {
   const text = useText()
   const intl = useIntl()
   const { conversations, messages, attachments, documents, warnings, bytes, seconds, complete } = report

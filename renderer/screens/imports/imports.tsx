@@ -8,7 +8,7 @@ import { ServiceSteps } from '../../components/service-steps.tsx'
 import { useImports } from '../../queries/imports.ts'
 import css from './imports.module.css'
 import { PastImports } from './past-imports.tsx'
-import { UnderWay } from './under-way.tsx'
+import { ActiveImports } from './under-way.tsx'
 import { WatchedFolders } from './watched-folders.tsx'
 
 export default function Imports() {
@@ -21,7 +21,7 @@ export default function Imports() {
         <DropArea />
         <SampleOffer offer={runs?.length === 0} />
       </div>
-      <UnderWay />
+      <ActiveImports />
       <Deferred>
         <WatchedFolders />
         <PastImports />

@@ -2,9 +2,9 @@ import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { Dotted } from '../../components/dotted.tsx'
+import { DotSeparated } from '../../components/dotted.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { type ImportRun, isUnderWay, useImports } from '../../queries/imports.ts'
+import { type ImportRun, isInProgress, useImports } from '../../queries/imports.ts'
 import { formatName } from './format-name.ts'
 import css from './past-imports.module.css'
 
@@ -13,7 +13,7 @@ export function PastImports() {
   const text = useText()
   const { runs, error, refetch, hasNextPage, fetchNextPage, isFetchingNextPage } = useImports()
   if (error) return <ErrorNotice error={error} again={() => void refetch()} />
-  const past = runs?.filter((run) => !isUnderWay(run)) ?? []
+  const past = runs?.filter((run) => !isInProgress(run)) ?? []
   if (past.length === 0) return null
   return (
     <section className={css.past}>
@@ -49,7 +49,7 @@ function PastImport({ run: { id, name, state, format, started, conversations, wa
           <bdi>{name}</bdi>
         </span>
         <span className={css.facts}>
-          <Dotted facts={facts} />
+          <DotSeparated facts={facts} />
         </span>
         {state !== 'done' && (
           <span className={css.state} data-state={state}>

@@ -4,7 +4,7 @@ import { Button } from '../../components/button.tsx'
 import { Confirm } from '../../components/confirm.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { offer } from '../../components/save-file.ts'
+import { downloadBlob } from '../../components/save-file.ts'
 import { type ImportReport, type ImportRun, useResumeImport, useUndoImport } from '../../queries/imports.ts'
 import css from './report.module.css'
 
@@ -30,7 +30,7 @@ export function ReportActions({ run, report }: { run: ImportRun; report: ImportR
       {(stopped || run.state === 'done') && <Button onClick={() => setAsking(true)}>{text('imports.undo')}</Button>}
       {json && (
         <span className={css.file}>
-          <Button onClick={() => offer(new Blob([json], { type: 'application/json' }), `import-report-${run.id}.json`)}>
+          <Button onClick={() => downloadBlob(new Blob([json], { type: 'application/json' }), `import-report-${run.id}.json`)}>
             {text('imports.report.save')}
           </Button>
           <CopyButton content={json} what={text('imports.report.copy')} />

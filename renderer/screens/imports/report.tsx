@@ -6,15 +6,15 @@ import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { ImportId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
-import { Dotted } from '../../components/dotted.tsx'
+import { DotSeparated } from '../../components/dotted.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Page } from '../../components/page.tsx'
-import { type ImportRun, isUnderWay, useImport, useImportReport } from '../../queries/imports.ts'
-import { Brought } from './brought.tsx'
+import { type ImportRun, isInProgress, useImport, useImportReport } from '../../queries/imports.ts'
+import { ImportedConversations } from './brought.tsx'
 import { Failure } from './failure.tsx'
-import { Figures } from './figures.tsx'
+import { ImportStats } from './figures.tsx'
 import { formatName } from './format-name.ts'
 import css from './report.module.css'
 import { ReportActions } from './report-actions.tsx'
@@ -24,11 +24,11 @@ import { Unreadable } from './unreadable.tsx'
 
 export default function ImportReport({ run }: { run: string }) {
   const id = importId.safeParse(run)
-  return id.success ? <Report key={id.data} id={id.data} /> : <None />
+  return id.success ? <Report key={id.data} id={id.data} /> : <ImportNotFound />
 }
 
 /** Shown for an unknown import id. */
-function None() {
+function ImportNotFound() {
   const text = useText()
   return (
     <Page>
@@ -43,20 +43,20 @@ function None() {
 function Report({ id }: { id: ImportId }) {
   const text = useText()
   const { data: run, error, refetch } = useImport(id)
-  if (isVivimError(error, 'not-found')) return <None />
+  if (isVivimError(error, 'not-found')) return <ImportNotFound />
   return (
     <Page back={<BackLink to="/import" name={text('imports.back')} />}>
       {error && <ErrorNotice error={error} again={() => void refetch()} />}
       {!run && !error && <Loading />}
-      {run && <Told run={run} />}
+      {run && <ReportBody run={run} />}
     </Page>
   )
 }
 
-function Told({ run }: { run: ImportRun }) {
+function ReportBody({ run }: { run: ImportRun }) {
   const intl = useIntl()
   const { id, name, state, format, started } = run
-  const ended = !isUnderWay(run)
+  const ended = !isInProgress(run)
   const { data: report, error, refetch } = useImportReport(id, ended)
   const when = intl.formatDate(started, { dateStyle: 'long', timeStyle: 'short' })
   const kept = state === 'done' || state === 'cancelled' || state === 'interrupted'
@@ -67,7 +67,7 @@ function Told({ run }: { run: ImportRun }) {
           <bdi>{name}</bdi>
         </h1>
         <p>
-          <Dotted facts={[formatName(format), when]} />
+          <DotSeparated facts={[formatName(format), when]} />
         </p>
       </header>
       {!ended && <RunningImport run={run} />}
@@ -78,8 +78,8 @@ function Told({ run }: { run: ImportRun }) {
       {report && state !== 'failed' && (
         <>
           <Unreadable report={report} />
-          <Figures report={report} />
-          {kept && <Brought import={id} />}
+          <ImportStats report={report} />
+          {kept && <ImportedConversations import={id} />}
         </>
       )}
     </>

@@ -9,20 +9,20 @@ import { ErrorNotice, errorText } from '../../components/notice.tsx'
 import { Progress } from '../../components/progress.tsx'
 import { timeLeft } from '../../components/time-left.ts'
 import { type ImportProgress, useImportProgress } from '../../queries/import-progress.ts'
-import { type ImportRun, isUnderWay, useCancelImport, useImports } from '../../queries/imports.ts'
+import { type ImportRun, isInProgress, useCancelImport, useImports } from '../../queries/imports.ts'
 import css from './under-way.module.css'
 
 /** Renders nothing when idle. */
-export function UnderWay() {
+export function ActiveImports() {
   const text = useText()
   const [uploads] = useUploads()
   const { runs } = useImports()
-  const running = inTurn(runs?.filter(isUnderWay) ?? [])
+  const running = inQueueOrder(runs?.filter(isInProgress) ?? [])
   if (uploads.length + running.length === 0) return null
   return (
     <section className={css.list} aria-label={text('imports.under-way')}>
       {running.map((run, turn) => (
-        <RunningImport key={run.id} run={run} followed={turn < mostFollowed} />
+        <RunningImport key={run.id} run={run} followed={turn < maxProgressStreams} />
       ))}
       {uploads.map((upload) => (
         <SentUpload key={upload.id} upload={upload} />
@@ -32,10 +32,10 @@ export function UnderWay() {
 }
 
 /** Each progress stream uses one of the browser's few connections. Queued imports have no progress to show. */
-const mostFollowed = 2
+const maxProgressStreams = 2
 
 /** Sorts the running import first, then the queue in order. */
-const inTurn = (runs: readonly ImportRun[]): ImportRun[] =>
+const inQueueOrder = (runs: readonly ImportRun[]): ImportRun[] =>
   runs.toSorted((a, b) => Number(a.state === 'waiting') - Number(b.state === 'waiting') || a.started - b.started)
 
 function SentUpload({ upload }: { upload: Upload }) {

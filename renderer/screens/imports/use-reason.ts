@@ -2,22 +2,22 @@ import { knownReason } from '../../../node-core/contract/import-reasons.ts'
 import { useText } from '../../app/language.tsx'
 import type { ImportFinding } from '../../queries/imports.ts'
 
-export interface Said {
+export interface LocalizedReason {
   readonly words: string
   /** Set if the text is not in the UI language. */
   readonly lang: 'en' | undefined
 }
 
 /** Localizes a finding. Older reports contain only English text. */
-export function useReason(): (finding: ImportFinding) => Said {
+export function useReason(): (finding: ImportFinding) => LocalizedReason {
   const text = useText()
   return (finding) => {
     const reason = knownReason(finding)
     if (!reason) return { words: finding.reason, lang: 'en' }
-    const values = Object.entries(reason.params).map(([name, value]) => [name, typeof value === 'string' ? apart(value) : value])
+    const values = Object.entries(reason.params).map(([name, value]) => [name, typeof value === 'string' ? bidiIsolate(value) : value])
     return { words: text(`imports.reason.${reason.code}`, Object.fromEntries(values)), lang: undefined }
   }
 }
 
 /** Wraps text in bidi isolates. */
-const apart = (word: string): string => `\u2068${word}\u2069`
+const bidiIsolate = (word: string): string => `\u2068${word}\u2069`

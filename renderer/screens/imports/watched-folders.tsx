@@ -3,7 +3,7 @@ import { useIntl } from 'react-intl'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { formatBytes } from '../../components/bytes.ts'
-import { Dotted } from '../../components/dotted.tsx'
+import { DotSeparated } from '../../components/dotted.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Entries, Entry, EntryFact } from '../../components/parts.tsx'
 import {
@@ -95,7 +95,7 @@ function Watched(props: { folder: WatchedFolder; name: string; stop: () => void;
         <bdi dir="ltr">{path}</bdi>
       </EntryFact>
       <EntryFact>
-        <Dotted facts={facts} />
+        <DotSeparated facts={facts} />
       </EntryFact>
       {trouble && <span className={css.trouble}>{text(`error.${trouble.code}`)}</span>}
       {failed.map((one) => (
@@ -127,7 +127,7 @@ function Offered(props: { offer: FolderSuggestion; name: string; start: () => vo
       </EntryFact>
       <EntryFact>
         {sessions ? (
-          <Dotted facts={[text('imports.watch.sessions', { count: files }), formatBytes(bytes, intl)]} />
+          <DotSeparated facts={[text('imports.watch.sessions', { count: files }), formatBytes(bytes, intl)]} />
         ) : (
           text('imports.watch.exports')
         )}

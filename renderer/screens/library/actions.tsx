@@ -2,20 +2,20 @@ import { useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useCallback, useState } from 'react'
 import { useLocation } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
-import { chunk } from '../../app/chunk.tsx'
+import { lazyComponent } from '../../app/chunk.tsx'
 import { useText } from '../../app/language.tsx'
 import { Confirm } from '../../components/confirm.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { summaryIn, useDelete, useMark } from '../../queries/conversations.ts'
+import { cachedSummary, useDelete, useSetFlags } from '../../queries/conversations.ts'
 import type { Entry } from './entries.ts'
 import { forgetOpened } from './recent.ts'
 
-const menu = chunk(() => import('./row-menu.tsx'))
+const menu = lazyComponent(() => import('./row-menu.tsx'))
 /** Preloads the menu. */
-export const beginMenu = menu.begin
+export const preloadMenu = menu.begin
 
 /** A status message with optional undo. */
-export interface Told {
+export interface StatusMessage {
   readonly words: string
   readonly undo?: () => void
 }
@@ -29,18 +29,18 @@ export interface Actions {
 }
 
 /** Row actions. `gone` is called when an action may remove a row. */
-export function useActions(parts: { open: ConversationId | undefined; tell: (told: Told) => void; gone: () => void }): Actions {
+export function useActions(parts: { open: ConversationId | undefined; tell: (told: StatusMessage) => void; gone: () => void }): Actions {
   const { open, tell, gone } = parts
   const text = useText()
   const queries = useQueryClient()
   const [, go] = useLocation()
-  const { mutate: mark } = useMark()
+  const { mutate: mark } = useSetFlags()
   const remove = useDelete()
   const [over, setOver] = useState<{ entry: Entry; button: HTMLElement }>()
   // Stays mounted after first use, so it can restore focus on close.
   const [used, setUsed] = useState(false)
   const [asked, setAsked] = useState<Entry>()
-  const stateOf = useCallback((entry: Entry) => summaryIn(queries, entry.id) ?? entry.summary, [queries])
+  const stateOf = useCallback((entry: Entry) => cachedSummary(queries, entry.id) ?? entry.summary, [queries])
 
   const star = useCallback(
     (entry: Entry) => {

@@ -5,7 +5,7 @@ import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language.tsx'
 import { recentMap } from '../../app/recent-map.ts'
 import { useDeferredRows } from '../../components/deferred.tsx'
-import { useMovingFocus } from '../../components/use-moving-focus.ts'
+import { useRowFocus } from '../../components/use-moving-focus.ts'
 import type { Entry } from './entries.ts'
 import { firstDayOf, type Row, rowsOf } from './groups.ts'
 import css from './library.module.css'
@@ -13,9 +13,9 @@ import { ConversationRow } from './row.tsx'
 import { useSpanName } from './span-name.ts'
 
 /** In-memory scroll positions by list name. */
-const places = recentMap<{ offset: number; cache: CacheSnapshot; rows: number }>(20)
+const scrollPositions = recentMap<{ offset: number; cache: CacheSnapshot; rows: number }>(20)
 /** Load more when this many rows remain. */
-const ahead = 60
+const prefetchRows = 60
 
 export interface ListHandle {
   /** Moves focus into the list. */
@@ -73,7 +73,7 @@ export function ConversationList(props: ListProps) {
   const shownName = useRef<string>(undefined)
   useEffect(() => {
     if (shownName.current === name) return
-    const offset = places.get(name)?.offset ?? 0
+    const offset = scrollPositions.get(name)?.offset ?? 0
     // A newly mounted list is already at the top.
     if (offset > 0 || shownName.current !== undefined) virtual.current?.scrollTo(offset)
     shownName.current = name
@@ -82,11 +82,11 @@ export function ConversationList(props: ListProps) {
   const onScroll = (offset: number) => {
     const handle = virtual.current
     if (!handle) return
-    places.set(name, { offset, cache: handle.cache, rows: rows.length })
+    scrollPositions.set(name, { offset, cache: handle.cache, rows: rows.length })
     setTop(handle.findItemIndex(offset))
-    if (handle.findItemIndex(offset + handle.viewportSize) > rows.length - ahead) void loadMore()
+    if (handle.findItemIndex(offset + handle.viewportSize) > rows.length - prefetchRows) void loadMore()
   }
-  const { moveTo, openEarly } = useMovingFocus(scroller)
+  const { moveTo, openEarly } = useRowFocus(scroller)
   const { room, fill } = useDeferredRows()
   const goTo = (entry: Entry | undefined) => {
     if (!entry) return
@@ -137,7 +137,7 @@ export function ConversationList(props: ListProps) {
   }
 
   const head = grouped ? rows.slice(0, top + 1).findLast((row) => row.kind === 'heading') : undefined
-  const place = places.get(name)
+  const place = scrollPositions.get(name)
   return (
     <div className={css.list}>
       {head?.kind === 'heading' && top > 0 && (

@@ -8,7 +8,7 @@ import { formatWhen } from '../../components/day.ts'
 import { Keys } from '../../components/keys.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
 import { sourceNames } from '../../components/source-name.ts'
-import { useListWaits, useSummary } from '../../queries/conversations.ts'
+import { useListPending, useSummary } from '../../queries/conversations.ts'
 import { useFacets } from '../../queries/facets.ts'
 import { useTitle } from '../../queries/first-words.ts'
 import { type ImportState, useImports } from '../../queries/imports.ts'
@@ -28,7 +28,7 @@ const hints = ['commands.key.palette', 'commands.key.move', 'commands.key.open',
 export function Home() {
   const text = useText()
   const { data: status } = useStatus()
-  const waits = useListWaits()
+  const waits = useListPending()
   const { data: facets } = useFacets(status !== undefined && !waits)
   const recent = useRecentlyOpened()
   if (!status) return null

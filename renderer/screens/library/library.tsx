@@ -1,33 +1,33 @@
 import { useEffect } from 'react'
 import { Link, Redirect } from 'wouter'
 import { conversationId } from '../../../node-core/contract/api/fields.ts'
-import { useAhead } from '../../app/ahead.ts'
+import { usePreload } from '../../app/ahead.ts'
 import { ScreenBoundary } from '../../app/broken.tsx'
-import { chunk } from '../../app/chunk.tsx'
+import { lazyComponent } from '../../app/chunk.tsx'
 import { useText } from '../../app/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import { BackLink } from '../../components/back-link.tsx'
 import buttons from '../../components/button.module.css'
-import { beginConfirm } from '../../components/confirm.tsx'
+import { preloadConfirm } from '../../components/confirm.tsx'
 import { Deferred } from '../../components/deferred.tsx'
 import { Empty } from '../../components/empty.tsx'
-import { beginFilters } from '../../components/filters/filter-button.tsx'
+import { preloadFilters } from '../../components/filters/filter-button.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { useImports } from '../../queries/imports.ts'
 import { useStatus } from '../../queries/status.ts'
-import { beginMenu } from './actions.tsx'
+import { preloadMenu } from './actions.tsx'
 import { Home } from './home.tsx'
 import css from './library.module.css'
 import { ListPane } from './list-pane.tsx'
-import { NothingAtAll } from './nothing.tsx'
+import { EmptyLibrary } from './nothing.tsx'
 import { rememberOpened } from './recent.ts'
 
 /** Idle time before preloading, in milliseconds. */
-const settled = 150
-const reader = chunk(() => import('../reader/reader.tsx'))
-const beginParts = async () => {
+const preloadDelayMs = 150
+const reader = lazyComponent(() => import('../reader/reader.tsx'))
+const preloadComponents = async () => {
   await reader.begin()
-  await Promise.all([beginFilters(), beginMenu(), beginConfirm()])
+  await Promise.all([preloadFilters(), preloadMenu(), preloadConfirm()])
 }
 
 /** The conversation list beside the reader. Phones show one at a time. */
@@ -41,7 +41,7 @@ export function Library({ conversation }: { conversation?: string | undefined })
   useEffect(() => {
     if (open) rememberOpened(open)
   }, [open])
-  useAhead(beginParts, settled)
+  usePreload(preloadComponents, preloadDelayMs)
   // A user with conversations needs no onboarding. Record that to skip the check next time.
   const has = status !== undefined && status.account.conversations > 0
   useEffect(() => {
@@ -56,7 +56,7 @@ export function Library({ conversation }: { conversation?: string | undefined })
     return (
       <div className={css.empty}>
         <h1 className="visually-hidden">{text('app.library')}</h1>
-        <NothingAtAll alone />
+        <EmptyLibrary alone />
       </div>
     )
   }

@@ -12,23 +12,23 @@ import { countFilters, filterInput, libraryDefaults } from '../../components/fil
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { SearchField } from '../../components/search-field.tsx'
-import { usePaced } from '../../components/use-paced.ts'
+import { useThrottled } from '../../components/use-paced.ts'
 import { useWindowKey } from '../../components/use-window-key.ts'
 import { useConversations } from '../../queries/conversations.ts'
-import { longestQuery, useHits } from '../../queries/search.ts'
-import { type Told, useActions } from './actions.tsx'
+import { maxQueryLength, useHits } from '../../queries/search.ts'
+import { type StatusMessage, useActions } from './actions.tsx'
 import { ConversationList, type ListHandle } from './conversation-list.tsx'
 import { type Entry, entryOf, entryOfHit } from './entries.ts'
 import css from './library.module.css'
 import { useLibraryState } from './library-state.ts'
-import { Nothing } from './nothing.tsx'
+import { EmptyList } from './nothing.tsx'
 
 const minute = 60_000
 /** Search throttle in milliseconds. */
-const pace = 50
+const throttleMs = 50
 
 /** Milliseconds to show a status message, without and with undo. */
-const toldTime = 5000
+const statusTime = 5000
 const undoTime = 15_000
 
 /** The list and its filters. `beside` means another pane has the main content. */
@@ -37,7 +37,7 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
   const text = useText()
   const now = useNow(minute)
   const [{ filters, order, words, active }, change] = useLibraryState()
-  const asked = usePaced(words.trim(), pace)
+  const asked = useThrottled(words.trim(), throttleMs)
   const handle = useRef<ListHandle>(null)
   const field = useRef<HTMLInputElement>(null)
   // Periods start at midnight, so the query is stable all day.
@@ -45,10 +45,10 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
   const list = useConversations(input, order, () => handle.current?.visible() ?? 0)
   const byTitle = asked !== ''
   const hits = useHits({ q: asked, kind: ['title'], ...input }, 50)
-  const [told, tell] = useState<Told>()
+  const [told, tell] = useState<StatusMessage>()
   useEffect(() => {
     if (!told) return
-    const timer = setTimeout(() => tell(undefined), told.undo ? undoTime : toldTime)
+    const timer = setTimeout(() => tell(undefined), told.undo ? undoTime : statusTime)
     return () => clearTimeout(timer)
   }, [told])
   const left = useRef(false)
@@ -129,7 +129,7 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
           ref={field}
           label={text('library.find')}
           value={words}
-          maxLength={longestQuery}
+          maxLength={maxQueryLength}
           change={(next) => change({ words: next })}
           onKeyDown={(event) => {
             if (event.nativeEvent.isComposing) return
@@ -170,7 +170,7 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
         />
       )}
       {entries?.length === 0 && !error && !(byTitle ? hits.isFetching : list.stale) && (
-        <Nothing
+        <EmptyList
           held={held}
           words={byTitle ? asked : ''}
           filters={countFilters(filters, libraryDefaults)}

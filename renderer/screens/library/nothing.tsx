@@ -7,7 +7,7 @@ import { SampleOffer } from '../../components/sample-offer.tsx'
 import css from './library.module.css'
 
 /** The list's empty state. */
-export function Nothing(props: {
+export function EmptyList(props: {
   /** Whether the library has any conversations. */
   held: boolean
   words: string
@@ -17,7 +17,7 @@ export function Nothing(props: {
   showArchived: (() => void) | undefined
 }) {
   const text = useText()
-  if (!props.held) return <NothingAtAll />
+  if (!props.held) return <EmptyLibrary />
   const archive = props.showArchived && <Button onClick={props.showArchived}>{text('library.nothing.archived')}</Button>
   return (
     <div className={css.nothing} role="status">
@@ -46,7 +46,7 @@ export function Nothing(props: {
 }
 
 /** The empty library. `alone` adds the notes link that the list header normally provides. */
-export function NothingAtAll({ alone = false }: { alone?: boolean }) {
+export function EmptyLibrary({ alone = false }: { alone?: boolean }) {
   const text = useText()
   return (
     <Empty

@@ -5,7 +5,7 @@ import { Link } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language.tsx'
 import { formatWhen } from '../../components/day.ts'
-import { Marked } from '../../components/marked.tsx'
+import { Highlighted } from '../../components/marked.tsx'
 import { sourceNames } from '../../components/source-name.ts'
 import { useSummary } from '../../queries/conversations.ts'
 import { useTitle } from '../../queries/first-words.ts'
@@ -54,7 +54,7 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu }: RowProps) 
         onFocus={() => onActive(entry.id)}
       >
         <span className={css.title} data-untitled={!title || undefined} dir="auto">
-          {title ? <Marked text={title} marks={entry.marks} /> : <FirstWords id={entry.id} />}
+          {title ? <Highlighted text={title} marks={entry.marks} /> : <FirstWords id={entry.id} />}
         </span>
         {entry.time !== null && (
           <time className={css.when} dateTime={new Date(entry.time).toISOString()}>

@@ -2,21 +2,21 @@
 
 import { Disclosure, DisclosureContent, DisclosureProvider } from '@ariakit/react'
 import { errorOf } from '../../../node-core/contract/errors.ts'
-import { isDamaged, isWithoutKeys, type KeysState } from '../../../node-core/contract/shell-keys.ts'
+import { isDamaged, isKeyFileCorrupt, type KeysState } from '../../../node-core/contract/shell-keys.ts'
 import type { Host } from '../../app/host.ts'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { errorText } from '../../components/notice.tsx'
 import { Gate } from '../gate/gate.tsx'
 import { UpdatesPart } from '../settings/updates.tsx'
-import { Choose } from './choose.tsx'
+import { ChooseKeyStorage } from './choose.tsx'
 import css from './locked.module.css'
 import { PassphraseForm } from './passphrase-form.tsx'
 import { Recover } from './recover.tsx'
 import { Restore } from './restore.tsx'
 import { RestoreForm } from './restore-form.tsx'
-import { Trouble } from './trouble.tsx'
-import { Problem, useAct } from './use-act.tsx'
+import { KeychainHelp } from './trouble.tsx'
+import { ActionError, useAsyncAction } from './use-act.tsx'
 
 /** Every state in which the library is not shown. */
 type Closed = Exclude<KeysState, { is: 'open' | 'opening' }>
@@ -31,7 +31,7 @@ export default function Locked({ state, host }: { state: Closed; host: Host }) {
         <Gate>
           <h1>{text('locked.everything')}</h1>
           <p>{text('locked.everything.text')}</p>
-          <Act label={text('locked.everything.start')} act={() => host.call('locks.unlock', {})} />
+          <ActionButton label={text('locked.everything.start')} act={() => host.call('locks.unlock', {})} />
         </Gate>
       )
     case 'passphrase':
@@ -48,14 +48,14 @@ export default function Locked({ state, host }: { state: Closed; host: Host }) {
         </Gate>
       )
     case 'choose':
-      return <Choose trouble={state.trouble} host={host} />
+      return <ChooseKeyStorage trouble={state.trouble} host={host} />
     case 'keychain':
       return (
         <Gate>
           <h1>{text('locked.keychain')}</h1>
           <p>{text('locked.keychain.text')}</p>
-          <Trouble trouble={state.trouble} />
-          <Again host={host} />
+          <KeychainHelp trouble={state.trouble} />
+          <RetryButton host={host} />
           <Recover host={host} title="locked.keychain.gone" passphrase />
         </Gate>
       )
@@ -64,7 +64,7 @@ export default function Locked({ state, host }: { state: Closed; host: Host }) {
         <Gate>
           <h1>{text('locked.missing')}</h1>
           <p>{text('locked.missing.text')}</p>
-          <Again host={host} />
+          <RetryButton host={host} />
           <Recover host={host} title="locked.recover" />
         </Gate>
       )
@@ -74,7 +74,7 @@ export default function Locked({ state, host }: { state: Closed; host: Host }) {
           <h1>{text('locked.refused')}</h1>
           <p>{text(state.code === 'phrase-mismatch' ? 'locked.refused.other' : 'locked.refused.invalid')}</p>
           <Recover host={host} title="locked.recover" open />
-          <Again host={host} />
+          <RetryButton host={host} />
         </Gate>
       )
     case 'failed':
@@ -86,9 +86,9 @@ export default function Locked({ state, host }: { state: Closed; host: Host }) {
             {state.text}
           </p>
           {state.code === 'store-too-new' && <UpdatesPart />}
-          <Again host={host} />
-          {isDamaged(state) && <BringBack host={host} />}
-          {isWithoutKeys(state) && <Recover host={host} title="locked.recover" passphrase />}
+          <RetryButton host={host} />
+          {isDamaged(state) && <RestoreOption host={host} />}
+          {isKeyFileCorrupt(state) && <Recover host={host} title="locked.recover" passphrase />}
         </Gate>
       )
     case 'restoring':
@@ -98,7 +98,7 @@ export default function Locked({ state, host }: { state: Closed; host: Host }) {
   }
 }
 
-function BringBack({ host }: { host: Host }) {
+function RestoreOption({ host }: { host: Host }) {
   const text = useText()
   return (
     <DisclosureProvider>
@@ -110,16 +110,16 @@ function BringBack({ host }: { host: Host }) {
   )
 }
 
-const Again = ({ host }: { host: Host }) => {
+const RetryButton = ({ host }: { host: Host }) => {
   const text = useText()
-  return <Act label={text('app.again')} act={() => host.call('keys.again', undefined)} />
+  return <ActionButton label={text('app.again')} act={() => host.call('keys.again', undefined)} />
 }
 
-function Act({ label, act }: { label: string; act: () => Promise<unknown> }) {
-  const [run, pending, error] = useAct()
+function ActionButton({ label, act }: { label: string; act: () => Promise<unknown> }) {
+  const [run, pending, error] = useAsyncAction()
   return (
     <>
-      <Problem error={error} />
+      <ActionError error={error} />
       <Button kind="primary" disabled={pending} onClick={() => run(act)}>
         {label}
       </Button>
@@ -142,7 +142,7 @@ function WindowsLocked({ state, host }: { state: Extract<KeysState, { is: 'locke
         />
       ) : (
         <>
-          <Act label={text('locked.unlock')} act={() => host.call('locks.unlock', {})} />
+          <ActionButton label={text('locked.unlock')} act={() => host.call('locks.unlock', {})} />
           <div className={css.soft}>{text(`locked.how.${how}`)}</div>
         </>
       )}

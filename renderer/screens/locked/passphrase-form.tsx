@@ -5,10 +5,10 @@ import fields from '../../components/fields.module.css'
 import { Notice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
 import css from './locked.module.css'
-import { Problem, useAct } from './use-act.tsx'
+import { ActionError, useAsyncAction } from './use-act.tsx'
 
 /** Minimum passphrase length in characters. */
-const shortest = 8
+const minPassphraseLength = 8
 
 /** Asks for the current passphrase and clears it on submit. */
 export function PassphraseForm(props: {
@@ -21,7 +21,7 @@ export function PassphraseForm(props: {
   const text = useText()
   const field = useId()
   const [typed, setTyped] = useState('')
-  const [run, pending, error] = useAct()
+  const [run, pending, error] = useAsyncAction()
   const give = (event: FormEvent) => {
     event.preventDefault()
     setTyped('')
@@ -34,9 +34,9 @@ export function PassphraseForm(props: {
           <p>{text('error.keychain-wrong-passphrase')}</p>
         </Notice>
       )}
-      <Problem error={error} />
+      <ActionError error={error} />
       <label htmlFor={field}>{text('locked.passphrase.field')}</label>
-      <Secret id={field} value={typed} change={setTyped} autoComplete="current-password" focus />
+      <PasswordInput id={field} value={typed} change={setTyped} autoComplete="current-password" focus />
       <Actions>
         <Button type="submit" kind="primary" disabled={pending || typed === ''}>
           {props.label}
@@ -53,7 +53,7 @@ export function NewPassphrase({ value, change }: { value: NewSecret; change: (va
   const [first, second] = [useId(), useId()]
   const { next, again } = value
   const problem =
-    next !== '' && [...next].length < shortest
+    next !== '' && [...next].length < minPassphraseLength
       ? 'locked.new.short'
       : again !== '' && again !== next
         ? 'locked.new.differ'
@@ -61,9 +61,9 @@ export function NewPassphrase({ value, change }: { value: NewSecret; change: (va
   return (
     <>
       <label htmlFor={first}>{text('locked.new.field')}</label>
-      <Secret id={first} value={next} change={(typed) => change({ ...value, next: typed })} autoComplete="new-password" />
+      <PasswordInput id={first} value={next} change={(typed) => change({ ...value, next: typed })} autoComplete="new-password" />
       <label htmlFor={second}>{text('locked.new.again')}</label>
-      <Secret id={second} value={again} change={(typed) => change({ ...value, again: typed })} autoComplete="new-password" />
+      <PasswordInput id={second} value={again} change={(typed) => change({ ...value, again: typed })} autoComplete="new-password" />
       <span className={css.soft} role="status">
         {text(problem ?? 'locked.new.hint')}
       </span>
@@ -75,10 +75,10 @@ export interface NewSecret {
   readonly again: string
 }
 export const noSecret: NewSecret = { next: '', again: '' }
-export const isUsable = ({ next, again }: NewSecret): boolean => [...next].length >= shortest && next === again
+export const isUsable = ({ next, again }: NewSecret): boolean => [...next].length >= minPassphraseLength && next === again
 
 /** A password input. */
-export function Secret(props: {
+export function PasswordInput(props: {
   id: string
   value: string
   change: (value: string) => void

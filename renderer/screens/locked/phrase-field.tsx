@@ -35,7 +35,7 @@ export function PhraseField(props: { value: string; change: (typed: string) => v
 const focus = (field: HTMLTextAreaElement | null) => field?.focus()
 
 /** Normalizes a typed phrase, ignoring case, character width and numbering. Undefined unless it has 24 words. */
-export function phraseIn(typed: string): string | undefined {
+export function parseRecoveryPhrase(typed: string): string | undefined {
   const words = wordsIn(typed)
   return words.length === 24 ? words.join(' ') : undefined
 }

@@ -2,25 +2,25 @@ import { type FormEvent, useState } from 'react'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/fields.module.css'
-import { Actions, Soft } from '../../components/parts.tsx'
+import { Actions, HelpText } from '../../components/parts.tsx'
 import css from './locked.module.css'
-import { PhraseField, phraseIn } from './phrase-field.tsx'
-import { Problem, useAct } from './use-act.tsx'
+import { PhraseField, parseRecoveryPhrase } from './phrase-field.tsx'
+import { ActionError, useAsyncAction } from './use-act.tsx'
 
 /** A recovery phrase form. Keeps the input on error so typos can be fixed. */
 export function PhraseForm(props: { action: string; give: (phrase: string) => Promise<unknown>; close: () => void }) {
   const text = useText()
   const [typed, setTyped] = useState('')
-  const [run, pending, error] = useAct()
-  const phrase = phraseIn(typed)
+  const [run, pending, error] = useAsyncAction()
+  const phrase = parseRecoveryPhrase(typed)
   const give = (event: FormEvent) => {
     event.preventDefault()
     if (phrase !== undefined) run(() => props.give(phrase))
   }
   return (
     <form className={`${fields.form} ${css.form}`} onSubmit={give}>
-      <Soft>{text('settings.keys.words.app.back')}</Soft>
-      <Problem error={error} />
+      <HelpText>{text('settings.keys.words.app.back')}</HelpText>
+      <ActionError error={error} />
       <PhraseField value={typed} change={setTyped} focus />
       <Actions>
         <Button type="submit" kind="primary" disabled={pending || phrase === undefined}>

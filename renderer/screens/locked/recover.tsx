@@ -4,12 +4,12 @@ import type { Host } from '../../app/host.ts'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/fields.module.css'
-import { Soft } from '../../components/parts.tsx'
+import { HelpText } from '../../components/parts.tsx'
 import type { MessageId } from '../../messages/shape.ts'
 import css from './locked.module.css'
 import { isUsable, NewPassphrase, noSecret } from './passphrase-form.tsx'
-import { PhraseField, phraseIn } from './phrase-field.tsx'
-import { Problem, useAct } from './use-act.tsx'
+import { PhraseField, parseRecoveryPhrase } from './phrase-field.tsx'
+import { ActionError, useAsyncAction } from './use-act.tsx'
 
 /** Recovers keys from the recovery phrase. `passphrase` also asks for a new key file passphrase. */
 export function Recover(props: { host: Host; title: MessageId; passphrase?: boolean; open?: boolean }) {
@@ -18,18 +18,18 @@ export function Recover(props: { host: Host; title: MessageId; passphrase?: bool
     <DisclosureProvider defaultOpen={props.open ?? false}>
       <Disclosure className={css.more}>{text(props.title)}</Disclosure>
       <DisclosureContent className={css.content}>
-        <Words {...props} />
+        <RecoveryForm {...props} />
       </DisclosureContent>
     </DisclosureProvider>
   )
 }
 
-function Words({ host, passphrase = false }: { host: Host; passphrase?: boolean }) {
+function RecoveryForm({ host, passphrase = false }: { host: Host; passphrase?: boolean }) {
   const text = useText()
   const [words, setWords] = useState('')
   const [secret, setSecret] = useState(noSecret)
-  const [run, pending, error] = useAct()
-  const phrase = phraseIn(words)
+  const [run, pending, error] = useAsyncAction()
+  const phrase = parseRecoveryPhrase(words)
   const recover = (event: FormEvent) => {
     event.preventDefault()
     if (phrase === undefined) return
@@ -39,12 +39,12 @@ function Words({ host, passphrase = false }: { host: Host; passphrase?: boolean 
   }
   return (
     <form className={`${fields.form} ${css.form}`} onSubmit={recover}>
-      <Soft>{text('locked.recover.text')}</Soft>
-      <Problem error={error} />
+      <HelpText>{text('locked.recover.text')}</HelpText>
+      <ActionError error={error} />
       <PhraseField value={words} change={setWords} />
       {passphrase && (
         <>
-          <Soft>{text('locked.recover.passphrase')}</Soft>
+          <HelpText>{text('locked.recover.passphrase')}</HelpText>
           <NewPassphrase value={secret} change={setSecret} />
         </>
       )}

@@ -6,12 +6,12 @@ import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/fields.module.css'
 import { Notice } from '../../components/notice.tsx'
-import { Actions, Soft } from '../../components/parts.tsx'
+import { Actions, HelpText } from '../../components/parts.tsx'
 import { Choice } from '../settings/choice.tsx'
 import locked from './locked.module.css'
-import { PhraseField, phraseIn } from './phrase-field.tsx'
+import { PhraseField, parseRecoveryPhrase } from './phrase-field.tsx'
 import css from './restore-form.module.css'
-import { Problem, useAct } from './use-act.tsx'
+import { ActionError, useAsyncAction } from './use-act.tsx'
 
 type From = ShellInput<'restore.begin'>['from']
 
@@ -20,8 +20,8 @@ export function RestoreForm({ host, lead }: { host: Host; lead?: string }) {
   const text = useText()
   const [besides, setBesides] = useState<'backup' | 'words'>('backup')
   const [typed, setTyped] = useState('')
-  const [run, pending, error] = useAct()
-  const phrase = phraseIn(typed)
+  const [run, pending, error] = useAsyncAction()
+  const phrase = parseRecoveryPhrase(typed)
   const begin = (from: From) => {
     if (phrase === undefined) return
     run(async () => {
@@ -40,7 +40,7 @@ export function RestoreForm({ host, lead }: { host: Host; lead?: string }) {
   const disabled = pending || phrase === undefined
   return (
     <form className={`${fields.form} ${locked.form}`} onSubmit={submit}>
-      {lead && <Soft>{lead}</Soft>}
+      {lead && <HelpText>{lead}</HelpText>}
       <PhraseField value={typed} change={setTyped} />
       <div className={css.besides}>
         <Choice
@@ -59,7 +59,7 @@ export function RestoreForm({ host, lead }: { host: Host; lead?: string }) {
           <p>{text('restore.already')}</p>
         </Notice>
       ) : (
-        <Problem error={error} />
+        <ActionError error={error} />
       )}
       <Actions>
         <Button type="submit" kind="primary" disabled={disabled}>

@@ -11,10 +11,10 @@ import { usePreference } from '../../app/preferences-context.tsx'
 import { Button } from '../../components/button.tsx'
 import { formatBytes } from '../../components/bytes.ts'
 import { errorText } from '../../components/notice.tsx'
-import { Actions, Soft } from '../../components/parts.tsx'
+import { Actions, HelpText } from '../../components/parts.tsx'
 import { Progress } from '../../components/progress.tsx'
 import { Gate } from '../gate/gate.tsx'
-import { Problem, useAct } from './use-act.tsx'
+import { ActionError, useAsyncAction } from './use-act.tsx'
 
 type RestoreState = Extract<KeysState, { is: 'restoring' | 'restored' | 'not-restored' }>
 
@@ -22,7 +22,7 @@ export function Restore({ state, host }: { state: RestoreState; host: Host }) {
   const text = useText()
   const intl = useIntl()
   const [, go] = useLocation()
-  const [run, pending, error] = useAct()
+  const [run, pending, error] = useAsyncAction()
   const cancel = () => run(() => host.call('restore.cancel', undefined))
   const [, change] = usePreference()
   const seen = () => run(() => host.call('restore.seen', undefined))
@@ -46,7 +46,7 @@ export function Restore({ state, host }: { state: RestoreState; host: Host }) {
               <div aria-live="off">
                 {text('restore.progress.size', { done: formatBytes(done, intl), total: formatBytes(total, intl) })}
               </div>
-              <Problem error={error} />
+              <ActionError error={error} />
               <Button disabled={pending} onClick={cancel}>
                 {text('app.cancel')}
               </Button>
@@ -75,10 +75,10 @@ export function Restore({ state, host }: { state: RestoreState; host: Host }) {
         <Gate>
           <h1>{text(state.holds ? 'restore.done' : 'restore.done.empty')}</h1>
           <p>{text(state.holds ? 'restore.done.text' : 'restore.done.empty.text')}</p>
-          <Soft>
+          <HelpText>
             {text('restore.done.aside')} <bdi dir="ltr">{state.aside}</bdi>
-          </Soft>
-          <Problem error={error} />
+          </HelpText>
+          <ActionError error={error} />
           <Actions>{state.holds ? [library, others] : [others, library]}</Actions>
         </Gate>
       )
@@ -88,8 +88,8 @@ export function Restore({ state, host }: { state: RestoreState; host: Host }) {
         <Gate>
           <h1>{text('restore.failed')}</h1>
           <p>{errorText(errorOf(state), text)}</p>
-          <Soft>{text('restore.failed.text')}</Soft>
-          <Problem error={error} />
+          <HelpText>{text('restore.failed.text')}</HelpText>
+          <ActionError error={error} />
           <Button kind="primary" disabled={pending} onClick={seen}>
             {text('restore.failed.close')}
           </Button>

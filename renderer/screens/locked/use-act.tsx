@@ -2,7 +2,7 @@ import { useCallback, useState } from 'react'
 import { ErrorNotice } from '../../components/notice.tsx'
 
 /** Runs an async action and tracks its pending and error state. */
-export function useAct(): [run: (act: () => Promise<unknown>) => void, pending: boolean, error: unknown] {
+export function useAsyncAction(): [run: (act: () => Promise<unknown>) => void, pending: boolean, error: unknown] {
   const [pending, setPending] = useState(false)
   const [error, setError] = useState<unknown>()
   const run = useCallback((act: () => Promise<unknown>) => {
@@ -15,4 +15,4 @@ export function useAct(): [run: (act: () => Promise<unknown>) => void, pending: 
   return [run, pending, error]
 }
 
-export const Problem = ({ error }: { error: unknown }) => (error === undefined ? null : <ErrorNotice error={error} />)
+export const ActionError = ({ error }: { error: unknown }) => (error === undefined ? null : <ErrorNotice error={error} />)

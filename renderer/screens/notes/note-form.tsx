@@ -22,7 +22,7 @@ export function NoteForm({ busy, error, save }: NoteFormProps): ReactNode {
   const [value, setValue] = useDraft('note')
   const words = value.trim()
   const submit = () => {
-    if (words) save(words, () => drafts.kept('note', value))
+    if (words) save(words, () => drafts.markSaved('note', value))
   }
   return (
     <form

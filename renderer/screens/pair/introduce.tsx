@@ -2,7 +2,7 @@ import { type FormEvent, useEffect, useId, useRef, useState } from 'react'
 import { readCode } from '../../../node-core/contract/pairing.ts'
 import { useText } from '../../app/language.tsx'
 import { browserName } from '../../app/location.ts'
-import { useOfflineStanding } from '../../app/offline-context.tsx'
+import { useOfflineState } from '../../app/offline-context.tsx'
 import { Button } from '../../components/button.tsx'
 import { Confirm } from '../../components/confirm.tsx'
 import fields from '../../components/fields.module.css'
@@ -16,7 +16,7 @@ import css from './pair.module.css'
 const isPhone = /Android|iPhone|iPad|Mobile/.test(navigator.userAgent)
 
 /** Asks for a device name, and a code if there is no link secret. A previously paired device keeps its identity. */
-export function Introduce(props: {
+export function PairingForm(props: {
   secret: string | undefined
   kept: PairedDevice | undefined
   ask: (pairing: PendingPairing) => void
@@ -83,15 +83,15 @@ export function Introduce(props: {
         </Button>
         <Button onClick={props.leave}>{text('app.cancel')}</Button>
       </div>
-      {kept && <Afresh forget={props.forget} />}
+      {kept && <ResetDevice forget={props.forget} />}
     </form>
   )
 }
 
 /** Discards the device identity. Confirms first, because unsynced changes are lost too. */
-function Afresh({ forget }: { forget: () => void }) {
+function ResetDevice({ forget }: { forget: () => void }) {
   const text = useText()
-  const { figures } = useOfflineStanding()
+  const { figures } = useOfflineState()
   const lost = (figures?.waiting ?? 0) + (figures?.refused.length ?? 0)
   const [asking, setAsking] = useState(false)
   return (

@@ -6,9 +6,9 @@ import type { Session } from '../../app/session.ts'
 import { Button } from '../../components/button.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { makeDeviceKeys, type PairedDevice } from '../../device/key.ts'
-import { claim, follow, type PendingPairing } from '../../device/pairing.ts'
+import { claim, awaitConfirmation, type PendingPairing } from '../../device/pairing.ts'
 import { Gate } from '../gate/gate.tsx'
-import { Introduce } from './introduce.tsx'
+import { PairingForm } from './introduce.tsx'
 import css from './pair.module.css'
 
 type Claimed = PendingPairing & Required<Pick<PendingPairing, 'claimed'>>
@@ -70,7 +70,7 @@ export default function Pair({ session, secret }: { session: Session; secret: st
       {failed !== undefined && <ErrorNotice error={failed} />}
       {begun === 'none' ? (
         // After a link fails, ask for the code instead.
-        <Introduce
+        <PairingForm
           secret={failed === undefined ? secret : undefined}
           kept={kept}
           ask={ask}
@@ -93,7 +93,7 @@ function Waiting({ session, pairing, leave }: { session: Session; pairing: Claim
   const [ended, setEnded] = useState<'refused' | 'over' | Error>()
   useEffect(() => {
     const abort = new AbortController()
-    follow(session.pairing, pairing, setAnswers, abort.signal)
+    awaitConfirmation(session.pairing, pairing, setAnswers, abort.signal)
       .then((outcome) => (outcome === 'confirmed' ? session.paired() : setEnded('refused')))
       .catch((error: unknown) => {
         if (abort.signal.aborted) return

@@ -3,9 +3,9 @@ import { createPortal, flushSync } from 'react-dom'
 import { useText } from '../../app/language.tsx'
 import type { Conversation } from '../../queries/conversation.ts'
 import type { LoadedUnits, Unit } from '../../queries/units.ts'
-import { Paper } from './paper.tsx'
+import { PrintLayout } from './paper.tsx'
 import css from './print-view.module.css'
-import type { Said } from './use-said.ts'
+import type { Annotations } from './use-said.ts'
 
 /** Maximum units to render synchronously. */
 const most = 400
@@ -14,7 +14,7 @@ const most = 400
  * Handles the browser's print command, which cannot wait for data. Prints a fully loaded conversation, or else the screen
  * with a hint on printing everything.
  */
-export function BrowserPrint(props: { conversation: Conversation; units: LoadedUnits; said: Said; showHidden: boolean }) {
+export function BrowserPrint(props: { conversation: Conversation; units: LoadedUnits; said: Annotations; showHidden: boolean }) {
   const text = useText()
   const [printed, setPrinted] = useState<readonly Unit[] | 'partly'>()
   const latest = useRef(props.units)
@@ -38,7 +38,7 @@ export function BrowserPrint(props: { conversation: Conversation; units: LoadedU
     printed === 'partly' ? (
       <p className={css.partly}>{text('reader.print.partly', { menu: text('reader.print') })}</p>
     ) : (
-      <Paper
+      <PrintLayout
         conversation={props.conversation}
         units={printed}
         said={props.said}

@@ -23,7 +23,7 @@ import { isMac } from '../../app/shell.tsx'
 import { Confirm } from '../../components/confirm.tsx'
 import { errorText } from '../../components/notice.tsx'
 import { saveFile } from '../../components/save-file.ts'
-import { useKeptFocus } from '../../components/use-kept-focus.ts'
+import { useFocusFallback } from '../../components/use-kept-focus.ts'
 import { type Conversation, useDeleteConversation, useEditConversation } from '../../queries/conversation.ts'
 import { useTitle } from '../../queries/first-words.ts'
 import { useRowActions } from './actions.ts'
@@ -56,7 +56,7 @@ export function ConversationMenu(props: {
   const [dialog, setDialog] = useState<'details' | 'delete'>()
   const close = () => setDialog(undefined)
   const button = useRef<HTMLButtonElement>(null)
-  const kept = useKeptFocus(button)
+  const kept = useFocusFallback(button)
   const { id, archived, edited, starred } = conversation
   const title = useTitle(conversation.id, conversation.title)
   const refused = (error: unknown) => announce(errorText(error, text))

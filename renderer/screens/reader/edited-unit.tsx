@@ -7,7 +7,7 @@ import type { Unit } from '../../queries/units.ts'
 import { useRowActions } from './actions.ts'
 import { useReaderConversation } from './conversation-context.ts'
 import css from './edited-unit.module.css'
-import { drawnOf, versionOf } from './edits.ts'
+import { unitForDisplay, versionOf } from './edits.ts'
 import { NoteField } from './note-field.tsx'
 
 /** Renders a unit through `draw`, with a toggle between the user's edit and the original. */
@@ -28,7 +28,7 @@ export function EditedUnit(props: {
   if (!version) return <>{draw(unit)}</>
   return (
     <>
-      {draw(original ? unit : drawnOf(unit, edits))}
+      {draw(original ? unit : unitForDisplay(unit, edits))}
       <p className={css.edited}>
         <span>{text('reader.edit.made')}</span>
         <button type="button" aria-pressed={original} onClick={() => setOriginal(!original)}>

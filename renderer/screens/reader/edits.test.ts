@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Note } from '../../queries/notes.ts'
 import type { Unit } from '../../queries/units.ts'
-import { isEditable, shownOf, versionOf } from './edits.ts'
+import { isEditable, unitForExport, versionOf } from './edits.ts'
 
 const unit = (text: string, kind: Unit['kind'] = 'prose') =>
   ({ id: 'u', message: 'm', role: 'user', kind, text, part: 0 }) as Unit
@@ -16,9 +16,9 @@ describe('a person’s version', () => {
   })
 
   it('is copied with the lines that part it from what follows', () => {
-    expect(shownOf(unit('one\n\n'), [edit('one\n\n', 'two')]).text).toBe('two\n\n')
+    expect(unitForExport(unit('one\n\n'), [edit('one\n\n', 'two')]).text).toBe('two\n\n')
     const plain = unit('one\n\n')
-    expect(shownOf(plain, [])).toBe(plain)
+    expect(unitForExport(plain, [])).toBe(plain)
   })
 
   it('is offered of text alone', () => {

@@ -1,5 +1,5 @@
 /** Applies user edits to units. */
-import { inPlaceOf, versionOf as versionOfText } from '../../../node-core/contract/unit-version.ts'
+import { withTrailingSpaceOf, versionOf as versionOfText } from '../../../node-core/contract/unit-version.ts'
 import type { Note } from '../../queries/notes.ts'
 import type { Unit } from '../../queries/units.ts'
 
@@ -24,7 +24,7 @@ export const versionOf = ({ text }: Unit, edits: readonly Note[]): { note: Note;
   versionOfText(text, edits)
 
 /** The unit for display. If edited, it has the new text and no citations. */
-export function drawnOf(unit: Unit, edits: readonly Note[]): Unit {
+export function unitForDisplay(unit: Unit, edits: readonly Note[]): Unit {
   const version = versionOf(unit, edits)
   if (!version) return unit
   // Citation offsets apply only to the original text.
@@ -33,7 +33,7 @@ export function drawnOf(unit: Unit, edits: readonly Note[]): Unit {
 }
 
 /** The unit for copying or saving: edited text with the original trailing blank lines. */
-export function shownOf(unit: Unit, edits: readonly Note[]): Unit {
+export function unitForExport(unit: Unit, edits: readonly Note[]): Unit {
   const version = versionOf(unit, edits)
-  return version ? { ...unit, text: inPlaceOf(unit.text, version.text) } : unit
+  return version ? { ...unit, text: withTrailingSpaceOf(unit.text, version.text) } : unit
 }

@@ -3,10 +3,10 @@ import { useEffect, useRef } from 'react'
 import { useText } from '../../app/language.tsx'
 import { IconButton } from '../../components/button.tsx'
 import css from './find-bar.module.css'
-import type { Finding } from './use-find.ts'
+import type { FindState } from './use-find.ts'
 
 /** Searches the whole conversation, including rows that are not rendered. */
-export function FindBar({ finding, close }: { finding: Finding; close: () => void }) {
+export function FindBar({ finding, close }: { finding: FindState; close: () => void }) {
   const text = useText()
   const field = useRef<HTMLInputElement>(null)
   useEffect(() => field.current?.select(), [])

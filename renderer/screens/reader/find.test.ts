@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { MessageId, UnitId } from '../../../node-core/contract/ids.ts'
 import type { Unit } from '../../queries/units.ts'
-import { folded, matchesIn, placesIn } from './find.ts'
+import { folded, matchesIn, matchRanges } from './find.ts'
 
 const unit = (text: string, more: Partial<Unit> = {}): Unit => ({
   id: 'm-0' as UnitId,
@@ -37,14 +37,14 @@ describe('finding words in what is read', () => {
   })
   it('places what it found in the text as it is', () => {
     const text = 'İstanbul: the CAFÉ\n\t  noir'
-    expect(placesIn(text, 'café noir').map(([from, to]) => text.slice(from, to))).toEqual(['CAFÉ\n\t  noir'])
+    expect(matchRanges(text, 'café noir').map(([from, to]) => text.slice(from, to))).toEqual(['CAFÉ\n\t  noir'])
   })
   it('finds every text in itself, and only what reads like what is sought', () => {
     const word = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 6 }).filter((text) => folded(text).trim() !== '')
     fc.assert(
       fc.property(word, fc.string({ unit: 'grapheme' }), fc.string({ unit: 'grapheme' }), (sought, before, after) => {
         const text = `${before} ${sought} ${after}`
-        const found = placesIn(text, sought.trim())
+        const found = matchRanges(text, sought.trim())
         expect(found.length).toBeGreaterThan(0)
         for (const [from, to] of found) expect(folded(text.slice(from, to)).trim()).toContain(folded(sought.trim()).trim())
       }),

@@ -53,7 +53,7 @@ export function matchesIn(units: readonly Unit[], query: string, showHidden: boo
 }
 
 /** Normalizes text and maps each character to its original offset. */
-export function foldedWithPlaces(text: string): { text: string; places: number[] } {
+export function foldWithOffsets(text: string): { text: string; places: number[] } {
   let out = ''
   const places: number[] = []
   let at = 0
@@ -68,10 +68,10 @@ export function foldedWithPlaces(text: string): { text: string; places: number[]
 }
 
 /** Match ranges [from, to) in UTF-16 code units of the original text. */
-export function placesIn(text: string, query: string): [number, number][] {
+export function matchRanges(text: string, query: string): [number, number][] {
   const wanted = folded(query)
   if (wanted === '') return []
-  const { text: within, places } = foldedWithPlaces(text)
+  const { text: within, places } = foldWithOffsets(text)
   const found: [number, number][] = []
   for (let at = within.indexOf(wanted); at !== -1; at = within.indexOf(wanted, at + wanted.length))
     found.push([places[at] ?? 0, places[at + wanted.length] ?? text.length])

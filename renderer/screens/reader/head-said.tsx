@@ -1,23 +1,23 @@
 import type { RefObject } from 'react'
-import { useKeptFocus } from '../../components/use-kept-focus.ts'
+import { useFocusFallback } from '../../components/use-kept-focus.ts'
 import type { Conversation } from '../../queries/conversation.ts'
 import type { Editor } from './actions.ts'
 import css from './aside.module.css'
 import { NoteCard, Tags } from './aside.tsx'
 import { NoteField } from './note-field.tsx'
 import { TagField } from './tag-field.tsx'
-import type { Said } from './use-said.ts'
+import type { Annotations } from './use-said.ts'
 
 /** Conversation-level notes and tags, including imported tags. */
-export function HeadSaid(props: {
+export function HeadAnnotations(props: {
   conversation: Conversation
-  said: Said
+  said: Annotations
   editor: Editor | undefined
   /** Receives focus when the focused element is removed. */
   title: RefObject<HTMLElement | null>
 }) {
   const { conversation, said, editor, title } = props
-  const kept = useKeptFocus(title)
+  const kept = useFocusFallback(title)
   const own = said.tagsOn(conversation.id)
   const imported = conversation.tags.filter((tag) => !own.includes(tag))
   const notes = said.notesOn(conversation.id)

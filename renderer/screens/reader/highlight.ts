@@ -1,5 +1,5 @@
 /** Highlights matches with the CSS Highlight API, without changing the DOM. */
-import { placesIn } from './find.ts'
+import { matchRanges } from './find.ts'
 
 const all = 'found'
 const current = 'found-now'
@@ -29,7 +29,7 @@ export function rangesIn(element: Element, query: string): Range[] {
     const one = nodes.findLast(({ start, node }) => (end ? start < place : start <= place) && place <= start + node.length)
     return one && ([one.node, place - one.start] as const)
   }
-  return placesIn(text, query).flatMap(([from, to]) => {
+  return matchRanges(text, query).flatMap(([from, to]) => {
     const first = pointAt(from, false)
     const last = pointAt(to, true)
     if (!first || !last) return []

@@ -2,16 +2,16 @@
 import type { Unit } from '../../queries/units.ts'
 import { numberOf } from './rows.ts'
 
-export interface Chosen {
+export interface SelectedUnit {
   readonly unit: Unit
   /** Index in the path. */
   readonly index: number
 }
 
 /** Joins units in order. Adjacent units of one part are concatenated; others get a blank line between them. */
-export function markdownOf(chosen: readonly Chosen[]): string {
+export function markdownOf(chosen: readonly SelectedUnit[]): string {
   let out = ''
-  let before: Chosen | undefined
+  let before: SelectedUnit | undefined
   for (const one of [...chosen].sort((a, b) => a.index - b.index)) {
     const text = textOf(one.unit)
     out = before && continues(before, one) ? out + text : out ? `${trimEnd(out)}\n\n${text}` : text
@@ -21,11 +21,11 @@ export function markdownOf(chosen: readonly Chosen[]): string {
 }
 
 /** A standalone document with a title and speaker labels. */
-export function documentOf(title: string, chosen: readonly Chosen[], speaker: (unit: Unit) => string): string {
+export function documentOf(title: string, chosen: readonly SelectedUnit[], speaker: (unit: Unit) => string): string {
   const sorted = [...chosen].sort((a, b) => a.index - b.index)
   const parts = [`# ${title.replace(/\s+/g, ' ')}`]
   for (let at = 0; at < sorted.length; ) {
-    const first = sorted[at] as Chosen
+    const first = sorted[at] as SelectedUnit
     let end = at
     while (sorted[end]?.unit.message === first.unit.message) end++
     parts.push(`**${speaker(first.unit)}**`, trimEnd(markdownOf(sorted.slice(at, end))))
@@ -35,7 +35,7 @@ export function documentOf(title: string, chosen: readonly Chosen[], speaker: (u
 }
 
 const trimEnd = (text: string): string => text.replace(/[\r\n]+$/, '')
-const continues = (one: Chosen, next: Chosen): boolean =>
+const continues = (one: SelectedUnit, next: SelectedUnit): boolean =>
   one.unit.message === next.unit.message && one.unit.part === next.unit.part && numberOf(next.unit) === numberOf(one.unit) + 1
 
 /** A unit's source. Units without text become a name or JSON. */

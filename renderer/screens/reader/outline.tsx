@@ -6,20 +6,20 @@ import { Button } from '../../components/button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { type OutlineEntry, useOutline } from '../../queries/conversation.ts'
 import css from './outline.module.css'
-import { type Top, useTop } from './top.ts'
+import { type TopIndex, useTopIndex } from './top.ts'
 
 /** An outline of questions and headings that marks the current position. */
 export function Outline(props: {
   conversation: ConversationId
   leaf: MessageId | undefined
-  top: Top
+  top: TopIndex
   go: (entry: OutlineEntry) => void
 }) {
   const { conversation, leaf, top, go } = props
   const text = useText()
   const { data, error, refetch, hasNextPage, fetchNextPage, isFetchingNextPage } = useOutline(conversation, leaf)
   const entries = useMemo(() => data?.pages.flatMap(({ items }) => items) ?? [], [data])
-  const current = useTop(top, (index) =>
+  const current = useTopIndex(top, (index) =>
     Math.max(
       0,
       entries.findLastIndex((entry) => entry.index <= index),

@@ -9,17 +9,17 @@ import type { UnitPath } from '../../queries/units.ts'
 import { NoteList } from './note-list.tsx'
 import { Outline } from './outline.tsx'
 import css from './panel.module.css'
-import type { Top } from './top.ts'
+import type { TopIndex } from './top.ts'
 import { useWidth } from './use-width.ts'
 
 /** Minimum pane width for a side panel, in rem. */
-const room = 50
+const minSideWidthRem = 50
 let lastTab = 'outline'
 let lastOpen = false
 
 /** Panel state. The side panel stays open across conversations; the overlay closes on selection. */
 export function usePanel(frame: RefObject<HTMLElement | null>) {
-  const beside = useWidth(frame) >= room
+  const beside = useWidth(frame) >= minSideWidthRem
   const [open, setOpen] = useState(lastOpen)
   const [over, setOver] = useState(false)
   const toggle = () => {
@@ -34,7 +34,7 @@ export function usePanel(frame: RefObject<HTMLElement | null>) {
 export function Panel(props: {
   panel: ReturnType<typeof usePanel>
   path: UnitPath
-  top: Top
+  top: TopIndex
   notes: number
   go: (entry: OutlineEntry) => void
   goTo: (target: Target) => void

@@ -7,18 +7,18 @@ import { sourceNames } from '../../components/source-name.ts'
 import type { Conversation } from '../../queries/conversation.ts'
 import { useTitle } from '../../queries/first-words.ts'
 import type { Unit } from '../../queries/units.ts'
-import { drawnOf } from './edits.ts'
+import { unitForDisplay } from './edits.ts'
 import css from './print-view.module.css'
 import { rowsOf } from './rows.ts'
 import { useSpeaker } from './speaker.ts'
-import type { Said } from './use-said.ts'
+import type { Annotations } from './use-said.ts'
 
-interface PaperProps {
+interface PrintLayoutProps {
   readonly conversation: Conversation
   /** Undefined while loading. */
   readonly units: readonly Unit[] | undefined
   /** Includes user edits, which are printed instead of the originals. */
-  readonly said: Said
+  readonly said: Annotations
   /** Number of units to render so far. */
   readonly shown: number
   readonly showHidden: boolean
@@ -27,7 +27,7 @@ interface PaperProps {
 }
 
 /** The print layout. While mounted, it replaces the screen in printouts. */
-export function Paper({ conversation, units, said, shown, showHidden, left }: PaperProps) {
+export function PrintLayout({ conversation, units, said, shown, showHidden, left }: PrintLayoutProps) {
   const text = useText()
   const intl = useIntl()
   const { source, models, created } = conversation
@@ -51,7 +51,7 @@ function Printed({
   showHidden,
 }: {
   units: readonly Unit[]
-  said: Said
+  said: Annotations
   shown: number
   source: Conversation['source']
   showHidden: boolean
@@ -59,7 +59,7 @@ function Printed({
   const text = useText()
   const intl = useIntl()
   const speaker = useSpeaker(source)
-  const drawn = useMemo(() => units.map((unit) => drawnOf(unit, said.editsOf(unit.id))), [units, said])
+  const drawn = useMemo(() => units.map((unit) => unitForDisplay(unit, said.editsOf(unit.id))), [units, said])
   // Omit collapsed system and tool messages.
   const rows = useMemo(
     () => rowsOf({ total: drawn.length, at: (index) => drawn[index] }, { opened: new Set(), showHidden }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { placeIn } from './positions.ts'
+import { scrollAnchor } from './positions.ts'
 
 const head = 100
 /** A list of rows of the heights that are given, below a head. */
@@ -13,7 +13,7 @@ const listOf = (heights: readonly number[]) => {
   return { getItemOffset, findItemIndex }
 }
 const place = (heights: readonly number[], scrollTop: number) =>
-  placeIn(listOf(heights), { scrollTop, clientHeight: 500 }, head, heights.length)
+  scrollAnchor(listOf(heights), { scrollTop, clientHeight: 500 }, head, heights.length)
 
 describe('where a talk stands', () => {
   it('is by the first unit that begins on the screen', () => {

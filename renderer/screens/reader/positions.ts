@@ -4,7 +4,7 @@
  */
 import type { CacheSnapshot, VirtualizerHandle } from 'virtua'
 import { recentMap } from '../../app/recent-map.ts'
-import { tabNumbers } from '../../app/tab-numbers.ts'
+import { tabPositions } from '../../app/tab-numbers.ts'
 import type { UnitPath } from '../../queries/units.ts'
 
 export interface Position {
@@ -18,7 +18,7 @@ export interface Position {
 
 const ofConversations = recentMap<Position>(50)
 const ofEntries = recentMap<Position>(50)
-const ofTab = tabNumbers('reader', 50)
+const ofTab = tabPositions('reader', 50)
 
 const nameOf = ({ conversation, leaf }: UnitPath): string => `${conversation} ${leaf ?? ''}`
 const entryOf = (path: UnitPath): string => `${window.navigation?.currentEntry?.key ?? ''} ${nameOf(path)}`
@@ -33,9 +33,9 @@ export function positionOfEntry(entry: string): Position | undefined {
 /** The conversation's last position in any history entry. */
 export const positionOf = (path: UnitPath): Position | undefined => ofConversations.get(nameOf(path))
 /** The key of the current history entry. Call before navigating away. */
-export const presentEntry = entryOf
+export const currentEntryKey = entryOf
 
-export function keepPosition(path: UnitPath, entry: string, position: Position): void {
+export function savePosition(path: UnitPath, entry: string, position: Position): void {
   ofConversations.set(nameOf(path), position)
   ofEntries.set(entry, position)
   const { index, above, total } = position
@@ -47,7 +47,7 @@ export function keepPosition(path: UnitPath, entry: string, position: Position):
  * Anchors to the first unit starting in the viewport, or else the one filling it, so height changes above do not matter.
  * Reads the offset from `box` because the list's may lag. `head` is the header height in pixels.
  */
-export function placeIn(
+export function scrollAnchor(
   list: Pick<VirtualizerHandle, 'findItemIndex' | 'getItemOffset'>,
   box: Pick<HTMLElement, 'scrollTop' | 'clientHeight'>,
   head: number,

@@ -10,9 +10,9 @@ import type { Conversation } from '../../queries/conversation.ts'
 import { useTitle } from '../../queries/first-words.ts'
 import { loadUnits, type Unit, type UnitPath } from '../../queries/units.ts'
 import { useAnnounce } from './announce.tsx'
-import { Paper } from './paper.tsx'
+import { PrintLayout } from './paper.tsx'
 import css from './print-view.module.css'
-import type { Said } from './use-said.ts'
+import type { Annotations } from './use-said.ts'
 
 /** Maximum units to print, roughly a thousand pages. */
 const most = 5000
@@ -24,7 +24,7 @@ export function PrintView(props: {
   conversation: Conversation
   path: UnitPath
   total: number
-  said: Said
+  said: Annotations
   showHidden: boolean
   /** The browser's print dialog, or PDF export by the host. */
   how: 'print' | 'pdf'
@@ -96,7 +96,7 @@ export function PrintView(props: {
           {text('app.cancel')}
         </Button>
       </div>
-      <Paper
+      <PrintLayout
         conversation={conversation}
         units={units}
         said={said}

@@ -11,11 +11,11 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import { useConversation } from '../../queries/conversation.ts'
 import { Announcer } from './announce.tsx'
 import { ReaderConversationProvider } from './conversation-context.ts'
-import { positionOf, positionOfEntry, presentEntry } from './positions.ts'
+import { positionOf, positionOfEntry, currentEntryKey } from './positions.ts'
 import css from './reader.module.css'
 import { Skeleton } from './skeleton.tsx'
-import { Talk } from './talk.tsx'
-import { useAddress } from './use-address.ts'
+import { Transcript } from './talk.tsx'
+import { useReaderUrl } from './use-address.ts'
 import { useStart } from './use-start.ts'
 
 // This module is preloaded while the library is idle.
@@ -35,10 +35,10 @@ export default function Reader({ conversation, leading }: { conversation: Conver
 function Opened({ conversation, leading }: { conversation: ConversationId; leading: ReactNode }) {
   const text = useText()
   const { data, error, refetch } = useConversation(conversation)
-  const { leaf, unit, setLeaf } = useAddress(conversation)
+  const { leaf, unit, setLeaf } = useReaderUrl(conversation)
   const path = { conversation, leaf }
   // A history entry's saved position takes precedence over the URL.
-  const [entry] = useState(() => presentEntry(path))
+  const [entry] = useState(() => currentEntryKey(path))
   const [left] = useState(() => positionOfEntry(entry))
   const start = useStart(path, unit)
   const found = start.data
@@ -84,7 +84,7 @@ function Opened({ conversation, leading }: { conversation: ConversationId; leadi
   opened.current = true
   return (
     <Deferred meanwhile={skeleton}>
-      <Talk
+      <Transcript
         conversation={data}
         leaf={leaf}
         position={left ?? (unit === undefined ? positionOf(path) : undefined)}

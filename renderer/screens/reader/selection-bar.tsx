@@ -2,7 +2,7 @@ import { Copy, FileDown, MessageSquarePlus, Pencil, Tag, X } from 'lucide-react'
 import { useRef, useState } from 'react'
 import { useText } from '../../app/language.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
-import { useKeptFocus } from '../../components/use-kept-focus.ts'
+import { useFocusFallback } from '../../components/use-kept-focus.ts'
 import type { Target } from '../../queries/notes.ts'
 import css from './selection-bar.module.css'
 import { TagField } from './tag-field.tsx'
@@ -21,7 +21,7 @@ export function SelectionBar(props: {
   const text = useText()
   const [tagging, setTagging] = useState(false)
   const last = useRef<HTMLButtonElement>(null)
-  const kept = useKeptFocus(last)
+  const kept = useFocusFallback(last)
   return (
     <div className={css.bar} role="toolbar" aria-label={text('reader.chosen.bar')} {...kept}>
       {tagging ? (

@@ -1,6 +1,6 @@
 import { Combobox, ComboboxItem, ComboboxPopover, ComboboxProvider } from '@ariakit/react'
 import { useDeferredValue, useState } from 'react'
-import { longestTag } from '../../../node-core/contract/content.ts'
+import { MAX_TAG_LENGTH } from '../../../node-core/contract/content.ts'
 import { useText } from '../../app/language.tsx'
 import { errorText } from '../../components/notice.tsx'
 import type { Target } from '../../queries/notes.ts'
@@ -48,7 +48,7 @@ export function TagField({ targets, done }: { targets: readonly Target[]; done?:
         showOnClick
         dir="auto"
         autoComplete="none"
-        maxLength={longestTag}
+        maxLength={MAX_TAG_LENGTH}
         aria-label={text('reader.tag')}
         placeholder={text('reader.tag')}
         onKeyDown={(event) => {

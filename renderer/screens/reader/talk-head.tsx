@@ -6,17 +6,17 @@ import type { Conversation } from '../../queries/conversation.ts'
 import type { LoadedUnits } from '../../queries/units.ts'
 import type { Editor } from './actions.ts'
 import { Head } from './head.tsx'
-import { HeadSaid } from './head-said.tsx'
+import { HeadAnnotations } from './head-said.tsx'
 import { Lines } from './unit-row.tsx'
-import type { Said } from './use-said.ts'
+import type { Annotations } from './use-said.ts'
 
 /** The header, plus loading, empty and error states. */
-export function TalkHead(props: {
+export function TranscriptHead(props: {
   conversation: Conversation
   units: LoadedUnits
   /** Undefined only before the first load, so later loads do not change the header. */
   total: number | undefined
-  said: Said
+  said: Annotations
   editor: Editor | undefined
   editing: boolean
   edit: (editing: boolean) => void
@@ -39,7 +39,7 @@ export function TalkHead(props: {
         }}
         titleRef={title}
       >
-        <HeadSaid conversation={conversation} said={said} editor={editor} title={title} />
+        <HeadAnnotations conversation={conversation} said={said} editor={editor} title={title} />
       </Head>
       {goneUnit && <Notice kind="warning">{text('reader.unit-gone')}</Notice>}
       {failed && <ErrorNotice error={failed} again={units.again} />}

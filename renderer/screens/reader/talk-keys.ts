@@ -2,23 +2,23 @@ import type { LoadedUnits } from '../../queries/units.ts'
 import type { RowActions } from './actions.ts'
 import { numberOf, type Rows } from './rows.ts'
 import { targetOf } from './selection.ts'
-import type { Choosing } from './use-choosing.ts'
-import type { useGo } from './use-go.ts'
-import type { TalkKeys } from './use-keys.ts'
+import type { SelectionState } from './use-choosing.ts'
+import type { useJump } from './use-go.ts'
+import type { TranscriptKeys } from './use-keys.ts'
 
 /** Builds the keyboard handlers. `top` returns the first visible unit's index. */
-export function talkKeys(options: {
+export function transcriptKeys(options: {
   units: LoadedUnits
   rows: Rows
   total: number
-  choosing: Choosing
-  jump: ReturnType<typeof useGo>
+  choosing: SelectionState
+  jump: ReturnType<typeof useJump>
   actions: RowActions
   top: () => number
-}): TalkKeys {
+}): TranscriptKeys {
   const { units, rows, total, choosing, jump, actions, top } = options
   const { current } = jump
-  const next = (step: Parameters<TalkKeys['move']>[0]) => {
+  const next = (step: Parameters<TranscriptKeys['move']>[0]) => {
     if (step === 'first') return rows.shown(0, 1)
     if (step === 'last') return rows.shown(total - 1, -1)
     return current === undefined ? rows.shown(top(), 1) : rows.shown(current + step, step)

@@ -5,21 +5,21 @@ import { FoldLine } from './fold-line.tsx'
 import type { Row } from './rows.ts'
 import { useSpeaker } from './speaker.ts'
 import { MissingRow, UnitRow } from './unit-row.tsx'
-import type { Choosing } from './use-choosing.ts'
-import type { Said } from './use-said.ts'
+import type { SelectionState } from './use-choosing.ts'
+import type { Annotations } from './use-said.ts'
 
 const nothing: readonly never[] = []
 
 /** Renders the row at one index. */
-export function TalkRow(props: {
+export function TranscriptRow(props: {
   index: number
   row: Row
   total: number
   source: Source
-  choosing: Choosing
+  choosing: SelectionState
   current: boolean
   marked: boolean
-  said: Said
+  said: Annotations
   editor: Editor | undefined
   failed: boolean
 }) {

@@ -10,35 +10,35 @@ import { useUnits } from '../../queries/units.ts'
 import { RowActionsProvider } from './actions.ts'
 import { BrowserPrint } from './browser-print.tsx'
 import { ConversationMenu } from './conversation-menu.tsx'
-import { shownOf } from './edits.ts'
+import { unitForExport } from './edits.ts'
 import { Feed } from './feed.tsx'
 import { FindBar } from './find-bar.tsx'
-import type { Chosen } from './markdown-text.ts'
+import type { SelectedUnit } from './markdown-text.ts'
 import { Panel, usePanel } from './panel.tsx'
 import type { Position } from './positions.ts'
 import { PrintView } from './print-view.tsx'
 import css from './reader.module.css'
 import { rowsOf } from './rows.ts'
 import { SelectionBar } from './selection-bar.tsx'
-import { TalkHead } from './talk-head.tsx'
-import { talkKeys } from './talk-keys.ts'
-import { TalkRow } from './talk-row.tsx'
+import { TranscriptHead } from './talk-head.tsx'
+import { transcriptKeys } from './talk-keys.ts'
+import { TranscriptRow } from './talk-row.tsx'
 import { Toolbar } from './toolbar.tsx'
-import { createTop, useTop } from './top.ts'
-import { useChoosing } from './use-choosing.ts'
-import { useChosen } from './use-chosen.ts'
-import { useFinding } from './use-finding.ts'
-import { useGo } from './use-go.ts'
-import { onTalkKey, useReaderKeys } from './use-keys.ts'
-import { usePlace } from './use-place.ts'
+import { createTopIndex, useTopIndex } from './top.ts'
+import { useSelection } from './use-choosing.ts'
+import { useSelectionActions } from './use-chosen.ts'
+import { useFindBar } from './use-finding.ts'
+import { useJump } from './use-go.ts'
+import { onTranscriptKey, useReaderKeys } from './use-keys.ts'
+import { useScrollPosition } from './use-place.ts'
 import { useRowActionsOf } from './use-row-actions.ts'
-import { useSaid } from './use-said.ts'
+import { useAnnotations } from './use-said.ts'
 import type { Start } from './use-start.ts'
 
 const noMessages: ReadonlySet<MessageId> = new Set()
 
 /** A loaded conversation. `position` is the saved scroll position, and `goal` a unit to jump to. */
-export function Talk(props: {
+export function Transcript(props: {
   conversation: Conversation
   leaf: MessageId | undefined
   position: Position | undefined
@@ -52,11 +52,11 @@ export function Talk(props: {
   const virtual = useRef<VirtualizerHandle>(null)
   const scroller = useRef<HTMLDivElement>(null)
   const frame = useRef<HTMLElement>(null)
-  const [top] = useState(createTop)
+  const [top] = useState(createTopIndex)
   const topNow = useCallback(() => top.index, [top])
   const [position] = useState(props.position)
   const [known, setKnown] = useState<number>()
-  const place = usePlace({ path, total: known, virtual, scroller, top, position, start: goal?.index ?? 0 })
+  const place = useScrollPosition({ path, total: known, virtual, scroller, top, position, start: goal?.index ?? 0 })
   const units = useUnits(path, place.pages)
   if (units.total !== undefined && units.total !== known) setKnown(units.total)
   const total = units.total ?? known ?? 0
@@ -65,12 +65,12 @@ export function Talk(props: {
   const [showHidden, setShowHidden] = useEntryState(`hidden ${conversation.id}`, false)
   const rows = useMemo(() => rowsOf(units, { opened, showHidden }), [units, opened, showHidden])
   const reveal = useCallback((message: MessageId) => setOpened((before) => new Set(before).add(message)), [])
-  const jump = useGo({ path, total: known, virtual, scroller })
-  const choosing = useChoosing(path, (index) => rows.at(index).kind === 'unit')
-  const said = useSaid(conversation.id)
-  const finding = useFinding({ path, total, units, rows, showHidden, top: topNow, reveal, jump, virtual, scroller })
+  const jump = useJump({ path, total: known, virtual, scroller })
+  const choosing = useSelection(path, (index) => rows.at(index).kind === 'unit')
+  const said = useAnnotations(conversation.id)
+  const finding = useFindBar({ path, total, units, rows, showHidden, top: topNow, reveal, jump, virtual, scroller })
   const scrollTop = () => scroller.current?.scrollTo({ top: 0 })
-  const shown = ({ unit, index }: Chosen): Chosen => ({ unit: shownOf(unit, said.editsOf(unit.id)), index })
+  const shown = ({ unit, index }: SelectedUnit): SelectedUnit => ({ unit: unitForExport(unit, said.editsOf(unit.id)), index })
   const { actions, editor, goTo, goOn, copy } = useRowActionsOf({
     conversation,
     shown,
@@ -87,14 +87,14 @@ export function Talk(props: {
   const { current } = jump
   const hereUnit = current === undefined ? undefined : units.at(current)
   const here = hereUnit && current !== undefined ? { unit: hereUnit, index: current } : undefined
-  const chosen = useChosen({ conversation, choosing, actions, here, copy, shown })
-  const keys = talkKeys({ units, rows, total, choosing, jump, actions, top: topNow })
+  const chosen = useSelectionActions({ conversation, choosing, actions, here, copy, shown })
+  const keys = transcriptKeys({ units, rows, total, choosing, jump, actions, top: topNow })
 
   const [editing, setEditing] = useState(false)
   const [printing, setPrinting] = useState<'print' | 'pdf'>()
   const host = useHost()
   const panel = usePanel(frame)
-  const titled = useTop(top, (index) => index > 0)
+  const titled = useTopIndex(top, (index) => index > 0)
   const print = () => setPrinting('print')
   const pdf = host.offers('page.pdf') ? () => setPrinting('pdf') : undefined
   const rename = () => {
@@ -162,9 +162,9 @@ export function Talk(props: {
           keep={[current, editor?.index].filter((index) => index !== undefined)}
           opensAt={goalIndex ?? position?.index ?? -1}
           onScroll={place.onScroll}
-          onKeyDown={(event) => onTalkKey(event, keys)}
+          onKeyDown={(event) => onTranscriptKey(event, keys)}
           head={
-            <TalkHead
+            <TranscriptHead
               conversation={conversation}
               units={units}
               total={units.total ?? known}
@@ -177,7 +177,7 @@ export function Talk(props: {
           }
         >
           {(index) => (
-            <TalkRow
+            <TranscriptRow
               index={index}
               row={rows.at(index)}
               total={total}

@@ -1,13 +1,13 @@
 /** A store for the first visible unit's index, so scrolling re-renders only subscribers. */
 import { useSyncExternalStore } from 'react'
 
-export interface Top {
+export interface TopIndex {
   readonly index: number
   set(index: number): void
   subscribe(changed: () => void): () => void
 }
 
-export function createTop(): Top {
+export function createTopIndex(): TopIndex {
   const listeners = new Set<() => void>()
   let now = 0
   return {
@@ -27,5 +27,5 @@ export function createTop(): Top {
 }
 
 /** Selects a value from the index and re-renders only when it changes. */
-export const useTop = <T>(top: Top, choose: (index: number) => T): T =>
+export const useTopIndex = <T>(top: TopIndex, choose: (index: number) => T): T =>
   useSyncExternalStore(top.subscribe, () => choose(top.index))

@@ -2,7 +2,7 @@ import { Check } from 'lucide-react'
 import { memo, type ReactNode, useRef } from 'react'
 import { useText } from '../../app/language.tsx'
 import { UnitContent } from '../../components/content/unit-content.tsx'
-import { useKeptFocus } from '../../components/use-kept-focus.ts'
+import { useFocusFallback } from '../../components/use-kept-focus.ts'
 import type { Note } from '../../queries/notes.ts'
 import { type Editor, useRowActions } from './actions.ts'
 import { Aside } from './aside.tsx'
@@ -37,7 +37,7 @@ export const UnitRow = memo(function UnitRow(props: UnitRowProps) {
   const text = useText()
   const actions = useRowActions()
   const own = useRef<HTMLElement>(null)
-  const kept = useKeptFocus(own)
+  const kept = useFocusFallback(own)
   return (
     <article
       ref={own}

@@ -3,7 +3,7 @@ import { useLocation, useSearchParams } from 'wouter'
 import { type ConversationId, type MessageId, messagePattern, type UnitId, unitPattern } from '../../../node-core/contract/ids.ts'
 
 /** Reads the branch and target unit from the URL, ignoring invalid values. */
-export function useAddress(conversation: ConversationId) {
+export function useReaderUrl(conversation: ConversationId) {
   const [, navigate] = useLocation()
   const [search] = useSearchParams()
   const wantedLeaf = search.get('leaf') ?? ''
@@ -13,7 +13,7 @@ export function useAddress(conversation: ConversationId) {
   /** Switches branch without adding a history entry. */
   const setLeaf = useCallback(
     (message: MessageId | undefined, at?: UnitId) =>
-      navigate(addressOf(conversation, { ...(at ? { unit: at } : {}), ...(message ? { leaf: message } : {}) }), {
+      navigate(readerUrl(conversation, { ...(at ? { unit: at } : {}), ...(message ? { leaf: message } : {}) }), {
         replace: true,
       }),
     [navigate, conversation],
@@ -21,7 +21,7 @@ export function useAddress(conversation: ConversationId) {
   return { leaf, unit, setLeaf }
 }
 
-export function addressOf(conversation: ConversationId, rest: { unit?: UnitId; leaf?: MessageId } = {}): string {
+export function readerUrl(conversation: ConversationId, rest: { unit?: UnitId; leaf?: MessageId } = {}): string {
   const search = new URLSearchParams(rest).toString()
   return `/c/${conversation}${search && `?${search}`}`
 }

@@ -3,29 +3,29 @@ import { useCallback, useRef, useState } from 'react'
 import type { UnitId } from '../../../node-core/contract/ids.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { loadUnits, type UnitPath } from '../../queries/units.ts'
-import type { Chosen } from './markdown-text.ts'
-import { nothingChosen, type Selection, toggled, withAll } from './selection.ts'
+import type { SelectedUnit } from './markdown-text.ts'
+import { emptySelection, type Selection, toggled, withAll } from './selection.ts'
 
-export interface Choosing {
+export interface SelectionState {
   readonly chosen: Selection
   has(unit: UnitId): boolean
   /** Toggles a unit. `range` extends from the last selected unit. */
-  choose(one: Chosen, range: boolean): void
-  chooseAll(some: readonly Chosen[]): void
+  choose(one: SelectedUnit, range: boolean): void
+  chooseAll(some: readonly SelectedUnit[]): void
   clear(): void
 }
 
 /** Unit selection. Ranges skip rows that are not `visible`. */
-export function useChoosing(path: UnitPath, visible: (index: number) => boolean): Choosing {
+export function useSelection(path: UnitPath, visible: (index: number) => boolean): SelectionState {
   const client = useClient()
   const queries = useQueryClient()
-  const [chosen, setChosen] = useState<Selection>(nothingChosen)
+  const [chosen, setChosen] = useState<Selection>(emptySelection)
   const anchor = useRef<number>(undefined)
   const latest = useRef({ path, visible })
   latest.current = { path, visible }
 
   const choose = useCallback(
-    (one: Chosen, range: boolean) => {
+    (one: SelectedUnit, range: boolean) => {
       const from = anchor.current
       anchor.current = one.index
       if (!range || from === undefined) return setChosen((before) => toggled(before, one))
@@ -42,7 +42,7 @@ export function useChoosing(path: UnitPath, visible: (index: number) => boolean)
     },
     [queries, client],
   )
-  const chooseAll = useCallback((some: readonly Chosen[]) => {
+  const chooseAll = useCallback((some: readonly SelectedUnit[]) => {
     anchor.current = some.at(-1)?.index
     setChosen((before) => {
       const all = some.every(({ unit }) => before.has(unit.id))
@@ -54,7 +54,7 @@ export function useChoosing(path: UnitPath, visible: (index: number) => boolean)
   }, [])
   const clear = useCallback(() => {
     anchor.current = undefined
-    setChosen(nothingChosen)
+    setChosen(emptySelection)
   }, [])
   return { chosen, has: (unit) => chosen.has(unit), choose, chooseAll, clear }
 }

@@ -1,7 +1,7 @@
 import type { ClipboardEvent } from 'react'
 import { useText } from '../../app/language.tsx'
 import { isTyping } from '../../app/shortcuts.ts'
-import { offer } from '../../components/save-file.ts'
+import { downloadBlob } from '../../components/save-file.ts'
 import type { Conversation } from '../../queries/conversation.ts'
 import { useTitle } from '../../queries/first-words.ts'
 import type { Unit } from '../../queries/units.ts'
@@ -9,20 +9,20 @@ import type { RowActions } from './actions.ts'
 import { useAnnounce } from './announce.tsx'
 import { isEditable } from './edits.ts'
 import { fileName } from './file-name.ts'
-import { type Chosen, documentOf, markdownOf } from './markdown-text.ts'
+import { type SelectedUnit, documentOf, markdownOf } from './markdown-text.ts'
 import { targetOf } from './selection.ts'
 import { useSpeaker } from './speaker.ts'
-import type { Choosing } from './use-choosing.ts'
+import type { SelectionState } from './use-choosing.ts'
 
 /** Actions on the selection. `here` is the unit with the keyboard cursor. */
-export function useChosen(options: {
+export function useSelectionActions(options: {
   conversation: Conversation
-  choosing: Choosing
+  choosing: SelectionState
   actions: RowActions
   here: { unit: Unit; index: number } | undefined
   copy: (words: string, said: string) => Promise<void>
   /** Applies the user's edits. */
-  shown: (one: Chosen) => Chosen
+  shown: (one: SelectedUnit) => SelectedUnit
 }) {
   const { conversation, choosing, actions, here, copy, shown } = options
   const text = useText()
@@ -45,7 +45,7 @@ export function useChosen(options: {
           }
         : undefined,
     saveChosen: () => {
-      offer(new Blob([documentOf(title, chosen.map(shown), speaker)], { type: 'text/markdown' }), fileName(title, 'md'))
+      downloadBlob(new Blob([documentOf(title, chosen.map(shown), speaker)], { type: 'text/markdown' }), fileName(title, 'md'))
     },
     /** With no text selected, copies the selected units or the focused one. */
     copied: (event: ClipboardEvent) => {

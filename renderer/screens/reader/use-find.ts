@@ -5,9 +5,9 @@ import { loadUnits, type Unit, type UnitPath } from '../../queries/units.ts'
 import { type Match, matchesIn } from './find.ts'
 
 /** Maximum units to search, far above real conversation sizes. */
-const most = 50_000
+const maxUnits = 50_000
 
-export interface Finding {
+export interface FindState {
   readonly query: string
   setQuery(query: string): void
   /** Matches found so far. */
@@ -25,7 +25,7 @@ export interface Finding {
 export function useFind(
   path: UnitPath,
   options: { open: boolean; total: number; showHidden: boolean; top: () => number; show: (match: Match) => void },
-): Finding {
+): FindState {
   const { open, total, showHidden } = options
   const client = useClient()
   const queries = useQueryClient()
@@ -35,7 +35,7 @@ export function useFind(
   const { conversation, leaf } = path
   const latest = useRef(options)
   latest.current = options
-  const wanted = Math.min(total, most)
+  const wanted = Math.min(total, maxUnits)
 
   useEffect(() => {
     if (!open || wanted === 0) return
@@ -78,7 +78,7 @@ export function useFind(
     current: Math.max(current, 0),
     match: current === -1 ? undefined : matches[current],
     searching: open && units.length < wanted,
-    partial: total > most,
+    partial: total > maxUnits,
     move: (step) => go(matches[(current + step + matches.length) % matches.length], query),
   }
 }

@@ -4,11 +4,11 @@ import type { MessageId } from '../../../node-core/contract/ids.ts'
 import type { LoadedUnits, UnitPath } from '../../queries/units.ts'
 import type { Rows } from './rows.ts'
 import { useFind } from './use-find.ts'
-import type { useGo } from './use-go.ts'
-import { useMarks } from './use-marks.ts'
+import type { useJump } from './use-go.ts'
+import { useMatchHighlights } from './use-marks.ts'
 
 /** Find bar state and match highlighting. */
-export function useFinding(options: {
+export function useFindBar(options: {
   path: UnitPath
   total: number
   units: LoadedUnits
@@ -16,7 +16,7 @@ export function useFinding(options: {
   showHidden: boolean
   top: () => number
   reveal: (message: MessageId) => void
-  jump: ReturnType<typeof useGo>
+  jump: ReturnType<typeof useJump>
   virtual: RefObject<VirtualizerHandle | null>
   scroller: RefObject<HTMLElement | null>
 }) {
@@ -33,7 +33,7 @@ export function useFinding(options: {
       if (!scroller.current?.querySelector(`article[data-index="${index}"]`)) void jump.go(index)
     },
   })
-  useMarks(scroller, { query: open ? find.query : '', match: find.match }, (pixels) => virtual.current?.scrollBy(pixels))
+  useMatchHighlights(scroller, { query: open ? find.query : '', match: find.match }, (pixels) => virtual.current?.scrollBy(pixels))
   return {
     open,
     find,

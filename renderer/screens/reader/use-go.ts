@@ -6,7 +6,7 @@ import { isTyping } from '../../app/shortcuts.ts'
 import { loadPages, type UnitPath } from '../../queries/units.ts'
 import { pagesAround } from './use-place.ts'
 
-export interface GoOptions {
+export interface JumpOptions {
   /** Moves focus to the unit. */
   readonly focus?: boolean
   /** Highlights the unit briefly. */
@@ -18,12 +18,12 @@ export interface GoOptions {
 /** Highlight duration in milliseconds, matching the animation. */
 const marked = 2400
 /** Frames to wait for a row to become focusable. */
-const patience = 30
+const maxFrames = 30
 /** Space above the target, in pixels. */
 const margin = 16
 
 /** Jumps to units and tracks the keyboard cursor and highlight. */
-export function useGo(options: {
+export function useJump(options: {
   path: UnitPath
   total: number | undefined
   virtual: RefObject<VirtualizerHandle | null>
@@ -52,7 +52,7 @@ export function useGo(options: {
   // The old row may unmount before the new one renders. Focus the scroller in between.
   // biome-ignore lint/correctness/useExhaustiveDependencies: runs when the focus target changes.
   useLayoutEffect(() => {
-    if (goal.current && isNowhere()) latest.current.scroller.current?.focus({ preventScroll: true })
+    if (goal.current && isFocusLost()) latest.current.scroller.current?.focus({ preventScroll: true })
   }, [current])
   const focusRow = useCallback((mine: { readonly index: number }, from: Element | null) => {
     let frames = 0
@@ -68,14 +68,14 @@ export function useGo(options: {
       if (row && document.activeElement === row) goal.current = undefined
       else {
         box?.focus({ preventScroll: true })
-        if (frames++ < patience) requestAnimationFrame(attempt)
+        if (frames++ < maxFrames) requestAnimationFrame(attempt)
       }
     }
     attempt()
   }, [])
 
   const go = useCallback(
-    async (index: number, { focus = false, mark = false, align = 'start' }: GoOptions = {}) => {
+    async (index: number, { focus = false, mark = false, align = 'start' }: JumpOptions = {}) => {
       const { path, total } = latest.current
       const from = document.activeElement
       const mine = focus ? aim(index) : undefined
@@ -104,7 +104,7 @@ export function useGo(options: {
   return { go, focus, focused, underWay, current, marked: mark?.index }
 }
 
-const isNowhere = () => document.activeElement === document.body || document.activeElement === null
+const isFocusLost = () => document.activeElement === document.body || document.activeElement === null
 
 /** Whether focus has moved to a field, dialog or menu. */
 function isElsewhere(from: Element | null): boolean {

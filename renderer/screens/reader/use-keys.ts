@@ -1,7 +1,7 @@
 import { type KeyboardEvent, useEffect, useRef } from 'react'
 import { isTyping } from '../../app/shortcuts.ts'
 
-export interface TalkKeys {
+export interface TranscriptKeys {
   /** Whether the scroller has focus while the current row renders. */
   underWay(): boolean
   /** Moves to the adjacent visible row, or to either end. */
@@ -16,7 +16,7 @@ export interface TalkKeys {
 }
 
 /** Handles keys when a unit or the scroller has focus. */
-export function onTalkKey(event: KeyboardEvent<HTMLElement>, keys: TalkKeys): void {
+export function onTranscriptKey(event: KeyboardEvent<HTMLElement>, keys: TranscriptKeys): void {
   if (event.defaultPrevented || isTyping(event.target)) return
   const target = event.target as HTMLElement
   const onUnit = target.tagName === 'ARTICLE' || (target === event.currentTarget && keys.underWay())

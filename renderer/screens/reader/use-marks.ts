@@ -3,7 +3,7 @@ import type { Match } from './find.ts'
 import { clearMarks, rangesIn, showMarks } from './highlight.ts'
 
 /** Highlights matches in rendered rows and scrolls to the current one. */
-export function useMarks(
+export function useMatchHighlights(
   scroller: RefObject<HTMLElement | null>,
   { query, match }: { query: string; match: Match | undefined },
   scrollBy: (pixels: number) => void,

@@ -1,31 +1,31 @@
 import { type RefObject, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react'
 import type { VirtualizerHandle } from 'virtua'
 import { pageSize, type UnitPath } from '../../queries/units.ts'
-import { keepPosition, type Position, placeIn, presentEntry } from './positions.ts'
-import type { Top } from './top.ts'
+import { savePosition, type Position, scrollAnchor, currentEntryKey } from './positions.ts'
+import type { TopIndex } from './top.ts'
 
 /** Units to prefetch on each side of the viewport. */
-const ahead = 16
+const prefetchUnits = 16
 /** Debounce loading after jumps of more than this many screens, as when dragging the scrollbar. */
-const leap = 1.5
-const moment = 80
+const jumpScreens = 1.5
+const debounceMs = 80
 /** Pixel offset used to determine the top unit. */
 const edge = 72
 
 /** Pages covering `first` to `last` inclusive, plus the prefetch margin. */
 export function pagesAround(first: number, last: number, total = Number.POSITIVE_INFINITY): number[] {
-  const from = Math.floor(Math.max(0, first - ahead) / pageSize)
-  const to = Math.floor(Math.max(0, Math.min(total - 1, last + ahead)) / pageSize)
+  const from = Math.floor(Math.max(0, first - prefetchUnits) / pageSize)
+  const to = Math.floor(Math.max(0, Math.min(total - 1, last + prefetchUnits)) / pageSize)
   return Array.from({ length: Math.max(to - from, 0) + 1 }, (_, n) => from + n)
 }
 
 /** Tracks scrolling to load pages, update the top unit and save the position. */
-export function usePlace(options: {
+export function useScrollPosition(options: {
   path: UnitPath
   total: number | undefined
   virtual: RefObject<VirtualizerHandle | null>
   scroller: RefObject<HTMLElement | null>
-  top: Top
+  top: TopIndex
   /** The saved position to restore. */
   position: Position | undefined
   start: number
@@ -47,9 +47,9 @@ export function usePlace(options: {
   const onScroll = useCallback(
     (offset: number) => {
       clearTimeout(timer.current)
-      const far = Math.abs(offset - last.current) > leap * (virtual.current?.viewportSize ?? 0)
+      const far = Math.abs(offset - last.current) > jumpScreens * (virtual.current?.viewportSize ?? 0)
       last.current = offset
-      if (far) timer.current = setTimeout(look, moment)
+      if (far) timer.current = setTimeout(look, debounceMs)
       else look()
     },
     [look, virtual],
@@ -72,13 +72,13 @@ export function usePlace(options: {
   const { conversation, leaf } = path
   useLayoutEffect(() => {
     if (!ready) return
-    const entry = presentEntry({ conversation, leaf })
+    const entry = currentEntryKey({ conversation, leaf })
     const handle = virtual.current
     const box = scroller.current
     const keep = () => {
       if (!handle || !box) return
-      const place = placeIn(handle, box, marginOf(box), total ?? 0)
-      keepPosition({ conversation, leaf }, entry, { ...place, cache: handle.cache, total: total ?? 0 })
+      const place = scrollAnchor(handle, box, marginOf(box), total ?? 0)
+      savePosition({ conversation, leaf }, entry, { ...place, cache: handle.cache, total: total ?? 0 })
     }
     // Effect cleanup does not run on reload or when a background tab is killed.
     const hidden = () => {

@@ -11,27 +11,27 @@ import { errorText } from '../../components/notice.tsx'
 import type { Conversation } from '../../queries/conversation.ts'
 import { type Target, useBeginEdit } from '../../queries/notes.ts'
 import { useSetTag } from '../../queries/tags.ts'
-import { type LoadedUnits, loadPages, loadUnits, pageSize, placeOf, type UnitPath } from '../../queries/units.ts'
+import { type LoadedUnits, loadPages, loadUnits, pageSize, fetchUnitIndex, type UnitPath } from '../../queries/units.ts'
 import type { Editor, RowActions } from './actions.ts'
 import { useAnnounce } from './announce.tsx'
 import { isEditable } from './edits.ts'
-import { type Chosen, markdownOf } from './markdown-text.ts'
+import { type SelectedUnit, markdownOf } from './markdown-text.ts'
 import { numberOf } from './rows.ts'
-import { addressOf, isUnit } from './use-address.ts'
-import type { Choosing } from './use-choosing.ts'
-import type { useGo } from './use-go.ts'
+import { readerUrl, isUnit } from './use-address.ts'
+import type { SelectionState } from './use-choosing.ts'
+import type { useJump } from './use-go.ts'
 
 export interface RowActionDeps {
   conversation: Conversation
   /** Applies the user's edits. */
-  shown: (one: Chosen) => Chosen
+  shown: (one: SelectedUnit) => SelectedUnit
   path: UnitPath
   units: LoadedUnits
   total: number
   /** Pages that are on the screen. */
   pages: readonly number[]
-  choosing: Choosing
-  jump: ReturnType<typeof useGo>
+  choosing: SelectionState
+  jump: ReturnType<typeof useJump>
   scrollTop: () => void
   setLeaf: (leaf: MessageId | undefined, at?: UnitId) => void
   setOpened: Dispatch<SetStateAction<ReadonlySet<MessageId>>>
@@ -54,9 +54,9 @@ export function useRowActionsOf(parts: RowActionDeps) {
   const copy = async (words: string, said: string) => announce((await copyText(words)) ? said : text('app.copy.refused'))
 
   /** Loads all units of the message at `index`. */
-  const messageAt = async (index: number): Promise<Chosen[]> => {
+  const messageAt = async (index: number): Promise<SelectedUnit[]> => {
     const unit = units.at(index)
-    const all: Chosen[] = []
+    const all: SelectedUnit[] = []
     if (!unit) return all
     for (let from = index - numberOf(unit); from < total; from += pageSize) {
       const some = await loadUnits(queries, client, path, from, Math.min(from + pageSize, total))
@@ -72,7 +72,7 @@ export function useRowActionsOf(parts: RowActionDeps) {
       scrollTop()
       return setEditor({ editor: next, index: undefined })
     }
-    placeOf(client, path, unitOf(target)).then((index) => {
+    fetchUnitIndex(client, path, unitOf(target)).then((index) => {
       setEditor({ editor: next, index })
       void jump.go(index, { align: 'nearest' })
     }, failed)
@@ -87,7 +87,7 @@ export function useRowActionsOf(parts: RowActionDeps) {
   const goTo = (target: Target) => {
     if (target === conversation.id) return scrollTop()
     const unit = unitOf(target)
-    placeOf(client, path, unit).then(
+    fetchUnitIndex(client, path, unit).then(
       (index) => jump.go(index, { focus: true, mark: true }),
       () => setLeaf(splitUnitId(unit).message, unit),
     )
@@ -139,7 +139,7 @@ export function useRowActionsOf(parts: RowActionDeps) {
     copyMessage: (index) => void messageAt(index).then((all) => copy(markdownOf(all.map(shown)), text('reader.copied')), refused),
     copyLink: (unit) => {
       const place = { ...(isUnit(unit) ? { unit } : {}), ...(path.leaf ? { leaf: path.leaf } : {}) }
-      void copy(host.linkTo(addressOf(conversation.id, place)), text('reader.link.copied'))
+      void copy(host.linkTo(readerUrl(conversation.id, place)), text('reader.link.copied'))
     },
     again: units.again,
   }
@@ -147,7 +147,7 @@ export function useRowActionsOf(parts: RowActionDeps) {
   useLayoutEffect(() => {
     latest.current = actions
   })
-  const [stable] = useState(() => lasting(latest))
+  const [stable] = useState(() => stableActions(latest))
   return { actions: stable, editor, goTo, goOn, copy }
 }
 
@@ -155,7 +155,7 @@ export function useRowActionsOf(parts: RowActionDeps) {
 const unitOf = (target: Target): UnitId => (isUnit(target) ? target : (`${target}-0` as UnitId))
 
 /** A stable object that delegates to the latest actions. */
-const lasting = (latest: { readonly current: RowActions }): RowActions => ({
+const stableActions = (latest: { readonly current: RowActions }): RowActions => ({
   toggleFold: (fold) => latest.current.toggleFold(fold),
   choose: (index, range) => latest.current.choose(index, range),
   chooseMessage: (index) => latest.current.chooseMessage(index),

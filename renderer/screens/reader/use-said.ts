@@ -3,7 +3,7 @@ import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { type Note, type Target, useNotes } from '../../queries/notes.ts'
 import { useTags } from '../../queries/tags.ts'
 
-export interface Said {
+export interface Annotations {
   notesOn(target: Target): readonly Note[]
   /** The user's edits of a unit. */
   editsOf(unit: Target): readonly Note[]
@@ -16,7 +16,7 @@ export interface Said {
 const nothing: readonly never[] = []
 
 /** A conversation's notes, edits and tags, indexed by target. */
-export function useSaid(conversation: ConversationId): Said {
+export function useAnnotations(conversation: ConversationId): Annotations {
   const { data: notes, isPending: pending } = useNotes(conversation)
   const { data: tags } = useTags(conversation)
   return useMemo(() => {

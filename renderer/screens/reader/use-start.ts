@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { type MessageId, splitUnitId, type UnitId } from '../../../node-core/contract/ids.ts'
 import { useClient } from '../../app/client-context.tsx'
-import { placeOf, type UnitPath } from '../../queries/units.ts'
+import { fetchUnitIndex, type UnitPath } from '../../queries/units.ts'
 
 export interface Start {
   readonly unit: UnitId
@@ -23,10 +23,10 @@ export function useStart(path: UnitPath, unit: UnitId | undefined) {
         if (isVivimError(error, 'not-found')) return undefined
         throw error
       }
-      const index = await placeOf(client, path, unit, signal).catch(missing)
+      const index = await fetchUnitIndex(client, path, unit, signal).catch(missing)
       if (index !== undefined) return { unit, index }
       const leaf = splitUnitId(unit).message
-      const there = await placeOf(client, { ...path, leaf }, unit, signal).catch(missing)
+      const there = await fetchUnitIndex(client, { ...path, leaf }, unit, signal).catch(missing)
       return there === undefined ? { unit, index: undefined } : { unit, index: there, leaf }
     },
     enabled: unit !== undefined,

@@ -3,7 +3,7 @@ import { useText } from '../../app/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
 import { Page, PageHead } from '../../components/page.tsx'
 import { RestoreForm } from '../locked/restore-form.tsx'
-import { Typed } from '../welcome/typed.tsx'
+import { CliStep } from '../welcome/typed.tsx'
 
 /** The restore screen: a form on desktop, CLI instructions in a browser. */
 export default function Restore() {
@@ -19,7 +19,7 @@ export default function Restore() {
 
 const Commands = () => (
   <>
-    <Typed words="restore.typed.backup" command="restore FILE" />
-    <Typed words="restore.typed.words" command="account new --from-phrase" />
+    <CliStep words="restore.typed.backup" command="restore FILE" />
+    <CliStep words="restore.typed.words" command="account new --from-phrase" />
   </>
 )

@@ -6,7 +6,7 @@ import css from './search.module.css'
 const examples = ['words', 'phrase', 'begun', 'without'] as const
 
 /** Recent searches and syntax help, shown while the query is empty. */
-export function Before({ choose }: { choose: (words: string) => void }) {
+export function SearchStart({ choose }: { choose: (words: string) => void }) {
   const text = useText()
   const recent = recentSearches()
   return (

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { ConversationId, NoteId, UnitId } from '../../../node-core/contract/ids.ts'
 import type { Hit } from '../../queries/search.ts'
-import { addressOf, foundOf } from './found.ts'
+import { addressOf, groupHits } from './found.ts'
 
 const hit = (conversation: string | null, kind: Hit['kind'], some: Partial<Hit> = {}): Hit => ({
   conversation: conversation === null ? null : { id: conversation as ConversationId, title: 'Jam', source: 'chatgpt' },
@@ -18,7 +18,7 @@ describe('what was found', () => {
     const first = hit('a', 'message', { unit: 'a1' as UnitId })
     const note = hit(null, 'note', { note: 'n' as NoteId })
     const second = hit('a', 'message', { unit: 'a2' as UnitId })
-    const found = foundOf([first, hit('b', 'title'), note, second, hit('a', 'title'), second])
+    const found = groupHits([first, hit('b', 'title'), note, second, hit('a', 'title'), second])
     expect(found.map(({ key, title, hits }) => [key, title?.text, hits])).toEqual([
       ['a', 'Jam', [first, second]],
       ['b', 'Jam', []],

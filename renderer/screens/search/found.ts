@@ -2,7 +2,7 @@
 import type { Hit } from '../../queries/search.ts'
 
 type Marks = Hit['snippet']['marks']
-export interface Found {
+export interface HitGroup {
   readonly key: string
   /** Null for a standalone note. */
   readonly conversation: Hit['conversation']
@@ -14,8 +14,8 @@ export interface Found {
   readonly time: number | null
 }
 
-export function foundOf(hits: readonly Hit[]): Found[] {
-  const found = new Map<string, Found & { hits: Hit[] }>()
+export function groupHits(hits: readonly Hit[]): HitGroup[] {
+  const found = new Map<string, HitGroup & { hits: Hit[] }>()
   for (const hit of hits) {
     const { conversation, kind, snippet, time } = hit
     const key = conversation?.id ?? `note ${hit.note}`
@@ -42,14 +42,14 @@ export function addressOf(conversation: Hit['conversation'], hit: Hit | undefine
 /** A result row: a conversation's first hit or an additional one. */
 export interface Line {
   readonly key: string
-  readonly found: Found
+  readonly found: HitGroup
   readonly hit: Hit | undefined
   /** Whether this is the group's first row, which shows the remaining count. */
   readonly first: boolean
 }
 
 /** Flattens groups into rows. Collapsed groups show only their first hit. */
-export function linesOf(found: readonly Found[], expanded: readonly string[]): Line[] {
+export function linesOf(found: readonly HitGroup[], expanded: readonly string[]): Line[] {
   return found.flatMap((one) => {
     const [first, ...rest] = one.hits
     const head: Line = { key: one.key, found: one, hit: first, first: true }

@@ -2,20 +2,20 @@
 let words: string | undefined
 const listeners = new Set<() => void>()
 
-export function handWords(next: string): void {
+export function setPendingQuery(next: string): void {
   words = next
   for (const listener of listeners) listener()
 }
 
 /** Returns and clears the pending query. */
-export function takeWords(): string | undefined {
+export function takePendingQuery(): string | undefined {
   const taken = words
   words = undefined
   return taken
 }
 
 /** Subscribes to pending queries and returns an unsubscribe function. */
-export function onWords(handed: () => void): () => void {
+export function onPendingQuery(handed: () => void): () => void {
   listeners.add(handed)
   return () => void listeners.delete(handed)
 }

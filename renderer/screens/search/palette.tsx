@@ -23,28 +23,28 @@ import { type KeyboardEvent, type ReactNode, useEffect, useMemo, useRef, useStat
 import { useLocation } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { appCommands, type Command, commands } from '../../app/commands.ts'
-import { takeKeys } from '../../app/held-keys.ts'
+import { takeBufferedKeys } from '../../app/held-keys.ts'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import dialog from '../../components/dialog.module.css'
-import { Marked } from '../../components/marked.tsx'
-import { plainWords } from '../../components/plain-words.ts'
+import { Highlighted } from '../../components/marked.tsx'
+import { stripMarkdown } from '../../components/plain-words.ts'
 import { sourceNames } from '../../components/source-name.ts'
-import { usePaced } from '../../components/use-paced.ts'
+import { useThrottled } from '../../components/use-paced.ts'
 import { useSummary } from '../../queries/conversations.ts'
 import { useTitle } from '../../queries/first-words.ts'
-import { longestQuery, useHits } from '../../queries/search.ts'
+import { maxQueryLength, useHits } from '../../queries/search.ts'
 import { useRecentlyOpened } from '../library/recent.ts'
-import { addressOf, type Found, foundOf } from './found.ts'
-import { handWords } from './handed.ts'
+import { addressOf, type HitGroup, groupHits } from './found.ts'
+import { setPendingQuery } from './handed.ts'
 import { matchCommands } from './match-commands.ts'
 import css from './palette.module.css'
 import { rememberSearch } from './recent.ts'
 
 /** Search throttle in milliseconds. */
-const pace = 50
-const mostFound = 7
+const throttleMs = 50
+const maxResults = 7
 
 /** The search and command palette. */
 export default function Palette({ close }: { close: () => void }) {
@@ -55,12 +55,12 @@ export default function Palette({ close }: { close: () => void }) {
   // Unmount only after hiding, once focus is restored.
   const store = useDialogStore({ defaultOpen: true, setMounted: (mounted) => !mounted && close() })
   const [words, setWords] = useState('')
-  const asked = usePaced(words.trim(), pace)
+  const asked = useThrottled(words.trim(), throttleMs)
   const hits = useHits({ q: asked }, 20)
   const recent = useRecentlyOpened()
   const typed = words.trim()
   const found = useMemo(
-    () => (typed === '' ? [] : foundOf(hits.data?.pages[0]?.items ?? []).filter(({ conversation }) => conversation)),
+    () => (typed === '' ? [] : groupHits(hits.data?.pages[0]?.items ?? []).filter(({ conversation }) => conversation)),
     [hits.data, typed],
   )
   const { named, others } = useMemo(
@@ -77,11 +77,11 @@ export default function Palette({ close }: { close: () => void }) {
     command.act({ host, go, change })
   }
   const everywhere = () => {
-    handWords(typed)
+    setPendingQuery(typed)
     rememberSearch(typed)
     leaveTo('/search')
   }
-  const openFound = ({ conversation, hits: [hit] }: Found) => {
+  const openFound = ({ conversation, hits: [hit] }: HitGroup) => {
     rememberSearch(typed)
     leaveTo(addressOf(conversation, hit) ?? '/')
   }
@@ -104,9 +104,9 @@ export default function Palette({ close }: { close: () => void }) {
     owed.current = true
   }
   const takeHeld = () => {
-    const held = takeKeys()
+    const held = takeBufferedKeys()
     if (held.words === '') return
-    type(held.words.slice(0, longestQuery))
+    type(held.words.slice(0, maxQueryLength))
     owed.current = held.enter
   }
   // biome-ignore lint/correctness/useExhaustiveDependencies: runs when results arrive.
@@ -142,7 +142,7 @@ export default function Palette({ close }: { close: () => void }) {
             aria-label={text('search.palette.field')}
             placeholder={text('search.palette.field')}
             dir={words === '' ? undefined : 'auto'}
-            maxLength={longestQuery}
+            maxLength={maxQueryLength}
             autoComplete="none"
             spellCheck={false}
             enterKeyHint="go"
@@ -160,7 +160,7 @@ export default function Palette({ close }: { close: () => void }) {
             ))}
           </Group>
           <Group name={text('search.palette.hits')} shown={found.length > 0}>
-            {found.slice(0, mostFound).map((one) => (
+            {found.slice(0, maxResults).map((one) => (
               <FoundItem key={one.key} found={one} open={() => openFound(one)} />
             ))}
           </Group>
@@ -228,18 +228,18 @@ function RecentItem({ id, open }: { id: ConversationId; open: () => void }) {
   )
 }
 
-function FoundItem({ found: { conversation, title, hits }, open }: { found: Found; open: () => void }) {
+function FoundItem({ found: { conversation, title, hits }, open }: { found: HitGroup; open: () => void }) {
   const text = useText()
   const snippet = hits[0]?.snippet
   return (
     <Item icon={<MessageSquareText size={16} strokeWidth={1.75} aria-hidden />} act={open}>
       <span className={css.name} dir="auto">
-        {title ? <Marked {...title} /> : (conversation?.title ?? text('library.untitled'))}
+        {title ? <Highlighted {...title} /> : (conversation?.title ?? text('library.untitled'))}
       </span>
       {conversation && <small>{sourceNames[conversation.source]}</small>}
       {snippet && (
         <span className={css.snippet} dir="auto">
-          <Marked {...plainWords(snippet)} />
+          <Highlighted {...stripMarkdown(snippet)} />
         </span>
       )}
     </Item>

@@ -2,8 +2,8 @@ import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { useText } from '../../app/language.tsx'
 import { formatWhen } from '../../components/day.ts'
-import { Marked } from '../../components/marked.tsx'
-import { plainWords } from '../../components/plain-words.ts'
+import { Highlighted } from '../../components/marked.tsx'
+import { stripMarkdown } from '../../components/plain-words.ts'
 import { sourceNames } from '../../components/source-name.ts'
 import { addressOf, type Line } from './found.ts'
 import css from './search.module.css'
@@ -31,7 +31,7 @@ export function Result({ line, at, now, active, expanded, expand, onFocus, opene
       {first && (
         <span className={css.title} dir="auto">
           {found.title ? (
-            <Marked text={found.title.text} marks={found.title.marks} />
+            <Highlighted text={found.title.text} marks={found.title.marks} />
           ) : (
             (conversation?.title ?? text(conversation ? 'library.untitled' : 'search.note-alone'))
           )}
@@ -40,7 +40,7 @@ export function Result({ line, at, now, active, expanded, expand, onFocus, opene
       <Facts line={line} now={now} />
       {hit && (
         <span className={css.snippet} dir="auto">
-          <Marked {...plainWords(hit.snippet)} />
+          <Highlighted {...stripMarkdown(hit.snippet)} />
         </span>
       )}
     </>

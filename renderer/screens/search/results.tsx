@@ -5,8 +5,8 @@ import { entryKey, useEntryState } from '../../app/entry-state.ts'
 import { useText } from '../../app/language.tsx'
 import { recentMap } from '../../app/recent-map.ts'
 import { Button } from '../../components/button.tsx'
-import { useMovingFocus } from '../../components/use-moving-focus.ts'
-import { type Found, linesOf } from './found.ts'
+import { useRowFocus } from '../../components/use-moving-focus.ts'
+import { type HitGroup, linesOf } from './found.ts'
 import { Result } from './result.tsx'
 import css from './search.module.css'
 
@@ -16,7 +16,7 @@ export interface ResultsHandle {
 }
 
 interface ResultsProps {
-  readonly found: readonly Found[]
+  readonly found: readonly HitGroup[]
   /** Identifies the query. A new one starts at the top. */
   readonly name: string
   /** Loads the next page, if there is one. */
@@ -30,11 +30,11 @@ interface ResultsProps {
 }
 
 /** Load more when this many rows remain. */
-const ahead = 15
+const prefetchRows = 15
 const minute = 60_000
 /** Scroll offsets by history entry and query. Outside React state to avoid re-rendering. */
 const offsets = recentMap<number>(200)
-interface Place {
+interface ResultsState {
   readonly name: string
   readonly active: string | undefined
   readonly expanded: readonly string[]
@@ -44,8 +44,8 @@ interface Place {
 export function Results({ found, name, more, loading, rest, opened, leave, ref }: ResultsProps) {
   const text = useText()
   const now = useNow(minute)
-  const [kept, keep] = useEntryState<Place>('results', { name, active: undefined, expanded: [] })
-  const place: Place = kept.name === name ? kept : { name, active: undefined, expanded: [] }
+  const [kept, keep] = useEntryState<ResultsState>('results', { name, active: undefined, expanded: [] })
+  const place: ResultsState = kept.name === name ? kept : { name, active: undefined, expanded: [] }
   const entry = useRef(entryKey()).current
   const scroller = useRef<HTMLDivElement>(null)
   const virtual = useRef<VirtualizerHandle>(null)
@@ -56,7 +56,7 @@ export function Results({ found, name, more, loading, rest, opened, leave, ref }
   )
   // Moves past the last row, applied when more rows load.
   const owed = useRef(0)
-  const { moveTo, openEarly } = useMovingFocus(scroller)
+  const { moveTo, openEarly } = useRowFocus(scroller)
 
   // Restore focus on returning to this screen.
   // biome-ignore lint/correctness/useExhaustiveDependencies: runs only on mount.
@@ -130,7 +130,7 @@ export function Results({ found, name, more, loading, rest, opened, leave, ref }
           onScroll={(offset) => {
             offsets.set(`${entry} ${name}`, offset)
             const handle = virtual.current
-            if (handle && handle.findItemIndex(offset + handle.viewportSize) > lines.length - ahead) more?.()
+            if (handle && handle.findItemIndex(offset + handle.viewportSize) > lines.length - prefetchRows) more?.()
           }}
         >
           {(line, index) => (

@@ -8,25 +8,25 @@ import { FilterChips } from '../../components/filters/filter-chips.tsx'
 import { countFilters, type Filters, filterInput, searchDefaults } from '../../components/filters/filters.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { SearchField } from '../../components/search-field.tsx'
-import { usePaced } from '../../components/use-paced.ts'
-import { longestQuery, useHits } from '../../queries/search.ts'
-import { Before } from './before.tsx'
-import { foundOf } from './found.ts'
-import { onWords, takeWords } from './handed.ts'
+import { useThrottled } from '../../components/use-paced.ts'
+import { maxQueryLength, useHits } from '../../queries/search.ts'
+import { SearchStart } from './before.tsx'
+import { groupHits } from './found.ts'
+import { onPendingQuery, takePendingQuery } from './handed.ts'
 import { NoHits } from './no-hits.tsx'
 import { rememberSearch } from './recent.ts'
 import { Results, type ResultsHandle } from './results.tsx'
 import css from './search.module.css'
 
 /** Search throttle in milliseconds. */
-const pace = 50
+const throttleMs = 50
 const pageSize = 30
 /** Larger totals are shown as estimates. */
-const told = 200
+const maxExactCount = 200
 /** Keep loading pages until the results cover this many conversations. */
 const fewConversations = 8
 /** Limit on automatic loading, since all hits may be in one conversation. */
-const mostPages = 10
+const maxPages = 10
 const hour = 3_600_000
 
 /** The search screen. */
@@ -42,11 +42,11 @@ export default function Search() {
 
   useEffect(() => {
     const take = () => {
-      const handed = takeWords()
+      const handed = takePendingQuery()
       if (handed !== undefined) setWords(handed)
     }
     take()
-    return onWords(take)
+    return onPendingQuery(take)
   }, [setWords])
   // Focus the input, unless returning to an earlier search.
   // biome-ignore lint/correctness/useExhaustiveDependencies: runs only on mount.
@@ -57,13 +57,13 @@ export default function Search() {
   const latest = useRef(words)
   latest.current = words
 
-  const asked = usePaced(words.trim(), pace)
+  const asked = useThrottled(words.trim(), throttleMs)
   const input = useMemo(
     () => ({ ...filterInput(filters, now), ...(filters.role.length > 0 && { role: [...filters.role] }) }),
     [filters, now],
   )
   const hits = useHits({ q: asked, order, ...input }, pageSize)
-  const found = useMemo(() => foundOf(hits.data?.pages.flatMap(({ items }) => items) ?? []), [hits.data])
+  const found = useMemo(() => groupHits(hits.data?.pages.flatMap(({ items }) => items) ?? []), [hits.data])
   const total = hits.data?.pages[0]?.total ?? 0
   const asking = asked !== '' && words.trim() !== ''
   const { fetchNextPage, hasNextPage, isFetchingNextPage } = hits
@@ -74,7 +74,7 @@ export default function Search() {
   const pages = hits.data?.pages.length ?? 0
   const few = asking && hasNextPage && !hits.isPlaceholderData && found.length < fewConversations
   useEffect(() => {
-    if (few && pages < mostPages) more()
+    if (few && pages < maxPages) more()
   }, [few, pages, more])
 
   return (
@@ -87,7 +87,7 @@ export default function Search() {
           large
           label={text('search.field')}
           value={words}
-          maxLength={longestQuery}
+          maxLength={maxQueryLength}
           enterKeyHint="search"
           change={setWords}
           onKeyDown={(event) => {
@@ -109,8 +109,8 @@ export default function Search() {
               hits.data &&
               !hits.isPlaceholderData &&
               total > 0 &&
-              text(total > told ? 'search.about' : 'search.total', {
-                count: total > told ? Number(total.toPrecision(2)) : total,
+              text(total > maxExactCount ? 'search.about' : 'search.total', {
+                count: total > maxExactCount ? Number(total.toPrecision(2)) : total,
               })}
           </p>
           {asking && (
@@ -128,7 +128,7 @@ export default function Search() {
         <FilterChips filters={filters} defaults={searchDefaults} change={setFilters} />
       </header>
       {!asking && (
-        <Before
+        <SearchStart
           choose={(chosen) => {
             setWords(chosen)
             field.current?.focus()

@@ -7,9 +7,9 @@ import { Button } from '../../components/button.tsx'
 import dialog from '../../components/dialog.module.css'
 import fields from '../../components/fields.module.css'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
-import { useKeptFocus } from '../../components/use-kept-focus.ts'
-import { type Adding, type NodeRequest, useAddNode } from '../../queries/nodes.ts'
-import type { HandedNode } from './handed-node.ts'
+import { useFocusFallback } from '../../components/use-kept-focus.ts'
+import { type AddNodeState, type NodeRequest, useAddNode } from '../../queries/nodes.ts'
+import type { PendingNode } from './handed-node.ts'
 import css from './pair-device.module.css'
 
 const titles = {
@@ -19,16 +19,16 @@ const titles = {
   confirm: 'nodes.add.confirm.title',
   revoked: 'nodes.add.revoked.title',
   done: 'nodes.add.done.title',
-} as const satisfies Record<Adding['step'], string>
+} as const satisfies Record<AddNodeState['step'], string>
 
 /** Adds another of the user's nodes: address, certificate check, then confirmation on that node. */
-export function AddNode({ begin, close }: { begin: HandedNode; close: () => void }) {
+export function AddNode({ begin, close }: { begin: PendingNode; close: () => void }) {
   const text = useText()
   const { adding, ask } = useAddNode()
   const [url, setUrl] = useState(begin.url)
   const [code, setCode] = useState(begin.code)
   const heading = useRef<HTMLHeadingElement>(null)
-  const kept = useKeptFocus(heading)
+  const kept = useFocusFallback(heading)
   return (
     <Dialog open onClose={close} className={dialog.dialog} backdrop={<div className={dialog.backdrop} />} {...kept}>
       <DialogHeading ref={heading} tabIndex={-1} className={dialog.heading}>

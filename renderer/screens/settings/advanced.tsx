@@ -4,13 +4,13 @@ import { usePreference } from '../../app/preferences-context.tsx'
 import { useSession } from '../../app/session-context.tsx'
 import { Command } from '../../components/command.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
-import { Fact, Facts, Page, Part, Soft } from '../../components/parts.tsx'
+import { Fact, Facts, Page, PageSection, HelpText } from '../../components/parts.tsx'
 import { useStatus } from '../../queries/status.ts'
 import choice from './choice.module.css'
 import keys from './keys.module.css'
 import { QuickCapture } from './quick-capture.tsx'
 
-const doors = [
+const endpoints = [
   ['/api/v1/docs', 'settings.advanced.docs'],
   ['/api/v1/openapi.json', 'settings.advanced.openapi'],
   ['/metrics', 'settings.advanced.metrics'],
@@ -27,9 +27,9 @@ export function AdvancedSection() {
   const base = inBrowser ? '' : (status?.address ?? '')
   return (
     <Page title={text('settings.advanced')} lead={text('settings.advanced.lead')}>
-      <Part title={text('settings.advanced.programs')}>
+      <PageSection title={text('settings.advanced.programs')}>
         <Facts>
-          {doors.map(([path, name]) => (
+          {endpoints.map(([path, name]) => (
             <Fact key={path} name={text(name)}>
               <a href={base + path} target="_blank" rel="noopener noreferrer" dir="ltr">
                 {path}
@@ -37,9 +37,9 @@ export function AdvancedSection() {
             </Fact>
           ))}
         </Facts>
-      </Part>
+      </PageSection>
       <QuickCapture />
-      <Part title={text('settings.advanced.node')}>
+      <PageSection title={text('settings.advanced.node')}>
         <Facts>
           {status && (
             <Fact name={text('settings.advanced.instance')} more={text('settings.advanced.instance.more')}>
@@ -51,18 +51,18 @@ export function AdvancedSection() {
           )}
           <Fact name={text('settings.advanced.licence')}>{text('settings.advanced.licence.value')}</Fact>
         </Facts>
-      </Part>
+      </PageSection>
       {commandLine && (
-        <Part title={text('settings.advanced.commands')}>
+        <PageSection title={text('settings.advanced.commands')}>
           <Command line="vivim status" hint={text('settings.advanced.data')} />
           <Command line="vivim config get" hint={text('settings.advanced.config')} />
           <Command line="vivim doctor --rebuild" hint={text('settings.advanced.rebuild')} />
           <Command line="vivim account quota 20GB" hint={text('settings.advanced.quota')} />
           <Command line="vivim --help" hint={text('settings.advanced.help')} />
-          <Soft>{text('settings.commands')}</Soft>
-        </Part>
+          <HelpText>{text('settings.commands')}</HelpText>
+        </PageSection>
       )}
-      <Part title={text('settings.advanced.words')}>
+      <PageSection title={text('settings.advanced.words')}>
         <label className={choice.option}>
           <input
             type="checkbox"
@@ -72,8 +72,8 @@ export function AdvancedSection() {
           />
           {text('settings.advanced.pseudo')}
         </label>
-        <Soft>{text('settings.advanced.pseudo.more')}</Soft>
-      </Part>
+        <HelpText>{text('settings.advanced.pseudo.more')}</HelpText>
+      </PageSection>
     </Page>
   )
 }

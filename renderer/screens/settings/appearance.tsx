@@ -1,6 +1,6 @@
 import { useText } from '../../app/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
-import { Page, Part } from '../../components/parts.tsx'
+import { Page, PageSection } from '../../components/parts.tsx'
 import css from './appearance.module.css'
 import { Choice } from './choice.tsx'
 
@@ -15,7 +15,7 @@ export function AppearanceSection() {
   return (
     <Page title={text('settings.appearance')} lead={text('settings.appearance.lead')}>
       <div className={css.groups}>
-        <Part title={text('settings.appearance.theme')}>
+        <PageSection title={text('settings.appearance.theme')}>
           <Choice
             quiet
             name={text('settings.appearance.theme')}
@@ -23,8 +23,8 @@ export function AppearanceSection() {
             change={(next) => change({ theme: next })}
             options={themes.map((value) => ({ value, label: text(`settings.appearance.theme.${value}`) }))}
           />
-        </Part>
-        <Part title={text('settings.appearance.size')}>
+        </PageSection>
+        <PageSection title={text('settings.appearance.size')}>
           <Choice
             quiet
             name={text('settings.appearance.size')}
@@ -32,8 +32,8 @@ export function AppearanceSection() {
             change={(next) => change({ textSize: next })}
             options={sizes.map((value) => ({ value, label: text(`settings.appearance.size.${value}`) }))}
           />
-        </Part>
-        <Part title={text('settings.appearance.font')}>
+        </PageSection>
+        <PageSection title={text('settings.appearance.font')}>
           <Choice
             quiet
             name={text('settings.appearance.font')}
@@ -41,7 +41,7 @@ export function AppearanceSection() {
             change={(next) => change({ readingFont: next })}
             options={fonts.map((value) => ({ value, label: text(`settings.appearance.font.${value}`) }))}
           />
-        </Part>
+        </PageSection>
       </div>
       <figure className={css.preview}>
         <figcaption>{text('settings.appearance.preview')}</figcaption>

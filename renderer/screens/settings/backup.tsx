@@ -2,13 +2,13 @@ import { Link } from 'wouter'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { Command } from '../../components/command.tsx'
-import { CommandPlace } from '../../components/command-place.tsx'
+import { CommandHint } from '../../components/command-place.tsx'
 import { Notice } from '../../components/notice.tsx'
-import { Page, Part, Soft } from '../../components/parts.tsx'
+import { Page, PageSection, HelpText } from '../../components/parts.tsx'
 import { useAccount } from '../../queries/account.ts'
 import { CheckBackup } from './check-backup.tsx'
 import { MakeBackup } from './make-backup.tsx'
-import { OwnBackupsPart } from './own-backups.tsx'
+import { ScheduledBackupSettings } from './own-backups.tsx'
 import { PhraseSteps } from './phrase-steps.tsx'
 
 /** Creating, verifying and restoring backups. */
@@ -24,15 +24,15 @@ export function BackupSection() {
           <PhraseSteps typed={<Link href="/settings/keys">{text('settings.backup.words.link')}</Link>} />
         </Notice>
       )}
-      <Part title={text('settings.backup.make')}>
+      <PageSection title={text('settings.backup.make')}>
         <p>{text('settings.backup.make.text')}</p>
         <MakeBackup />
-        {host.commandLine && <Soft>{text('settings.backup.make.or')}</Soft>}
+        {host.commandLine && <HelpText>{text('settings.backup.make.or')}</HelpText>}
         <Command line="vivim backup FILE" hint={text('settings.backup.make.hint')} />
-        <Soft>{text('settings.backup.make.often')}</Soft>
-      </Part>
-      <OwnBackupsPart />
-      <Part title={text('settings.backup.check')}>
+        <HelpText>{text('settings.backup.make.often')}</HelpText>
+      </PageSection>
+      <ScheduledBackupSettings />
+      <PageSection title={text('settings.backup.check')}>
         {host.offers('backups.check') ? (
           <CheckBackup />
         ) : (
@@ -43,19 +43,19 @@ export function BackupSection() {
             <Command line="vivim doctor --verify --data DIR" hint={text('settings.backup.check.verify')} />
           </>
         )}
-      </Part>
-      <Part title={text('settings.backup.restore')}>
+      </PageSection>
+      <PageSection title={text('settings.backup.restore')}>
         <p>
           <Link href="/restore">{text('restore.link')}</Link>
         </p>
-      </Part>
-      <Part title={text('settings.backup.or-export')}>
+      </PageSection>
+      <PageSection title={text('settings.backup.or-export')}>
         <p>{text('settings.backup.or-export.text')}</p>
         <p>
           <Link href="/settings/storage">{text('settings.backup.or-export.link')}</Link>
         </p>
-      </Part>
-      <CommandPlace />
+      </PageSection>
+      <CommandHint />
     </Page>
   )
 }

@@ -4,8 +4,8 @@ import type { ShellOutput } from '../../../node-core/contract/shell.ts'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { Loading } from '../../components/loading.tsx'
-import { Page, Part, Soft } from '../../components/parts.tsx'
-import { Problem, useAct } from '../locked/use-act.tsx'
+import { Page, PageSection, HelpText } from '../../components/parts.tsx'
+import { ActionError, useAsyncAction } from '../locked/use-act.tsx'
 import { Choice } from './choice.tsx'
 import { CrashReports } from './crash-reports.tsx'
 
@@ -31,10 +31,10 @@ function Choices() {
   const text = useText()
   const host = useHost()
   const [computer, setComputer] = useState<ShellOutput<'computer.get'>>()
-  const [run, , error] = useAct()
+  const [run, , error] = useAsyncAction()
   const asked = useRef(0)
   useEffect(() => run(async () => setComputer(await host.call('computer.get', undefined))), [host, run])
-  if (!computer) return error === undefined ? <Loading /> : <Problem error={error} />
+  if (!computer) return error === undefined ? <Loading /> : <ActionError error={error} />
   const { choices, facts } = computer
   const change = (next: Partial<ComputerChoices>) =>
     run(async () => {
@@ -59,9 +59,9 @@ function Choices() {
   )
   return (
     <>
-      <Problem error={error} />
-      <Part title={text('computer.startAtLogin')}>{either('startAtLogin')}</Part>
-      <Part title={text('computer.whenClosed')}>
+      <ActionError error={error} />
+      <PageSection title={text('computer.startAtLogin')}>{either('startAtLogin')}</PageSection>
+      <PageSection title={text('computer.whenClosed')}>
         <Choice
           quiet
           name={text('computer.whenClosed')}
@@ -69,23 +69,23 @@ function Choices() {
           change={(whenClosed) => change({ whenClosed })}
           options={(['auto', 'stay', 'quit'] as const).map((value) => ({ value, label: text(`computer.whenClosed.${value}`) }))}
         />
-        {!facts.tray && <Soft>{text('computer.no-tray')}</Soft>}
-      </Part>
-      <Part title={text('computer.trayTitles')}>{either('trayTitles')}</Part>
-      <Part title={text('computer.anyNetwork')}>
+        {!facts.tray && <HelpText>{text('computer.no-tray')}</HelpText>}
+      </PageSection>
+      <PageSection title={text('computer.trayTitles')}>{either('trayTitles')}</PageSection>
+      <PageSection title={text('computer.anyNetwork')}>
         {either('anyNetwork')}
-        <Soft>{text('computer.anyNetwork.more')}</Soft>
-      </Part>
+        <HelpText>{text('computer.anyNetwork.more')}</HelpText>
+      </PageSection>
       {!facts.knowsMetered && !choices.anyNetwork && (
-        <Part title={text('computer.meteredHere')}>
+        <PageSection title={text('computer.meteredHere')}>
           {either('meteredHere')}
-          <Soft>{text('computer.meteredHere.more')}</Soft>
-        </Part>
+          <HelpText>{text('computer.meteredHere.more')}</HelpText>
+        </PageSection>
       )}
       {!facts.sandbox && (
-        <Part title={text('computer.sandbox')}>
+        <PageSection title={text('computer.sandbox')}>
           <p>{text('computer.sandbox.more')}</p>
-        </Part>
+        </PageSection>
       )}
     </>
   )

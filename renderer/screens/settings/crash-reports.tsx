@@ -4,8 +4,8 @@ import type { CrashReport } from '../../../node-core/contract/computer.ts'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { Actions, Entries, Entry, EntryFact, Part, Soft } from '../../components/parts.tsx'
-import { Problem, useAct } from '../locked/use-act.tsx'
+import { Actions, Entries, Entry, EntryFact, PageSection, HelpText } from '../../components/parts.tsx'
+import { ActionError, useAsyncAction } from '../locked/use-act.tsx'
 
 /** Lists crash reports. They stay on this computer unless the user shares them. */
 export function CrashReports() {
@@ -13,7 +13,7 @@ export function CrashReports() {
   const intl = useIntl()
   const host = useHost()
   const [reports, setReports] = useState<readonly CrashReport[]>()
-  const [run, pending, error] = useAct()
+  const [run, pending, error] = useAsyncAction()
   useEffect(() => run(async () => setReports(await host.call('reports.list', undefined))), [host, run])
   const clear = () =>
     run(async () => {
@@ -21,9 +21,9 @@ export function CrashReports() {
       setReports([])
     })
   return (
-    <Part title={text('computer.reports')}>
-      <Soft>{text('computer.reports.text')}</Soft>
-      <Problem error={error} />
+    <PageSection title={text('computer.reports')}>
+      <HelpText>{text('computer.reports.text')}</HelpText>
+      <ActionError error={error} />
       {reports?.length === 0 && <p>{text('computer.reports.none')}</p>}
       {reports && reports.length > 0 && (
         <>
@@ -50,6 +50,6 @@ export function CrashReports() {
           </Actions>
         </>
       )}
-    </Part>
+    </PageSection>
   )
 }

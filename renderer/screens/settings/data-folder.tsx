@@ -3,17 +3,17 @@ import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { Command } from '../../components/command.tsx'
 import { Actions } from '../../components/parts.tsx'
-import { Problem, useAct } from '../locked/use-act.tsx'
+import { ActionError, useAsyncAction } from '../locked/use-act.tsx'
 
 /** Opens the data folder on desktop, or shows the command that prints its path. */
 export function DataFolder() {
   const text = useText()
   const host = useHost()
-  const [run, pending, error] = useAct()
+  const [run, pending, error] = useAsyncAction()
   if (!host.offers('data.show')) return <Command line="vivim status" hint={text('settings.delete.all.where')} />
   return (
     <>
-      <Problem error={error} />
+      <ActionError error={error} />
       <Actions>
         <Button disabled={pending} onClick={() => run(() => host.call('data.show', undefined))}>
           {text('settings.delete.all.show')}

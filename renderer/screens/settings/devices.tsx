@@ -4,7 +4,7 @@ import { useIntl } from 'react-intl'
 import { withKnown } from '../../app/known-devices.ts'
 import { useText } from '../../app/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
-import { useMay, useSession } from '../../app/session-context.tsx'
+import { useCapability, useSession } from '../../app/session-context.tsx'
 import { Button } from '../../components/button.tsx'
 import { Confirm } from '../../components/confirm.tsx'
 import dialog from '../../components/dialog.module.css'
@@ -12,12 +12,12 @@ import fields from '../../components/fields.module.css'
 import { Loading } from '../../components/loading.tsx'
 import { NameField } from '../../components/name-field.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
-import { Actions, Entries, Entry, EntryFact, Page, Part, Soft } from '../../components/parts.tsx'
-import { SpokenTime } from '../../components/spoken-time.tsx'
+import { Actions, Entries, Entry, EntryFact, Page, PageSection, HelpText } from '../../components/parts.tsx'
+import { TimeAgo } from '../../components/spoken-time.tsx'
 import { type Device, type Pairing, useChangeDevice, useDevices, usePairings } from '../../queries/devices.ts'
-import { MayNot } from './may-not.tsx'
+import { CannotPair } from './may-not.tsx'
 import { OtherNodesPart } from './other-nodes.tsx'
-import { OwnNetwork } from './own-network.tsx'
+import { LanAccess } from './own-network.tsx'
 import { PairDevice } from './pair-device.tsx'
 
 /** Pairing, renaming and revoking devices. */
@@ -25,12 +25,12 @@ export function DevicesSection() {
   const text = useText()
   const session = useSession()
   const { data, error, refetch } = useDevices()
-  const may = useMay('admin')
+  const may = useCapability('admin')
   return (
     <Page title={text('settings.devices')} lead={text('settings.devices.lead')}>
-      {may && (data?.some(({ current, capabilities }) => current && !capabilities.includes('grant')) ? <MayNot /> : <LetIn />)}
-      <Part title={text('devices.list')}>
-        <Soft>{text('devices.list.text')}</Soft>
+      {may && (data?.some(({ current, capabilities }) => current && !capabilities.includes('grant')) ? <CannotPair /> : <AddDevice />)}
+      <PageSection title={text('devices.list')}>
+        <HelpText>{text('devices.list.text')}</HelpText>
         {data ? (
           <Entries>
             {data.map((device) => (
@@ -47,15 +47,15 @@ export function DevicesSection() {
             <p>{text('devices.forbidden')}</p>
           </Notice>
         )}
-      </Part>
-      {may && <OwnNetwork />}
+      </PageSection>
+      {may && <LanAccess />}
       <OtherNodesPart may={may} />
     </Page>
   )
 }
 
 /** Starts a pairing, or resumes one that a device has claimed. */
-function LetIn() {
+function AddDevice() {
   const text = useText()
   const { data } = usePairings(true, false)
   const { data: devices } = useDevices()
@@ -129,7 +129,7 @@ function DeviceEntry({ device, own, may }: { device: Device; own: boolean; may: 
         {lastSeen !== null && (
           <>
             {' · '}
-            {text('devices.seen')} <SpokenTime time={lastSeen} />
+            {text('devices.seen')} <TimeAgo time={lastSeen} />
           </>
         )}
       </EntryFact>

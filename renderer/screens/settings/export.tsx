@@ -2,7 +2,7 @@ import { useState } from 'react'
 import { useClock } from '../../app/clock.tsx'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { Part, Soft } from '../../components/parts.tsx'
+import { PageSection, HelpText } from '../../components/parts.tsx'
 import { type ExportChoice, useExport } from '../../queries/export.ts'
 import { ExportChoices } from './export-choices.tsx'
 import { Saving } from './saving.tsx'
@@ -15,9 +15,9 @@ export function ExportPart() {
   const [choice, setChoice] = useState<ExportChoice>()
   const begin = () => start(choice ?? {}, `vivim-export-${new Date(now()).toISOString().slice(0, 10)}.zip`)
   return (
-    <Part title={text('settings.export')}>
+    <PageSection title={text('settings.export')}>
       <p>{text('settings.export.what')}</p>
-      <Soft>{text('settings.export.open')}</Soft>
+      <HelpText>{text('settings.export.open')}</HelpText>
       {choice && <ExportChoices choice={choice} change={setChoice} />}
       <Saving standing={standing}>
         <Button kind="primary" onClick={begin}>
@@ -29,6 +29,6 @@ export function ExportPart() {
           <Button onClick={() => setChoice({})}>{text('settings.export.choose')}</Button>
         )}
       </Saving>
-    </Part>
+    </PageSection>
   )
 }

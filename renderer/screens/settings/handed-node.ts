@@ -1,26 +1,26 @@
 /** Passes a deep link's pairing details to the add-node form without putting them in the URL. */
-export interface HandedNode {
+export interface PendingNode {
   readonly url: string
   readonly code: string
 }
 
-let node: HandedNode | undefined
+let node: PendingNode | undefined
 const listeners = new Set<() => void>()
 
-export function handNode(next: HandedNode): void {
+export function setPendingNode(next: PendingNode): void {
   node = next
   for (const listener of [...listeners]) listener()
 }
 
 /** Returns and clears the pending node. */
-export function takeNode(): HandedNode | undefined {
+export function takePendingNode(): PendingNode | undefined {
   const taken = node
   node = undefined
   return taken
 }
 
 /** Subscribes to pending nodes and returns an unsubscribe function. */
-export function onNode(handed: () => void): () => void {
+export function onPendingNode(handed: () => void): () => void {
   listeners.add(handed)
   return () => void listeners.delete(handed)
 }

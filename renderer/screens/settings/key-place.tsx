@@ -1,21 +1,21 @@
 import { type FormEvent, useId, useState } from 'react'
-import type { KeysAbout } from '../../../node-core/contract/shell-keys.ts'
+import type { KeyStorageInfo } from '../../../node-core/contract/shell-keys.ts'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/fields.module.css'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
-import { Part, Soft } from '../../components/parts.tsx'
-import { useKeysAbout, useMoveKeys } from '../../queries/locks.ts'
-import { isUsable, NewPassphrase, noSecret, Secret } from '../locked/passphrase-form.tsx'
+import { PageSection, HelpText } from '../../components/parts.tsx'
+import { useKeyStorageInfo, useMoveKeys } from '../../queries/locks.ts'
+import { isUsable, NewPassphrase, noSecret, PasswordInput } from '../locked/passphrase-form.tsx'
 import { useKeychainName } from './keychain-name.ts'
 import css from './keys.module.css'
 
 type Task = 'passphrase' | 'os' | 'file'
 
 /** Shows and changes where the desktop app stores keys. */
-export function KeyPlace() {
+export function KeyStorage() {
   const text = useText()
-  const { data: about, error } = useKeysAbout()
+  const { data: about, error } = useKeyStorageInfo()
   const [task, setTask] = useState<Task>()
   const name = useKeychainName(about?.name ?? '')
   if (error) return <ErrorNotice error={error} />
@@ -23,7 +23,7 @@ export function KeyPlace() {
   const how = about.place === 'os' ? 'os' : about.typed ? 'typed' : 'made'
   const offered: readonly Task[] = about.place === 'os' ? ['file'] : ['passphrase', 'os']
   return (
-    <Part title={text('settings.keys.place')}>
+    <PageSection title={text('settings.keys.place')}>
       <p>{text(`settings.keys.place.${how}`, { keychain: name })}</p>
       {task === undefined ? (
         <div className={css.choices}>
@@ -36,12 +36,12 @@ export function KeyPlace() {
       ) : (
         <TaskForm task={task} about={about} close={() => setTask(undefined)} />
       )}
-    </Part>
+    </PageSection>
   )
 }
 
 /** The form for one change. Does not ask for a generated passphrase. */
-function TaskForm({ task, about, close }: { task: Task; about: KeysAbout; close: () => void }) {
+function TaskForm({ task, about, close }: { task: Task; about: KeyStorageInfo; close: () => void }) {
   const text = useText()
   const field = useId()
   const [current, setCurrent] = useState('')
@@ -61,12 +61,12 @@ function TaskForm({ task, about, close }: { task: Task; about: KeysAbout; close:
   }
   return (
     <form className={`${fields.form} ${css.form}`} onSubmit={act}>
-      <Soft>{text(`settings.keys.place.to.${task}.text`)}</Soft>
+      <HelpText>{text(`settings.keys.place.to.${task}.text`)}</HelpText>
       {move.error && <ErrorNotice error={move.error} />}
       {asks && (
         <>
           <label htmlFor={field}>{text('settings.keys.place.current')}</label>
-          <Secret id={field} value={current} change={setCurrent} autoComplete="current-password" />
+          <PasswordInput id={field} value={current} change={setCurrent} autoComplete="current-password" />
         </>
       )}
       {makes && <NewPassphrase value={secret} change={setSecret} />}

@@ -6,10 +6,10 @@ import { Command } from '../../components/command.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
-import { Fact, Facts, Page, Part, Soft } from '../../components/parts.tsx'
+import { Fact, Facts, Page, PageSection, HelpText } from '../../components/parts.tsx'
 import { useAccount } from '../../queries/account.ts'
 import { useStatus } from '../../queries/status.ts'
-import { KeyPlace } from './key-place.tsx'
+import { KeyStorage } from './key-place.tsx'
 import { useKeychainName } from './keychain-name.ts'
 import css from './keys.module.css'
 import { Locks } from './locks.tsx'
@@ -61,7 +61,7 @@ export function KeysSection() {
           <Command line="vivim account passphrase" hint={text('settings.keys.passphrase')} />
         )}
       </Key>
-      {host.offers('keys.about') && <KeyPlace />}
+      {host.offers('keys.about') && <KeyStorage />}
       {host.offers('locks.settings') && <Locks />}
       <Key
         name={text('settings.keys.device')}
@@ -75,8 +75,8 @@ export function KeysSection() {
         place={text('settings.keys.browser.place')}
         lost={text('settings.keys.browser.lost')}
       />
-      <Part title={text('settings.keys.account')}>
-        <Soft>{text('settings.keys.account.text')}</Soft>
+      <PageSection title={text('settings.keys.account')}>
+        <HelpText>{text('settings.keys.account.text')}</HelpText>
         <Facts>
           {account.name !== null && (
             <Fact name={text('settings.keys.account.name')}>
@@ -91,7 +91,7 @@ export function KeysSection() {
           </Fact>
           <Fact name={text('settings.keys.account.created')}>{intl.formatDate(account.created, { dateStyle: 'long' })}</Fact>
         </Facts>
-      </Part>
+      </PageSection>
     </Page>
   )
 }
@@ -99,7 +99,7 @@ export function KeysSection() {
 function Key(props: { name: string; purpose: string; place: string; lost: string; stolen?: string; children?: ReactNode }) {
   const text = useText()
   return (
-    <Part title={props.name}>
+    <PageSection title={props.name}>
       <p>{props.purpose}</p>
       <Facts>
         <Fact name={text('settings.keys.where')}>{props.place}</Fact>
@@ -107,6 +107,6 @@ function Key(props: { name: string; purpose: string; place: string; lost: string
         {props.stolen && <Fact name={text('settings.keys.if-stolen')}>{props.stolen}</Fact>}
       </Facts>
       {props.children}
-    </Part>
+    </PageSection>
   )
 }

@@ -1,7 +1,7 @@
 import { useText } from '../../app/language.tsx'
 import { languageNames, languages, matchLanguage } from '../../app/languages.ts'
 import { usePreference } from '../../app/preferences-context.tsx'
-import { Page, Soft } from '../../components/parts.tsx'
+import { Page, HelpText } from '../../components/parts.tsx'
 import { Choice } from './choice.tsx'
 import { SpellingPart } from './spelling.tsx'
 
@@ -22,7 +22,7 @@ export function LanguageSection() {
           ...languages.map((value) => ({ value, label: languageNames[value], lang: value })),
         ]}
       />
-      <Soft>{text('settings.language.kept')}</Soft>
+      <HelpText>{text('settings.language.kept')}</HelpText>
       <SpellingPart />
     </Page>
   )

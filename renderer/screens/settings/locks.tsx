@@ -4,7 +4,7 @@ import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/fields.module.css'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { Part, Soft } from '../../components/parts.tsx'
+import { PageSection, HelpText } from '../../components/parts.tsx'
 import { useLockSettings } from '../../queries/locks.ts'
 import choice from './choice.module.css'
 import css from './keys.module.css'
@@ -19,9 +19,9 @@ export function Locks() {
   const idle = useId()
   const { settings, change, error } = useLockSettings()
   return (
-    <Part title={text('settings.locks')}>
+    <PageSection title={text('settings.locks')}>
       {error && <ErrorNotice error={error} />}
-      <Soft>{text('settings.locks.windows.text')}</Soft>
+      <HelpText>{text('settings.locks.windows.text')}</HelpText>
       {settings && (
         <>
           <label className={choice.option}>
@@ -52,10 +52,10 @@ export function Locks() {
       <div className={css.choices}>
         <Button onClick={() => void host.call('locks.windows', undefined)}>{text('settings.locks.windows')}</Button>
       </div>
-      <Soft>{text('settings.locks.everything.text')}</Soft>
+      <HelpText>{text('settings.locks.everything.text')}</HelpText>
       <div className={css.choices}>
         <Button onClick={() => void host.call('locks.everything', undefined)}>{text('settings.locks.everything')}</Button>
       </div>
-    </Part>
+    </PageSection>
   )
 }

@@ -5,14 +5,14 @@ import { Button } from '../../components/button.tsx'
 import { Command } from '../../components/command.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { useToast } from '../../components/toasts.tsx'
-import { useKeepRoot } from '../../queries/locks.ts'
+import { useStoreRootKey } from '../../queries/locks.ts'
 import { PhraseForm } from '../locked/phrase-form.tsx'
 
 /** Shown when this node cannot authorize devices. The recovery phrase grants that permission. */
-export function MayNot() {
+export function CannotPair() {
   const text = useText()
   const toast = useToast()
-  const keepRoot = useKeepRoot()
+  const keepRoot = useStoreRootKey()
   const [typing, setTyping] = useState(false)
   const give = async (phrase: string) => {
     await keepRoot(phrase)

@@ -14,12 +14,12 @@ import { useCreateLink } from '../../queries/sessions.ts'
 import { useStatus } from '../../queries/status.ts'
 import { Choice } from './choice.tsx'
 import css from './new-link.module.css'
-import { givable, type Right, rights } from './session-rights.ts'
+import { grantableLevels, type Right, rights } from './session-rights.ts'
 
 /** Makes a sign-in link for another browser and shows it, once. */
 export function NewLink({ own, close }: { own: readonly Capability[]; close: () => void }) {
   const text = useText()
-  const offered = givable(own)
+  const offered = grantableLevels(own)
   const [right, setRight] = useState<Right>(offered.at(-1) ?? 'read')
   const make = useCreateLink()
   return (

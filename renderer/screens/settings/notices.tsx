@@ -2,7 +2,7 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { Part, Soft } from '../../components/parts.tsx'
+import { PageSection, HelpText } from '../../components/parts.tsx'
 import { Choice } from './choice.tsx'
 
 const key = ['app', 'notifications']
@@ -13,12 +13,12 @@ const settingsOf = {
 }
 
 /** System notification settings. Desktop only. */
-export function NoticesPart() {
+export function NotificationSettings() {
   const host = useHost()
-  return host.offers('notifications.get') ? <Notices /> : null
+  return host.offers('notifications.get') ? <NotificationForm /> : null
 }
 
-function Notices() {
+function NotificationForm() {
   const text = useText()
   const host = useHost()
   const queries = useQueryClient()
@@ -29,7 +29,7 @@ function Notices() {
   })
   const failed = set.error ?? error
   return (
-    <Part title={text('settings.notices')}>
+    <PageSection title={text('settings.notices')}>
       {data && (
         <Choice
           name={text('settings.notices')}
@@ -44,7 +44,7 @@ function Notices() {
         />
       )}
       {failed && <ErrorNotice error={failed} />}
-      <Soft>{text('settings.notices.when')}</Soft>
-    </Part>
+      <HelpText>{text('settings.notices.when')}</HelpText>
+    </PageSection>
   )
 }

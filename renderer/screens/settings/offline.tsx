@@ -1,23 +1,23 @@
 import { type ReactNode, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { useText } from '../../app/language.tsx'
-import { useHeld, useOfflineStanding } from '../../app/offline-context.tsx'
+import { useOffline, useOfflineState } from '../../app/offline-context.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import { Button } from '../../components/button.tsx'
 import { formatBytes } from '../../components/bytes.ts'
 import { CopyButton } from '../../components/copy-button.tsx'
 import { Notice } from '../../components/notice.tsx'
-import { Actions, Fact, Facts, Page, Part, Soft } from '../../components/parts.tsx'
-import type { Figures, Offline, Refused } from '../../offline/offline.ts'
+import { Actions, Fact, Facts, Page, PageSection, HelpText } from '../../components/parts.tsx'
+import type { CacheStats, Offline, RejectedChange } from '../../offline/offline.ts'
 import { Choice } from './choice.tsx'
 import css from './offline.module.css'
 
 /** Offline cache settings, with pending and rejected changes. */
 export function OfflineSection() {
   const text = useText()
-  const held = useHeld()
+  const held = useOffline()
   const [{ holds }, change] = usePreference()
-  const { state, figures } = useOfflineStanding()
+  const { state, figures } = useOfflineState()
   const [turned, setTurned] = useState(false)
   const page = (children: ReactNode) => (
     <Page title={text('settings.offline')} lead={text('settings.offline.lead')}>
@@ -53,14 +53,14 @@ export function OfflineSection() {
           },
         ]}
       />
-      {figures && <Figured figures={figures} offline={held.offline} />}
-      <Soft>{text('settings.offline.sealed')}</Soft>
-      <Soft>{text('settings.offline.not')}</Soft>
+      {figures && <CacheDetails figures={figures} offline={held.offline} />}
+      <HelpText>{text('settings.offline.sealed')}</HelpText>
+      <HelpText>{text('settings.offline.not')}</HelpText>
     </>,
   )
 }
 
-function Figured({ figures, offline }: { figures: Figures; offline: Offline }) {
+function CacheDetails({ figures, offline }: { figures: CacheStats; offline: Offline }) {
   const text = useText()
   const intl = useIntl()
   const { waiting, refused, persisted } = figures
@@ -81,20 +81,20 @@ function Figured({ figures, offline }: { figures: Figures; offline: Offline }) {
         </Actions>
       )}
       {refused.length > 0 && (
-        <Part title={text('settings.offline.refused')}>
+        <PageSection title={text('settings.offline.refused')}>
           <ul className={css.list}>
             {refused.map((one) => (
-              <RefusedChange key={one.id} refused={one} offline={offline} />
+              <RejectedChangeItem key={one.id} refused={one} offline={offline} />
             ))}
           </ul>
-        </Part>
+        </PageSection>
       )}
     </>
   )
 }
 
 /** A rejected change and the reason. It stays until retried or discarded. */
-function RefusedChange({ refused, offline }: { refused: Refused; offline: Offline }) {
+function RejectedChangeItem({ refused, offline }: { refused: RejectedChange; offline: Offline }) {
   const text = useText()
   const { code, shown } = refused
   return (
@@ -102,7 +102,7 @@ function RefusedChange({ refused, offline }: { refused: Refused; offline: Offlin
       <p dir="auto" className={css.change}>
         {shown.kind === 'nothing' ? shown.text : text(`settings.offline.refused.${shown.kind}`, { text: shown.text })}
       </p>
-      <Soft>{text(`error.${code}`)}</Soft>
+      <HelpText>{text(`error.${code}`)}</HelpText>
       <Actions>
         <Button onClick={async () => (await offline.layer())?.again(refused)}>{text('app.again')}</Button>
         <CopyButton content={shown.text} what={text('settings.offline.refused.copy')} />

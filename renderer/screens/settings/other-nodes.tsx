@@ -6,28 +6,28 @@ import { Button } from '../../components/button.tsx'
 import { Confirm } from '../../components/confirm.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { Actions, Entries, Entry, EntryFact, Part, Soft } from '../../components/parts.tsx'
-import { SpokenTime } from '../../components/spoken-time.tsx'
+import { Actions, Entries, Entry, EntryFact, PageSection, HelpText } from '../../components/parts.tsx'
+import { TimeAgo } from '../../components/spoken-time.tsx'
 import { type OtherNode, useChangeNode, useOtherNodes } from '../../queries/nodes.ts'
 import { AddNode } from './add-node.tsx'
-import { type HandedNode, onNode, takeNode } from './handed-node.ts'
+import { type PendingNode, onPendingNode, takePendingNode } from './handed-node.ts'
 
 /** Lists, adds and removes the nodes that this one syncs with. */
 export function OtherNodesPart({ may }: { may: boolean }) {
   const text = useText()
   const { data, error, refetch } = useOtherNodes()
-  const [adding, setAdding] = useState<HandedNode>()
+  const [adding, setAdding] = useState<PendingNode>()
   useEffect(() => {
     const take = () => {
-      const handed = takeNode()
+      const handed = takePendingNode()
       if (handed && may) setAdding(handed)
     }
     take()
-    return onNode(take)
+    return onPendingNode(take)
   }, [may])
   return (
-    <Part title={text('nodes.title')}>
-      <Soft>{text('nodes.text')}</Soft>
+    <PageSection title={text('nodes.title')}>
+      <HelpText>{text('nodes.text')}</HelpText>
       {data ? (
         data.length > 0 ? (
           <Entries>
@@ -49,7 +49,7 @@ export function OtherNodesPart({ may }: { may: boolean }) {
         </Actions>
       )}
       {adding && <AddNode key={`${adding.url} ${adding.code}`} begin={adding} close={() => setAdding(undefined)} />}
-    </Part>
+    </PageSection>
   )
 }
 
@@ -88,7 +88,7 @@ function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
         <>
           <span>{troubleText(trouble.code, text)}</span>
           <EntryFact>
-            {text('nodes.since')} <SpokenTime time={trouble.since} />
+            {text('nodes.since')} <TimeAgo time={trouble.since} />
           </EntryFact>
         </>
       ) : (
@@ -101,7 +101,7 @@ function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
           text('nodes.synced.never')
         ) : (
           <>
-            {text('nodes.synced')} <SpokenTime time={lastSynced} />
+            {text('nodes.synced')} <TimeAgo time={lastSynced} />
           </>
         )}
       </EntryFact>

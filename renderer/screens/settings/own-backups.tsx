@@ -8,51 +8,51 @@ import fields from '../../components/fields.module.css'
 import { FolderField } from '../../components/folder-field.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
-import { Actions, Fact, Facts, Part, Soft } from '../../components/parts.tsx'
-import { SpokenTime } from '../../components/spoken-time.tsx'
-import { type OwnBackups, useOwnBackups, useSetOwnBackups } from '../../queries/backup.ts'
+import { Actions, Fact, Facts, PageSection, HelpText } from '../../components/parts.tsx'
+import { TimeAgo } from '../../components/spoken-time.tsx'
+import { type ScheduledBackups, useScheduledBackups, useSetBackupSchedule } from '../../queries/backup.ts'
 import { Choice } from './choice.tsx'
 import css from './own-backups.module.css'
 
 /** Interval presets in hours. */
-const rhythms = { 'twice-a-day': 12, 'daily': 24, 'weekly': 168 } as const
-type Rhythm = keyof typeof rhythms
-const names: readonly Rhythm[] = ['twice-a-day', 'daily', 'weekly']
+const intervals = { 'twice-a-day': 12, 'daily': 24, 'weekly': 168 } as const
+type Interval = keyof typeof intervals
+const names: readonly Interval[] = ['twice-a-day', 'daily', 'weekly']
 /** Maps a custom interval to a preset. */
-const rhythmOf = (hours: number): Rhythm => names.find((one) => hours <= rhythms[one]) ?? 'weekly'
+const intervalOf = (hours: number): Interval => names.find((one) => hours <= intervals[one]) ?? 'weekly'
 
 /** Scheduled backup settings and status. */
-export function OwnBackupsPart() {
+export function ScheduledBackupSettings() {
   const text = useText()
-  const { data: own, error, refetch } = useOwnBackups()
+  const { data: own, error, refetch } = useScheduledBackups()
   // Unavailable to read-only sessions and on multi-account nodes.
   if (isVivimError(error, 'forbidden')) return null
   return (
-    <Part title={text('settings.backup.own')}>
+    <PageSection title={text('settings.backup.own')}>
       <p>{text('settings.backup.own.text')}</p>
-      {own ? <Plan own={own} /> : error ? <ErrorNotice error={error} again={() => void refetch()} /> : <Loading />}
-    </Part>
+      {own ? <ScheduleForm own={own} /> : error ? <ErrorNotice error={error} again={() => void refetch()} /> : <Loading />}
+    </PageSection>
   )
 }
 
-function Plan({ own }: { own: OwnBackups }) {
+function ScheduleForm({ own }: { own: ScheduledBackups }) {
   const text = useText()
   const many = useId()
-  const set = useSetOwnBackups()
+  const set = useSetBackupSchedule()
   const [folder, setFolder] = useState(own.folder ?? '')
-  const [rhythm, setRhythm] = useState(rhythmOf(own.every))
+  const [rhythm, setRhythm] = useState(intervalOf(own.every))
   const [keep, setKeep] = useState(String(own.keep))
   const whole = Number(keep)
   const good = folder.trim() !== '' && Number.isInteger(whole) && whole >= 1 && whole <= 100
   // Keep a custom interval unless a different preset is selected.
-  const every = rhythm === rhythmOf(own.every) ? own.every : rhythms[rhythm]
+  const every = rhythm === intervalOf(own.every) ? own.every : intervals[rhythm]
   const save = (event: FormEvent) => {
     event.preventDefault()
     if (good) set.mutate({ folder: folder.trim(), every, keep: whole })
   }
   return (
     <>
-      {own.folder !== null && <Standing own={own} />}
+      {own.folder !== null && <BackupStatus own={own} />}
       <form className={`${fields.form} ${css.form}`} onSubmit={save}>
         <FolderField
           label={text('settings.backup.own.folder')}
@@ -92,12 +92,12 @@ function Plan({ own }: { own: OwnBackups }) {
           )}
         </Actions>
       </form>
-      <Soft>{text('settings.backup.own.stays')}</Soft>
+      <HelpText>{text('settings.backup.own.stays')}</HelpText>
     </>
   )
 }
 
-function Standing({ own: { last, next, trouble } }: { own: OwnBackups }) {
+function BackupStatus({ own: { last, next, trouble } }: { own: ScheduledBackups }) {
   const text = useText()
   const intl = useIntl()
   return (
@@ -112,7 +112,7 @@ function Standing({ own: { last, next, trouble } }: { own: OwnBackups }) {
         <Fact name={text('settings.backup.own.last')} {...(last ? { more: <bdi dir="ltr">{last.path}</bdi> } : {})}>
           {last ? (
             <>
-              <SpokenTime time={last.created} /> · {formatBytes(last.bytes, intl)}
+              <TimeAgo time={last.created} /> · {formatBytes(last.bytes, intl)}
             </>
           ) : (
             text('settings.backup.own.none')
@@ -120,7 +120,7 @@ function Standing({ own: { last, next, trouble } }: { own: OwnBackups }) {
         </Fact>
         {next !== null && (
           <Fact name={text('settings.backup.own.next')}>
-            <SpokenTime time={next} />
+            <TimeAgo time={next} />
           </Fact>
         )}
       </Facts>

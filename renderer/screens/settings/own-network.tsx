@@ -1,14 +1,14 @@
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
-import { Part, Soft } from '../../components/parts.tsx'
+import { PageSection, HelpText } from '../../components/parts.tsx'
 import { usePairings } from '../../queries/devices.ts'
 import { useChangeNetwork } from '../../queries/network.ts'
 import css from './choice.module.css'
 import { isLoopback } from './is-loopback.ts'
 
 /** The LAN access setting. Desktop only. */
-export function OwnNetwork() {
+export function LanAccess() {
   const text = useText()
   const host = useHost()
   const { data } = usePairings(true, false)
@@ -18,11 +18,11 @@ export function OwnNetwork() {
   // An external address was configured manually.
   if (!open && !data.addresses.every(isLoopback)) return null
   return (
-    <Part title={text('devices.network')}>
+    <PageSection title={text('devices.network')}>
       <Switch open={isPending ? variables : open} pending={isPending} change={mutate} />
-      <Soft>{text(open ? 'devices.network.off' : 'devices.network.text')}</Soft>
+      <HelpText>{text(open ? 'devices.network.off' : 'devices.network.text')}</HelpText>
       {error && <ErrorNotice error={error} />}
-    </Part>
+    </PageSection>
   )
 }
 

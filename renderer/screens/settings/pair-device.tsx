@@ -1,6 +1,6 @@
 import { Dialog, DialogHeading } from '@ariakit/react'
 import { useEffect, useState } from 'react'
-import { mayBeFull } from '../../../node-core/contract/pairing.ts'
+import { canHaveFullAccess } from '../../../node-core/contract/pairing.ts'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import dialog from '../../components/dialog.module.css'
@@ -10,7 +10,7 @@ import { type Device, type Pairing, useChangePairing, usePairings } from '../../
 import { useChangeNetwork } from '../../queries/network.ts'
 import { Choice } from './choice.tsx'
 import css from './pair-device.module.css'
-import { PairingWays } from './pairing-ways.tsx'
+import { PairingOptions } from './pairing-ways.tsx'
 
 /**
  * The pairing dialog: shows the link and code, then asks to confirm the device. `begun` resumes an open pairing. `paired`
@@ -66,7 +66,7 @@ export function PairDevice(props: { begun: Pairing | undefined; paired: (device:
       ) : pairing?.device ? (
         <Claim device={pairing.device} full={full} setFull={setFull} />
       ) : pairing?.link ? (
-        <PairingWays
+        <PairingOptions
           pairing={pairing}
           link={pairing.link}
           addresses={data?.addresses ?? []}
@@ -114,7 +114,7 @@ function Claim(props: { device: NonNullable<Pairing['device']>; full: Full; setF
       <output className={css.number} dir="ltr">
         {device.fingerprint}
       </output>
-      {mayBeFull(device.kind) ? (
+      {canHaveFullAccess(device.kind) ? (
         <Choice
           name={text('devices.confirm.full')}
           value={full}

@@ -14,7 +14,7 @@ import css from './pair-device.module.css'
 import { QrCode } from './qr-code.tsx'
 
 /** The link as a QR code, and the code for those without a camera. */
-export function PairingWays(props: {
+export function PairingOptions(props: {
   pairing: Pairing
   link: string
   addresses: readonly string[]

@@ -9,11 +9,11 @@ import { useToast } from '../../components/toasts.tsx'
 import { useConfirmPhrase } from '../../queries/locks.ts'
 import { PassphraseForm } from '../locked/passphrase-form.tsx'
 import { PhraseForm } from '../locked/phrase-form.tsx'
-import { Problem, useAct } from '../locked/use-act.tsx'
+import { ActionError, useAsyncAction } from '../locked/use-act.tsx'
 
 /** Steps to view and confirm the recovery phrase. Browsers show the `typed` instructions instead. */
 export function PhraseSteps({ typed = <Commands /> }: { typed?: ReactNode }) {
-  return useHost().offers('phrase.show') ? <ByApp /> : typed
+  return useHost().offers('phrase.show') ? <DesktopPhraseSteps /> : typed
 }
 
 function Commands() {
@@ -28,12 +28,12 @@ function Commands() {
 }
 
 /** The host displays the phrase and does not send it to the renderer. */
-function ByApp() {
+function DesktopPhraseSteps() {
   const text = useText()
   const host = useHost()
   const [asks, setAsks] = useState(false)
   const [written, setWritten] = useState(false)
-  const [run, pending, error] = useAct()
+  const [run, pending, error] = useAsyncAction()
   const show = async (given: { passphrase?: string }) => {
     try {
       await host.call('phrase.show', given)
@@ -56,7 +56,7 @@ function ByApp() {
         />
       ) : (
         <>
-          <Problem error={error} />
+          <ActionError error={error} />
           <Actions>
             <Button disabled={pending} onClick={() => run(() => show({}))}>
               {text('settings.keys.words.app.show')}
@@ -65,12 +65,12 @@ function ByApp() {
           </Actions>
         </>
       )}
-      {written && <TypedBack close={() => setWritten(false)} />}
+      {written && <ConfirmPhrase close={() => setWritten(false)} />}
     </>
   )
 }
 
-function TypedBack({ close }: { close: () => void }) {
+function ConfirmPhrase({ close }: { close: () => void }) {
   const text = useText()
   const toast = useToast()
   const confirm = useConfirmPhrase()

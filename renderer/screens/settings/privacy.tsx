@@ -1,24 +1,24 @@
 import { Link } from 'wouter'
 import { useText } from '../../app/language.tsx'
-import { useOfflineStanding } from '../../app/offline-context.tsx'
+import { useOfflineState } from '../../app/offline-context.tsx'
 import { useSession } from '../../app/session-context.tsx'
-import { Page, Part } from '../../components/parts.tsx'
+import { Page, PageSection } from '../../components/parts.tsx'
 import { useDevices } from '../../queries/devices.ts'
 import { useStatus } from '../../queries/status.ts'
-import { NoticesPart } from './notices.tsx'
+import { NotificationSettings } from './notices.tsx'
 import css from './privacy.module.css'
 
 /** Explains who can see which data, including what is not protected. */
 export function PrivacySection() {
   const text = useText()
   const inBrowser = useSession() !== undefined
-  const { state } = useOfflineStanding()
+  const { state } = useOfflineState()
   const { data: status } = useStatus()
   const { data: devices } = useDevices()
   const others = devices?.filter(({ current, state }) => !current && state !== 'revoked' && state !== 'expired').length
   return (
     <Page title={text('settings.privacy')} lead={text('settings.privacy.lead')}>
-      <Part title={text('settings.privacy.leaves')}>
+      <PageSection title={text('settings.privacy.leaves')}>
         {others === 0 && <p>{text('settings.privacy.leaves.text')}</p>}
         {others !== undefined && others > 0 && (
           <p>
@@ -29,8 +29,8 @@ export function PrivacySection() {
         {status && <p>{text(`settings.privacy.reach.${status.reach}`, { address: status.address ?? '' })}</p>}
         <p>{text('settings.privacy.leaves.links')}</p>
         <p>{text('settings.privacy.leaves.files')}</p>
-      </Part>
-      <Part title={text('settings.privacy.disk')}>
+      </PageSection>
+      <PageSection title={text('settings.privacy.disk')}>
         <p>{text('settings.privacy.disk.text')}</p>
         <ul className={css.list}>
           <li>{text('settings.privacy.disk.sealed')}</li>
@@ -38,8 +38,8 @@ export function PrivacySection() {
           <li>{text('settings.privacy.disk.changed')}</li>
         </ul>
         <p>{text('settings.privacy.disk.running')}</p>
-      </Part>
-      <Part title={text(inBrowser ? 'settings.privacy.browser' : 'settings.privacy.window')}>
+      </PageSection>
+      <PageSection title={text(inBrowser ? 'settings.privacy.browser' : 'settings.privacy.window')}>
         <p>{text(inBrowser ? 'settings.privacy.browser.keeps' : 'settings.privacy.window.keeps')}</p>
         {state === 'on' ? (
           <p>
@@ -49,9 +49,9 @@ export function PrivacySection() {
           <p>{text('settings.privacy.browser.not')}</p>
         )}
         {inBrowser && <p>{text('settings.privacy.browser.extensions')}</p>}
-      </Part>
-      <NoticesPart />
-      <Part title={text('settings.privacy.out')}>
+      </PageSection>
+      <NotificationSettings />
+      <PageSection title={text('settings.privacy.out')}>
         <ul className={css.list}>
           <li>
             {text('settings.privacy.out.export')} <Link href="/settings/storage">{text('settings.storage')}</Link>
@@ -61,7 +61,7 @@ export function PrivacySection() {
           </li>
           <li>{text('settings.privacy.out.originals')}</li>
         </ul>
-      </Part>
+      </PageSection>
     </Page>
   )
 }

@@ -4,7 +4,7 @@ import { isMac } from '../../app/shell.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/fields.module.css'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { Actions, Part } from '../../components/parts.tsx'
+import { Actions, PageSection } from '../../components/parts.tsx'
 import { useCaptureShortcut, useChooseShortcut } from '../../queries/capture-shortcut.ts'
 import { acceleratorOf } from './accelerator.ts'
 import css from './quick-capture.module.css'
@@ -26,7 +26,7 @@ export function QuickCapture() {
     if (pressed) choose.mutate(pressed)
   }
   return (
-    <Part title={text('settings.capture')}>
+    <PageSection title={text('settings.capture')}>
       <p>{text('settings.capture.text')}</p>
       <div className={`${fields.form} ${css.form}`}>
         <label htmlFor={field}>{text('settings.capture.keys')}</label>
@@ -56,6 +56,6 @@ export function QuickCapture() {
           </Actions>
         )}
       </div>
-    </Part>
+    </PageSection>
   )
 }

@@ -14,9 +14,9 @@ export type Right = keyof typeof rights
 const steps: readonly Right[] = ['read', 'write', 'all']
 
 /** The lowest level that covers `own`, so access is never understated. */
-export const mayOf = (own: readonly Capability[]): Right =>
+export const accessLevelOf = (own: readonly Capability[]): Right =>
   steps.find((step) => own.every((one) => rights[step].some((right) => right === one))) ?? 'all'
 
 /** The levels that a session with `own` may grant. */
-export const givable = (own: readonly Capability[]): Right[] =>
+export const grantableLevels = (own: readonly Capability[]): Right[] =>
   steps.filter((step) => rights[step].every((one) => own.includes(one)))

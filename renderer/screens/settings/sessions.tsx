@@ -7,11 +7,11 @@ import { Button } from '../../components/button.tsx'
 import { Confirm } from '../../components/confirm.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
-import { Actions, Entries, Entry, EntryFact, Page, Part } from '../../components/parts.tsx'
-import { SpokenTime } from '../../components/spoken-time.tsx'
+import { Actions, Entries, Entry, EntryFact, Page, PageSection } from '../../components/parts.tsx'
+import { TimeAgo } from '../../components/spoken-time.tsx'
 import { type SessionEntry, useEndSessions, useSessions } from '../../queries/sessions.ts'
 import { NewLink } from './new-link.tsx'
-import { mayOf } from './session-rights.ts'
+import { accessLevelOf } from './session-rights.ts'
 import { SignOut } from './sign-out.tsx'
 
 /** Browsers signed in by link, as opposed to paired devices. */
@@ -21,7 +21,7 @@ export function SessionsSection() {
   const { data, error, refetch } = useSessions()
   return (
     <Page title={text('settings.sessions')} lead={text('settings.sessions.lead')}>
-      <Part title={text('settings.sessions.list')}>
+      <PageSection title={text('settings.sessions.list')}>
         {data ? (
           <SessionList items={data.items.filter(({ device }) => device === undefined)} />
         ) : isVivimError(error, 'forbidden') ? (
@@ -34,7 +34,7 @@ export function SessionsSection() {
           <Loading />
         )}
         {session && <SignOut session={session} />}
-      </Part>
+      </PageSection>
     </Page>
   )
 }
@@ -100,11 +100,11 @@ function SessionLine({ entry, end }: { entry: SessionEntry; end: () => void }) {
       }
     >
       <EntryFact>
-        {text('settings.sessions.used')} <SpokenTime time={lastUsed} />
+        {text('settings.sessions.used')} <TimeAgo time={lastUsed} />
         {' · '}
         {text('settings.sessions.created', { day: intl.formatDate(created, { dateStyle: 'medium' }) })}
       </EntryFact>
-      <EntryFact>{text(`settings.sessions.may.${mayOf(capabilities)}`)}</EntryFact>
+      <EntryFact>{text(`settings.sessions.may.${accessLevelOf(capabilities)}`)}</EntryFact>
     </Entry>
   )
 }

@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import { useText } from '../../app/language.tsx'
-import { useOfflineStanding } from '../../app/offline-context.tsx'
+import { useOfflineState } from '../../app/offline-context.tsx'
 import type { Session } from '../../app/session.ts'
 import { Button } from '../../components/button.tsx'
 import { Confirm } from '../../components/confirm.tsx'
@@ -10,7 +10,7 @@ import { Actions } from '../../components/parts.tsx'
 /** Signs out and deletes this browser's key. */
 export function SignOut({ session }: { session: Session }) {
   const text = useText()
-  const { figures } = useOfflineStanding()
+  const { figures } = useOfflineState()
   const waiting = (figures?.waiting ?? 0) + (figures?.refused.length ?? 0)
   const [asking, setAsking] = useState(false)
   const [busy, setBusy] = useState(false)

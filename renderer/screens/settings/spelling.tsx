@@ -6,7 +6,7 @@ import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/fields.module.css'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { Actions, Entries, Entry, Part, Soft } from '../../components/parts.tsx'
+import { Actions, Entries, Entry, PageSection, HelpText } from '../../components/parts.tsx'
 
 const key = ['app', 'spelling']
 
@@ -42,7 +42,7 @@ function Spelling() {
     .filter((code) => !languages.includes(code))
     .sort((one, other) => nameOf(one).localeCompare(nameOf(other), locale))
   return (
-    <Part title={text('settings.spelling')}>
+    <PageSection title={text('settings.spelling')}>
       <div aria-live="polite">
         {languages.length === 0 ? (
           <p>{text('settings.spelling.none')}</p>
@@ -75,7 +75,7 @@ function Spelling() {
             </option>
           ))}
         </select>
-        <Soft>{text('settings.spelling.from')}</Soft>
+        <HelpText>{text('settings.spelling.from')}</HelpText>
         {set.error && <ErrorNotice error={set.error} />}
         <Actions>
           <Button disabled={next === '' || set.isPending} onClick={() => set.mutate([...languages, next])}>
@@ -83,6 +83,6 @@ function Spelling() {
           </Button>
         </Actions>
       </div>
-    </Part>
+    </PageSection>
   )
 }

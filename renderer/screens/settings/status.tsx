@@ -2,13 +2,13 @@ import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { useText } from '../../app/language.tsx'
 import { useReachable } from '../../app/live-context.tsx'
-import { useMay } from '../../app/session-context.tsx'
+import { useCapability } from '../../app/session-context.tsx'
 import { Command } from '../../components/command.tsx'
-import { CommandPlace } from '../../components/command-place.tsx'
+import { CommandHint } from '../../components/command-place.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
-import { Fact, Facts, Page, Part } from '../../components/parts.tsx'
-import { SpokenTime } from '../../components/spoken-time.tsx'
+import { Fact, Facts, Page, PageSection } from '../../components/parts.tsx'
+import { TimeAgo } from '../../components/spoken-time.tsx'
 import { useOtherNodes } from '../../queries/nodes.ts'
 import { type Status, useStatus } from '../../queries/status.ts'
 import { useKeychainName } from './keychain-name.ts'
@@ -20,7 +20,7 @@ import { Maintenance, Redate } from './upkeep.tsx'
 export function StatusSection() {
   const text = useText()
   const reachable = useReachable()
-  const may = useMay('admin')
+  const may = useCapability('admin')
   const { data: status, error, refetch } = useStatus()
   if (!status)
     return (
@@ -34,21 +34,21 @@ export function StatusSection() {
   const lead = reachable ? text('settings.status.lead', { troubles }) : text('settings.status.offline')
   return (
     <Page title={text('settings.status')} lead={<span role="status">{lead}</span>}>
-      <Troubles status={status} />
+      <StatusWarnings status={status} />
       <StatusFacts status={status} />
       <UpdatesPart />
-      <Part title={text('settings.status.closer')}>
+      <PageSection title={text('settings.status.closer')}>
         {may && <Maintenance kind="verify" />}
         {may && <Maintenance kind="rebuild" />}
         <Command line="vivim doctor" hint={text('settings.status.closer.quick')} />
-        <CommandPlace />
-      </Part>
+        <CommandHint />
+      </PageSection>
     </Page>
   )
 }
 
 /** Warnings with their remedies. */
-function Troubles({ status: { warnings, integrity } }: { status: Status }) {
+function StatusWarnings({ status: { warnings, integrity } }: { status: Status }) {
   const text = useText()
   if (warnings.length === 0 && integrity.state !== 'damaged') return null
   return (
@@ -80,7 +80,7 @@ function Troubles({ status: { warnings, integrity } }: { status: Status }) {
 /** The action or command that resolves a warning. */
 function Remedy({ code }: { code: Status['warnings'][number]['code'] }) {
   const text = useText()
-  const may = useMay('admin')
+  const may = useCapability('admin')
   if (code === 'phrase-unconfirmed') return <PhraseSteps />
   if (code === 'clock-was-ahead') return may && <Redate />
   if (code === 'clock-differs') return null
@@ -140,7 +140,7 @@ function StatusFacts({ status }: { status: Status }) {
         <Link href="/settings/keys">{keychain}</Link>
       </Fact>
       <Fact name={text('settings.status.started')}>
-        <SpokenTime time={started} />
+        <TimeAgo time={started} />
       </Fact>
       <Fact name={text('settings.status.version')}>{version}</Fact>
     </Facts>

@@ -5,7 +5,7 @@ import { useText } from '../../app/language.tsx'
 import { formatBytes } from '../../components/bytes.ts'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { Fact, Facts, Page, Part, Soft } from '../../components/parts.tsx'
+import { Fact, Facts, Page, PageSection, HelpText } from '../../components/parts.tsx'
 import { type StorageUse, useStorage } from '../../queries/storage.ts'
 import { DataFolder } from './data-folder.tsx'
 import { ExportPart } from './export.tsx'
@@ -20,21 +20,21 @@ export function StorageSection() {
   const { data: use, error, refetch } = useStorage()
   return (
     <Page title={text('settings.storage')} lead={text('settings.storage.lead')}>
-      {use ? <Use use={use} /> : error ? <ErrorNotice error={error} again={() => void refetch()} /> : <Loading />}
+      {use ? <DiskUsage use={use} /> : error ? <ErrorNotice error={error} again={() => void refetch()} /> : <Loading />}
       <ExportPart />
-      <Part title={text('settings.delete')}>
+      <PageSection title={text('settings.delete')}>
         <p>{text('settings.delete.conversation')}</p>
         <p>
           {text('settings.delete.import')} <Link href="/import">{text('settings.delete.import.link')}</Link>
         </p>
-        <Soft>{text('settings.delete.all')}</Soft>
+        <HelpText>{text('settings.delete.all')}</HelpText>
         <DataFolder />
-      </Part>
+      </PageSection>
     </Page>
   )
 }
 
-function Use({ use }: { use: StorageUse }) {
+function DiskUsage({ use }: { use: StorageUse }) {
   const text = useText()
   const { commandLine } = useHost()
   const intl = useIntl()

@@ -1,18 +1,18 @@
 import { useEffect, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { type UpdatesState, updateChannels } from '../../../node-core/contract/updates.ts'
-import { chunk } from '../../app/chunk.tsx'
+import { lazyComponent } from '../../app/chunk.tsx'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { Notice } from '../../components/notice.tsx'
-import { Actions, Part, Soft } from '../../components/parts.tsx'
+import { Actions, PageSection, HelpText } from '../../components/parts.tsx'
 import { Progress } from '../../components/progress.tsx'
 import { Choice } from './choice.tsx'
 import css from './updates.module.css'
 
 // Load the Markdown renderer only when there are release notes.
-const notes = chunk(async () => ({ default: (await import('../../components/content/markdown/markdown.tsx')).Markdown }))
+const notes = lazyComponent(async () => ({ default: (await import('../../components/content/markdown/markdown.tsx')).Markdown }))
 
 /** Update settings and status. Desktop only. */
 export function UpdatesPart() {
@@ -39,8 +39,8 @@ export function UpdatesPart() {
   const choose = (choice: { on?: boolean; channel?: UpdatesState['channel'] }) =>
     void host.call('updates.choose', choice).then(setState)
   return (
-    <Part title={text('settings.updates')}>
-      <Soft>{text(`settings.updates.by.${state.by}`, { version: state.version })}</Soft>
+    <PageSection title={text('settings.updates')}>
+      <HelpText>{text(`settings.updates.by.${state.by}`, { version: state.version })}</HelpText>
       {state.by === 'app' && (
         <>
           <Choice
@@ -62,15 +62,15 @@ export function UpdatesPart() {
               more: text(`settings.updates.channel.${value}.more`),
             }))}
           />
-          <Standing state={state} />
-          {state.notes && state.phase.is === 'idle' && <News markdown={state.notes} />}
+          <UpdateStatus state={state} />
+          {state.notes && state.phase.is === 'idle' && <ReleaseNotes markdown={state.notes} />}
         </>
       )}
-    </Part>
+    </PageSection>
   )
 }
 
-function News({ markdown }: { markdown: string }) {
+function ReleaseNotes({ markdown }: { markdown: string }) {
   const text = useText()
   return (
     <section className={css.new} aria-label={text('settings.updates.new')}>
@@ -81,7 +81,7 @@ function News({ markdown }: { markdown: string }) {
 }
 
 /** Update status and the available action. */
-function Standing({ state: { phase, looked } }: { state: UpdatesState }) {
+function UpdateStatus({ state: { phase, looked } }: { state: UpdatesState }) {
   const text = useText()
   const intl = useIntl()
   const host = useHost()
@@ -90,7 +90,7 @@ function Standing({ state: { phase, looked } }: { state: UpdatesState }) {
     return (
       <Notice>
         <p role="status">{text('settings.updates.ready', { version: phase.version })}</p>
-        {phase.notes && <News markdown={phase.notes} />}
+        {phase.notes && <ReleaseNotes markdown={phase.notes} />}
         <Actions>
           <Button kind="primary" onClick={() => void host.call('updates.restart', undefined).catch(() => undefined)}>
             {text('settings.updates.restart')}

@@ -3,7 +3,7 @@ import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
-import { useRedate, useUpkeep } from '../../queries/upkeep.ts'
+import { useRedate, useMaintenance } from '../../queries/upkeep.ts'
 import css from './saving.module.css'
 
 /** Maximum problems to list. There can be thousands. */
@@ -12,7 +12,7 @@ const most = 20
 /** A maintenance task with its description, progress and result. */
 export function Maintenance({ kind }: { kind: 'verify' | 'rebuild' }) {
   const text = useText()
-  const { standing, start } = useUpkeep(kind)
+  const { standing, start } = useMaintenance(kind)
   const found = standing.state === 'done' ? standing.found : []
   return (
     <>

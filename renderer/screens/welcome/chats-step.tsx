@@ -3,7 +3,7 @@ import { DropArea } from '../../components/drop-area.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
 import { ServiceSteps } from '../../components/service-steps.tsx'
 import { PastImports } from '../imports/past-imports.tsx'
-import { UnderWay } from '../imports/under-way.tsx'
+import { ActiveImports } from '../imports/under-way.tsx'
 import { WatchedFolders } from '../imports/watched-folders.tsx'
 import css from './welcome.module.css'
 
@@ -17,7 +17,7 @@ export function ChatsStep() {
         <DropArea />
         <SampleOffer />
       </div>
-      <UnderWay />
+      <ActiveImports />
       <WatchedFolders />
       <PastImports />
       <section className={css.section}>

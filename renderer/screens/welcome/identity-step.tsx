@@ -4,7 +4,7 @@ import { CopyButton } from '../../components/copy-button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { useAccount } from '../../queries/account.ts'
 import { PhraseSteps } from '../settings/phrase-steps.tsx'
-import { Typed } from './typed.tsx'
+import { CliStep } from './typed.tsx'
 import css from './welcome.module.css'
 
 /** Onboarding step: account identity and recovery phrase. */
@@ -44,8 +44,8 @@ export function IdentityStep() {
           <PhraseSteps
             typed={
               <>
-                <Typed words="welcome.phrase.where" command="account phrase" />
-                <Typed words="welcome.phrase.confirm" command="account confirm" />
+                <CliStep words="welcome.phrase.where" command="account phrase" />
+                <CliStep words="welcome.phrase.confirm" command="account confirm" />
               </>
             }
           />

@@ -5,14 +5,14 @@ import type { Preferences } from '../../app/preferences.ts'
 import { usePreference } from '../../app/preferences-context.tsx'
 import fields from '../../components/fields.module.css'
 import { MakeBackup } from '../settings/make-backup.tsx'
-import { Typed } from './typed.tsx'
+import { CliStep } from './typed.tsx'
 import css from './welcome.module.css'
 
 const themes = ['system', 'light', 'dark'] as const
 const chosen = <T extends string>(known: readonly T[], value: string): T | undefined => known.find((one) => one === value)
 
 /** Onboarding step: backup, theme and language. */
-export function SafeStep() {
+export function BackupStep() {
   const text = useText()
   const [preferences, change] = usePreference()
   const spoken: readonly Preferences['language'][] = ['system', ...languages]
@@ -23,7 +23,7 @@ export function SafeStep() {
         <h2>{text('welcome.backup')}</h2>
         <p>{text('welcome.backup.text')}</p>
         <MakeBackup />
-        <Typed words="settings.backup.make.or" command="backup /media/usb/vivim.backup" />
+        <CliStep words="settings.backup.make.or" command="backup /media/usb/vivim.backup" />
         <p>
           <Link href="/settings/backup">{text('welcome.backup.more')}</Link>
         </p>

@@ -5,7 +5,7 @@ import type { MessageId } from '../../messages/shape.ts'
 import css from './welcome.module.css'
 
 /** Describes a `vivim` subcommand. Renders nothing without the CLI. */
-export function Typed({ words, command }: { words: MessageId; command: string }) {
+export function CliStep({ words, command }: { words: MessageId; command: string }) {
   const text = useText()
   const { commandLine } = useHost()
   if (!commandLine) return null

@@ -10,7 +10,7 @@ import type { MessageId } from '../../messages/shape.ts'
 import { useImports } from '../../queries/imports.ts'
 import { ChatsStep } from './chats-step.tsx'
 import { IdentityStep } from './identity-step.tsx'
-import { SafeStep } from './safe-step.tsx'
+import { BackupStep } from './safe-step.tsx'
 import css from './welcome.module.css'
 
 interface Step {
@@ -21,7 +21,7 @@ interface Step {
 const steps: readonly Step[] = [
   { name: 'welcome.identity', title: 'welcome.identity.title', content: <IdentityStep /> },
   { name: 'welcome.chats', title: 'welcome.chats.title', content: <ChatsStep /> },
-  { name: 'welcome.safe', title: 'welcome.safe.title', content: <SafeStep /> },
+  { name: 'welcome.safe', title: 'welcome.safe.title', content: <BackupStep /> },
 ]
 const chats = 1
 

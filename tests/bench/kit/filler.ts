@@ -2,12 +2,12 @@
 import { MemoryBlobs } from '../../../node-core/adapters/blobs-memory/blobs.ts'
 import { systemRandom } from '../../../node-core/adapters/clock.ts'
 import { awaitedFiles } from '../../../node-core/features/library/files/awaited-files.ts'
-import { createFiller, type Filler } from '../../../node-core/features/sync/fill.ts'
+import { createBackfiller, type Backfiller } from '../../../node-core/features/sync/fill.ts'
 import type { KeysOf } from '../../../node-core/ports/sealer.ts'
 import type { Writing } from './writing.ts'
 
-export const fillerOf = ({ reader, writer }: Writing, keysOf: KeysOf): Filler =>
-  createFiller({
+export const fillerOf = ({ reader, writer }: Writing, keysOf: KeysOf): Backfiller =>
+  createBackfiller({
     ...{ reader, keysOf, writer, random: systemRandom },
     blobs: new MemoryBlobs(),
     files: awaitedFiles({ reader, keysOf, writer }),

@@ -4,8 +4,8 @@ import Database from 'better-sqlite3'
 import { AesSealer } from '../../../node-core/crypto/seal.ts'
 import { textIn } from '../../../node-core/features/library/store/notes.ts'
 import { prepareSegment } from '../../../node-core/features/search/prepare.ts'
-import type { Incoming } from '../../../node-core/log/accept-check.ts'
-import { valueIn } from '../../../node-core/log/chunk.ts'
+import type { IncomingEvent } from '../../../node-core/log/accept-check.ts'
+import { decodeChunk } from '../../../node-core/log/chunk.ts'
 import { parseEnvelope, verifyEnvelope } from '../../../node-core/log/envelope.ts'
 import type { SearchDocument } from '../../../node-core/ports/documents.ts'
 
@@ -26,7 +26,7 @@ export function plainSync(path: string) {
   let conversation = 0
   return {
     /** Takes in events; answers how many. */
-    take(events: readonly Incoming[]): number {
+    take(events: readonly IncomingEvent[]): number {
       for (let from = 0; from < events.length; from += batch) {
         const documents: SearchDocument[] = []
         db.exec('BEGIN')
@@ -38,7 +38,7 @@ export function plainSync(path: string) {
           for (const [part, one] of chunks.entries()) {
             if (!one) continue
             chunk.run(signed.envelope.chunks[part], one)
-            const text = wordsOf(type, valueIn(one))
+            const text = wordsOf(type, decodeChunk(one))
             if (text !== undefined) documents.push({ ...documentOf(++conversation), text })
           }
         }

@@ -1,8 +1,8 @@
 /** A node that takes part in a source's account: a store and a writer of its own, and a device that the account let in. */
 import { systemClock, systemRandom } from '../../../node-core/adapters/clock.ts'
-import { httpPeerDoor } from '../../../node-core/adapters/peer-http/transport.ts'
+import { httpPeerTransport } from '../../../node-core/adapters/peer-http/transport.ts'
 import type { WriterNotification } from '../../../node-core/app/workers/writer.ts'
-import { beginJoined, freshKeys } from '../../../node-core/features/identity/join-account.ts'
+import { beginJoin, freshKeys } from '../../../node-core/features/identity/join-account.ts'
 import { createKeyring } from '../../../node-core/features/identity/keyring.ts'
 import { timesOf } from '../../../node-core/features/sync/clocks.ts'
 import type { OutboundDeps } from '../../../node-core/features/sync/outbound.ts'
@@ -18,11 +18,11 @@ export async function openSyncing(
 ) {
   const fresh = freshKeys(systemRandom)
   const joined = { did, recovery: freshKeys(systemRandom).encryption, successor: systemRandom(32), grant: new Uint8Array(0) }
-  const writing = await openWriting(directory, (parts) => beginJoined(parts, joined, fresh), onNews)
+  const writing = await openWriting(directory, (parts) => beginJoin(parts, joined, fresh), onNews)
   const { writer, reader, opened } = writing
   const keyring = createKeyring(systemRandom)
   keyring.open(opened)
-  const door = httpPeerDoor(origin, async () => token)
+  const door = httpPeerTransport(origin, async () => token)
   const parts: OutboundDeps & { door: typeof door } = {
     reader,
     account: { id: opened.id, sealer: keyring.keysOf(opened.id).sealer },

@@ -5,7 +5,7 @@ import { isVivimError } from '../../../contract/errors.ts'
 import type { ImportReason } from '../../../contract/import-reasons.ts'
 import { jsonElements, notJson } from '../reading/json.ts'
 import { lines } from '../reading/lines.ts'
-import type { ExportFile, Found } from './format.ts'
+import type { ExportFile, ImportItem } from './format.ts'
 
 /** A file's top-level JSON value, or one element of its top-level array. */
 export interface Document {
@@ -13,7 +13,7 @@ export interface Document {
   index: number
   value: Json
 }
-export type Unreadable = Extract<Found, { type: 'unreadable' }>
+export type Unreadable = Extract<ImportItem, { type: 'unreadable' }>
 
 /**
  * Yields each file's JSON values in order, and `unreadable` for parse failures. Throws `import-damaged` if the source's only

@@ -7,7 +7,7 @@ import type { ExportFile, ExportSource, FormatContext } from './format.ts'
 import { kindOf, mimeOf } from './mime.ts'
 
 /** Optional file metadata. */
-export interface FileFacts {
+export interface AttachmentMetadata {
   name?: string | undefined
   mime?: string | undefined
   kind?: Attachment['kind'] | undefined
@@ -30,7 +30,7 @@ export function filesByName(source: ExportSource): FilesByName {
 /** Builds an attachment for `pointer` and stores the content of `file`, if given. */
 export async function attachment(
   pointer: string,
-  facts: FileFacts,
+  facts: AttachmentMetadata,
   file: ExportFile | undefined,
   context: FormatContext,
 ): Promise<Attachment> {
@@ -45,7 +45,7 @@ export async function attachment(
 }
 
 /** An attachment whose bytes are given as base64 (in a data URL, or bare beside a media type). */
-export async function embedded(base64: string, facts: FileFacts, context: FormatContext): Promise<Attachment> {
+export async function embedded(base64: string, facts: AttachmentMetadata, context: FormatContext): Promise<Attachment> {
   const mime = facts.mime ?? 'application/octet-stream'
   const name = facts.name || `${kindOf(mime)}.${mime.slice(mime.indexOf('/') + 1).replace(/[+;].*$/, '')}`
   const bytes = Buffer.from(base64, 'base64')
@@ -59,7 +59,7 @@ const dataUrl = /^data:([\w.+-]+\/[\w.+-]+)?(;[\w=.-]+)*,/
 /** Builds an attachment from a URL. Data URLs are decoded; other URLs are looked up in `files` by name. */
 export async function attachmentAt(
   url: string,
-  facts: FileFacts,
+  facts: AttachmentMetadata,
   files: FilesByName,
   context: FormatContext,
 ): Promise<Attachment> {

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { isBlank, keepRest, micros, objects, refOf, rest, time } from './fields.ts'
+import { isBlank, copyUnmapped, micros, objects, refOf, unmappedFields, time } from './fields.ts'
 
 describe('time', () => {
   const expected = Date.UTC(2023, 10, 14, 22, 13, 20)
@@ -46,9 +46,9 @@ describe('micros', () => {
 describe('rest', () => {
   it('keeps what is not known and not blank', () => {
     const source = { id: 1, a: null, b: '', c: [], d: {}, e: false, f: 0, g: [null] }
-    expect(rest(source, new Set(['id']))).toEqual({ e: false, f: 0, g: [null] })
-    expect(rest({ id: 1 }, new Set(['id']))).toBeUndefined()
-    expect(keepRest({ x: 1 }, { y: 2 }, new Set())).toEqual({ x: 1, y: 2 })
+    expect(unmappedFields(source, new Set(['id']))).toEqual({ e: false, f: 0, g: [null] })
+    expect(unmappedFields({ id: 1 }, new Set(['id']))).toBeUndefined()
+    expect(copyUnmapped({ x: 1 }, { y: 2 }, new Set())).toEqual({ x: 1, y: 2 })
   })
   it('tells blanks', () =>
     expect([null, '', [], {}, 0, false, ' '].map(isBlank)).toEqual([true, true, true, true, false, false, false]))

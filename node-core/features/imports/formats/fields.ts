@@ -31,7 +31,7 @@ export const ident = (value: Maybe): string | undefined =>
 export const lookUp = <T>(table: Readonly<Record<string, T>>, word: string | undefined): T | undefined =>
   word !== undefined && Object.hasOwn(table, word) ? table[word] : undefined
 
-const latest = 8.64e15
+const maxTimestamp = 8.64e15
 const numeric = /^-?\d+(\.\d+)?$/
 const zoned = /(?:Z|[+-]\d{2}:?\d{2})$/i
 
@@ -52,7 +52,7 @@ function fromNumber(value: number): number | undefined {
   if (!Number.isFinite(value) || value === 0) return undefined
   const size = Math.abs(value)
   const ms = Math.round(size < 1e11 ? value * 1000 : size < 1e14 ? value : value / 1000)
-  return Math.abs(ms) <= latest ? ms : undefined
+  return Math.abs(ms) <= maxTimestamp ? ms : undefined
 }
 
 /** Returns the microseconds that {@link time} drops (negative if it rounded up), or undefined if there are none. */
@@ -79,7 +79,7 @@ export function isBlank(value: Json): boolean {
 }
 
 /** Copies the non-blank fields of `source` that are not in `known` to `into`, and returns `into`. */
-export function keepRest(into: Fields, source: JsonObject, known: ReadonlySet<string>): Fields {
+export function copyUnmapped(into: Fields, source: JsonObject, known: ReadonlySet<string>): Fields {
   for (const key in source) {
     // No provider uses `__proto__`, and assigning it would change the prototype.
     if (known.has(key) || key === '__proto__') continue
@@ -89,13 +89,13 @@ export function keepRest(into: Fields, source: JsonObject, known: ReadonlySet<st
   return into
 }
 
-/** Like {@link keepRest}, but returns a new object, or undefined if it would be empty. */
-export function rest(source: JsonObject, known: ReadonlySet<string>): JsonObject | undefined {
-  return some(keepRest({}, source, known))
+/** Like {@link copyUnmapped}, but returns a new object, or undefined if it would be empty. */
+export function unmappedFields(source: JsonObject, known: ReadonlySet<string>): JsonObject | undefined {
+  return nonEmptyObject(copyUnmapped({}, source, known))
 }
 
 /** The object itself, or undefined when it is empty. */
-export function some(fields: Fields): JsonObject | undefined {
+export function nonEmptyObject(fields: Fields): JsonObject | undefined {
   for (const _ in fields) return fields
   return undefined
 }

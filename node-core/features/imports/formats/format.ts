@@ -5,7 +5,7 @@
 
 import type { Conversation, Source } from '../../../contract/content.ts'
 import type { ImportReason } from '../../../contract/import-reasons.ts'
-import type { KeptThread } from '../../../ports/intake.ts'
+import type { ExistingThread } from '../../../ports/intake.ts'
 
 /** A file of an export: an entry of an archive, a file of a folder, or the single file that was given. */
 export interface ExportFile {
@@ -29,16 +29,16 @@ export interface ExportSource {
 }
 
 /** An item yielded by a format, in export order. */
-export type Found =
+export type ImportItem =
   /** `ref` is a readable location such as `conversations.json #17 “Title”`. `repaired` lists any repairs. */
   | { type: 'conversation'; ref: string; conversation: Conversation; repaired?: readonly ImportReason[] }
   /** An unreadable entry. The import continues. */
   | { type: 'unreadable'; ref: string; reason: ImportReason }
   /** Annotations from a VIVIM export, for a previously yielded conversation or as standalone notes. */
-  | { type: 'personal'; ref: string; personal: Personal }
+  | { type: 'personal'; ref: string; personal: ImportedAnnotations }
 
 /** The user's edits, tags and notes in a VIVIM export. */
-export interface Personal {
+export interface ImportedAnnotations {
   /** Absent for standalone notes. */
   conversation?: { source: Source; key: string }
   edits?: { title?: string; archived?: boolean; starred?: boolean }
@@ -56,7 +56,7 @@ export interface FormatContext {
    * Finds this source's stored inferred threads that contain any of these messages. Lets formats without conversation ids
    * merge overlapping exports. If absent, assume there are none.
    */
-  holding?(messages: readonly string[]): Promise<readonly KeptThread[]>
+  holding?(messages: readonly string[]): Promise<readonly ExistingThread[]>
 }
 
 export interface Format {
@@ -66,5 +66,5 @@ export interface Format {
   /** Returns a confidence from 0 to 1, reading only the start of files. The highest wins, and list order breaks ties. */
   detect(source: ExportSource): Promise<number>
   /** Streams the export, holding at most one conversation and small sidecar files in memory. */
-  read(source: ExportSource, context: FormatContext): AsyncIterable<Found>
+  read(source: ExportSource, context: FormatContext): AsyncIterable<ImportItem>
 }

@@ -1,6 +1,6 @@
 /** The format registry. To add a format, export a `Format` from a new subfolder and list it here. */
 import { importReason } from '../../../contract/import-reasons.ts'
-import { refuse } from '../reading/refuse.ts'
+import { importError } from '../reading/refuse.ts'
 import { chatgpt } from './chatgpt/chatgpt.ts'
 import { claude } from './claude/claude.ts'
 import { claudeCode } from './claude-code/claude-code.ts'
@@ -37,7 +37,7 @@ export const formats: readonly Format[] = [
 
 /** Detects a source's format. Errors: `import-unknown-format`, `import-empty`. */
 export async function detectFormat(source: ExportSource): Promise<Format> {
-  if (source.files.length === 0) throw refuse('import-empty', source.name, importReason('no-files'))
+  if (source.files.length === 0) throw importError('import-empty', source.name, importReason('no-files'))
   let surest: Format | undefined
   let most = 0
   for (const format of formats) {
@@ -48,5 +48,5 @@ export async function detectFormat(source: ExportSource): Promise<Format> {
   }
   if (surest) return surest
   const known = formats.map(({ name }) => name).join(', ')
-  throw refuse('import-unknown-format', source.name, importReason('no-format', { formats: known }))
+  throw importError('import-unknown-format', source.name, importReason('no-format', { formats: known }))
 }

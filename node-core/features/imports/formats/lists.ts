@@ -4,12 +4,12 @@ import type { ExportFile, ExportSource } from './format.ts'
 import { shapeOf } from './heads.ts'
 
 /** Maximum number of files sampled. */
-const looks = 24
+const maxSampledFiles = 24
 
 /** Ranks JSON files: names containing "conversation" or "chat" first, then by size. */
 function likelyFiles(source: ExportSource): ExportFile[] {
   const weight = ({ path, size }: ExportFile) => (/conversation|chat/i.test(baseName(path)) ? 2 ** 60 : 0) + size
-  return [...jsonFiles(source)].sort((a, b) => weight(b) - weight(a)).slice(0, looks)
+  return [...jsonFiles(source)].sort((a, b) => weight(b) - weight(a)).slice(0, maxSampledFiles)
 }
 
 /** Tests whether list elements at the start of the file have a key. */

@@ -2,7 +2,7 @@
 import type { Conversation } from '../../../contract/content.ts'
 
 /** Returns a predicate that accepts a conversation if its key is new or it is newer than the previous copy. */
-export function firstOfItsKey(): (conversation: Conversation) => boolean {
+export function createDuplicateFilter(): (conversation: Conversation) => boolean {
   const seen = new Map<string, number>()
   return ({ key, updated = 0, asOf = 0 }) => {
     const since = Math.max(updated, asOf)

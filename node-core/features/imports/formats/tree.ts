@@ -28,13 +28,13 @@ export function orderTree(nodes: readonly TreeNode[], current?: string): Tree {
   for (const node of nodes) {
     for (const id of node.children ?? []) {
       const child = byId.get(id)
-      if (child?.parent === null && !isAbove(child, node, byId)) child.parent = node.id
+      if (child?.parent === null && !isAncestor(child, node, byId)) child.parent = node.id
     }
   }
   const orphans: string[] = []
   for (const node of nodes) {
     if (node.parent === null || byId.has(node.parent)) continue
-    if (!meansNone.test(node.parent)) orphans.push(node.id)
+    if (!rootPlaceholder.test(node.parent)) orphans.push(node.id)
     node.parent = null
   }
 
@@ -63,7 +63,7 @@ export function orderTree(nodes: readonly TreeNode[], current?: string): Tree {
 }
 
 /** Placeholder ids that mean "no parent". */
-const meansNone = /^$|^0{8}-0{4}-[04]0{3}-[08]0{3}-0{12}$|^(?:client-created-)?root/
+const rootPlaceholder = /^$|^0{8}-0{4}-[04]0{3}-[08]0{3}-0{12}$|^(?:client-created-)?root/
 const repairs = new WeakMap<readonly Message[], string[]>()
 
 /** Returns any repairs that {@link orderTree} made, for the import report. */
@@ -73,7 +73,7 @@ export function repaired({ messages }: { messages: readonly Message[] }): { repa
 }
 
 /** True if `candidate` is `node` or one of its ancestors. */
-function isAbove(candidate: TreeNode, node: TreeNode, byId: ReadonlyMap<string, TreeNode>): boolean {
+function isAncestor(candidate: TreeNode, node: TreeNode, byId: ReadonlyMap<string, TreeNode>): boolean {
   let at: TreeNode | undefined = node
   for (let steps = 0; at !== undefined && steps <= byId.size; steps++) {
     if (at === candidate) return true

@@ -28,14 +28,14 @@ export const newBatch = (documents: DocumentBatches): Batch => ({
 })
 
 /** A conversation diffed against the stored version, ready to write. */
-export interface Compared {
+export interface ConversationDiff {
   conversation: Conversation
   news: Prepared | undefined
   vouched: [digest: Uint8Array, part: number][]
 }
 
 /** Adds a conversation to the batch and offsets its part indexes to their positions in the event. */
-export function put(into: Batch, { conversation, news, vouched }: Compared): void {
+export function addToBatch(into: Batch, { conversation, news, vouched }: ConversationDiff): void {
   into.vouched.push(...vouched)
   if (!news) return
   for (const contribution of news.prepared.contributions) contribution.part += into.parts

@@ -7,12 +7,12 @@ import type { PreparedDocuments } from '../../../ports/documents.ts'
 import type { Intake } from '../../../ports/intake.ts'
 import type { AccountKeys, Sealer } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
-import { foreignParts, type PrepareContext, prepareConversation } from '../../library/index.ts'
+import { unvouchedParts, type PrepareContext, prepareConversation } from '../../library/index.ts'
 import { documentBatches } from '../../search/index.ts'
 import type { Writer } from '../../writer.ts'
-import { BATCH, type Batch, type Compared, changesOf, isFull, newBatch, overflows, put, vouchesOf } from './batch.ts'
-import { holders } from './holders.ts'
-import { personalChanges } from './personal.ts'
+import { BATCH, type Batch, type ConversationDiff, changesOf, isFull, newBatch, overflows, addToBatch, vouchesOf } from './batch.ts'
+import { createThreadLookup } from './holders.ts'
+import { annotationChanges } from './personal.ts'
 import { countItems, findExisting } from './reads.ts'
 
 export interface IntakeDeps {
@@ -31,7 +31,7 @@ export interface IntakeDeps {
 const IN_FLIGHT = 2
 const RESERVE = 512
 /** Maximum attempts when a conversation is modified concurrently. */
-const TRIES = 20
+const MAX_ATTEMPTS = 20
 
 export function createIntake(parts: IntakeDeps): Intake {
   const { account, reader, writer, keys, random } = parts
@@ -59,9 +59,9 @@ export function createIntake(parts: IntakeDeps): Intake {
     },
   }
 
-  async function compare(conversation: Conversation): Promise<Compared> {
-    const { vouches, news } = await retried(() => prepareConversation(context, conversation))
-    const foreign = vouches ? await foreignParts(reader, account.id, vouches.local, parts.import) : []
+  async function compare(conversation: Conversation): Promise<ConversationDiff> {
+    const { vouches, news } = await retryOnConflict(() => prepareConversation(context, conversation))
+    const foreign = vouches ? await unvouchedParts(reader, account.id, vouches.local, parts.import) : []
     return { conversation, news, vouched: foreign.filter(({ n }) => vouches?.holds(n)).map(({ id, part }) => [id, part]) }
   }
 
@@ -77,9 +77,9 @@ export function createIntake(parts: IntakeDeps): Intake {
   }
 
   const sendAlone = (conversation: Conversation): Promise<void> =>
-    retried(async () => {
+    retryOnConflict(async () => {
       const alone = newBatch(documentBatches(parts.searchSealer, random, account.id, 0))
-      put(alone, await compare(conversation))
+      addToBatch(alone, await compare(conversation))
       const changes = changesOf(parts.import, alone, alone.documents.finish())
       if (changes.length > 0) await writer.append(account.id, changes)
     })
@@ -117,15 +117,15 @@ export function createIntake(parts: IntakeDeps): Intake {
       const { news } = compared
       if (news && overflows(batch, news)) await close()
       if (news) pending.add(keyOf(conversation))
-      put(batch, compared)
+      addToBatch(batch, compared)
       if (isFull(batch)) await close()
     },
     async personal(record) {
       await settle()
-      const changes = await personalChanges(parts, record)
+      const changes = await annotationChanges(parts, record)
       if (changes.length > 0) await writer.append(account.id, changes)
     },
-    holding: holders(parts),
+    holding: createThreadLookup(parts),
     flush: settle,
     counts: () => countItems(reader, account.id, parts.import),
     async abandon() {
@@ -136,12 +136,12 @@ export function createIntake(parts: IntakeDeps): Intake {
 }
 
 /** Retries `work` on `conflict`. */
-async function retried<T>(work: () => Promise<T>): Promise<T> {
+async function retryOnConflict<T>(work: () => Promise<T>): Promise<T> {
   for (let tries = 1; ; tries++) {
     try {
       return await work()
     } catch (error) {
-      if (tries === TRIES || !isVivimError(error, 'conflict')) throw error
+      if (tries === MAX_ATTEMPTS || !isVivimError(error, 'conflict')) throw error
     }
   }
 }

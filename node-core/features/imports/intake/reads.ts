@@ -3,8 +3,8 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { IntakeCounts } from '../../../ports/intake.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
-import type { Existing } from '../../library/index.ts'
-import { findRow, loadStamps, loadState, shownContributions, states } from '../../library/index.ts'
+import type { ExistingConversation } from '../../library/index.ts'
+import { findRow, loadStamps, loadState, visibleContributions, states } from '../../library/index.ts'
 
 /** Finds a conversation by its hashed id. Its message tree is loaded on demand. */
 export async function findExisting(
@@ -12,7 +12,7 @@ export async function findExisting(
   account: number,
   keys: AccountKeys,
   name: Uint8Array,
-): Promise<Existing | undefined> {
+): Promise<ExistingConversation | undefined> {
   const row = await findRow(reader, account, name)
   if (!row) return undefined
   return {
@@ -29,12 +29,12 @@ export async function findExisting(
       if (!state) throw new VivimError('conflict')
       return { state, stamps: await loadStamps(reader, account, row.id) }
     },
-    shown: () => shownContributions(reader, account, keys, row.id),
+    shown: () => visibleContributions(reader, account, keys, row.id),
   }
 }
 
 /** Whether the import was undone, which hides its content. */
-export async function isTakenBack(reader: Reader, account: number, importId: Uint8Array): Promise<boolean> {
+export async function isImportUndone(reader: Reader, account: number, importId: Uint8Array): Promise<boolean> {
   const row = await reader.get('SELECT 1 FROM undone_import WHERE account = ? AND import = ?', [account, importId])
   return row !== undefined
 }

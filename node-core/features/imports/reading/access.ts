@@ -2,7 +2,7 @@
 
 import { VivimError } from '../../../contract/errors.ts'
 import { importReason } from '../../../contract/import-reasons.ts'
-import { refuse } from './refuse.ts'
+import { importError } from './refuse.ts'
 
 export interface RandomAccess {
   /** Total size in bytes. */
@@ -14,7 +14,7 @@ export interface RandomAccess {
 }
 
 /** Read size, balancing call overhead against memory use. */
-const pieceBytes = 256 * 1024
+const readChunkBytes = 256 * 1024
 
 export const memoryAccess = (bytes: Uint8Array): RandomAccess => ({
   size: bytes.length,
@@ -35,7 +35,7 @@ export function throwIfCancelled(signal?: AbortSignal): void {
 }
 
 /** Streams a byte range, reading one chunk ahead. Throws `import-damaged` for `path` if the data ends before `end`. */
-export async function* pieces(
+export async function* readChunks(
   access: RandomAccess,
   path: string,
   start: number,
@@ -45,7 +45,7 @@ export async function* pieces(
   throwIfCancelled(signal)
   const read = (position: number): Promise<Uint8Array> | undefined => {
     if (position >= end) return undefined
-    const piece = access.read(position, Math.min(pieceBytes, end - position))
+    const piece = access.read(position, Math.min(readChunkBytes, end - position))
     piece.catch(() => {}) // Avoids an unhandled rejection if the caller stops early.
     return piece
   }
@@ -53,7 +53,7 @@ export async function* pieces(
   for (let next = read(position); next; ) {
     const piece = await next
     throwIfCancelled(signal)
-    if (piece.length === 0) throw refuse('import-damaged', path, importReason('breaks-off', { byte: position - start }))
+    if (piece.length === 0) throw importError('import-damaged', path, importReason('breaks-off', { byte: position - start }))
     position += piece.length
     next = read(position)
     yield piece

@@ -4,12 +4,12 @@ import type { ExportFile } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
 import type { Budget } from './limits.ts'
 import { partNames } from './names.ts'
-import { refuse } from './refuse.ts'
+import { importError } from './refuse.ts'
 import type { Spool } from './spool.ts'
 import { looksZipped, openZip } from './zip.ts'
 
 /** State shared by all archives and folders of a source. */
-export interface Opening {
+export interface OpenContext {
   readonly budget: Budget
   readonly spool: Spool
   /** Registers a resource to close with the source. */
@@ -21,7 +21,7 @@ export interface Opening {
  * Lists an archive's files, with nested export parts as `part.zip!/name`. Uncompressed parts are read in place; others are
  * extracted to the spool. Throws the same errors as {@link openZip}.
  */
-export async function openArchive(access: RandomAccess, name: string, opening: Opening, level = 0): Promise<ExportFile[]> {
+export async function openArchive(access: RandomAccess, name: string, opening: OpenContext, level = 0): Promise<ExportFile[]> {
   const entries = await openZip(access, name, opening.budget)
   const parts = partNames(entries.map((entry) => entry.path))
   const files: ExportFile[] = []
@@ -31,7 +31,7 @@ export async function openArchive(access: RandomAccess, name: string, opening: O
       continue
     }
     const inner = `${name}!/${entry.path}`
-    if (level >= opening.budget.limits.depth) throw refuse('import-bomb', inner, importReason('nested'))
+    if (level >= opening.budget.limits.depth) throw importError('import-bomb', inner, importReason('nested'))
     const unpacked = (await entry.inPlace()) ?? (await spooled(entry, opening))
     opening.close(unpacked)
     files.push(...prefixed(`${entry.path}!/`, await openArchive(unpacked, inner, opening, level + 1)))
@@ -43,7 +43,7 @@ export async function openArchive(access: RandomAccess, name: string, opening: O
 export const prefixed = (prefix: string, files: readonly ExportFile[]): ExportFile[] =>
   files.map((file) => ({ ...file, path: prefix + file.path }))
 
-async function spooled(file: ExportFile, opening: Opening): Promise<RandomAccess> {
+async function spooled(file: ExportFile, opening: OpenContext): Promise<RandomAccess> {
   const writing = await opening.spool.create()
   try {
     for await (const piece of file.stream(opening.signal)) await writing.write(piece)

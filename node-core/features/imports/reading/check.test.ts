@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { type ImportFault, importReason } from '../../../contract/import-reasons.ts'
 import type { ExportSource } from '../formats/format.ts'
 import { memoryAccess } from './access.ts'
-import { checkWhole } from './check.ts'
+import { validateSource } from './check.ts'
 import { collect } from './collect.ts'
 import { craftZip } from './crafted-zip.ts'
 import { exportFile } from './export-file.ts'
@@ -15,7 +15,7 @@ import { memorySpool } from './spool.ts'
 const given = (name: string, bytes: Uint8Array | string): Promise<ExportSource> =>
   openSource([{ kind: 'file', name, access: memoryAccess(Buffer.from(bytes)) }], memorySpool(1e8), defaultLimits)
 const check = async (name: string, bytes: Uint8Array | string): Promise<{ bytes: number; warnings: ImportFault[] }> =>
-  await checkWhole(await given(name, bytes))
+  await validateSource(await given(name, bytes))
 
 describe('checkWhole', () => {
   it('passes sound sources and counts their bytes', async () => {
@@ -36,7 +36,7 @@ describe('checkWhole', () => {
 
   it('tells how far it is', async () => {
     const seen: [number, number][] = []
-    await checkWhole(await given('a.json', `[${'1,'.repeat(400_000)}1]`), undefined, (done, total) => seen.push([done, total]))
+    await validateSource(await given('a.json', `[${'1,'.repeat(400_000)}1]`), undefined, (done, total) => seen.push([done, total]))
     expect(seen.length).toBeGreaterThan(1)
     expect(seen.at(-1)).toEqual([800_003, 800_003])
   })
@@ -88,12 +88,12 @@ describe('checkWhole', () => {
       yield Buffer.from('"]')
     })
     const source: ExportSource = { files: [endless], name: 'conversations.json' }
-    expect(await checkWhole(source)).toEqual({ bytes: size, warnings: [] })
+    expect(await validateSource(source)).toEqual({ bytes: size, warnings: [] })
     const elements = await collect(jsonElements(endless))
     expect(elements).toEqual([{ index: 0, error: importReason('entry-large', { size: size - 2, limit: 67_108_864 }) }])
   })
 
   it('stops when it is cancelled', async () => {
-    await expect(checkWhole(await given('a.json', '[1]'), AbortSignal.abort())).rejects.toMatchObject({ code: 'cancelled' })
+    await expect(validateSource(await given('a.json', '[1]'), AbortSignal.abort())).rejects.toMatchObject({ code: 'cancelled' })
   })
 })

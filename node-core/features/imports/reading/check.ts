@@ -5,9 +5,9 @@ import { csvRows } from './csv.ts'
 import { jsonOf } from './json.ts'
 import { JsonScanner } from './json-scanner.ts'
 import { levelLimit } from './limits.ts'
-import { refuseBinary } from './lines.ts'
+import { assertText } from './lines.ts'
 import { isAttachment } from './names.ts'
-import { refuse } from './refuse.ts'
+import { importError } from './refuse.ts'
 import { utf8Check } from './utf8.ts'
 
 /** Files up to this size are parsed directly, because the scanner rejects top-level scalars. */
@@ -21,7 +21,7 @@ const tailBytes = 4096
  * Returns the uncompressed size and warnings about invalid UTF-8.
  * Errors: `import-damaged`, `import-empty`, `import-bomb` (each with a location), `cancelled`.
  */
-export async function checkWhole(
+export async function validateSource(
   source: ExportSource,
   signal?: AbortSignal,
   onProgress?: (done: number, total: number) => void,
@@ -51,11 +51,11 @@ export async function checkWhole(
   return { bytes, warnings }
 }
 
-const endingOf = (path: string): string => /\.([a-z0-9]+)$/i.exec(path)?.[1]?.toLowerCase() ?? ''
-const isText = (path: string): boolean => !isAttachment(path) && (endingOf(path) === 'json' || knownText.has(endingOf(path)))
+const extensionOf = (path: string): string => /\.([a-z0-9]+)$/i.exec(path)?.[1]?.toLowerCase() ?? ''
+const isText = (path: string): boolean => !isAttachment(path) && (extensionOf(path) === 'json' || knownText.has(extensionOf(path)))
 
 async function checkFile(file: ExportFile, alone: boolean, signal?: AbortSignal): Promise<void> {
-  const ending = endingOf(file.path)
+  const ending = extensionOf(file.path)
   if (file.size === 0 && !alone) return
   if (isAttachment(file.path)) await checkBytes(file, '', false, signal)
   else if (ending === 'json' || (alone && !knownText.has(ending) && (await beginsLikeJson(file)))) await checkJson(file, signal)
@@ -86,13 +86,13 @@ async function checkBytes(file: ExportFile, ending: string, alone: boolean, sign
   let first = true
   let tail = ''
   for await (const piece of file.stream(signal)) {
-    if (first && knownText.has(ending)) refuseBinary(file.path, piece)
+    if (first && knownText.has(ending)) assertText(file.path, piece)
     first = false
     if (alone && ending.startsWith('htm'))
       tail = (tail + Buffer.from(piece.subarray(-tailBytes)).toString('latin1')).slice(-tailBytes)
   }
   // A standalone page has no archive checksum, so detect truncation by its closing tag.
   if (alone && ending.startsWith('htm') && file.size > tailBytes && !/<\/html\s*>/i.test(tail)) {
-    throw refuse('import-damaged', file.path, importReason('breaks-off', { byte: file.size }))
+    throw importError('import-damaged', file.path, importReason('breaks-off', { byte: file.size }))
   }
 }

@@ -3,8 +3,8 @@ import { importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import { throwIfCancelled } from './access.ts'
 import { elementLimit } from './limits.ts'
-import { refuseBinary } from './lines.ts'
-import { refuse } from './refuse.ts'
+import { assertText } from './lines.ts'
+import { importError } from './refuse.ts'
 import { onlyUtf8 } from './utf8.ts'
 
 /** Characters that end a run of unquoted text. */
@@ -24,12 +24,12 @@ export async function* csvRows(
   const rows = new Rows(file.path, limit)
   let seen = false
   for await (const chunk of onlyUtf8(file.path, file.stream(signal))) {
-    if (!seen) refuseBinary(file.path, chunk)
+    if (!seen) assertText(file.path, chunk)
     seen = true
     yield* rows.push(decoder.decode(chunk, { stream: true }))
     throwIfCancelled(signal)
   }
-  if (!seen) throw refuse('import-empty', file.path, importReason('empty'))
+  if (!seen) throw importError('import-empty', file.path, importReason('empty'))
   yield* rows.push(decoder.decode())
   yield* rows.finish()
 }
@@ -104,7 +104,7 @@ class Rows {
 
   *finish(): Generator<string[], void, undefined> {
     if (this.#quoted && !this.#pendingQuote) {
-      throw refuse('import-damaged', this.#path, importReason('breaks-off-in-quotes', { row: this.#number }))
+      throw importError('import-damaged', this.#path, importReason('breaks-off-in-quotes', { row: this.#number }))
     }
     const row = this.#endRow()
     if (row) yield row
@@ -119,7 +119,7 @@ class Rows {
   #grow(characters: number): void {
     this.#size += characters
     if (this.#size > this.#limit) {
-      throw refuse('import-too-large', this.#path, importReason('row-large', { row: this.#number, limit: this.#limit }))
+      throw importError('import-too-large', this.#path, importReason('row-large', { row: this.#number, limit: this.#limit }))
     }
   }
 

@@ -2,8 +2,8 @@
 import { importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
-import { memoryAccess, pieces } from './access.ts'
-import { refuse } from './refuse.ts'
+import { memoryAccess, readChunks } from './access.ts'
+import { importError } from './refuse.ts'
 
 /** Opens a new stream. `first` limits read-ahead if the caller needs only that many bytes. */
 export type Open = (signal?: AbortSignal, first?: number) => AsyncIterable<Uint8Array>
@@ -16,7 +16,7 @@ export function exportFile(path: string, size: number, open: Open): ExportFile {
     stream: (signal) => open(signal),
     head: async (n) => (n < size ? await gather(open(undefined, n), n, true) : await gather(open(), size, false)),
     bytes: async (limit, signal) => {
-      if (size > limit) throw refuse('import-too-large', path, importReason('entry-large', { size, limit }))
+      if (size > limit) throw importError('import-too-large', path, importReason('entry-large', { size, limit }))
       return await gather(open(signal), size, false)
     },
   }
@@ -24,7 +24,7 @@ export function exportFile(path: string, size: number, open: Open): ExportFile {
 
 /** An uncompressed file backed by `access`. */
 export const plainFile = (path: string, access: RandomAccess): ExportFile =>
-  exportFile(path, access.size, (signal, first) => pieces(access, path, 0, Math.min(access.size, first ?? access.size), signal))
+  exportFile(path, access.size, (signal, first) => readChunks(access, path, 0, Math.min(access.size, first ?? access.size), signal))
 
 /** A file that is in memory already. */
 export const memoryFile = (path: string, content: Uint8Array | string): ExportFile =>

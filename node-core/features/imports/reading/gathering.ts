@@ -1,5 +1,5 @@
 /** Buffers a byte span across stream chunks. Past the limit, bytes are only counted. A span within one chunk is not copied. */
-export class Gathering {
+export class SpanBuffer {
   /** True between `begin` and `end` or `drop`. */
   open = false
   readonly #limit: number

@@ -10,7 +10,7 @@ import { MarkdownBlocks } from './markdown-blocks.ts'
 
 /** Markdown of `html`. Never throws; unclosed and stray tags are read as browsers more or less do. */
 export function htmlToText(html: string): string {
-  const page = new Page(html)
+  const page = new MarkdownConverter(html)
   const tokenizer = new Tokenizer({}, page)
   tokenizer.write(html)
   tokenizer.end()
@@ -58,7 +58,7 @@ const emphasis: Record<string, string> = { b: '**', strong: '**', i: '*', em: '*
 /** Unifies equivalent tags, so that `<b><strong>` is bolded once. */
 const markTag = (tag: string): string => emphasis[tag] ?? tag
 
-class Page implements TokenizerCallbacks {
+class MarkdownConverter implements TokenizerCallbacks {
   readonly #html: string
   readonly #text = new MarkedText()
   readonly #blocks = new MarkdownBlocks()
@@ -156,7 +156,7 @@ class Page implements TokenizerCallbacks {
     if (mark) this.#text.begin({ tag: markTag(tag), open: mark, close: mark })
     else if (tag === 'br') this.#text.lineBreak()
     else if (tag === 'a') {
-      const address = safeAddress(this.#attributes.get('href'))
+      const address = safeUrl(this.#attributes.get('href'))
       if (address) this.#text.begin({ tag, open: '[', close: `](${address})` })
     } else if (tag === 'img') this.#image()
     else if (tag === 'code' || tag === 'pre') {
@@ -264,7 +264,7 @@ class Page implements TokenizerCallbacks {
 
   #image(): void {
     const alt = (this.#attributes.get('alt') ?? '').replace(/[[\]\n]/g, ' ')
-    const address = safeAddress(this.#attributes.get('src'))
+    const address = safeUrl(this.#attributes.get('src'))
     if (address) this.#text.exact(`![${alt}](${address})`)
     else if (alt) this.#text.text(alt)
   }
@@ -285,7 +285,7 @@ const longestRun = (text: string): number => {
 }
 
 /** Returns the URL escaped for a Markdown link, or undefined if its scheme is not allowed. */
-function safeAddress(address: string | undefined): string | undefined {
+function safeUrl(address: string | undefined): string | undefined {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: browsers ignore them inside a scheme, so they go first
   const plain = (address ?? '').replace(/[\u0000-\u001f\u007f]/g, '').trim()
   if (!/^(https?:\/\/|mailto:)/i.test(plain)) return undefined

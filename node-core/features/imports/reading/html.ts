@@ -7,8 +7,8 @@ import { importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import { throwIfCancelled } from './access.ts'
 import { elementLimit } from './limits.ts'
-import { refuseBinary } from './lines.ts'
-import { refuse } from './refuse.ts'
+import { assertText } from './lines.ts'
+import { importError } from './refuse.ts'
 import { onlyUtf8 } from './utf8.ts'
 
 export { htmlToText } from './html-text.ts'
@@ -32,7 +32,7 @@ export async function* htmlCells(
   const decoder = new TextDecoder()
   let seen = false
   for await (const chunk of onlyUtf8(file.path, file.stream(signal))) {
-    if (!seen) refuseBinary(file.path, chunk)
+    if (!seen) assertText(file.path, chunk)
     seen = true
     const text = decoder.decode(chunk, { stream: true })
     cells.enter(text)
@@ -40,7 +40,7 @@ export async function* htmlCells(
     yield* cells.leave()
     throwIfCancelled(signal)
   }
-  if (!seen) throw refuse('import-empty', file.path, importReason('empty'))
+  if (!seen) throw importError('import-empty', file.path, importReason('empty'))
   cells.finish()
 }
 
@@ -88,7 +88,7 @@ class Cells implements TokenizerCallbacks {
 
   finish(): void {
     if (this.#depth > 0)
-      throw refuse('import-damaged', this.#path, importReason('breaks-off-in-entry', { character: this.#mark }))
+      throw importError('import-damaged', this.#path, importReason('breaks-off-in-entry', { character: this.#mark }))
   }
 
   onopentagname(start: number, end: number): void {
@@ -163,6 +163,6 @@ class Cells implements TokenizerCallbacks {
 
   #tooLarge(): VivimError {
     const reason = importReason('page-entry-large', { character: this.#mark, limit: this.#limit })
-    return refuse('import-too-large', this.#path, reason)
+    return importError('import-too-large', this.#path, reason)
   }
 }

@@ -5,9 +5,9 @@
 
 import type { VivimError } from '../../../contract/errors.ts'
 import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
-import { Gathering } from './gathering.ts'
+import { SpanBuffer } from './gathering.ts'
 import { JsonSkim } from './json-skim.ts'
-import { type Place, refuse } from './refuse.ts'
+import { type ErrorLocation, importError } from './refuse.ts'
 
 export interface ScanOptions {
   /** Key path to the array. Defaults to `conversations` or `chats`, or else the root value. */
@@ -47,8 +47,8 @@ export class JsonScanner {
   readonly #path: string
   readonly #options: ScanOptions
   readonly #skim: JsonSkim
-  readonly #element: Gathering
-  readonly #key = new Gathering(1024)
+  readonly #element: SpanBuffer
+  readonly #key = new SpanBuffer(1024)
   #state: State = state.start
   /** Bytes before the current chunk. */
   #base = 0
@@ -66,7 +66,7 @@ export class JsonScanner {
     this.#path = path
     this.#options = options
     this.#skim = new JsonSkim(options.levels)
-    this.#element = new Gathering(options.limit)
+    this.#element = new SpanBuffer(options.limit)
   }
 
   /** Yields the elements that end in this chunk. Throws `import-damaged` on mismatched brackets. */
@@ -96,12 +96,12 @@ export class JsonScanner {
 
   /** Ends the input. Throws `import-damaged` if the document is incomplete. */
   finish(): void {
-    if (this.#base === 0) throw refuse('import-empty', this.#path, importReason('empty'))
+    if (this.#base === 0) throw importError('import-empty', this.#path, importReason('empty'))
     if (this.#state === state.end) return
     if (this.#state !== state.start || this.#skim.busy) {
       throw this.#damaged(0, this.#skim.inString ? 'breaks-off-in-text' : 'breaks-off')
     }
-    throw refuse('import-damaged', this.#path, importReason('blank'))
+    throw importError('import-damaged', this.#path, importReason('blank'))
   }
 
   /** Handles one byte at the outer levels, delegating keys and nested values to the skimmer. */
@@ -149,7 +149,7 @@ export class JsonScanner {
       if (!at?.length) this.#begin(index)
     } else {
       const utf16 = offset === 0 && (byte === 0xff || byte === 0xfe)
-      throw utf16 ? refuse('import-damaged', this.#path, importReason('utf16')) : this.#damaged(index, 'no-list')
+      throw utf16 ? importError('import-damaged', this.#path, importReason('utf16')) : this.#damaged(index, 'no-list')
     }
   }
 
@@ -242,14 +242,14 @@ export class JsonScanner {
   }
 
   #damaged(index: number, what: Damage): VivimError {
-    return refuse('import-damaged', this.#place(), importReason(what, { byte: this.#base + index }))
+    return importError('import-damaged', this.#place(), importReason(what, { byte: this.#base + index }))
   }
 
   #missing(index: number, mark: string): VivimError {
-    return refuse('import-damaged', this.#place(), importReason('mark-missing', { mark, byte: this.#base + index }))
+    return importError('import-damaged', this.#place(), importReason('mark-missing', { mark, byte: this.#base + index }))
   }
 
-  #place(): Place {
+  #place(): ErrorLocation {
     const path = this.#path
     return this.#listed && this.#state !== state.end ? { path, entry: this.#index + 1 } : path
   }

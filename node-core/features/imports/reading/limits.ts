@@ -1,6 +1,6 @@
 /** Resource limits for reading exports. */
 import { importReason } from '../../../contract/import-reasons.ts'
-import { refuse } from './refuse.ts'
+import { importError } from './refuse.ts'
 
 /** Default maximum size of an element or line, in bytes. */
 export const elementLimit = 64 * 1024 * 1024
@@ -43,7 +43,7 @@ export class Budget {
     this.#entries++
     this.#unpacked += bytes
     const { entries, unpacked } = this.limits
-    if (this.#entries > entries) throw refuse('import-bomb', name, importReason('many-entries', { limit: entries }))
-    if (this.#unpacked > unpacked) throw refuse('import-bomb', name, importReason('unpacks-beyond', { limit: unpacked }))
+    if (this.#entries > entries) throw importError('import-bomb', name, importReason('many-entries', { limit: entries }))
+    if (this.#unpacked > unpacked) throw importError('import-bomb', name, importReason('unpacks-beyond', { limit: unpacked }))
   }
 }

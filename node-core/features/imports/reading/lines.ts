@@ -2,11 +2,11 @@
 import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import { throwIfCancelled } from './access.ts'
-import { Gathering } from './gathering.ts'
+import { SpanBuffer } from './gathering.ts'
 import { elementLimit } from './limits.ts'
-import { refuse } from './refuse.ts'
+import { importError } from './refuse.ts'
 import { decode } from './text.ts'
-import { breaksOffInside, firstNotUtf8, notUtf8 } from './utf8.ts'
+import { endsMidCharacter, firstNotUtf8, notUtf8 } from './utf8.ts'
 
 /** `number` counts from 1, blank lines included. */
 export type Line = { number: number; text: string } | { number: number; error: ImportReason }
@@ -24,14 +24,14 @@ export async function* lines(
   options: { limit?: number; signal?: AbortSignal } = {},
 ): AsyncGenerator<Line, void, undefined> {
   const { limit = elementLimit, signal } = options
-  const line = new Gathering(limit)
+  const line = new SpanBuffer(limit)
   let number = 1
   let seen = false
   /** Bytes before the current piece. */
   let base = 0
   for await (const piece of file.stream(signal)) {
     const chunk = Buffer.from(piece.buffer, piece.byteOffset, piece.byteLength)
-    if (!seen) refuseBinary(file.path, chunk)
+    if (!seen) assertText(file.path, chunk)
     seen = true
     line.enter(chunk)
     for (let from = 0; from < chunk.length; ) {
@@ -46,27 +46,27 @@ export async function* lines(
     base += chunk.length
     throwIfCancelled(signal)
   }
-  if (!seen) throw refuse('import-empty', file.path, importReason('empty'))
+  if (!seen) throw importError('import-empty', file.path, importReason('empty'))
   line.enter(Buffer.alloc(0))
   const last = line.open ? lineOf(line, base, 0, number, limit, true) : undefined
   if (last) yield last
 }
 
 /** `base` is the current chunk's file offset, and `end` is the line's exclusive end within that chunk. */
-function lineOf(line: Gathering, base: number, end: number, number: number, limit: number, last = false): Line | undefined {
+function lineOf(line: SpanBuffer, base: number, end: number, number: number, limit: number, last = false): Line | undefined {
   const size = line.sizeAt(end)
   const bytes = line.end(end)
   if (!bytes) return { number, error: importReason('entry-large', { size, limit }) }
   const wrong = firstNotUtf8(bytes)
-  if (wrong !== undefined && !(last && breaksOffInside(bytes))) return { number, error: notUtf8(base + end - size, wrong) }
+  if (wrong !== undefined && !(last && endsMidCharacter(bytes))) return { number, error: notUtf8(base + end - size, wrong) }
   const text = decode(bytes.at(-1) === carriageReturn ? bytes.subarray(0, -1) : bytes)
   return text.trim() === '' ? undefined : { number, text }
 }
 
 /** Throws `import-damaged` if the file starts like UTF-16 or binary data. */
-export function refuseBinary(path: string, first: Uint8Array): void {
+export function assertText(path: string, first: Uint8Array): void {
   const utf16 = (first[0] === 0xff && first[1] === 0xfe) || (first[0] === 0xfe && first[1] === 0xff)
-  if (utf16) throw refuse('import-damaged', path, importReason('utf16'))
+  if (utf16) throw importError('import-damaged', path, importReason('utf16'))
   const zero = first.subarray(0, 4096).indexOf(0)
-  if (zero >= 0) throw refuse('import-damaged', path, importReason('not-text', { byte: zero }))
+  if (zero >= 0) throw importError('import-damaged', path, importReason('not-text', { byte: zero }))
 }

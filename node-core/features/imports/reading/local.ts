@@ -7,11 +7,11 @@ import { VivimError } from '../../../contract/errors.ts'
 import { importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
-import { pieces } from './access.ts'
+import { readChunks } from './access.ts'
 import { exportFile } from './export-file.ts'
 import type { Budget } from './limits.ts'
-import { isDotted, isLitter, safeName } from './names.ts'
-import { refuse, shown } from './refuse.ts'
+import { isHiddenPath, isSystemFile, safeName } from './names.ts'
+import { importError, displayPath } from './refuse.ts'
 
 /** Maximum folder depth. */
 const folderDepth = 64
@@ -20,11 +20,11 @@ const folderDepth = 64
  * Errors: `not-found`, `bad-request` (unreadable or not a regular file).
  */
 export async function fileAccess(path: string, options: { follow?: boolean } = {}): Promise<RandomAccess> {
-  const name = shown(basename(path))
+  const name = displayPath(basename(path))
   // O_NONBLOCK stops a FIFO from blocking `open`. Windows has neither optional flag.
   const flags = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0) | (options.follow === false ? (constants.O_NOFOLLOW ?? 0) : 0)
   const handle = await open(path, flags).catch((cause: unknown) => {
-    throw refused(name, cause)
+    throw toFileError(name, cause)
   })
   const facts = await handle.stat()
   if (!facts.isFile()) {
@@ -69,23 +69,23 @@ export interface FolderFile {
 export async function folderFiles(path: string, budget: Budget): Promise<FolderFile[]> {
   const name = basename(path)
   const root = await realpath(path).catch((cause: unknown) => {
-    throw refused(name, cause)
+    throw toFileError(name, cause)
   })
-  if (!(await stat(root)).isDirectory()) throw new VivimError('bad-request', `“${shown(name)}” is not a folder.`)
+  if (!(await stat(root)).isDirectory()) throw new VivimError('bad-request', `“${displayPath(name)}” is not a folder.`)
   const above = root.split(sep)
   const files: FolderFile[] = []
   const walk = async (folder: string, prefix: string, depth: number): Promise<void> => {
-    if (depth > folderDepth) throw refuse('import-bomb', prefix, importReason('nested'))
+    if (depth > folderDepth) throw importError('import-bomb', prefix, importReason('nested'))
     const entries = await readdir(folder, { withFileTypes: true }).catch((cause: unknown) => {
-      throw refused(prefix || name, cause)
+      throw toFileError(prefix || name, cause)
     })
     for (const entry of entries.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
       const full = join(folder, entry.name)
-      if (isDotted(above, [...prefix.split('/'), entry.name])) continue
+      if (isHiddenPath(above, [...prefix.split('/'), entry.name])) continue
       if (entry.isDirectory()) {
         budget.take(name, 0)
         await walk(full, `${prefix}${entry.name}/`, depth + 1)
-      } else if (entry.isFile() && !isLitter(prefix + entry.name)) {
+      } else if (entry.isFile() && !isSystemFile(prefix + entry.name)) {
         const { size } = await lstat(full)
         budget.take(name, size)
         files.push(folderFile(root, full, prefix + entry.name, size))
@@ -104,15 +104,15 @@ export async function folderFiles(path: string, budget: Budget): Promise<FolderF
 export async function filesWithin(path: string, names: readonly string[], budget: Budget): Promise<FolderFile[]> {
   const name = basename(path)
   const root = await realpath(path).catch((cause: unknown) => {
-    throw refused(name, cause)
+    throw toFileError(name, cause)
   })
   const files: FolderFile[] = []
   for (const own of names.toSorted()) {
-    if (safeName(name, own) !== own) throw refuse('import-unsafe-name', own, importReason('outside'))
+    if (safeName(name, own) !== own) throw importError('import-unsafe-name', own, importReason('outside'))
     const full = join(root, own)
     const facts = await lstat(full).catch(() => undefined)
     if (!facts) continue
-    if (!facts.isFile()) throw refuse('import-unsafe-name', own, importReason(facts.isSymbolicLink() ? 'link' : 'special'))
+    if (!facts.isFile()) throw importError('import-unsafe-name', own, importReason(facts.isSymbolicLink() ? 'link' : 'special'))
     budget.take(name, facts.size)
     files.push(folderFile(root, full, own, facts.size))
   }
@@ -125,24 +125,24 @@ export async function filesWithin(path: string, names: readonly string[], budget
  */
 export async function folderWithin(path: string, own: string): Promise<string> {
   const root = await realpath(path).catch((cause: unknown) => {
-    throw refused(basename(path), cause)
+    throw toFileError(basename(path), cause)
   })
-  if (safeName(basename(path), own) !== own) throw refuse('import-unsafe-name', own, importReason('outside'))
+  if (safeName(basename(path), own) !== own) throw importError('import-unsafe-name', own, importReason('outside'))
   const full = join(root, own)
   const real = await realpath(full).catch((cause: unknown) => {
-    throw refused(own, cause)
+    throw toFileError(own, cause)
   })
-  if (`${real}${sep}` !== full) throw refuse('import-unsafe-name', own, importReason('link'))
+  if (`${real}${sep}` !== full) throw importError('import-unsafe-name', own, importReason('link'))
   return real
 }
 
 function folderFile(root: string, full: string, path: string, size: number): FolderFile {
   const access = async (): Promise<RandomAccess> => {
     const real = await realpath(full).catch((cause: unknown) => {
-      throw refused(path, cause)
+      throw toFileError(path, cause)
     })
     if (!real.startsWith(root.endsWith(sep) ? root : root + sep)) {
-      throw refuse('import-unsafe-name', path, importReason('outside'))
+      throw importError('import-unsafe-name', path, importReason('outside'))
     }
     return await fileAccess(real, { follow: false })
   }
@@ -150,7 +150,7 @@ function folderFile(root: string, full: string, path: string, size: number): Fol
   const stream = async function* (signal?: AbortSignal, first = size): AsyncGenerator<Uint8Array, void, undefined> {
     const opened = await access()
     try {
-      yield* pieces(opened, path, 0, Math.min(size, first), signal)
+      yield* readChunks(opened, path, 0, Math.min(size, first), signal)
     } finally {
       await opened.close()
     }
@@ -159,9 +159,9 @@ function folderFile(root: string, full: string, path: string, size: number): Fol
 }
 
 /** Converts a file system error to a user-facing error. */
-function refused(name: string, cause: unknown): VivimError {
+function toFileError(name: string, cause: unknown): VivimError {
   const code = cause instanceof Error && 'code' in cause ? cause.code : undefined
-  if (code === 'ENOENT' || code === 'ENOTDIR') return new VivimError('not-found', `“${shown(name)}”.`, { cause })
-  if (code === 'ELOOP' || code === 'EMLINK') return refuse('import-unsafe-name', name, importReason('link'), cause)
-  return new VivimError('bad-request', `“${shown(name)}” cannot be read.`, { cause })
+  if (code === 'ENOENT' || code === 'ENOTDIR') return new VivimError('not-found', `“${displayPath(name)}”.`, { cause })
+  if (code === 'ELOOP' || code === 'EMLINK') return importError('import-unsafe-name', name, importReason('link'), cause)
+  return new VivimError('bad-request', `“${displayPath(name)}” cannot be read.`, { cause })
 }

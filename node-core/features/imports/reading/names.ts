@@ -1,14 +1,14 @@
 /** Validates and classifies paths in archives and folders. */
 import type { VivimError } from '../../../contract/errors.ts'
 import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
-import { refuse } from './refuse.ts'
+import { importError } from './refuse.ts'
 
 /**
  * Removes `./` and duplicate slashes. Folders end in `/` and the root is empty. Throws `import-unsafe-name` if the path
  * could escape the archive on any platform.
  */
 export function safeName(archive: string, name: string): string {
-  const unsafe = (why: ImportReason): VivimError => refuse('import-unsafe-name', { archive, name }, why)
+  const unsafe = (why: ImportReason): VivimError => importError('import-unsafe-name', { archive, name }, why)
   if (name.includes('\0')) throw unsafe(importReason('name-nul'))
   if (name.includes('\\')) throw unsafe(importReason('name-backslash'))
   if (name.startsWith('/')) throw unsafe(importReason('name-absolute'))
@@ -22,23 +22,23 @@ export function safeName(archive: string, name: string): string {
 }
 
 /** Throws `import-unsafe-name` for symlinks, devices and other special files. */
-export function refuseSpecial(archive: string, name: string, mode: number): void {
+export function assertRegularEntry(archive: string, name: string, mode: number): void {
   const kind = mode & 0o170000
   if (kind === 0 || kind === 0o100000 || kind === 0o040000) return
-  throw refuse('import-unsafe-name', { archive, name }, importReason(kind === 0o120000 ? 'link' : 'special'))
+  throw importError('import-unsafe-name', { archive, name }, importReason(kind === 0o120000 ? 'link' : 'special'))
 }
 
 /** Matches operating system metadata files. */
-export const isLitter = (path: string): boolean => /(^|\/)(__MACOSX\/|\.DS_Store$|Thumbs\.db$|desktop\.ini$)/.test(path)
+export const isSystemFile = (path: string): boolean => /(^|\/)(__MACOSX\/|\.DS_Store$|Thumbs\.db$|desktop\.ini$)/.test(path)
 
 /** Hidden folders that are imported because they contain sessions. */
-const dotted = new Set(['.claude', '.codex'])
+const sessionFolders = new Set(['.claude', '.codex'])
 
 /** Whether the path is hidden, excepting `.claude`, `.codex` and their contents. `above` is the path of the selected folder. */
-export function isDotted(above: readonly string[], segments: readonly string[]): boolean {
-  if (above.some((segment) => dotted.has(segment))) return false
+export function isHiddenPath(above: readonly string[], segments: readonly string[]): boolean {
+  if (above.some((segment) => sessionFolders.has(segment))) return false
   for (const segment of segments) {
-    if (dotted.has(segment)) return false
+    if (sessionFolders.has(segment)) return false
     if (segment.startsWith('.')) return true
   }
   return false

@@ -5,14 +5,14 @@ import { importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile, ExportSource } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
 import { throwIfCancelled } from './access.ts'
-import type { Opening } from './archive.ts'
+import type { OpenContext } from './archive.ts'
 import { openArchive, prefixed } from './archive.ts'
 import { plainFile } from './export-file.ts'
 import type { SourceLimits } from './limits.ts'
 import { Budget, defaultLimits } from './limits.ts'
 import { filesWithin, folderFiles, folderWithin } from './local.ts'
 import { baseName, partNames } from './names.ts'
-import { refuse } from './refuse.ts'
+import { importError } from './refuse.ts'
 import type { Spool } from './spool.ts'
 import { looksZipped } from './zip.ts'
 
@@ -42,7 +42,7 @@ export async function openSource(
     closing.clear()
     await Promise.all(all.map((access) => access.close()))
   }
-  const opening: Opening = {
+  const opening: OpenContext = {
     budget: new Budget(limits),
     spool,
     close: (access) => closing.add(access),
@@ -52,8 +52,8 @@ export async function openSource(
     const files = await openAll(inputs, opening)
     throwIfCancelled(signal)
     const name = nameOf(inputs)
-    if (files.every((file) => file.size === 0)) throw refuse('import-empty', name, importReason('empty'))
-    refuseTwins(files)
+    if (files.every((file) => file.size === 0)) throw importError('import-empty', name, importReason('empty'))
+    assertUniquePaths(files)
     return { files, name, [Symbol.asyncDispose]: close }
   } catch (error) {
     await close()
@@ -61,7 +61,7 @@ export async function openSource(
   }
 }
 
-async function openAll(inputs: readonly Input[], opening: Opening): Promise<ExportFile[]> {
+async function openAll(inputs: readonly Input[], opening: OpenContext): Promise<ExportFile[]> {
   const files: ExportFile[] = []
   const names = new Set<string>()
   for (const input of inputs) {
@@ -71,7 +71,7 @@ async function openAll(inputs: readonly Input[], opening: Opening): Promise<Expo
       continue
     }
     const own = input.kind === 'file' ? baseName(input.name.replaceAll('\\', '/')) || 'file' : basename(input.path) || 'folder'
-    const name = unused(names, own)
+    const name = uniqueName(names, own)
     const alone = inputs.length === 1
     if (input.kind === 'folder') files.push(...prefixed(alone ? '' : `${name}/`, await openFolder(input.path, opening)))
     else files.push(...(await openFile(name, input.access, alone, opening)))
@@ -79,18 +79,18 @@ async function openAll(inputs: readonly Input[], opening: Opening): Promise<Expo
   return files
 }
 
-async function openFile(name: string, access: RandomAccess, alone: boolean, opening: Opening): Promise<ExportFile[]> {
-  if (access.size === 0) throw refuse('import-empty', name, importReason('empty'))
+async function openFile(name: string, access: RandomAccess, alone: boolean, opening: OpenContext): Promise<ExportFile[]> {
+  if (access.size === 0) throw importError('import-empty', name, importReason('empty'))
   const head = await access.read(0, 8)
   if (looksZipped(head)) return prefixed(alone ? '' : `${name}!/`, await openArchive(access, name, opening))
   const other = otherArchive(head)
-  if (other) throw refuse('import-unknown-format', name, importReason('packed-with', { program: other }))
-  if (/\.zip$/i.test(name)) throw refuse('import-damaged', name, importReason('no-zip-head'))
+  if (other) throw importError('import-unknown-format', name, importReason('packed-with', { program: other }))
+  if (/\.zip$/i.test(name)) throw importError('import-damaged', name, importReason('no-zip-head'))
   opening.budget.take(name, access.size)
   return [plainFile(name, access)]
 }
 
-async function openFiles(folder: string, paths: readonly string[], opening: Opening): Promise<ExportFile[]> {
+async function openFiles(folder: string, paths: readonly string[], opening: OpenContext): Promise<ExportFile[]> {
   const [first = ''] = paths
   if (paths.length === 1 && first.endsWith('/')) return await openFolder(await folderWithin(folder, first), opening)
   const listed = await filesWithin(folder, paths, opening.budget)
@@ -101,7 +101,7 @@ async function openFiles(folder: string, paths: readonly string[], opening: Open
   return await openFile(baseName(only.file.path), access, true, opening)
 }
 
-async function openFolder(path: string, opening: Opening): Promise<ExportFile[]> {
+async function openFolder(path: string, opening: OpenContext): Promise<ExportFile[]> {
   const listed = await folderFiles(path, opening.budget)
   const parts = partNames(listed.map(({ file }) => file.path))
   const files: ExportFile[] = []
@@ -127,7 +127,7 @@ const nameOfOne = (input: Input): string =>
   input.kind === 'file' ? input.name : basename(input.kind === 'folder' ? input.path : input.folder)
 
 /** Makes `name` unique by appending ` (2)`, ` (3)` and so on. */
-function unused(names: Set<string>, name: string): string {
+function uniqueName(names: Set<string>, name: string): string {
   let free = name
   for (let count = 2; names.has(free); count++) free = `${name} (${count})`
   names.add(free)
@@ -135,10 +135,10 @@ function unused(names: Set<string>, name: string): string {
 }
 
 /** Rejects duplicate paths. An entry name containing `!/` could collide with a nested archive's file. */
-function refuseTwins(files: readonly ExportFile[]): void {
+function assertUniquePaths(files: readonly ExportFile[]): void {
   const seen = new Set<string>()
   for (const { path } of files) {
-    if (seen.has(path)) throw refuse('import-unsafe-name', path, importReason('twice'))
+    if (seen.has(path)) throw importError('import-unsafe-name', path, importReason('twice'))
     seen.add(path)
   }
 }

@@ -2,7 +2,7 @@
 import { importReason } from '../../../contract/import-reasons.ts'
 import type { RandomAccess } from './access.ts'
 import { memoryAccess } from './access.ts'
-import { refuse } from './refuse.ts'
+import { importError } from './refuse.ts'
 
 export interface Spool {
   create(): Promise<SpoolFile>
@@ -24,7 +24,7 @@ export const memorySpool = (limit: number): Spool => ({
     return {
       write: async (bytes) => {
         size += bytes.length
-        if (size > limit) throw refuse('import-too-large', 'archive', importReason('entry-large', { size, limit }))
+        if (size > limit) throw importError('import-too-large', 'archive', importReason('entry-large', { size, limit }))
         parts.push(bytes)
       },
       finish: async () => memoryAccess(Buffer.concat(parts)),

@@ -2,7 +2,7 @@
 
 import { isUtf8 } from 'node:buffer'
 import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
-import { refuse } from './refuse.ts'
+import { importError } from './refuse.ts'
 
 export interface Utf8Check {
   push(piece: Uint8Array): void
@@ -20,8 +20,8 @@ export function utf8Check(): Utf8Check {
     push(piece) {
       if (wrong !== undefined) return
       const bytes = rest.length > 0 ? Buffer.concat([rest, piece]) : Buffer.from(piece.buffer, piece.byteOffset, piece.length)
-      const end = wholeUntil(bytes, bytes.length)
-      if (!isUtf8(bytes.subarray(0, end))) wrong = done + firstWrong(bytes)
+      const end = characterBoundary(bytes, bytes.length)
+      if (!isUtf8(bytes.subarray(0, end))) wrong = done + firstInvalidOffset(bytes)
       done += end
       rest = Buffer.from(bytes.subarray(end))
     },
@@ -33,13 +33,13 @@ export function utf8Check(): Utf8Check {
 /** Returns the offset of the first invalid byte, if any. */
 export function firstNotUtf8(bytes: Uint8Array): number | undefined {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-  return isUtf8(buffer) ? undefined : firstWrong(buffer)
+  return isUtf8(buffer) ? undefined : firstInvalidOffset(buffer)
 }
 
 /** True if the only error is a truncated final character. */
-export function breaksOffInside(bytes: Uint8Array): boolean {
+export function endsMidCharacter(bytes: Uint8Array): boolean {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-  const whole = wholeUntil(buffer, buffer.length)
+  const whole = characterBoundary(buffer, buffer.length)
   return whole < buffer.length && isUtf8(buffer.subarray(0, whole))
 }
 
@@ -50,7 +50,7 @@ export const notUtf8 = (start: number, wrong: number): ImportReason => importRea
 export async function* onlyUtf8(path: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
   const check = utf8Check()
   const refuseAt = (wrong: number | undefined): void => {
-    if (wrong !== undefined) throw refuse('import-damaged', path, notUtf8(0, wrong))
+    if (wrong !== undefined) throw importError('import-damaged', path, notUtf8(0, wrong))
   }
   for await (const piece of bytes) {
     check.push(piece)
@@ -61,7 +61,7 @@ export async function* onlyUtf8(path: string, bytes: AsyncIterable<Uint8Array>):
 }
 
 /** Rounds `length` down to a character boundary. */
-function wholeUntil(bytes: Buffer, length: number): number {
+function characterBoundary(bytes: Buffer, length: number): number {
   for (let back = 1; back <= Math.min(3, length); back++) {
     const byte = bytes[length - back] ?? 0
     if ((byte & 0xc0) === 0x80) continue
@@ -72,13 +72,13 @@ function wholeUntil(bytes: Buffer, length: number): number {
 }
 
 /** Finds the first invalid byte by binary search. The input must be invalid. */
-function firstWrong(bytes: Buffer): number {
+function firstInvalidOffset(bytes: Buffer): number {
   let right = 0
   let wrong = bytes.length
   while (wrong - right > 1) {
     const middle = (right + wrong) >>> 1
-    if (isUtf8(bytes.subarray(0, wholeUntil(bytes, middle)))) right = middle
+    if (isUtf8(bytes.subarray(0, characterBoundary(bytes, middle)))) right = middle
     else wrong = middle
   }
-  return wholeUntil(bytes, right)
+  return characterBoundary(bytes, right)
 }

@@ -5,11 +5,11 @@ import { constants, crc32, createInflateRaw, inflateRawSync } from 'node:zlib'
 import { VivimError } from '../../../contract/errors.ts'
 import { importReason } from '../../../contract/import-reasons.ts'
 import type { RandomAccess } from './access.ts'
-import { pieces, throwIfCancelled } from './access.ts'
-import { refuse } from './refuse.ts'
+import { readChunks, throwIfCancelled } from './access.ts'
+import { importError } from './refuse.ts'
 
 /** An entry's location and sizes. */
-export interface Packed {
+export interface ZipEntryInfo {
   /** The archive's and the entry's name, for errors. */
   readonly archive: string
   readonly name: string
@@ -35,7 +35,7 @@ const smallBytes = 64 * 1024
  */
 export async function* unpack(
   access: RandomAccess,
-  entry: Packed,
+  entry: ZipEntryInfo,
   signal?: AbortSignal,
   first = entry.unpacked,
 ): AsyncGenerator<Uint8Array, void, undefined> {
@@ -50,7 +50,7 @@ export async function* unpack(
   // Deflate rarely enlarges data, so `first` compressed bytes plus a margin are enough.
   const end = start + (partial ? Math.min(entry.packed, first + 64 * 1024) : entry.packed)
   const near = ahead?.subarray(start - entry.header, end - entry.header)
-  const packed = near && near.length === entry.packed ? one(near) : pieces(access, entry.name, start, end, signal)
+  const packed = near && near.length === entry.packed ? one(near) : readChunks(access, entry.name, start, end, signal)
   let length = 0
   let crc = 0
   try {
@@ -64,21 +64,21 @@ export async function* unpack(
   } catch (error) {
     throwIfCancelled(signal)
     if (error instanceof VivimError) throw error
-    throw refuse('import-damaged', entry, importReason('bytes-broken', { byte: length }), error)
+    throw importError('import-damaged', entry, importReason('bytes-broken', { byte: length }), error)
   }
   if (length < entry.unpacked)
-    throw refuse('import-damaged', entry, importReason('ends-early', { byte: length, size: entry.unpacked }))
-  if (crc !== entry.crc) throw refuse('import-damaged', entry, importReason('checksum'))
+    throw importError('import-damaged', entry, importReason('ends-early', { byte: length, size: entry.unpacked }))
+  if (crc !== entry.crc) throw importError('import-damaged', entry, importReason('checksum'))
 }
 
 /** Returns the data offset. Throws `import-damaged` if the header is missing or the data overlaps the next entry. */
-export async function dataStart(access: RandomAccess, entry: Packed, ahead?: Uint8Array): Promise<number> {
+export async function dataStart(access: RandomAccess, entry: ZipEntryInfo, ahead?: Uint8Array): Promise<number> {
   const header = ahead ?? (await access.read(entry.header, 30))
   const bytes = Buffer.from(header.buffer, header.byteOffset, header.byteLength)
   if (bytes.length < 30 || bytes.readUInt32LE(0) !== localSignature)
-    throw refuse('import-damaged', entry, importReason('no-header'))
+    throw importError('import-damaged', entry, importReason('no-header'))
   const start = entry.header + 30 + bytes.readUInt16LE(26) + bytes.readUInt16LE(28)
-  if (start + entry.packed > entry.bound) throw refuse('import-damaged', entry, importReason('overlaps'))
+  if (start + entry.packed > entry.bound) throw importError('import-damaged', entry, importReason('overlaps'))
   return start
 }
 
@@ -88,7 +88,7 @@ async function* one(piece: Uint8Array): AsyncGenerator<Uint8Array, void, undefin
 
 async function* inflate(
   packed: AsyncIterable<Uint8Array>,
-  entry: Packed,
+  entry: ZipEntryInfo,
   first: number,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const partial = first < entry.unpacked
@@ -110,7 +110,7 @@ async function* inflate(
   }
 }
 
-function inflateSmall(bytes: Uint8Array, entry: Packed): Uint8Array {
+function inflateSmall(bytes: Uint8Array, entry: ZipEntryInfo): Uint8Array {
   try {
     const maxOutputLength = Math.max(1, entry.unpacked)
     return inflateRawSync(bytes, { maxOutputLength, chunkSize: Math.max(1024, maxOutputLength) })
@@ -119,5 +119,5 @@ function inflateSmall(bytes: Uint8Array, entry: Packed): Uint8Array {
   }
 }
 
-const tooLong = (entry: Packed): VivimError =>
-  refuse('import-bomb', entry, importReason('unpacks-to-more', { size: entry.unpacked }))
+const tooLong = (entry: ZipEntryInfo): VivimError =>
+  importError('import-bomb', entry, importReason('unpacks-to-more', { size: entry.unpacked }))

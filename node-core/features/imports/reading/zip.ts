@@ -9,10 +9,10 @@ import type { RandomAccess } from './access.ts'
 import { sliceAccess } from './access.ts'
 import { exportFile } from './export-file.ts'
 import { Budget, defaultLimits } from './limits.ts'
-import { isLitter, refuseSpecial, safeName } from './names.ts'
-import { refuse } from './refuse.ts'
+import { isSystemFile, assertRegularEntry, safeName } from './names.ts'
+import { importError } from './refuse.ts'
 import { ArchiveReader } from './zip-reader.ts'
-import type { Packed } from './zip-unpack.ts'
+import type { ZipEntryInfo } from './zip-unpack.ts'
 import { dataStart, unpack } from './zip-unpack.ts'
 
 /** A file of an archive, which may also be readable at any position. */
@@ -39,19 +39,19 @@ export async function openZip(access: RandomAccess, name: string, budget = new B
   const entries = await list(access, name, budget)
   const seen = new Set<string>()
   for (const entry of entries) {
-    if (seen.has(entry.name)) throw refuse('import-unsafe-name', { archive: name, name: entry.name }, importReason('twice'))
+    if (seen.has(entry.name)) throw importError('import-unsafe-name', { archive: name, name: entry.name }, importReason('twice'))
     seen.add(entry.name)
   }
   return entries
-    .filter((entry) => !entry.name.endsWith('/') && !isLitter(entry.name))
+    .filter((entry) => !entry.name.endsWith('/') && !isSystemFile(entry.name))
     .map((entry) => ({
       ...exportFile(entry.name, entry.unpacked, (signal, first) => unpack(access, entry, signal, first)),
       inPlace: async () => (entry.deflated ? undefined : sliceAccess(access, await dataStart(access, entry), entry.unpacked)),
     }))
 }
 
-async function list(access: RandomAccess, name: string, budget: Budget): Promise<Packed[]> {
-  const entries: Packed[] = []
+async function list(access: RandomAccess, name: string, budget: Budget): Promise<ZipEntryInfo[]> {
+  const entries: ZipEntryInfo[] = []
   let zip: ZipFile | undefined
   try {
     const reader = new ArchiveReader(access)
@@ -65,14 +65,14 @@ async function list(access: RandomAccess, name: string, budget: Budget): Promise
       const listed = accept(name, entry, budget)
       if (listed) entries.push(listed)
     }
-    if (await reader.continues(position(zip))) throw refuse('import-damaged', name, importReason('more-entries'))
-    refuseOverlap(name, entries, directory)
+    if (await reader.continues(position(zip))) throw importError('import-damaged', name, importReason('more-entries'))
+    assertNoOverlap(name, entries, directory)
     return entries
   } catch (error) {
     if (error instanceof VivimError) throw error
     const reason = error instanceof Error ? error.message : ''
-    if (/encrypt/i.test(reason)) throw refuse('import-encrypted', name, importReason('encrypted'), error)
-    throw refuse('import-damaged', name, importReason('no-zip'), error)
+    if (/encrypt/i.test(reason)) throw importError('import-encrypted', name, importReason('encrypted'), error)
+    throw importError('import-damaged', name, importReason('no-zip'), error)
   } finally {
     zip?.close()
   }
@@ -82,23 +82,23 @@ async function list(access: RandomAccess, name: string, budget: Budget): Promise
 const position = (zip: ZipFile): number => Number(zip.readEntryCursor)
 
 /** Checks one entry of the directory; undefined for the root itself. */
-function accept(archive: string, entry: Entry, budget: Budget): Packed | undefined {
+function accept(archive: string, entry: Entry, budget: Budget): ZipEntryInfo | undefined {
   const name = safeName(archive, nameOf(entry))
-  refuseSpecial(archive, name, entry.externalFileAttributes >>> 16)
+  assertRegularEntry(archive, name, entry.externalFileAttributes >>> 16)
   if (entry.isEncrypted() || entry.generalPurposeBitFlag & 0x2040) {
-    throw refuse('import-encrypted', { archive, name }, importReason('encrypted'))
+    throw importError('import-encrypted', { archive, name }, importReason('encrypted'))
   }
   const { compressedSize: packed, uncompressedSize: unpacked, compressionMethod: method } = entry
   budget.take(archive, unpacked)
   const { ratio, ratioFloor } = budget.limits
   if (unpacked > ratioFloor && unpacked > packed * ratio) {
-    throw refuse('import-bomb', { archive, name }, importReason('ratio', { packed, unpacked }))
+    throw importError('import-bomb', { archive, name }, importReason('ratio', { packed, unpacked }))
   }
   if (method !== stored && method !== deflate && unpacked > 0) {
-    throw refuse('import-unknown-format', { archive, name }, importReason('packed-by-method', { method }))
+    throw importError('import-unknown-format', { archive, name }, importReason('packed-by-method', { method }))
   }
   if (method === stored && packed !== unpacked)
-    throw refuse('import-damaged', { archive, name }, importReason('two-sizes', { packed, unpacked }))
+    throw importError('import-damaged', { archive, name }, importReason('two-sizes', { packed, unpacked }))
   const header = entry.relativeOffsetOfLocalHeader
   const place = { archive, name, header, nameLength: entry.fileNameLength, bound: 0 }
   return name === '' ? undefined : { ...place, packed, unpacked, deflated: method === deflate, crc: entry.crc32 }
@@ -115,12 +115,12 @@ function nameOf(entry: Entry): string {
 }
 
 /** Rejects overlapping entries, a ZIP bomb technique. */
-function refuseOverlap(archive: string, entries: readonly Packed[], directory: number): void {
+function assertNoOverlap(archive: string, entries: readonly ZipEntryInfo[], directory: number): void {
   const sorted = entries.toSorted((a, b) => a.header - b.header)
   for (const [index, entry] of sorted.entries()) {
     entry.bound = sorted[index + 1]?.header ?? directory
     if (entry.header + 30 + entry.nameLength + entry.packed > entry.bound) {
-      throw refuse('import-damaged', { archive, name: entry.name }, importReason('overlaps'))
+      throw importError('import-damaged', { archive, name: entry.name }, importReason('overlaps'))
     }
   }
 }

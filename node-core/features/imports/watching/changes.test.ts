@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { leaveOut } from '../../../../tests/kit/requires.ts'
 import { temporaryFolder } from '../../../../tests/kit/sqlite.ts'
-import { type Changes, listenTo } from './changes.ts'
+import { type ChangeWatcher, changeWatcherFactory } from './changes.ts'
 
 let folder: ReturnType<typeof temporaryFolder>
-let changes: Changes | undefined
+let changes: ChangeWatcher | undefined
 beforeEach(() => {
   folder = temporaryFolder()
 })
@@ -23,7 +23,7 @@ it('hears of files that come and grow, in the folders that are covered', async (
     new Promise<void>((resolve) => {
       heard = resolve
     })
-  changes = listenTo(false)(() => heard())
+  changes = changeWatcherFactory(false)(() => heard())
   expect(changes.cover([folder.path, inside])).toBe(true)
   let change = next()
   writeFileSync(join(inside, 's.jsonl'), '1')
@@ -39,7 +39,7 @@ it('hears of files that come and grow, in the folders that are covered', async (
 it('hears of a folder again that was removed and made anew between two looks', async (test) => {
   if (process.platform !== 'linux') leaveOut(test, 'folders are listened at one by one on Linux alone')
   let heard = 0
-  changes = listenTo(false)(() => heard++)
+  changes = changeWatcherFactory(false)(() => heard++)
   changes.cover([folder.path])
   rmSync(folder.path, { recursive: true })
   mkdirSync(folder.path)
@@ -51,7 +51,7 @@ it('hears of a folder again that was removed and made anew between two looks', a
 })
 
 it('says where it cannot listen, and goes on', () => {
-  changes = listenTo(false)(() => {})
+  changes = changeWatcherFactory(false)(() => {})
   rmSync(folder.path, { recursive: true })
   expect(changes.cover([folder.path])).toBe(false)
   expect(changes.cover([])).toBe(true)

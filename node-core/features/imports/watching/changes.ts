@@ -2,19 +2,19 @@
 import { type FSWatcher, watch } from 'node:fs'
 import { basename } from 'node:path'
 
-export interface Changes {
+export interface ChangeWatcher {
   /** Sets the folders to watch, in priority order. Returns whether all are watched. */
   cover(folders: readonly string[]): boolean
   close(): void
 }
 /** Creates a watcher that calls `onChange` when a covered folder changes. */
-export type ListenTo = (onChange: () => void) => Changes
+export type ChangeWatcherFactory = (onChange: () => void) => ChangeWatcher
 
 /** Maximum individual watchers on platforms without recursive watching (`whole` is false). */
-const MOST = 200
+const MAX_WATCHERS = 200
 
-export const listenTo =
-  (whole: boolean): ListenTo =>
+export const changeWatcherFactory =
+  (whole: boolean): ChangeWatcherFactory =>
   (onChange) => {
     const watchers = new Map<string, FSWatcher>()
     const drop = (folder: string): void => {
@@ -23,7 +23,7 @@ export const listenTo =
     }
     return {
       cover(folders) {
-        const wanted = folders.slice(0, whole ? 1 : MOST)
+        const wanted = folders.slice(0, whole ? 1 : MAX_WATCHERS)
         for (const folder of [...watchers.keys()]) if (!wanted.includes(folder)) drop(folder)
         for (const folder of wanted) {
           if (watchers.has(folder)) continue

@@ -7,7 +7,7 @@ import type { Did } from '../../../contract/ids.ts'
 import type { Handlers } from '../../../contract/method.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import type { ImportOwner } from '../records.ts'
-import { type Places, suggestFolders } from './suggestions.ts'
+import { type KnownFolders, suggestFolders } from './suggestions.ts'
 import type { Watching } from './watching.ts'
 
 export interface WatchingHandlerDeps {
@@ -15,7 +15,7 @@ export interface WatchingHandlerDeps {
   reader: Reader
   accountOf(did: Did): ImportOwner
   dataDirectory: string
-  places: Places
+  places: KnownFolders
 }
 
 export function watchingHandlers(parts: WatchingHandlerDeps): Handlers<typeof methods> {
@@ -38,7 +38,7 @@ export function watchingHandlers(parts: WatchingHandlerDeps): Handlers<typeof me
     },
     async 'watching.set'({ path, kind, given }, { caller, account }) {
       await only(caller, account)
-      await refuseFolder(path, dataDirectory)
+      await assertWatchable(path, dataDirectory)
       return await watching.add(accountOf(account), { path: resolve(path), kind }, given)
     },
     async 'watching.remove'({ path }, { caller, account }) {
@@ -50,7 +50,7 @@ export function watchingHandlers(parts: WatchingHandlerDeps): Handlers<typeof me
 }
 
 /** Rejects file system roots and folders that overlap the data directory. Error: `bad-request`. */
-async function refuseFolder(path: string, dataDirectory: string): Promise<void> {
+async function assertWatchable(path: string, dataDirectory: string): Promise<void> {
   if (!isAbsolute(path)) throw new VivimError('bad-request', 'path: must be absolute.')
   const real = async (one: string): Promise<string> => await realpath(one).catch(() => resolve(one))
   const [folder, data] = await Promise.all([real(path), real(dataDirectory)])

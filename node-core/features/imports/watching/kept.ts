@@ -35,15 +35,15 @@ CREATE TABLE watched_file (
 export const outcomes = ['taken', 'passed', 'failed'] as const
 export type Outcome = (typeof outcomes)[number]
 
-export interface KeptFolder {
+export interface StoredFolder {
   readonly path: string
   readonly kind: FolderKind
   /** Milliseconds since 1970. */
   readonly added: number
 }
 /** Processed files by hex-encoded path hash. */
-export type KeptFiles = Map<string, { state: string; outcome: Outcome; fault?: Fault }>
-export interface Fault {
+export type ProcessedFiles = Map<string, { state: string; outcome: Outcome; fault?: FileFailure }>
+export interface FileFailure {
   path: string
   code: ErrorCode
 }
@@ -56,36 +56,36 @@ const folderContent = z.object({ path: z.string(), kind: z.enum(['sessions', 'ex
 const fault = z.object({ path: z.string(), code: z.enum(Object.keys(catalogue) as [ErrorCode, ...ErrorCode[]]) })
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 const nameOf = ({ keys }: Owner, path: string): Uint8Array => keys.keyed('watched-folder', path)
-const placeOf = (account: number, name: Uint8Array): string => `watched_folder/${account}/${hex(name)}/sealed`
-const faultPlace = (account: number, folder: Uint8Array, file: Uint8Array): string =>
+const folderAssociatedData = (account: number, name: Uint8Array): string => `watched_folder/${account}/${hex(name)}/sealed`
+const failureAssociatedData = (account: number, folder: Uint8Array, file: Uint8Array): string =>
   `watched_file/${account}/${hex(folder)}/${hex(file)}/sealed`
 const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value))
 const parse = (bytes: Uint8Array): unknown => JSON.parse(Buffer.from(bytes).toString())
 
 /** Returns the hex-encoded keyed hash of a file's path. */
-export const fileName = ({ keys }: Owner, folder: string, path: string): string =>
+export const filePathHash = ({ keys }: Owner, folder: string, path: string): string =>
   hex(keys.keyed('watched-file', `${folder}\0${path}`))
 /** Returns the hex-encoded keyed hash of a file's metadata. */
-export const fileState = ({ keys }: Owner, name: string, state: string): string =>
+export const fileStateHash = ({ keys }: Owner, name: string, state: string): string =>
   hex(keys.keyed('watched-state', `${name}/${state}`))
 
 /** Oldest first. Error: `seal-broken`. */
-export async function readFolders(reader: Reader, owner: Owner): Promise<KeptFolder[]> {
+export async function readFolders(reader: Reader, owner: Owner): Promise<StoredFolder[]> {
   const rows = await reader.all<{ name: Uint8Array; added: number; sealed: Uint8Array }>(
     'SELECT name, added, sealed FROM watched_folder WHERE account = ? ORDER BY added, name',
     [owner.id],
   )
   return rows.map(({ name, added, sealed }) => ({
     added,
-    ...folderContent.parse(parse(owner.keys.sealer.open(placeOf(owner.id, name), sealed))),
+    ...folderContent.parse(parse(owner.keys.sealer.open(folderAssociatedData(owner.id, name), sealed))),
   }))
 }
 
-export function putFolder(owner: Owner, { path, kind, added }: KeptFolder): Query {
+export function putFolder(owner: Owner, { path, kind, added }: StoredFolder): Query {
   const name = nameOf(owner, path)
   return {
     sql: 'INSERT INTO watched_folder (account, name, added, sealed) VALUES (?, ?, ?, ?)',
-    parameters: [owner.id, name, added, owner.keys.sealer.seal(placeOf(owner.id, name), json({ path, kind }))],
+    parameters: [owner.id, name, added, owner.keys.sealer.seal(folderAssociatedData(owner.id, name), json({ path, kind }))],
   }
 }
 
@@ -99,8 +99,8 @@ export const dropFolder = (owner: Owner, path: string): Query[] => {
 }
 
 /** Loads a folder's processed files. */
-export async function readFiles(reader: Reader, owner: Owner, folder: string): Promise<KeptFiles> {
-  const files: KeptFiles = new Map()
+export async function readFiles(reader: Reader, owner: Owner, folder: string): Promise<ProcessedFiles> {
+  const files: ProcessedFiles = new Map()
   const name = nameOf(owner, folder)
   const rows = reader.iterate<{ file: Uint8Array; state: Uint8Array; outcome: number; sealed: Uint8Array | null }>(
     'SELECT file, state, outcome, sealed FROM watched_file WHERE account = ? AND folder = ?',
@@ -110,16 +110,16 @@ export async function readFiles(reader: Reader, owner: Owner, folder: string): P
     files.set(hex(file), {
       state: hex(state),
       outcome: outcomes[outcome] ?? 'passed',
-      ...(sealed && { fault: fault.parse(parse(owner.keys.sealer.open(faultPlace(owner.id, name, file), sealed))) }),
+      ...(sealed && { fault: fault.parse(parse(owner.keys.sealer.open(failureAssociatedData(owner.id, name, file), sealed))) }),
     })
   return files
 }
 
-/** `file` and `state` come from {@link fileName} and {@link fileState}. */
+/** `file` and `state` come from {@link filePathHash} and {@link fileStateHash}. */
 export function putFile(
   owner: Owner,
   folder: string,
-  { file, state, outcome, fault }: { file: string; state: string; outcome: Outcome; fault?: Fault | undefined },
+  { file, state, outcome, fault }: { file: string; state: string; outcome: Outcome; fault?: FileFailure | undefined },
 ): Query {
   const name = nameOf(owner, folder)
   const hash = Buffer.from(file, 'hex')
@@ -132,7 +132,7 @@ export function putFile(
       hash,
       Buffer.from(state, 'hex'),
       outcomes.indexOf(outcome),
-      fault ? owner.keys.sealer.seal(faultPlace(owner.id, name, hash), json(fault)) : null,
+      fault ? owner.keys.sealer.seal(failureAssociatedData(owner.id, name, hash), json(fault)) : null,
     ],
   }
 }

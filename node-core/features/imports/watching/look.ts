@@ -3,17 +3,17 @@ import type { Dirent } from 'node:fs'
 import { lstat, readdir, realpath, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { VivimError } from '../../../contract/errors.ts'
-import { type FolderKind, isCandidate, type SeenFile } from './rules.ts'
-import { seeUnpacked } from './unpacked.ts'
+import { type FolderKind, isCandidate, type ScannedFile } from './rules.ts'
+import { scanExtractedExport } from './unpacked.ts'
 
 /** Maximum entry count and folder depth. */
-const MOST = 200_000
+const MAX_ENTRIES = 200_000
 const DEPTH = 16
 /** Number of concurrent `lstat` calls. */
-const AT_ONCE = 32
+const STAT_CONCURRENCY = 32
 
-export interface Look {
-  readonly files: readonly SeenFile[]
+export interface FolderScan {
+  readonly files: readonly ScannedFile[]
   /** Absolute folder paths: the root, then subfolders by most recent change. */
   readonly folders: readonly string[]
 }
@@ -23,7 +23,7 @@ export interface Look {
  * deleted during the scan.
  * Errors: `not-found`, `bad-request` (not a folder, unreadable, too many entries), `cancelled`.
  */
-export async function lookInto(path: string, kind: FolderKind, signal?: AbortSignal): Promise<Look> {
+export async function scanFolder(path: string, kind: FolderKind, signal?: AbortSignal): Promise<FolderScan> {
   const root = await realpath(path).catch((cause: unknown) => {
     throw new VivimError('not-found', 'The folder does not exist.', { cause })
   })
@@ -41,7 +41,7 @@ export async function lookInto(path: string, kind: FolderKind, signal?: AbortSig
       throw new VivimError('bad-request', 'The folder cannot be read.', { cause })
     })
     for (const entry of inside) {
-      if (++entries > MOST) throw new VivimError('bad-request', 'There are too many files in the folder.')
+      if (++entries > MAX_ENTRIES) throw new VivimError('bad-request', 'There are too many files in the folder.')
       const own = prefix + entry.name
       if (entry.isFile() && isCandidate(kind, own)) found.push(own)
       else if (entry.isDirectory() && kind === 'sessions' && depth < DEPTH && !entry.name.startsWith('.'))
@@ -51,11 +51,11 @@ export async function lookInto(path: string, kind: FolderKind, signal?: AbortSig
   }
   await walk(root, '', 0)
 
-  const files: SeenFile[] = []
+  const files: ScannedFile[] = []
   found.sort()
-  for (let at = 0; at < found.length; at += AT_ONCE) {
+  for (let at = 0; at < found.length; at += STAT_CONCURRENCY) {
     if (signal?.aborted) throw new VivimError('cancelled')
-    const some = await Promise.all(found.slice(at, at + AT_ONCE).map((one) => see(root, one)))
+    const some = await Promise.all(found.slice(at, at + STAT_CONCURRENCY).map((one) => statFile(root, one)))
     for (const file of some) {
       if (!file) continue
       files.push(file)
@@ -68,14 +68,14 @@ export async function lookInto(path: string, kind: FolderKind, signal?: AbortSig
   }
   for (const name of inDownloads.sort()) {
     if (signal?.aborted) throw new VivimError('cancelled')
-    const seen = await seeUnpacked(root, name)
+    const seen = await scanExtractedExport(root, name)
     if (seen) files.push(seen)
   }
   const folders = [...written].filter(([folder]) => folder !== '').sort(([, a], [, b]) => b - a)
   return { files, folders: [root, ...folders.map(([folder]) => join(root, folder))] }
 }
 
-async function see(root: string, path: string): Promise<SeenFile | undefined> {
+async function statFile(root: string, path: string): Promise<ScannedFile | undefined> {
   const facts = await lstat(join(root, path), { bigint: true }).catch(() => undefined)
   if (!facts?.isFile()) return undefined
   return {

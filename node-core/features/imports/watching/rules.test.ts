@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { endOf, isCandidate, isSettled, isUnpacked, SETTLE, wholeSessions } from './rules.ts'
+import { batchOutcome, isCandidate, isSettled, isUnpacked, SETTLE_MS, groupBySession } from './rules.ts'
 
 describe('what a watched folder takes', () => {
   it('goes by the name: sessions at any depth, exports in the folder itself, nothing that is being written', () => {
@@ -60,13 +60,13 @@ describe('what a watched folder takes', () => {
 
   it('waits until nobody writes any more', () => {
     const file = { path: 'a', size: 1, modified: 1_000_000, state: '' }
-    expect(isSettled(file, SETTLE - 1, 1_001_000)).toBe(false)
-    expect(isSettled(file, SETTLE, 1_001_000)).toBe(true)
+    expect(isSettled(file, SETTLE_MS - 1, 1_001_000)).toBe(false)
+    expect(isSettled(file, SETTLE_MS, 1_001_000)).toBe(true)
     // written long ago
     expect(isSettled(file, 0, 1_060_000)).toBe(true)
     // A timestamp from a skewed clock is ignored.
     expect(isSettled(file, 0, 900_000)).toBe(false)
-    expect(isSettled({ ...file, size: 0 }, 10 * SETTLE, 2_000_000)).toBe(false)
+    expect(isSettled({ ...file, size: 0 }, 10 * SETTLE_MS, 2_000_000)).toBe(false)
   })
 
   it('keeps a session together with what its subagents and tools wrote', () => {
@@ -81,8 +81,8 @@ describe('what a watched folder takes', () => {
     ]
     const sessionOf = (path: string) => ({ 'p/agent-1.jsonl': 'p/s', 'p/agent-2.jsonl': 'p/t' })[path]
     const s = ['p/agent-1.jsonl', 'p/s.jsonl', 'p/s/subagents/agent-9.jsonl', 'p/s/tool-results/t.txt']
-    for (const changed of s) expect(wholeSessions([changed], all, sessionOf)).toEqual([s])
-    expect(wholeSessions(['q/s.jsonl', 'p/agent-2.jsonl'], all, sessionOf)).toEqual([
+    for (const changed of s) expect(groupBySession([changed], all, sessionOf)).toEqual([s])
+    expect(groupBySession(['q/s.jsonl', 'p/agent-2.jsonl'], all, sessionOf)).toEqual([
       ['q/s.jsonl'],
       ['p/agent-2.jsonl', 'p/t.jsonl'],
     ])
@@ -97,7 +97,7 @@ describe('what a watched folder takes', () => {
     fc.assert(
       fc.property(files, fc.nat(), (all, n) => {
         const changed = all.filter((_, at) => (n >> at) % 2 === 1)
-        const groups = wholeSessions(changed, all, () => undefined)
+        const groups = groupBySession(changed, all, () => undefined)
         const taken = groups.flat()
         expect(new Set(taken).size).toBe(taken.length)
         for (const one of changed) expect(taken).toContain(one)
@@ -108,10 +108,10 @@ describe('what a watched folder takes', () => {
 
   it('tries the same bytes again only where they are not at fault, and finds the one at fault among many', () => {
     const failed = (code: string) => ({ state: 'failed', error: { code } })
-    expect(endOf({ state: 'done', error: null }, 3)).toBe('taken')
-    expect(endOf({ state: 'cancelled', error: null }, 3)).toBe('taken')
-    expect(endOf(failed('import-bomb'), 3)).toBe('smaller')
-    expect(endOf(failed('import-bomb'), 1)).toBe('failed')
-    for (const code of ['storage-full', 'quota-exceeded', 'internal']) expect(endOf(failed(code), 1)).toBe('later')
+    expect(batchOutcome({ state: 'done', error: null }, 3)).toBe('taken')
+    expect(batchOutcome({ state: 'cancelled', error: null }, 3)).toBe('taken')
+    expect(batchOutcome(failed('import-bomb'), 3)).toBe('smaller')
+    expect(batchOutcome(failed('import-bomb'), 1)).toBe('failed')
+    for (const code of ['storage-full', 'quota-exceeded', 'internal']) expect(batchOutcome(failed(code), 1)).toBe('later')
   })
 })

@@ -3,7 +3,7 @@
 export type FolderKind = 'sessions' | 'exports'
 
 /** Metadata of a file, or of an extracted export folder treated as one file. */
-export interface SeenFile {
+export interface ScannedFile {
   /** Slash-separated relative path. Extracted exports have a trailing slash. */
   readonly path: string
   readonly size: number
@@ -50,7 +50,7 @@ export const isLooseAgent = (path: string): boolean =>
  * Expands `changed` to one group of files per session, keeping order. A group has `x.jsonl`, everything under `x/`, and the
  * sibling subagent files for which `sessionOf` returns `x`.
  */
-export function wholeSessions(
+export function groupBySession(
   changed: readonly string[],
   all: readonly string[],
   sessionOf: (path: string) => string | undefined,
@@ -74,27 +74,27 @@ const stemOf = (path: string): string =>
   path.slice(0, path.length - baseName(path).length) + baseName(path).replace(/\.[^.]*$/, '')
 
 /** Milliseconds a file must stay unchanged before import. */
-export const SETTLE = 5000
+export const SETTLE_MS = 5000
 /** A file older than this many milliseconds counts as complete without a second scan. */
-const RESTED = 60_000
+const STABLE_AGE_MS = 60_000
 
 /** Whether writing has finished. `unchanged` is in milliseconds, and `now` is wall-clock time. */
-export const isSettled = ({ size, modified }: SeenFile, unchanged: number, now: number): boolean =>
-  size > 0 && (unchanged >= SETTLE || (modified <= now && now - modified >= RESTED))
+export const isSettled = ({ size, modified }: ScannedFile, unchanged: number, now: number): boolean =>
+  size > 0 && (unchanged >= SETTLE_MS || (modified <= now && now - modified >= STABLE_AGE_MS))
 
 /** The outcome of importing a batch of files. */
-export type BatchEnd = 'taken' | 'failed' | 'smaller' | 'later'
+export type BatchOutcome = 'taken' | 'failed' | 'smaller' | 'later'
 
 /** Whether the file's content caused the error, so that retrying cannot help. */
-const ofTheFile = (code: string): boolean => code.startsWith('import-') || code === 'too-large'
+const isContentError = (code: string): boolean => code.startsWith('import-') || code === 'too-large'
 
 /**
  * Classifies an import of `groups` sessions or files. `smaller`: retry with half the batch to isolate a bad file. `later`:
  * the failure was unrelated to the files.
  */
-export function endOf(run: { state: string; error: { code: string } | null }, groups: number): BatchEnd {
+export function batchOutcome(run: { state: string; error: { code: string } | null }, groups: number): BatchOutcome {
   // Cancelled imports are not retried, and the job queue resumes interrupted ones.
   if (run.state !== 'failed') return 'taken'
-  if (!ofTheFile(run.error?.code ?? '')) return 'later'
+  if (!isContentError(run.error?.code ?? '')) return 'later'
   return groups > 1 ? 'smaller' : 'failed'
 }

@@ -1,15 +1,15 @@
 /** Suggests local folders to watch. */
 import type { FolderSuggestion } from '../../../contract/api/watching.ts'
-import { lookInto } from './look.ts'
+import { scanFolder } from './look.ts'
 
-export interface Places {
+export interface KnownFolders {
   readonly claudeCode: string
   readonly codex: string
   readonly downloads: string
 }
 
 /** Returns the folders that exist, session folders first. Reads only names and sizes. */
-export async function suggestFolders(places: Places, watched: ReadonlySet<string>): Promise<FolderSuggestion[]> {
+export async function suggestFolders(places: KnownFolders, watched: ReadonlySet<string>): Promise<FolderSuggestion[]> {
   const all = [
     { path: places.claudeCode, kind: 'sessions', program: 'claude-code' },
     { path: places.codex, kind: 'sessions', program: 'codex' },
@@ -17,7 +17,7 @@ export async function suggestFolders(places: Places, watched: ReadonlySet<string
   ] as const
   const found: FolderSuggestion[] = []
   for (const one of all) {
-    const look = await lookInto(one.path, one.kind).catch(() => undefined)
+    const look = await scanFolder(one.path, one.kind).catch(() => undefined)
     if (!look) continue
     // Only future downloads are imported, so existing ones are not counted.
     const files = one.kind === 'sessions' ? look.files.filter(({ path }) => isSession(path)) : []

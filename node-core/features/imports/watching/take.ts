@@ -3,8 +3,8 @@ import { basename } from 'node:path'
 import type { ErrorCode } from '../../../contract/errors.ts'
 import type { ImportJobs } from '../jobs.ts'
 import type { ImportOwner, ImportRecord } from '../records.ts'
-import { endOf, isLooseAgent, isToolResult, wholeSessions } from './rules.ts'
-import type { WaitingFile, WatchedFolder } from './watched-folder.ts'
+import { batchOutcome, isLooseAgent, isToolResult, groupBySession } from './rules.ts'
+import type { PendingFile, WatchedFolder } from './watched-folder.ts'
 
 /** A file's format and, for a subagent file, its session. Null if unrecognized. */
 export type Recognised = { format: string; session?: string | undefined } | null
@@ -12,17 +12,17 @@ export type Recognised = { format: string; session?: string | undefined } | null
 export type Recognise = (folder: string, paths: readonly string[]) => Promise<Recognised[]>
 
 /** Bytes of disk space that auto-import leaves free for the user. */
-const FREE = 1024 ** 3
+const MIN_FREE_BYTES = 1024 ** 3
 /** Formats imported only from session folders. All others are imported only from export folders. */
 const sessions: ReadonlySet<string> = new Set(['claude-code', 'codex'])
 
-export interface TakeDeps {
+export interface AutoImportDeps {
   jobs: Pick<ImportJobs, 'openPaths' | 'changed' | 'get'>
   recognise: Recognise
   /** Free disk space in bytes. */
   free(): Promise<number>
 }
-export interface Taken {
+export interface AutoImportResult {
   /** The id of the import, if one ran. */
   imported?: Uint8Array
   /** Delay before the next import from this folder. */
@@ -36,18 +36,18 @@ export async function importNext(
   folder: WatchedFolder,
   account: ImportOwner,
   limit: number,
-  { jobs, recognise, free }: TakeDeps,
-): Promise<Taken> {
+  { jobs, recognise, free }: AutoImportDeps,
+): Promise<AutoImportResult> {
   const { ready, all } = folder.waiting()
   const sessionOf = new Map<string, string>()
-  const known = await sift(folder, ready, all, recognise, sessionOf)
+  const known = await filterByFormat(folder, ready, all, recognise, sessionOf)
   if (known.length === 0) return { rest: 'none', limit }
-  if (folder.kind === 'sessions') await assign(folder, known, all, recognise, sessionOf)
+  if (folder.kind === 'sessions') await resolveAgentSessions(folder, known, all, recognise, sessionOf)
 
   const groups =
     folder.kind === 'exports'
       ? known.slice(0, 1).map(({ path }) => [path])
-      : wholeSessions(
+      : groupBySession(
           known.map(({ path }) => path),
           all,
           (path) => sessionOf.get(path),
@@ -55,32 +55,32 @@ export async function importNext(
   const paths = groups.flat()
   const inside = new Set(paths)
   const files = known.filter(({ path }) => inside.has(path))
-  if ((await free()) < files.reduce((sum, { size }) => sum + size, 0) + FREE) {
+  if ((await free()) < files.reduce((sum, { size }) => sum + size, 0) + MIN_FREE_BYTES) {
     folder.trouble('storage-full')
     return { rest: 'long', limit }
   }
   const name = basename(groups.length === 1 ? (files[0]?.path ?? folder.path) : folder.path)
   const { id } = await jobs.openPaths(account, name, paths, { within: folder.path, watched: true })
-  const record = await over(jobs, account, id)
-  return { imported: id, ...(await settle(folder, files, groups.length, limit, record)) }
+  const record = await waitForImport(jobs, account, id)
+  return { imported: id, ...(await recordOutcome(folder, files, groups.length, limit, record)) }
 }
 
-async function over(jobs: TakeDeps['jobs'], account: ImportOwner, id: Uint8Array): Promise<ImportRecord> {
+async function waitForImport(jobs: AutoImportDeps['jobs'], account: ImportOwner, id: Uint8Array): Promise<ImportRecord> {
   const { signal } = new AbortController()
   while (await jobs.changed(id, signal));
   return (await jobs.get(account, id)).record
 }
 
 /** Records the outcome and chooses the next delay and batch size. */
-async function settle(
+async function recordOutcome(
   folder: WatchedFolder,
-  files: readonly WaitingFile[],
+  files: readonly PendingFile[],
   groups: number,
   limit: number,
   record: ImportRecord,
-): Promise<Pick<Taken, 'rest' | 'limit'>> {
+): Promise<Pick<AutoImportResult, 'rest' | 'limit'>> {
   const code = (record.error?.code ?? 'internal') as ErrorCode
-  const end = endOf(record, groups)
+  const end = batchOutcome(record, groups)
   if (end === 'smaller') return { rest: 'none', limit: Math.max(1, groups >> 1) }
   if (end === 'later') {
     folder.trouble(code)
@@ -95,13 +95,13 @@ async function settle(
 }
 
 /** Returns the files whose format matches the folder kind. Others are skipped until they change. */
-async function sift(
+async function filterByFormat(
   folder: WatchedFolder,
-  ready: readonly WaitingFile[],
+  ready: readonly PendingFile[],
   all: readonly string[],
   recognise: Recognise,
   sessionOf: Map<string, string>,
-): Promise<WaitingFile[]> {
+): Promise<PendingFile[]> {
   const files = new Set(all)
   // Tool results have no detectable format, so accept them if their session exists.
   const stray = ready.filter(({ path }) => isToolResult(path) && !files.has(path.replace(/\/tool-results\/[^/]+$/, '.jsonl')))
@@ -125,9 +125,9 @@ async function sift(
 }
 
 /** Resolves the sessions of subagent files in the same folders as `known`. */
-async function assign(
+async function resolveAgentSessions(
   folder: WatchedFolder,
-  known: readonly WaitingFile[],
+  known: readonly PendingFile[],
   all: readonly string[],
   recognise: Recognise,
   sessionOf: Map<string, string>,

@@ -1,14 +1,14 @@
 /** Treats an extracted export folder as a single download. Safari extracts archives automatically. */
 import { lstat, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { isUnpacked, type SeenFile } from './rules.ts'
+import { isUnpacked, type ScannedFile } from './rules.ts'
 
 /** Maximum entry count and folder depth. */
-const MOST = 200_000
+const MAX_ENTRIES = 200_000
 const DEPTH = 16
 
 /** Returns combined metadata for the folder, or undefined if it is not an export or has too many entries. */
-export async function seeUnpacked(root: string, name: string): Promise<SeenFile | undefined> {
+export async function scanExtractedExport(root: string, name: string): Promise<ScannedFile | undefined> {
   const names = await readdir(join(root, name)).catch(() => [])
   if (!isUnpacked(name, names)) return undefined
   let entries = 0
@@ -20,7 +20,7 @@ export async function seeUnpacked(root: string, name: string): Promise<SeenFile 
   async function walk(folder: string, depth: number): Promise<void> {
     for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
       // Skip dotfiles, which can change whenever the folder is browsed.
-      if (entry.name.startsWith('.') || ++entries > MOST) continue
+      if (entry.name.startsWith('.') || ++entries > MAX_ENTRIES) continue
       const path = join(folder, entry.name)
       if (entry.isDirectory() && depth < DEPTH) await walk(path, depth + 1)
       if (!entry.isFile()) continue
@@ -32,6 +32,6 @@ export async function seeUnpacked(root: string, name: string): Promise<SeenFile 
     }
   }
   await walk(join(root, name), 1)
-  if (entries > MOST) return undefined
+  if (entries > MAX_ENTRIES) return undefined
   return { path: `${name}/`, size, modified: came, state: `${entries}/${size}/${written}` }
 }

@@ -5,35 +5,35 @@
 import { type ErrorCode, isVivimError } from '../../../contract/errors.ts'
 import type { Clock } from '../../../ports/clock.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
-import type { Changes, ListenTo } from './changes.ts'
+import type { ChangeWatcher, ChangeWatcherFactory } from './changes.ts'
 import {
-  type Fault,
-  fileName,
-  fileState,
-  type KeptFiles,
-  type KeptFolder,
+  type FileFailure,
+  filePathHash,
+  fileStateHash,
+  type ProcessedFiles,
+  type StoredFolder,
   type Outcome,
   type Owner,
   putFile,
   readFiles,
 } from './kept.ts'
-import { lookInto } from './look.ts'
-import { isSettled, isToolResult, SETTLE, type SeenFile } from './rules.ts'
+import { scanFolder } from './look.ts'
+import { isSettled, isToolResult, SETTLE_MS, type ScannedFile } from './rules.ts'
 
 export interface WatchedFolderDeps {
   owner: Owner
-  folder: KeptFolder
+  folder: StoredFolder
   reader: Reader
   write(queries: readonly Query[]): Promise<void>
   clock: Clock
   after(milliseconds: number, run: () => void): () => void
-  listen: ListenTo
+  listen: ChangeWatcherFactory
   /** Called when files are ready to import. */
   onReady(): void
   onError(error: unknown, what: string): void
 }
 /** A pending file with its path hash (`file`) and metadata hash (`known`). */
-export interface WaitingFile extends SeenFile {
+export interface PendingFile extends ScannedFile {
   readonly file: string
   readonly known: string
   /** Whether an earlier version was imported. */
@@ -41,12 +41,12 @@ export interface WaitingFile extends SeenFile {
 }
 
 /** Polling intervals in milliseconds, with and without complete change notifications. */
-const SELDOM = 600_000
-const OFTEN = 60_000
+const SLOW_POLL_MS = 600_000
+const FAST_POLL_MS = 60_000
 /** Debounce delay between a change and a scan, in milliseconds. */
-const QUIET = 2000
+const DEBOUNCE_MS = 2000
 /** Minimum pause as a multiple of scan duration. Limits scanning to 5% of the time. */
-const PAUSE = 20
+const SCAN_PAUSE_FACTOR = 20
 const ROWS = 200
 
 export type WatchedFolder = ReturnType<typeof watchedFolder>
@@ -56,9 +56,9 @@ export function watchedFolder(parts: WatchedFolderDeps) {
   const stopping = new AbortController()
   /** Each file's latest state and when it was first observed. */
   const seen = new Map<string, { file: string; state: string; known: string; since: number }>()
-  let kept: KeptFiles | undefined
-  let files: readonly SeenFile[] = []
-  let ready: readonly WaitingFile[] = []
+  let kept: ProcessedFiles | undefined
+  let files: readonly ScannedFile[] = []
+  let ready: readonly PendingFile[] = []
   let unsettled = 0
   let trouble: { code: ErrorCode; at: number } | null = null
   let looking: Promise<void> | undefined
@@ -69,7 +69,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
   let looked = false
   let forgotten = false
 
-  const changes: Changes = parts.listen(() => plan(QUIET))
+  const changes: ChangeWatcher = parts.listen(() => plan(DEBOUNCE_MS))
 
   /** Schedules a scan unless an earlier one is pending. */
   function plan(milliseconds: number): void {
@@ -85,7 +85,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
       else
         looking = look().finally(() => {
           looking = undefined
-          if (missed) plan(QUIET)
+          if (missed) plan(DEBOUNCE_MS)
           missed = false
         })
     })
@@ -94,15 +94,15 @@ export function watchedFolder(parts: WatchedFolderDeps) {
 
   async function look(): Promise<void> {
     const from = clock.monotonic()
-    let next = OFTEN
+    let next = FAST_POLL_MS
     try {
       kept ??= await readFiles(reader, owner, folder.path)
-      const found = await lookInto(folder.path, folder.kind, stopping.signal)
+      const found = await scanFolder(folder.path, folder.kind, stopping.signal)
       files = found.files
-      if (changes.cover(folder.kind === 'exports' ? found.folders.slice(0, 1) : found.folders)) next = SELDOM
+      if (changes.cover(folder.kind === 'exports' ? found.folders.slice(0, 1) : found.folders)) next = SLOW_POLL_MS
       if (trouble && (trouble.code === 'not-found' || trouble.code === 'bad-request')) trouble = null
       await sort()
-      if (unsettled > 0) next = SETTLE
+      if (unsettled > 0) next = SETTLE_MS
     } catch (error) {
       if (stopping.signal.aborted) return
       // Keep the list of processed files in case the folder reappears.
@@ -114,7 +114,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
     }
     looked = true
     const took = clock.monotonic() - from
-    notBefore = clock.monotonic() + took * PAUSE
+    notBefore = clock.monotonic() + took * SCAN_PAUSE_FACTOR
     plan(next)
     if (ready.length > 0) parts.onReady()
   }
@@ -123,15 +123,15 @@ export function watchedFolder(parts: WatchedFolderDeps) {
   async function sort(): Promise<void> {
     const now = clock.monotonic()
     const present = new Set<string>()
-    const waiting: WaitingFile[] = []
+    const waiting: PendingFile[] = []
     unsettled = 0
     for (const [n, one] of files.entries()) {
       // Yield to the event loop while hashing large folders.
       if (n % 500 === 499) await new Promise<void>((resolve) => setImmediate(resolve))
       let before = seen.get(one.path)
       if (before?.state !== one.state) {
-        const file = before?.file ?? fileName(owner, folder.path, one.path)
-        before = { file, state: one.state, known: fileState(owner, file, one.state), since: now }
+        const file = before?.file ?? filePathHash(owner, folder.path, one.path)
+        before = { file, state: one.state, known: fileStateHash(owner, file, one.state), since: now }
         seen.set(one.path, before)
       }
       present.add(one.path)
@@ -149,10 +149,10 @@ export function watchedFolder(parts: WatchedFolderDeps) {
     if (trouble?.code !== code) trouble = { code, at: clock.now() }
   }
 
-  async function remember(some: readonly WaitingFile[], outcome: Outcome, code?: ErrorCode): Promise<void> {
+  async function remember(some: readonly PendingFile[], outcome: Outcome, code?: ErrorCode): Promise<void> {
     for (let at = 0; at < some.length; at += ROWS) {
       const rows = some.slice(at, at + ROWS).map(({ path, file, known }) => {
-        const fault: Fault | undefined = code && { path, code }
+        const fault: FileFailure | undefined = code && { path, code }
         kept?.set(file, { state: known, outcome, ...(fault && { fault }) })
         return putFile(owner, folder.path, { file, state: known, outcome, fault })
       })
@@ -168,16 +168,16 @@ export function watchedFolder(parts: WatchedFolderDeps) {
     owner,
     begin: (): void => plan(0),
     /** Schedules a scan. */
-    lookSoon: (milliseconds = QUIET): void => plan(milliseconds),
+    lookSoon: (milliseconds = DEBOUNCE_MS): void => plan(milliseconds),
     /** Returns the files ready to import and all candidate paths. */
     waiting: () => ({ ready, all: files.map(({ path }) => path) }),
     remember,
     /** Marks files that predate the watch as skipped. */
-    async pass(given: readonly SeenFile[]): Promise<void> {
+    async pass(given: readonly ScannedFile[]): Promise<void> {
       kept ??= new Map()
       const some = given.map((one) => {
-        const file = fileName(owner, folder.path, one.path)
-        return { ...one, file, known: fileState(owner, file, one.state), again: false }
+        const file = filePathHash(owner, folder.path, one.path)
+        return { ...one, file, known: fileStateHash(owner, file, one.state), again: false }
       })
       await remember(some, 'passed')
     },

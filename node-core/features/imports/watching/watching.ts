@@ -8,15 +8,15 @@ import { toBase32 } from '../../../contract/ids.ts'
 import type { Clock } from '../../../ports/clock.ts'
 import type { KeysOf } from '../../../ports/sealer.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
-import type { Pace } from '../../../ports/work-policy.ts'
+import type { WorkPolicy } from '../../../ports/work-policy.ts'
 import type { ImportOwner } from '../records.ts'
-import type { ListenTo } from './changes.ts'
-import { dropFolder, type KeptFolder, type Owner, putFolder, readFolders } from './kept.ts'
-import { lookInto } from './look.ts'
-import { importNext, type TakeDeps } from './take.ts'
+import type { ChangeWatcherFactory } from './changes.ts'
+import { dropFolder, type StoredFolder, type Owner, putFolder, readFolders } from './kept.ts'
+import { scanFolder } from './look.ts'
+import { importNext, type AutoImportDeps } from './take.ts'
 import { type WatchedFolder, watchedFolder } from './watched-folder.ts'
 
-export interface WatchingDeps extends TakeDeps {
+export interface WatchingDeps extends AutoImportDeps {
   reader: Reader
   keysOf: KeysOf
   write(queries: readonly Query[]): Promise<void>
@@ -24,12 +24,12 @@ export interface WatchingDeps extends TakeDeps {
   importing(): boolean
   clock: Clock
   /** Auto-import pauses while the background-work policy disallows maintenance. */
-  pace: Pick<Pace, 'allows' | 'when'>
+  pace: Pick<WorkPolicy, 'allows' | 'when'>
   after(milliseconds: number, run: () => void): () => void
-  listen: ListenTo
+  listen: ChangeWatcherFactory
   onError(error: unknown, what: string): void
 }
-export interface Standing extends KeptFolder {
+export interface WatchedFolderStatus extends StoredFolder {
   state: 'looking' | 'watching' | 'waiting' | 'importing' | 'held' | 'trouble'
   files: number
   pending: number
@@ -43,10 +43,10 @@ export interface Watching {
   /** Starts scanning. Folders can be added and removed before this. */
   begin(): void
   /** Errors: `not-found`, `bad-request` (no folder), `already-there`. */
-  add(account: ImportOwner, folder: Omit<KeptFolder, 'added'>, given: boolean): Promise<Standing>
+  add(account: ImportOwner, folder: Omit<StoredFolder, 'added'>, given: boolean): Promise<WatchedFolderStatus>
   /** Error: `not-found`. */
   remove(account: ImportOwner, path: string): Promise<void>
-  list(account: ImportOwner): Standing[]
+  list(account: ImportOwner): WatchedFolderStatus[]
   /** Stops scheduling imports. */
   stop(): void
   /** Stops scans and waits for pending work. Stop any running import first. */
@@ -56,7 +56,7 @@ export interface Watching {
 interface Watched {
   account: ImportOwner
   folder: WatchedFolder
-  last: Standing['last']
+  last: WatchedFolderStatus['last']
   /** Maximum sessions per import. Reduced after a failure. */
   limit: number
   /** Earliest time for any import (`notBefore`), and for one that only updates known sessions (`again`). */
@@ -64,12 +64,12 @@ interface Watched {
   again: number
 }
 
-const SHOWN = 20
+const MAX_LISTED_FAILURES = 20
 /** Retry delays in milliseconds: while another import runs, and after a failure unrelated to the files. */
-const BEHIND = 2000
-const AGAIN = 600_000
+const BUSY_RETRY_MS = 2000
+const FAILURE_RETRY_MS = 600_000
 /** Minimum milliseconds between imports of active sessions, because each adds a history entry. */
-const REST = 60_000
+const SESSION_THROTTLE_MS = 60_000
 
 export function createWatching(parts: WatchingDeps): Watching {
   const { reader, keysOf, write, clock, pace, after } = parts
@@ -84,7 +84,7 @@ export function createWatching(parts: WatchingDeps): Watching {
   const keyOf = (account: ImportOwner, path: string): string => `${account.id}\0${path}`
   const ownerOf = (account: ImportOwner): Owner => ({ id: account.id, keys: keysOf(account.id) })
 
-  function take(account: ImportOwner, kept: KeptFolder): Watched {
+  function take(account: ImportOwner, kept: StoredFolder): Watched {
     const folder = watchedFolder({
       ...{ reader, write, clock, after, folder: kept, owner: ownerOf(account) },
       listen: parts.listen,
@@ -130,19 +130,19 @@ export function createWatching(parts: WatchingDeps): Watching {
       const next = able.find((one) => dueAt(one) <= now)
       if (stopping.signal.aborted || able.length === 0) return
       if (!pace.allows('upkeep')) return rest()
-      if (parts.importing()) return turnIn(BEHIND)
+      if (parts.importing()) return turnIn(BUSY_RETRY_MS)
       if (!next) return turnIn(Math.min(...able.map(dueAt)) - now)
       importing = next
       try {
         const { rest, limit, imported } = await importNext(next.folder, next.account, next.limit, parts)
         next.limit = limit
         if (imported) next.last = { import: toBase32(imported) as ImportId, at: clock.now() }
-        if (imported) next.again = clock.monotonic() + (rest === 'short' ? REST : 0)
-        if (rest === 'long') next.notBefore = clock.monotonic() + AGAIN
+        if (imported) next.again = clock.monotonic() + (rest === 'short' ? SESSION_THROTTLE_MS : 0)
+        if (rest === 'long') next.notBefore = clock.monotonic() + FAILURE_RETRY_MS
       } catch (error) {
         if (stopping.signal.aborted) return
         next.folder.trouble(isVivimError(error) ? error.code : 'internal')
-        next.notBefore = clock.monotonic() + AGAIN
+        next.notBefore = clock.monotonic() + FAILURE_RETRY_MS
         parts.onError(error, 'importing from a watched folder')
       } finally {
         importing = undefined
@@ -153,7 +153,7 @@ export function createWatching(parts: WatchingDeps): Watching {
   const dueAt = ({ folder, notBefore, again }: Watched): number =>
     folder.waiting().ready.every((file) => file.again) ? Math.max(notBefore, again) : notBefore
 
-  const standingOf = (watched: Watched): Standing => {
+  const standingOf = (watched: Watched): WatchedFolderStatus => {
     const { folder, last } = watched
     const { looked, pending, trouble, files, failed } = folder.standing()
     const { path, kind, added } = folder
@@ -168,7 +168,7 @@ export function createWatching(parts: WatchingDeps): Watching {
             : pending > 0
               ? 'waiting'
               : 'watching'
-    return { path, kind, added, state, files, pending, last, trouble, failed: failed.slice(0, SHOWN) }
+    return { path, kind, added, state, files, pending, last, trouble, failed: failed.slice(0, MAX_LISTED_FAILURES) }
   }
 
   return {
@@ -182,7 +182,7 @@ export function createWatching(parts: WatchingDeps): Watching {
     async add(account, { path, kind }, given) {
       if (all.has(keyOf(account, path))) throw new VivimError('already-there', 'The folder is already being watched.')
       // Scan first, so that an unreadable folder is never saved.
-      const { files } = await lookInto(path, kind)
+      const { files } = await scanFolder(path, kind)
       const kept = { path, kind, added: clock.now() }
       await write([putFolder(ownerOf(account), kept)])
       const watched = take(account, kept)

@@ -2,7 +2,7 @@
 import { isVivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import type { Change } from '../../../log/append.ts'
-import { WHOLE } from '../projection/apply-edits.ts'
+import { REQUIRE_ALL_CHUNKS } from '../projection/apply-edits.ts'
 import { digestsOf } from '../projection/clear.ts'
 import type { AccountRef, Library } from '../reading/read.ts'
 
@@ -12,9 +12,9 @@ export interface DeletionDeps {
 }
 
 /** Maximum digests per tombstone part, which must itself fit in a chunk. */
-const TOGETHER = 5000
+const DIGESTS_PER_PART = 5000
 /** Maximum attempts when the conversation changes during deletion. */
-const TRIES = 20
+const MAX_ATTEMPTS = 20
 
 /** Deletes a conversation with its edits, tags and notes. Errors: `not-found`, `conflict`, storage errors. */
 export async function deleteConversation(
@@ -30,12 +30,12 @@ export async function deleteConversation(
         {
           type: 'library.conversation-deleted',
           parts: digestParts(chunks).map((some) => ({ conversation: head.id, incarnation: row.incarnation, chunks: some })),
-          prepared: WHOLE,
+          prepared: REQUIRE_ALL_CHUNKS,
         },
       ])
       return {}
     } catch (error) {
-      if (tries === TRIES || !isVivimError(error, 'conflict')) throw error
+      if (tries === MAX_ATTEMPTS || !isVivimError(error, 'conflict')) throw error
     }
   }
 }
@@ -43,7 +43,7 @@ export async function deleteConversation(
 /** Splits digests into chunk-sized groups. Always returns at least one group, possibly empty. */
 export function digestParts(chunks: readonly { digest: Uint8Array }[]): Uint8Array[][] {
   const digests = chunks.map((chunk) => chunk.digest)
-  const parts = [digests.slice(0, TOGETHER)]
-  for (let at = TOGETHER; at < digests.length; at += TOGETHER) parts.push(digests.slice(at, at + TOGETHER))
+  const parts = [digests.slice(0, DIGESTS_PER_PART)]
+  for (let at = DIGESTS_PER_PART; at < digests.length; at += DIGESTS_PER_PART) parts.push(digests.slice(at, at + DIGESTS_PER_PART))
   return parts
 }

@@ -2,30 +2,30 @@
 import { eventTypes } from '../../../contract/events.ts'
 import { toBase32 } from '../../../contract/ids.ts'
 import type { Change } from '../../../log/append.ts'
-import { openChunk, valueIn } from '../../../log/chunk.ts'
+import { openChunk, decodeChunk } from '../../../log/chunk.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import { contributionOf } from '../store/content.ts'
 import { findRow } from '../store/load.ts'
-import { nameOf } from '../store/rows.ts'
+import { conversationHash } from '../store/rows.ts'
 import { states } from '../store/tables.ts'
 import { digestParts } from './deletion.ts'
 
-interface Left {
+interface LeftoverRow {
   type: string
   digest: Uint8Array
   sealed: Uint8Array
 }
 /** Maximum chunks per run. Later runs handle the rest. */
-const MOST = 5000
+const BATCH_SIZE = 5000
 const selectLeft = `SELECT e.type, k.digest, k.sealed FROM chunk_left l JOIN chunk k ON k.id = l.chunk
-  JOIN event e ON e.account = k.account AND e.position = k.position WHERE l.account = ? AND k.sealed IS NOT NULL LIMIT ${MOST}`
+  JOIN event e ON e.account = k.account AND e.position = k.position WHERE l.account = ? AND k.sealed IS NOT NULL LIMIT ${BATCH_SIZE}`
 
 /** Returns tombstones to append for leftover chunks. Errors: `seal-broken`, `event-chunks`, `event-schema`. */
 export async function leftoverTombstones(reader: Reader, account: number, keys: AccountKeys): Promise<Change[]> {
   const ended = new Map<string, { conversation: Uint8Array; incarnation: number; chunks: { digest: Uint8Array }[] }>()
-  for (const { type, digest, sealed } of await reader.all<Left>(selectLeft, [account])) {
-    const about = subjectOf(type, valueIn(openChunk(account, digest, sealed, keys.sealer)))
+  for (const { type, digest, sealed } of await reader.all<LeftoverRow>(selectLeft, [account])) {
+    const about = subjectOf(type, decodeChunk(openChunk(account, digest, sealed, keys.sealer)))
     if (!about) continue
     const { conversation, incarnation } = about
     if (!(await isEnded(reader, account, keys, conversation, incarnation))) continue
@@ -67,6 +67,6 @@ async function isEnded(
   conversation: Uint8Array,
   incarnation: number,
 ): Promise<boolean> {
-  const row = await findRow(reader, account, nameOf(keys, conversation))
+  const row = await findRow(reader, account, conversationHash(keys, conversation))
   return row !== undefined && (row.incarnation > incarnation || (row.incarnation === incarnation && row.state === states.deleted))
 }

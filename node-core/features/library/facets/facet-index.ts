@@ -18,7 +18,7 @@ export interface FacetIndex {
   release(): void
 }
 
-interface Known {
+interface AccountFacets {
   /** Log position of the latest change loaded. */
   changed: number
   names: Record<FacetKind, Map<string, NumberSet>>
@@ -34,9 +34,9 @@ interface Row {
 }
 
 export function createFacetIndex(reader: Reader, keysOf: KeysOf): FacetIndex {
-  let known = new Map<number, Promise<Known>>()
+  let known = new Map<number, Promise<AccountFacets>>()
 
-  async function refresh(account: number, before: Promise<Known> | undefined): Promise<Known> {
+  async function refresh(account: number, before: Promise<AccountFacets> | undefined): Promise<AccountFacets> {
     const index = (await before) ?? { changed: -1, names: { model: new Map(), project: new Map(), tag: new Map() } }
     const keys = keysOf(account)
     const first = index.changed < 0
@@ -65,7 +65,7 @@ export function createFacetIndex(reader: Reader, keysOf: KeysOf): FacetIndex {
   }
 
   /** Serializes refreshes. Each one sees everything committed before it was requested. */
-  function current(account: number): Promise<Known> {
+  function current(account: number): Promise<AccountFacets> {
     const next = refresh(account, known.get(account))
     known.set(account, next)
     // After a failure, the next call reloads from scratch.

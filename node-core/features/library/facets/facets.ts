@@ -16,7 +16,7 @@ export type FacetNames = Readonly<Record<FacetKind, readonly string[]>>
 /** Whether a value came from an import or from the user. */
 export type FacetSide = 'imported' | 'own'
 
-const placeOf = (account: number, conversation: number, side: FacetSide): string => `facet/${account}/${conversation}/${side}`
+const associatedData = (account: number, conversation: number, side: FacetSide): string => `facet/${account}/${conversation}/${side}`
 
 /** Encrypts a conversation's imported facets. */
 export const importedFacets = (
@@ -37,7 +37,7 @@ export const sealNames = (
   side: FacetSide,
   keys: AccountKeys,
   names: FacetNames,
-): Uint8Array => sealCell(keys, placeOf(account, conversation, side), [names.model, names.project, names.tag])
+): Uint8Array => sealCell(keys, associatedData(account, conversation, side), [names.model, names.project, names.tag])
 
 /** Error: `seal-broken`. */
 export function openNames(
@@ -47,16 +47,16 @@ export function openNames(
   keys: AccountKeys,
   sealed: Uint8Array,
 ): FacetNames {
-  const [model, project, tag] = openCell<[string[], string[], string[]]>(keys, placeOf(account, conversation, side), sealed)
+  const [model, project, tag] = openCell<[string[], string[], string[]]>(keys, associatedData(account, conversation, side), sealed)
   return { model, project, tag }
 }
 
 /** `position` is the event's log position, which readers use to load only newer changes. */
-type Place = { account: number; position: number }
+type EventPosition = { account: number; position: number }
 
 export const writeFacets = async (
   tx: Transaction,
-  { account, position }: Place,
+  { account, position }: EventPosition,
   conversation: number,
   side: FacetSide,
   sealed: Uint8Array | null,
@@ -69,7 +69,7 @@ export const writeFacets = async (
 }
 
 /** Clears a conversation's facets. An empty row remains so readers see the change; reinserting it frees the space. */
-export const removeFacets = async (tx: Transaction, { account, position }: Place, conversation: number): Promise<void> => {
+export const removeFacets = async (tx: Transaction, { account, position }: EventPosition, conversation: number): Promise<void> => {
   const { changes } = await tx.run('DELETE FROM facet WHERE account = ? AND conversation = ?', [account, conversation])
   if (changes > 0)
     await tx.run('INSERT INTO facet (account, conversation, changed) VALUES (?, ?, ?)', [account, conversation, position])

@@ -8,21 +8,21 @@ import type { Transaction } from '../../../ports/storage.ts'
 import { openNames, sealNames, writeFacets } from './facets.ts'
 import { distinctTags, foldedTag, type SealedTagging, tagOf } from './taggings.ts'
 
-interface Within {
+interface WriteContext {
   tx: Transaction
   event: Pick<StoredEvent, 'account' | 'position'>
   keys: AccountKeys
 }
 export interface TagCells {
   /** Records that a tag was added or removed. `was` is true if the target had the tag before. */
-  change(within: Within, conversation: number, change: { tag: string; was: boolean; on: boolean }): Promise<void>
+  change(within: WriteContext, conversation: number, change: { tag: string; was: boolean; on: boolean }): Promise<void>
   /** Discards pending changes for a conversation that is being removed. */
   forget(conversation: number): void
   flush(): Promise<void>
 }
 
 interface Cell {
-  within: Within
+  within: WriteContext
   /** Keyed by case-folded tag. */
   tags: Map<string, string>
   changed: boolean
@@ -33,7 +33,7 @@ interface Cell {
 export function tagCells(): TagCells {
   const cells = new Map<number, Cell>()
 
-  async function cellOf(within: Within, conversation: number): Promise<Cell> {
+  async function cellOf(within: WriteContext, conversation: number): Promise<Cell> {
     const known = cells.get(conversation)
     if (known) return Object.assign(known, { within })
     const tags = new Map((await tagsInCell(within, conversation)).map((tag) => [foldedTag(tag), tag]))
@@ -69,7 +69,7 @@ export function tagCells(): TagCells {
   }
 }
 
-async function tagsInCell({ tx, event: { account }, keys }: Within, conversation: number): Promise<readonly string[]> {
+async function tagsInCell({ tx, event: { account }, keys }: WriteContext, conversation: number): Promise<readonly string[]> {
   const row = await tx.get<{ own: Uint8Array | null }>('SELECT own FROM facet WHERE account = ? AND conversation = ?', [
     account,
     conversation,
@@ -77,7 +77,7 @@ async function tagsInCell({ tx, event: { account }, keys }: Within, conversation
   return row?.own ? openNames(account, conversation, 'own', keys, row.own).tag : []
 }
 
-async function countOn({ tx, event: { account } }: Within, conversation: number): Promise<number> {
+async function countOn({ tx, event: { account } }: WriteContext, conversation: number): Promise<number> {
   const row = await tx.get<{ count: number }>(
     'SELECT count(*) AS count FROM tagging WHERE account = ? AND conversation = ? AND is_on = 1',
     [account, conversation],
@@ -86,7 +86,7 @@ async function countOn({ tx, event: { account } }: Within, conversation: number)
 }
 
 /** The user's distinct tags on a conversation, its messages and its units. */
-async function tagsIn({ tx, event: { account }, keys }: Within, conversation: number): Promise<string[]> {
+async function tagsIn({ tx, event: { account }, keys }: WriteContext, conversation: number): Promise<string[]> {
   const rows = await tx.all<SealedTagging>(
     'SELECT k.digest, k.sealed FROM tagging t JOIN chunk k ON k.id = t.chunk AND k.sealed IS NOT NULL WHERE t.account = ? AND t.conversation = ? AND t.is_on = 1',
     [account, conversation],

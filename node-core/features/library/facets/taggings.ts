@@ -1,7 +1,7 @@
 /** A tagging (one user tag on one target) and its lookup key. */
 import { encode } from '@ipld/dag-cbor'
 import { type EventTarget, eventTypes } from '../../../contract/events.ts'
-import { openChunk, valueIn } from '../../../log/chunk.ts'
+import { openChunk, decodeChunk } from '../../../log/chunk.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 
 export interface Tagging {
@@ -25,22 +25,22 @@ export interface SealedTagging {
   sealed: Uint8Array
 }
 export const openTagging = (account: number, keys: AccountKeys, { digest, sealed }: SealedTagging): Tagging =>
-  eventTypes['library.tagged'].parse(valueIn(openChunk(account, digest, sealed, keys.sealer)))
+  eventTypes['library.tagged'].parse(decodeChunk(openChunk(account, digest, sealed, keys.sealer)))
 
 /** Per-account cache of decrypted tags, because adding a tag can re-read all tags in its conversation. */
-const opened = new WeakMap<AccountKeys, Map<string, string>>()
-const OPENED = 20_000
+const tagCache = new WeakMap<AccountKeys, Map<string, string>>()
+const MAX_CACHED_TAGS = 20_000
 
 /** Like {@link openTagging}, but returns only the tag. Cached by ciphertext prefix, which is unique. */
 export function tagOf(account: number, keys: AccountKeys, said: SealedTagging): string {
-  const known = opened.get(keys) ?? new Map<string, string>()
-  opened.set(keys, known)
+  const known = tagCache.get(keys) ?? new Map<string, string>()
+  tagCache.set(keys, known)
   const { sealed } = said
   const key = Buffer.from(sealed.buffer, sealed.byteOffset, Math.min(16, sealed.length)).toString('latin1')
   const before = known.get(key)
   if (before !== undefined) return before
   const { tag } = openTagging(account, keys, said)
-  if (known.size >= OPENED) known.clear()
+  if (known.size >= MAX_CACHED_TAGS) known.clear()
   known.set(key, tag)
   return tag
 }

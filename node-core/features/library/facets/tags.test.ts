@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
-import { type Conversation, longestTag } from '../../../contract/content.ts'
+import { type Conversation, MAX_TAG_LENGTH } from '../../../contract/content.ts'
 import { distinctTags, foldedTag } from './taggings.ts'
 
 const conversation = (key: string, tags: string[] = []): Conversation => ({
@@ -49,8 +49,8 @@ describe('a tag', () => {
     const { store, ids } = await filled(conversation('a'))
     await using _ = store
     const add = (tag: string) => store.call('tags.add', { target: ids[0], tag })
-    expect(await add('x'.repeat(longestTag))).toMatchObject({ tag: 'x'.repeat(longestTag) })
-    await expect(add('x'.repeat(longestTag + 1))).rejects.toMatchObject({ code: 'bad-request' })
+    expect(await add('x'.repeat(MAX_TAG_LENGTH))).toMatchObject({ tag: 'x'.repeat(MAX_TAG_LENGTH) })
+    await expect(add('x'.repeat(MAX_TAG_LENGTH + 1))).rejects.toMatchObject({ code: 'bad-request' })
     await expect(add('  ')).rejects.toMatchObject({ code: 'bad-request' })
   })
 

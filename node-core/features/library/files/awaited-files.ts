@@ -6,7 +6,7 @@ import type { AwaitedFile, AwaitedFiles, FilePieces } from '../../../ports/await
 import type { AccountKeys, KeysOf } from '../../../ports/sealer.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
 import { awaitedPlace, blobName, isReferenced } from '../../files/index.ts'
-import { usersOf } from './blob-uses.ts'
+import { conversationsUsingBlob } from './blob-uses.ts'
 
 export interface AwaitedFileDeps {
   reader: Reader
@@ -40,7 +40,7 @@ export function awaitedFiles({ reader, keysOf, writer }: AwaitedFileDeps): Await
       return row && fileOf(account, keys, row)
     },
     isUsed: async (account, id) =>
-      (await usersOf(reader, account, keysOf(account), id)).length > 0 ||
+      (await conversationsUsingBlob(reader, account, keysOf(account), id)).length > 0 ||
       (await isReferenced(reader, account, keysOf(account), id)),
     async keep(account, id, pieces) {
       const keys = keysOf(account)

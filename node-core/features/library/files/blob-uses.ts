@@ -10,17 +10,17 @@ import type { Reader, Transaction } from '../../../ports/storage.ts'
 import { awaitBlob, blobName, blobPlace, orphanIfUnused } from '../../files/index.ts'
 import type { ContributionValue } from '../store/content.ts'
 
-interface Used {
+interface BlobReferences {
   id: string
   conversations: number[]
 }
-interface Within {
+interface WriteContext {
   tx: Transaction
   event: { account: number }
   keys: AccountKeys
 }
 
-const placeOfUse = (account: number, conversation: number): string => `blob_use/${account}/${conversation}/sealed`
+const blobUseAad = (account: number, conversation: number): string => `blob_use/${account}/${conversation}/sealed`
 
 /** Blob ids that a contribution references: attachments and values too large for a chunk. Ignores malformed ids. */
 export function blobsIn(said: Pick<ContributionValue, 'blobs' | 'extra'> & { messages: readonly object[] }): Set<string> {
@@ -32,12 +32,12 @@ export function blobsIn(said: Pick<ContributionValue, 'blobs' | 'extra'> & { mes
 
 /** Adds blob references to a conversation. New blobs are marked pending unless `stored` is set. */
 export async function addBlobUses(
-  { tx, event: { account }, keys }: Within,
+  { tx, event: { account }, keys }: WriteContext,
   conversation: number,
   ids: Iterable<string>,
   { stored = false } = {},
 ): Promise<void> {
-  const before = await usedIn(tx, account, keys, conversation)
+  const before = await blobsOfConversation(tx, account, keys, conversation)
   const all = new Set(before)
   for (const id of ids) {
     if (all.has(id)) continue
@@ -49,16 +49,16 @@ export async function addBlobUses(
     if (!used && !stored) await awaitBlob({ tx, event: { account }, keys }, id)
   }
   if (all.size === before.length) return
-  await tx.run(upsertUse, [account, conversation, sealCell(keys, placeOfUse(account, conversation), [...all])])
+  await tx.run(upsertUse, [account, conversation, sealCell(keys, blobUseAad(account, conversation), [...all])])
 }
 
 /** Removes a conversation's blob references except `keep`. Unreferenced blobs become orphans. */
 export async function releaseBlobs(
-  { tx, event: { account }, keys }: Within,
+  { tx, event: { account }, keys }: WriteContext,
   conversation: number,
   keep: ReadonlySet<string> = new Set(),
 ): Promise<void> {
-  const before = await usedIn(tx, account, keys, conversation)
+  const before = await blobsOfConversation(tx, account, keys, conversation)
   for (const id of before) {
     if (keep.has(id)) continue
     const name = blobName(keys, id)
@@ -72,31 +72,31 @@ export async function releaseBlobs(
     await orphanIfUnused(tx, account, name, sealCell(keys, blobPlace(account, name), { id, conversations }))
   }
   const kept = before.filter((id) => keep.has(id))
-  if (kept.length > 0) await tx.run(upsertUse, [account, conversation, sealCell(keys, placeOfUse(account, conversation), kept)])
+  if (kept.length > 0) await tx.run(upsertUse, [account, conversation, sealCell(keys, blobUseAad(account, conversation), kept)])
   else await tx.run('DELETE FROM blob_use WHERE account = ? AND conversation = ?', [account, conversation])
 }
 const upsertUse = `INSERT INTO blob_use (account, conversation, sealed) VALUES (?, ?, ?)
   ON CONFLICT (account, conversation) DO UPDATE SET sealed = excluded.sealed`
 
 /** Local ids of the conversations, visible or not, that reference a blob. */
-export const usersOf = async (reader: Reader, account: number, keys: AccountKeys, id: BlobId): Promise<readonly number[]> =>
+export const conversationsUsingBlob = async (reader: Reader, account: number, keys: AccountKeys, id: BlobId): Promise<readonly number[]> =>
   (await usesOf(reader, account, keys, blobName(keys, id)))?.conversations ?? []
 
 /** The blobs that a conversation uses. */
-export async function usedIn(reader: Reader, account: number, keys: AccountKeys, conversation: number): Promise<string[]> {
+export async function blobsOfConversation(reader: Reader, account: number, keys: AccountKeys, conversation: number): Promise<string[]> {
   const row = await reader.get<{ sealed: Uint8Array }>('SELECT sealed FROM blob_use WHERE account = ? AND conversation = ?', [
     account,
     conversation,
   ])
-  return row ? openCell<string[]>(keys, placeOfUse(account, conversation), row.sealed) : []
+  return row ? openCell<string[]>(keys, blobUseAad(account, conversation), row.sealed) : []
 }
 
-async function usesOf(reader: Reader, account: number, keys: AccountKeys, name: Uint8Array): Promise<Used | undefined> {
+async function usesOf(reader: Reader, account: number, keys: AccountKeys, name: Uint8Array): Promise<BlobReferences | undefined> {
   const row = await reader.get<{ sealed: Uint8Array }>('SELECT sealed FROM blob WHERE account = ? AND name = ?', [account, name])
-  return row && openCell<Used>(keys, blobPlace(account, name), row.sealed)
+  return row && openCell<BlobReferences>(keys, blobPlace(account, name), row.sealed)
 }
 
-const putBlob = (tx: Transaction, account: number, keys: AccountKeys, name: Uint8Array, used: Used) =>
+const putBlob = (tx: Transaction, account: number, keys: AccountKeys, name: Uint8Array, used: BlobReferences) =>
   tx.run(
     'INSERT INTO blob (account, name, sealed) VALUES (?, ?, ?) ON CONFLICT (account, name) DO UPDATE SET sealed = excluded.sealed',
     [account, name, sealCell(keys, blobPlace(account, name), used)],

@@ -7,7 +7,7 @@ import { decode } from '@ipld/dag-cbor'
 import type { Message } from '../../../contract/content.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { openCell } from '../../../log/cells.ts'
-import { openChunk, valueIn } from '../../../log/chunk.ts'
+import { openChunk, decodeChunk } from '../../../log/chunk.ts'
 import type { Documents } from '../../../ports/documents.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader, Transaction } from '../../../ports/storage.ts'
@@ -16,7 +16,7 @@ import { documentsOf } from '../projection/documents.ts'
 import { storedContributionOf } from '../store/content.ts'
 import { loadState, rowAt } from '../store/load.ts'
 
-interface Within {
+interface WriteContext {
   tx: Transaction
   event: { account: number }
   keys: AccountKeys
@@ -25,7 +25,7 @@ interface Within {
 const select = 'SELECT sealed FROM blob_awaited WHERE account = ? AND name = ?'
 
 /** Whether a blob is marked pending. It may nevertheless be on disk. */
-export const isAwaited = async (reader: Reader, account: number, keys: AccountKeys, id: string): Promise<boolean> =>
+export const isBlobPending = async (reader: Reader, account: number, keys: AccountKeys, id: string): Promise<boolean> =>
   (await reader.get('SELECT 1 FROM blob_awaited WHERE account = ? AND name = ?', [account, blobName(keys, id)])) !== undefined
 
 interface ArrivalDeps {
@@ -35,7 +35,7 @@ interface ArrivalDeps {
 
 /** Clears a blob's pending mark and indexes the messages that were waiting for it. */
 export async function applyArrived(
-  { tx, event: { account }, keys }: Within,
+  { tx, event: { account }, keys }: WriteContext,
   { documents, readBlob }: ArrivalDeps,
   owner: Did,
   id: string,
@@ -51,7 +51,7 @@ export async function applyArrived(
     const stored = await rowAt(tx, account, local)
     const state = stored && (await loadState(tx, account, keys, stored))
     const entry = state?.entries.find((one) => one.ordinal === ordinal)
-    if (!entry || !(await isIn({ tx, event: { account }, keys }, local, entry, id))) continue
+    if (!entry || !(await isStoredInBlob({ tx, event: { account }, keys }, local, entry, id))) continue
     await documents.put(tx, account, documentsOf(local, [entry], new Map([[entry.id, message]])))
     await tx.run(newVersion, [account, account, local])
   }
@@ -65,8 +65,8 @@ const newVersion = `UPDATE conversation SET version = CASE WHEN version < 0 THEN
   WHERE account = ? AND id = ?`
 
 /** Checks that the entry's message is stored in this blob, since local ids can be reused. */
-async function isIn(
-  { tx, event: { account }, keys }: Within,
+async function isStoredInBlob(
+  { tx, event: { account }, keys }: WriteContext,
   local: number,
   { contribution, index }: { contribution: number; index: number },
   id: string,
@@ -76,6 +76,6 @@ async function isIn(
     [account, local, contribution],
   )
   if (!row?.sealed) return false
-  const stored = storedContributionOf(valueIn(openChunk(account, row.digest, row.sealed, keys.sealer))).messages[index]
+  const stored = storedContributionOf(decodeChunk(openChunk(account, row.digest, row.sealed, keys.sealer))).messages[index]
   return stored !== undefined && 'spilled' in stored && stored.spilled === id
 }

@@ -4,7 +4,7 @@ import { doorOf, fillOf, outboundOf } from '../../../../tests/kit/in-step.ts'
 import { secondNode } from '../../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
 import type { BlobId } from '../../../contract/ids.ts'
-import { fillOnce } from '../../sync/fill-peer.ts'
+import { backfillOnce } from '../../sync/fill-peer.ts'
 import { syncOnce, unknownPeer } from '../../sync/outbound.ts'
 import { blobHandlers } from './handlers.ts'
 
@@ -50,7 +50,7 @@ it('is awaited until it comes from the node that has it; any other is not there'
   const unused = 'bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy' as BlobId
   await expect(ask(second, unused)).rejects.toMatchObject({ code: 'blob-not-found' })
 
-  await fillOnce(fillOf(second, doorOf(first)), signal)
+  await backfillOnce(fillOf(second, doorOf(first)), signal)
   expect(await ask(second, id)).toMatchObject({ size: 9 })
   // what nobody is to send any more is not there
   await second.blobs.delete(second.account.did, id)

@@ -7,8 +7,8 @@ import type { Blobs } from '../../../ports/blobs.ts'
 import type { KeysOf } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import { states } from '../store/tables.ts'
-import { usersOf } from './blob-uses.ts'
-import { isAwaited } from './blobs-awaited.ts'
+import { conversationsUsingBlob } from './blob-uses.ts'
+import { isBlobPending } from './blobs-awaited.ts'
 
 export interface BlobDeps {
   blobs: Blobs
@@ -22,7 +22,7 @@ export function blobHandlers({ blobs, reader, keysOf, accountOf }: BlobDeps): Pi
     async 'blobs.get'({ blob, type, name }, { account: did }) {
       const { id: account } = accountOf(did)
       // Serve only files of visible conversations, so that delete and undo take effect immediately.
-      const users = await usersOf(reader, account, keysOf(account), blob)
+      const users = await conversationsUsingBlob(reader, account, keysOf(account), blob)
       const used = await reader.get(
         'SELECT 1 FROM conversation WHERE account = ? AND state = ? AND id IN (SELECT value FROM json_each(?))',
         [account, states.shown, JSON.stringify(users)],
@@ -30,7 +30,7 @@ export function blobHandlers({ blobs, reader, keysOf, accountOf }: BlobDeps): Pi
       if (!used) throw new VivimError('blob-not-found')
       const size = await blobs.size(did, blob)
       if (size === undefined)
-        throw new VivimError((await isAwaited(reader, account, keysOf(account), blob)) ? 'blob-awaited' : 'blob-not-found')
+        throw new VivimError((await isBlobPending(reader, account, keysOf(account), blob)) ? 'blob-awaited' : 'blob-not-found')
       return {
         mediaType: type ?? 'application/octet-stream',
         size,

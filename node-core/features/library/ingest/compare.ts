@@ -16,14 +16,14 @@ import {
 import type { EncodedConversation } from './encode.ts'
 
 /** The subset of an encoded conversation to write to the log. */
-export type Said = Pick<EncodedConversation, 'fields' | 'extra' | 'blobs' | 'messages'>
+export type ConversationDelta = Pick<EncodedConversation, 'fields' | 'extra' | 'blobs' | 'messages'>
 
 /** Stamp for an event being created. It sorts after stored events with the same `updated`. */
-export const ours = (updated: number): Stamp => ({ updated, time: [Number.MAX_SAFE_INTEGER, 0], device: '', import: '' })
+export const pendingStamp = (updated: number): Stamp => ({ updated, time: [Number.MAX_SAFE_INTEGER, 0], device: '', import: '' })
 
 /** Whether the export contains or supersedes everything in `state`. */
 export function coversState(encoded: EncodedConversation, state: ConversationState, stampOf: (n: number) => Stamp): boolean {
-  const holds = holder(encoded)
+  const holds = coverageChecks(encoded)
   return (
     state.entries.every((entry) => holds.entry(entry, stampOf(entry.contribution))) &&
     Object.entries(state.registers).every(([name, [value, n]]) => holds.field(name as FieldName, value, stampOf(n))) &&
@@ -33,7 +33,7 @@ export function coversState(encoded: EncodedConversation, state: ConversationSta
 
 /** Whether the export contains or supersedes everything in one contribution. */
 export function coversContribution(encoded: EncodedConversation, { stamp, fields, blobs, entries }: Contribution): boolean {
-  const holds = holder(encoded)
+  const holds = coverageChecks(encoded)
   return (
     entries.every((entry) => holds.entry(entry, stamp)) &&
     Object.entries(fields).every(([name, value]) => holds.field(name as FieldName, value, stamp)) &&
@@ -42,7 +42,7 @@ export function coversContribution(encoded: EncodedConversation, { stamp, fields
 }
 
 /** Merges contributions into a fresh state. */
-export function foldOf(contributions: readonly Contribution[], like: ConversationState): ConversationState {
+export function mergeIntoEmpty(contributions: readonly Contribution[], like: ConversationState): ConversationState {
   const state = emptyState(like.id, like.source, like.key)
   const stamps = new Map(contributions.map(({ n, stamp }): [number, Stamp] => [n, stamp]))
   for (const one of contributions) mergeContribution(state, one, (n) => stamps.get(n) ?? one.stamp)
@@ -54,29 +54,29 @@ export function foldOf(contributions: readonly Contribution[], like: Conversatio
  * `held` overridden by a contribution in `shown` that this export supersedes. Fields are small, so those set only by an
  * older export are rewritten to outrank any export dated in between.
  */
-export function newsOf(
+export function computeDelta(
   encoded: EncodedConversation,
   held: ConversationState,
   stampOf: (n: number) => Stamp,
   shown: readonly Contribution[] = [],
-): Said {
+): ConversationDelta {
   const { updated } = encoded
   const entries = new Map(held.entries.map((entry) => [entry.id, entry]))
-  const rivals = rivalsIn(shown)
+  const rivals = competingValues(shown)
   const messages = encoded.messages.filter(({ entry }) => {
     const known = entries.get(entry.id)
     if (known?.hash !== entry.hash) return true
     const since = { ...stampOf(known.contribution), updated: known.updated }
     return rivals.entries
       .get(entry.id)
-      ?.some(({ value, stamp }) => value !== entry.hash && isBetween(since, stamp, ours(entry.updated)))
+      ?.some(({ value, stamp }) => value !== entry.hash && isBetween(since, stamp, pendingStamp(entry.updated)))
   })
   const fields = Object.fromEntries(
     Object.entries(encoded.fields).filter(([name, value]) => {
       const known = held.registers[name as FieldName]
       if (!known || !same(known[0], value) || stampOf(known[1]).updated < updated) return true
       const since = stampOf(known[1])
-      return rivals.fields.get(name)?.some((rival) => !same(rival.value, value) && isBetween(since, rival.stamp, ours(updated)))
+      return rivals.fields.get(name)?.some((rival) => !same(rival.value, value) && isBetween(since, rival.stamp, pendingStamp(updated)))
     }),
   )
   return {
@@ -88,7 +88,7 @@ export function newsOf(
 }
 
 /** All competing values in the contributions, grouped by message id and field name. */
-function rivalsIn(contributions: readonly Contribution[]) {
+function competingValues(contributions: readonly Contribution[]) {
   const entries = new Map<string, { value: string; stamp: Stamp }[]>()
   const fields = new Map<string, { value: unknown; stamp: Stamp }[]>()
   const add = <T>(all: Map<string, T[]>, key: string, one: T): void => void all.set(key, [...(all.get(key) ?? []), one])
@@ -100,10 +100,10 @@ function rivalsIn(contributions: readonly Contribution[]) {
 }
 const isBetween = (a: Stamp, b: Stamp, c: Stamp): boolean => compareStamps(a, b) < 0 && compareStamps(b, c) < 0
 
-export const isNothing = ({ fields, messages, blobs }: Said): boolean =>
+export const isEmptyDelta = ({ fields, messages, blobs }: ConversationDelta): boolean =>
   messages.length === 0 && Object.keys(fields).length === 0 && Object.keys(blobs).length === 0
 
-function holder(encoded: EncodedConversation) {
+function coverageChecks(encoded: EncodedConversation) {
   encoded.byId ??= new Map(encoded.messages.map(({ entry }) => [entry.id, entry]))
   const { byId, fields, blobs, updated } = encoded
   return {
@@ -111,12 +111,12 @@ function holder(encoded: EncodedConversation) {
       const own = byId.get(known.id)
       return (
         own !== undefined &&
-        (own.hash === known.hash || compareStamps(ours(own.updated), { ...stamp, updated: known.updated }) > 0)
+        (own.hash === known.hash || compareStamps(pendingStamp(own.updated), { ...stamp, updated: known.updated }) > 0)
       )
     },
     field(name: FieldName, value: unknown, stamp: Stamp): boolean {
       const own = fields[name]
-      return own !== undefined && (same(own, value) || compareStamps(ours(updated), stamp) > 0)
+      return own !== undefined && (same(own, value) || compareStamps(pendingStamp(updated), stamp) > 0)
     },
     blob: (pointer: string, blob: string): boolean => (blobs[pointer] ?? '') >= blob,
   }

@@ -10,7 +10,7 @@ import { encode } from '../../../log/dag-cbor.ts'
 import { messageKeyFor } from '../ids.ts'
 import type { Fields, IncomingEntry } from '../rules.ts'
 import { countUnits } from '../text/units.ts'
-import { refused } from './refused.ts'
+import { rejectionError } from './refused.ts'
 
 /** A message and its encoding. `entry.index` is assigned when it is packed into a part. */
 export interface EncodedMessage {
@@ -42,9 +42,9 @@ const LARGE_BYTES = 64 * 1024 * 1024
 const SPILL_OF_LARGE = 8 * 1024
 const EXTRA_BYTES = 32 * 1024
 /** Maximum nesting depth, low enough to decode on any thread's stack. */
-const LEVELS = 500
+const MAX_DEPTH = 500
 /** Tree records use a 16-bit model index. */
-const MODELS = 65_535
+const MAX_MODELS = 65_535
 
 /** Errors: `import-damaged`, `import-too-large`, those of `spill`. */
 export async function encodeConversation(conversation: Conversation, spill: Spill): Promise<EncodedConversation> {
@@ -63,7 +63,7 @@ export async function encodeConversation(conversation: Conversation, spill: Spil
     if (message.model !== undefined) models.add(message.model)
     total += bytes.length
   }
-  if (models.size > MODELS) throw refused('import-too-large', importReason('models', { models: models.size }))
+  if (models.size > MAX_MODELS) throw rejectionError('import-too-large', importReason('models', { models: models.size }))
   const limit = total > LARGE_BYTES ? SPILL_OF_LARGE : SPILL_BYTES
   for (const one of messages) {
     if (one.bytes.length <= limit) continue
@@ -102,9 +102,9 @@ function stubOf({ parts: _parts, extra: _extra, ...rest }: Message, spilled: str
  * Error: `import-damaged`, with the 1-based message number.
  */
 function encodeSafely(value: object, message?: number): Uint8Array {
-  if (isDeeper(value, LEVELS)) {
-    const levels = LEVELS
-    throw refused(
+  if (isDeeper(value, MAX_DEPTH)) {
+    const levels = MAX_DEPTH
+    throw rejectionError(
       'import-damaged',
       message === undefined ? importReason('kept-deep', { levels }) : importReason('message-deep', { message, levels }),
     )
@@ -116,7 +116,7 @@ function encodeSafely(value: object, message?: number): Uint8Array {
       return encode(JSON.parse(JSON.stringify(value)))
     } catch (cause) {
       const reason = message === undefined ? importReason('not-keepable') : importReason('message-not-keepable', { message })
-      throw refused('import-damaged', reason, cause)
+      throw rejectionError('import-damaged', reason, cause)
     }
   }
 }

@@ -3,9 +3,9 @@ import { importReason } from '../../../contract/import-reasons.ts'
 import { encode } from '../../../log/dag-cbor.ts'
 import { limits } from '../../../log/envelope.ts'
 import type { Fields, IncomingEntry } from '../rules.ts'
-import type { Said } from './compare.ts'
+import type { ConversationDelta } from './compare.ts'
 import type { EncodedMessage } from './encode.ts'
-import { refused } from './refused.ts'
+import { rejectionError } from './refused.ts'
 
 /** The header of every part (first element of its tuple). */
 export interface PartMeta {
@@ -27,16 +27,16 @@ export interface EncodedPart {
 /** Target part size: small enough to decrypt for one snippet, large enough to compress well. */
 const PART_BYTES = 32 * 1024
 /** Very large conversations use parts up to this size to stay within an event's chunk limit. */
-const MOST_BYTES = 160 * 1024
-const MANY = 400
+const MAX_PART_BYTES = 160 * 1024
+const TARGET_PART_COUNT = 400
 /** Per-chunk overhead: the random salt and the enclosing array. */
 const CHUNK_HEAD = 18
 
 /** Returns at least one part. The first carries the fields. Error: `import-too-large`. */
-export function encodeParts(meta: PartMeta, said: Said): EncodedPart[] {
+export function encodeParts(meta: PartMeta, said: ConversationDelta): EncodedPart[] {
   const head = encode(meta)
   const total = said.messages.reduce((sum, { bytes }) => sum + bytes.length, 0)
-  const groups = groupsOf(said.messages, ({ bytes }) => bytes.length, Math.min(Math.max(PART_BYTES, total / MANY), MOST_BYTES))
+  const groups = groupsOf(said.messages, ({ bytes }) => bytes.length, Math.min(Math.max(PART_BYTES, total / TARGET_PART_COUNT), MAX_PART_BYTES))
   const pointers = groupsOf(Object.entries(said.blobs), ([pointer, blob]) => 2 * pointer.length + blob.length + 8, PART_BYTES)
   const parts: EncodedPart[] = []
   for (let n = 0; n < Math.max(groups.length, pointers.length, 1); n++) {
@@ -52,10 +52,10 @@ export function encodeParts(meta: PartMeta, said: Said): EncodedPart[] {
       },
       group,
     )
-    if (value.length + CHUNK_HEAD > limits.chunkBytes) throw refused('import-too-large', importReason('long-name'))
+    if (value.length + CHUNK_HEAD > limits.chunkBytes) throw rejectionError('import-too-large', importReason('long-name'))
     parts.push({ value, entries: group.map(({ entry }, index) => ({ ...entry, index })), fields, blobs })
   }
-  if (parts.length > limits.chunks) throw refused('import-too-large', importReason('parts', { parts: parts.length }))
+  if (parts.length > limits.chunks) throw rejectionError('import-too-large', importReason('parts', { parts: parts.length }))
   return parts
 }
 

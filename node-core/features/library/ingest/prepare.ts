@@ -11,18 +11,18 @@ import { importedFacets } from '../facets/facets.ts'
 import { blobsIn } from '../files/blob-uses.ts'
 import { conversationIdFor } from '../ids.ts'
 import { documentsOf, ordinalsOf, retitle } from '../projection/documents.ts'
-import { beginAgain, type Contribution, type ConversationState, emptyState, mergeAll, type Stamp } from '../rules.ts'
+import { carryOverEdits, type Contribution, type ConversationState, emptyState, mergeAll, type Stamp } from '../rules.ts'
 import { contributionFrom } from '../store/content.ts'
-import { nameOf, rowOf } from '../store/rows.ts'
+import { conversationHash, rowOf } from '../store/rows.ts'
 import type { StoredContribution } from '../store/shown.ts'
 import { viewOf } from '../store/view.ts'
-import { coversContribution, coversState, foldOf, isNothing, newsOf, ours, type Said } from './compare.ts'
+import { coversContribution, coversState, mergeIntoEmpty, isEmptyDelta, computeDelta, pendingStamp, type ConversationDelta } from './compare.ts'
 import { type EncodedConversation, encodeConversation, type Spill } from './encode.ts'
 import { encodeParts } from './pack.ts'
 import { outcomes, type PreparedConversation } from './prepared.ts'
 
 /** A conversation as it is stored now. */
-export interface Existing {
+export interface ExistingConversation {
   local: number
   version: number
   incarnation: number
@@ -64,7 +64,7 @@ export interface PrepareContext {
   import: Uint8Array
   spill: Spill
   /** Looks up a stored conversation by its keyed hash. */
-  find(name: Uint8Array): Promise<Existing | undefined>
+  find(name: Uint8Array): Promise<ExistingConversation | undefined>
   /** Allocates a local id for a new conversation. */
   reserve(): Promise<number>
 }
@@ -77,29 +77,29 @@ export async function prepareConversation(context: PrepareContext, conversation:
   const { keys } = context
   const id = conversationIdFor(context.owner, conversation.source, conversation.key)
   const encoded = await encodeConversation(conversation, context.spill)
-  const existing = await context.find(nameOf(keys, id))
+  const existing = await context.find(conversationHash(keys, id))
   // Include the id so that identical conversations get different fingerprints.
   const fingerprint = keys.keyed('fingerprint', Buffer.concat([id, encoded.fingerprint]))
   const empty = emptyState(id, conversation.source, conversation.key)
-  if (!existing || existing.gone) return { news: await begin(context, encoded, empty, existing, fingerprint) }
+  if (!existing || existing.gone) return { news: await prepareNew(context, encoded, empty, existing, fingerprint) }
   const { local, version, incarnation, contributions } = existing
   const known = (n: number): boolean => n < contributions
   if (existing.fingerprint && Buffer.compare(existing.fingerprint, fingerprint) === 0) return { vouches: { local, holds: known } }
 
   const { state, stamps } = await existing.load()
-  const stampOf = (n: number): Stamp => stamps.get(n) ?? ours(encoded.updated)
+  const stampOf = (n: number): Stamp => stamps.get(n) ?? pendingStamp(encoded.updated)
   const covered = coversState(encoded, state, stampOf)
   const shown = covered ? [] : await contributionsOf(existing)
   const held = covered ? undefined : shown.filter((one) => coversContribution(encoded, one))
-  const said = newsOf(encoded, held ? foldOf(held, empty) : state, stampOf, shown)
+  const said = computeDelta(encoded, held ? mergeIntoEmpty(held, empty) : state, stampOf, shown)
   const numbers = held && new Set(held.map(({ n }) => n))
   const vouches = { local, holds: (n: number): boolean => (numbers ? numbers.has(n) : known(n)) }
   // The import must write or vouch for at least one part, even an empty one, to record that the conversation exists.
-  if (isNothing(said) && (!held || held.length > 0)) return { vouches }
+  if (isEmptyDelta(said) && (!held || held.length > 0)) return { vouches }
   const place = { local, base: version, replaces: null, incarnation, fingerprint: covered ? fingerprint : null }
   return {
     vouches,
-    news: work(
+    news: buildPrepared(
       context,
       encoded.updated,
       said,
@@ -110,7 +110,7 @@ export async function prepareConversation(context: PrepareContext, conversation:
 }
 
 /** Decodes the visible contributions. */
-async function contributionsOf(existing: Existing): Promise<Contribution[]> {
+async function contributionsOf(existing: ExistingConversation): Promise<Contribution[]> {
   const found: Contribution[] = []
   for (const { n, stamp, value } of await existing.shown()) {
     const said = value()
@@ -120,24 +120,24 @@ async function contributionsOf(existing: Existing): Promise<Contribution[]> {
 }
 
 /** Prepares a conversation that is new, hidden or deleted. */
-async function begin(
+async function prepareNew(
   context: PrepareContext,
   encoded: EncodedConversation,
   empty: ConversationState,
-  existing: Existing | undefined,
+  existing: ExistingConversation | undefined,
   fingerprint: Uint8Array,
 ): Promise<Prepared> {
   const ended = existing?.gone === 'ended'
   const before = existing && !ended ? (await existing.load()).state : undefined
   const base: Base = {
-    state: beginAgain(empty, before),
-    stampOf: () => ours(encoded.updated),
+    state: carryOverEdits(empty, before),
+    stampOf: () => pendingStamp(encoded.updated),
     titleBefore: null,
     shown: false,
     // Hidden contributions keep their numbers: they become visible again if another import vouches for them.
     firstN: existing && !ended ? existing.contributions : 0,
   }
-  const prepared = work(context, encoded.updated, encoded, base, {
+  const prepared = buildPrepared(context, encoded.updated, encoded, base, {
     local: existing && !ended ? existing.local : await context.reserve(),
     base: existing?.version ?? 0,
     replaces: ended ? existing.local : null,
@@ -156,14 +156,14 @@ interface Base {
   shown: boolean
   firstN: number
 }
-type Place = Pick<PreparedConversation, 'local' | 'base' | 'replaces' | 'incarnation' | 'fingerprint'>
+type RowIdentity = Pick<PreparedConversation, 'local' | 'base' | 'replaces' | 'incarnation' | 'fingerprint'>
 
-function work(
+function buildPrepared(
   context: PrepareContext,
   updated: number,
-  said: Said,
+  said: ConversationDelta,
   { state, stampOf, titleBefore, shown, firstN }: Base,
-  place: Place,
+  place: RowIdentity,
 ): Prepared {
   const { account, keys } = context
   const meta = {
@@ -177,12 +177,12 @@ function work(
   const parts = encodeParts(meta, said)
   const contributions = parts.map(({ fields, blobs, entries }, at) => ({
     n: firstN + at,
-    stamp: ours(updated),
+    stamp: pendingStamp(updated),
     fields,
     blobs,
     entries,
   }))
-  const { changed, dead, added, changes } = mergeAll(state, contributions, (n) => (n < firstN ? stampOf(n) : ours(updated)))
+  const { changed, dead, added, changes } = mergeAll(state, contributions, (n) => (n < firstN ? stampOf(n) : pendingStamp(updated)))
   const messages = new Map(said.messages.map(({ entry, message }): [string, Message] => [entry.id, message]))
   const view = viewOf(state)
   const documents = [...documentsOf(place.local, changed, messages), ...retitle(state, titleBefore, dead, place.local, view)]

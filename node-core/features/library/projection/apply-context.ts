@@ -24,7 +24,7 @@ export interface ApplyContext extends LibraryDeps {
 }
 
 /** Returns a local id that has never been used. */
-export async function nextLocal({ tx, event }: Pick<ApplyContext, 'tx' | 'event'>): Promise<number> {
+export async function nextLocalId({ tx, event }: Pick<ApplyContext, 'tx' | 'event'>): Promise<number> {
   const row = await tx.get<{ most: number | null }>('SELECT max(id) AS most FROM conversation WHERE account = ?', [event.account])
   return (row?.most ?? 0) + 1
 }
@@ -38,7 +38,7 @@ export const isErased = async ({ tx, event }: Pick<ApplyContext, 'tx' | 'event'>
   undefined
 
 /** Links a chunk to a conversation (empty `name`) or a note, so that they are deleted together. */
-export const said = ({ tx, event }: Pick<ApplyContext, 'tx' | 'event'>, conversation: number, name: Uint8Array, chunk: number) =>
+export const linkChunk = ({ tx, event }: Pick<ApplyContext, 'tx' | 'event'>, conversation: number, name: Uint8Array, chunk: number) =>
   tx.run('INSERT INTO said_chunk (account, conversation, name, chunk) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING', [
     event.account,
     conversation,
@@ -46,5 +46,5 @@ export const said = ({ tx, event }: Pick<ApplyContext, 'tx' | 'event'>, conversa
     chunk,
   ])
 
-/** The `name` to pass to {@link said} for the conversation itself. */
+/** The `name` to pass to {@link linkChunk} for the conversation itself. */
 export const OF_CONVERSATION = new Uint8Array(0)

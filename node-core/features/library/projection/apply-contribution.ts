@@ -11,35 +11,35 @@ import { awaitBlob } from '../../files/index.ts'
 import { importedFacets, writeFacets } from '../facets/facets.ts'
 import { addBlobUses, blobsIn } from '../files/blob-uses.ts'
 import { outcomes } from '../ingest/prepared.ts'
-import { beginAgain, type ConversationState, emptyState, mergeAll } from '../rules.ts'
+import { carryOverEdits, type ConversationState, emptyState, mergeAll } from '../rules.ts'
 import { type ContributionValue, contributionFrom, contributionOf } from '../store/content.ts'
 import { findRow, loadStamps, loadState, type StoredRow, stampFrom } from '../store/load.ts'
-import { nameOf, rowOf } from '../store/rows.ts'
+import { conversationHash, rowOf } from '../store/rows.ts'
 import { states } from '../store/tables.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import { viewOf } from '../store/view.ts'
-import { type ApplyContext, isErased, isUndone, nextLocal } from './apply-context.ts'
-import { endRow, leaveChunk } from './clear.ts'
+import { type ApplyContext, isErased, isUndone, nextLocalId } from './apply-context.ts'
+import { removeIncarnation, markLeftover } from './clear.ts'
 import { documentsOf, ordinalsOf, retitle } from './documents.ts'
-import { countItem, insertContribution, writeRow } from './write.ts'
+import { recordImportOutcome, insertContribution, writeRow } from './write.ts'
 
 /** A decoded part and the event containing it. */
-export interface SaidPart {
+export interface DecodedPart {
   event: StoredEvent
   part: StoredPart
   said: ContributionValue
 }
 
 /** Decodes an event's parts. Error: `event-schema`. */
-export const saidParts = (event: StoredEvent, parts: readonly { part: StoredPart; value: unknown }[]): SaidPart[] =>
+export const decodeParts = (event: StoredEvent, parts: readonly { part: StoredPart; value: unknown }[]): DecodedPart[] =>
   parts
     .map(({ part, value }) => ({ event, part, said: contributionOf(value, part.parsed) }))
     // A newer version's source stays in the log. Adding a source raises the projection's version, which picks it up.
     .filter(({ said }) => sources.includes(said.source))
 
 /** Groups parts by conversation, incarnation and import, in arrival order. */
-export function runsOf(parts: readonly SaidPart[]): SaidPart[][] {
-  const runs = new Map<string, SaidPart[]>()
+export function groupParts(parts: readonly DecodedPart[]): DecodedPart[][] {
+  const runs = new Map<string, DecodedPart[]>()
   for (const one of parts) {
     const { conversation, incarnation, import: importId } = one.said
     const key = `${hexOf(conversation)}/${incarnation}/${hexOf(importId)}`
@@ -51,20 +51,20 @@ export function runsOf(parts: readonly SaidPart[]): SaidPart[][] {
 }
 
 /** Applies a group of parts with one read and one write of the conversation. `context` belongs to the last part. */
-export async function applyContributions(context: ApplyContext, run: readonly SaidPart[]): Promise<void> {
+export async function applyContributions(context: ApplyContext, run: readonly DecodedPart[]): Promise<void> {
   const { tx, event, keys } = context
   const { account } = event
   const said = run[0]?.said
   if (!said) return
-  const row = await findRow(tx, account, nameOf(keys, said.conversation))
+  const row = await findRow(tx, account, conversationHash(keys, said.conversation))
   // Late parts never revive a deleted incarnation.
   if (row && (said.incarnation < row.incarnation || (said.incarnation === row.incarnation && row.state === states.deleted))) {
-    for (const { part } of run) await leaveChunk(tx, account, part.chunk)
+    for (const { part } of run) await markLeftover(tx, account, part.chunk)
     return
   }
   const goesOn = row?.head != null && said.incarnation === row.incarnation ? row : undefined
-  const local = goesOn?.id ?? (await nextLocal(context))
-  if (row && !goesOn) await endRow(context, row.id)
+  const local = goesOn?.id ?? (await nextLocalId(context))
+  if (row && !goesOn) await removeIncarnation(context, row.id)
   const firstN = goesOn?.contributions ?? 0
   for (const [at, one] of run.entries()) {
     await insertContribution(tx, one.event, {
@@ -77,19 +77,19 @@ export async function applyContributions(context: ApplyContext, run: readonly Sa
   }
   await addBlobUses(context, local, new Set(run.flatMap((one) => [...blobsIn(one.said)])))
   const known = goesOn && (await loadState(tx, account, keys, goesOn))
-  const place: Place = { local, firstN, goesOn, known, total: firstN + run.length }
+  const place: MergeTarget = { local, firstN, goesOn, known, total: firstN + run.length }
   if (await isUndone(context, said.import)) {
     await keepHidden(context, said, place)
     // An erased import's remaining parts belong to the imports that vouch for them.
-    if (!(await isErased(context, said.import))) await countItem(tx, account, said.import, local, outcomes.unchanged, 0)
+    if (!(await isErased(context, said.import))) await recordImportOutcome(tx, account, said.import, local, outcomes.unchanged, 0)
     return
   }
   const { added, changes } = await merge(context, run, said, place)
   const outcome = goesOn?.state !== states.shown ? outcomes.imported : changes ? outcomes.updated : outcomes.unchanged
-  await countItem(tx, account, said.import, local, outcome, added)
+  await recordImportOutcome(tx, account, said.import, local, outcome, added)
 }
 
-interface Place {
+interface MergeTarget {
   local: number
   /** Number of the group's first contribution. `total` is the contribution count including the group. */
   firstN: number
@@ -102,14 +102,14 @@ interface Place {
 /** Merges the parts and writes the visible state. */
 async function merge(
   context: ApplyContext,
-  run: readonly SaidPart[],
+  run: readonly DecodedPart[],
   { conversation, source, key, incarnation }: ContributionValue,
-  { local, firstN, total, goesOn, known }: Place,
+  { local, firstN, total, goesOn, known }: MergeTarget,
 ): Promise<{ added: number; changes: boolean }> {
   const { tx, event, keys } = context
   const { account } = event
   const shown = goesOn?.state === states.shown ? known : undefined
-  const state = shown ?? beginAgain(emptyState(conversation, source, key), known)
+  const state = shown ?? carryOverEdits(emptyState(conversation, source, key), known)
   const stampOf = stampFrom(await loadStamps(tx, account, local))
   const before = viewOf(state).title
   const contributions = run.map(({ said }, at) => contributionFrom(said, firstN + at, stampOf(firstN + at)))
@@ -140,7 +140,7 @@ async function merge(
 async function keepHidden(
   { tx, event, keys }: ApplyContext,
   { conversation, source, key, incarnation }: ContributionValue,
-  { local, total, goesOn, known }: Place,
+  { local, total, goesOn, known }: MergeTarget,
 ): Promise<void> {
   const { account, position } = event
   if (goesOn?.state === states.shown) {

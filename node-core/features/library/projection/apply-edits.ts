@@ -2,15 +2,15 @@
 import { VivimError } from '../../../contract/errors.ts'
 import { eventTypes, type PartOf } from '../../../contract/events.ts'
 import { hexOf } from '../../../log/chain.ts'
-import { chunksNamed } from '../../../log/names.ts'
+import { chunksByDigest } from '../../../log/names.ts'
 import type { StoredPart } from '../../../log/projection.ts'
 import { emptyState, mergeEdit } from '../rules.ts'
 import { findRow, loadState } from '../store/load.ts'
-import { nameOf, rowOf } from '../store/rows.ts'
+import { conversationHash, rowOf } from '../store/rows.ts'
 import { states } from '../store/tables.ts'
 import { viewOf } from '../store/view.ts'
-import { type ApplyContext, nextLocal, OF_CONVERSATION, said } from './apply-context.ts'
-import { clearConversation, deleteChunks, digestsOf, endRow, leaveAll, leaveChunk } from './clear.ts'
+import { type ApplyContext, nextLocalId, OF_CONVERSATION, linkChunk } from './apply-context.ts'
+import { clearConversation, deleteChunks, digestsOf, removeIncarnation, markAllLeftover, markLeftover } from './clear.ts'
 import { retitle } from './documents.ts'
 import { writeRow } from './write.ts'
 
@@ -21,21 +21,21 @@ export async function applyEdited(
 ): Promise<void> {
   const { tx, event, keys } = context
   const { account } = event
-  const found = await findRow(tx, account, nameOf(keys, edit.conversation))
+  const found = await findRow(tx, account, conversationHash(keys, edit.conversation))
   const later = found !== undefined && edit.incarnation > found.incarnation
   if (found && !later && (edit.incarnation < found.incarnation || !found.head)) {
-    await leaveChunk(tx, account, part.chunk)
+    await markLeftover(tx, account, part.chunk)
     return
   }
   const row = later ? undefined : found
   const state = (row && (await loadState(tx, account, keys, row))) ?? emptyState(edit.conversation, 'vivim', '')
   const before = viewOf(state).title
   if (!mergeEdit(state, edit, event.time, event.device)) {
-    if (row) await said(context, row.id, OF_CONVERSATION, part.chunk)
+    if (row) await linkChunk(context, row.id, OF_CONVERSATION, part.chunk)
     return
   }
-  const local = row?.id ?? (await nextLocal(context))
-  if (later) await endRow(context, found.id)
+  const local = row?.id ?? (await nextLocalId(context))
+  if (later) await removeIncarnation(context, found.id)
   const dead: number[] = []
   const documents = retitle(state, before, dead, local)
   if (dead.length > 0) await context.documents.remove(tx, account, local, dead)
@@ -49,7 +49,7 @@ export async function applyEdited(
     fingerprint: row?.fingerprint ?? null,
     row: rowOf(state, account, keys),
   })
-  await said(context, local, OF_CONVERSATION, part.chunk)
+  await linkChunk(context, local, OF_CONVERSATION, part.chunk)
 }
 
 /** Deletes an incarnation's content, facets, blob references, tags and notes. The row remains as a tombstone. */
@@ -59,26 +59,26 @@ export async function applyDeleted(
 ): Promise<void> {
   const { tx, event, keys } = context
   const { account } = event
-  const name = nameOf(keys, conversation)
+  const name = conversationHash(keys, conversation)
   const row = await findRow(tx, account, name)
-  if (row && event.prepared === WHOLE) await proveWhole(context, row.id)
-  await deleteChunks(tx, account, await chunksNamed(tx, account, chunks))
+  if (row && event.prepared === REQUIRE_ALL_CHUNKS) await assertAllChunksListed(context, row.id)
+  await deleteChunks(tx, account, await chunksByDigest(tx, account, chunks))
   if (row && row.incarnation > incarnation) return
   if (row) {
-    await leaveAll(tx, account, row.id)
+    await markAllLeftover(tx, account, row.id)
     await clearConversation(context, row.id)
     // Delete and reinsert, because SQLite does not free space when a row shrinks in place.
     await tx.run('DELETE FROM conversation WHERE account = ? AND id = ?', [account, row.id])
   }
-  const local = row?.id ?? (await nextLocal(context))
+  const local = row?.id ?? (await nextLocalId(context))
   await tx.run(insertEnded, [account, local, name, incarnation, event.position, states.deleted])
 }
 
 /** Marks a local deletion that must list every chunk of the conversation or fail with `conflict`. */
-export const WHOLE = 'whole'
+export const REQUIRE_ALL_CHUNKS = 'whole'
 
 /** Rejects a tombstone that misses chunks added since it was built. They would otherwise stay on disk. */
-async function proveWhole({ tx, event }: ApplyContext, local: number): Promise<void> {
+async function assertAllChunksListed({ tx, event }: ApplyContext, local: number): Promise<void> {
   const named = new Set(event.parts.flatMap((part) => deletion.parse(part.value()).chunks.map(hexOf)))
   for (const { digest } of await digestsOf(tx, event.account, local)) {
     if (!named.has(hexOf(digest))) throw new VivimError('conflict', 'The conversation changed while it was being deleted.')

@@ -1,10 +1,10 @@
 /** Permanently erases an undone import's chunks and hidden content after its 30-day retention. */
 import type { PartOf } from '../../../contract/events.ts'
 import { dropChunks } from '../../../log/erase.ts'
-import { chunksNamed } from '../../../log/names.ts'
+import { chunksByDigest } from '../../../log/names.ts'
 import { writeFacets } from '../facets/facets.ts'
 import { blobsIn, releaseBlobs } from '../files/blob-uses.ts'
-import { beginAgain, emptyState } from '../rules.ts'
+import { carryOverEdits, emptyState } from '../rules.ts'
 import { loadState, rowAt, type StoredRow } from '../store/load.ts'
 import { rowOf } from '../store/rows.ts'
 import { allContributions, isClaimed } from '../store/shown.ts'
@@ -17,13 +17,13 @@ export async function applyErased(context: ApplyContext, { import: importId, chu
   const { tx, event } = context
   const { account } = event
   await tx.run('UPDATE undone_import SET erased = 1 WHERE account = ? AND import = ?', [account, importId])
-  const named = await chunksNamed(tx, account, chunks)
+  const named = await chunksByDigest(tx, account, chunks)
   for (const chunk of named) await tx.run(nameChunk, [account, chunk])
   // Chunks shared with other imports stay until the last of those imports is erased.
   const again = await tx.all<{ chunk: number }>(selectNamedBefore, [account, importId, importId, account, importId])
   await tx.run('DELETE FROM vouch_awaited WHERE account = ? AND import = ?', [account, importId])
   // During a rebuild, surviving chunks may be claimed by an import later in the log.
-  if (!event.again) await eraseUnclaimed(context, new Set([...named, ...again.map((row) => row.chunk)]))
+  if (!event.rebuilding) await eraseUnclaimed(context, new Set([...named, ...again.map((row) => row.chunk)]))
   await tx.run('DELETE FROM import_item WHERE account = ? AND import = ?', [account, importId])
 }
 
@@ -56,7 +56,7 @@ async function eraseUnclaimed(context: ApplyContext, chunks: Iterable<number>): 
   }
   for (const local of touched) {
     const row = await rowAt(tx, account, local)
-    if (row?.head) await settle(context, row)
+    if (row?.head) await updateAfterErase(context, row)
   }
 }
 
@@ -69,7 +69,7 @@ const selectNamedBefore = `SELECT n.chunk FROM contribution c JOIN chunk_named n
     WHERE w.account = ? AND w.import = ?`
 
 /** Updates a conversation after contributions were erased. Possibly only user edits remain. */
-async function settle(context: ApplyContext, row: StoredRow): Promise<void> {
+async function updateAfterErase(context: ApplyContext, row: StoredRow): Promise<void> {
   const { tx, event, keys } = context
   const { account } = event
   const left = await allContributions(tx, account, keys, row.id)
@@ -81,7 +81,7 @@ async function settle(context: ApplyContext, row: StoredRow): Promise<void> {
   const before = await loadState(tx, account, keys, row)
   if (!before) return
   await context.documents.remove(tx, account, row.id, ordinalsOf(before))
-  const state = beginAgain(
+  const state = carryOverEdits(
     emptyState(before.id, left.length > 0 ? before.source : 'vivim', left.length > 0 ? before.key : ''),
     before,
   )

@@ -1,11 +1,11 @@
 /** Applies note events. */
 import type { PartOf } from '../../../contract/events.ts'
-import { chunksNamed } from '../../../log/names.ts'
+import { chunksByDigest } from '../../../log/names.ts'
 import type { StoredPart } from '../../../log/projection.ts'
 import { documentRoles } from '../../../ports/documents.ts'
-import { mergeUpdates, noteName, openNote, sealNote, textIn, tidied } from '../store/notes.ts'
-import { type ApplyContext, said } from './apply-context.ts'
-import { deleteChunks, leaveChunk } from './clear.ts'
+import { mergeUpdates, noteName, openNote, sealNote, textIn, garbageCollect } from '../store/notes.ts'
+import { type ApplyContext, linkChunk } from './apply-context.ts'
+import { deleteChunks, markLeftover } from './clear.ts'
 import { NOTE_ORDINALS } from './note-ordinals.ts'
 import { rowFor } from './target-row.ts'
 
@@ -27,12 +27,12 @@ export async function applyNoteWritten(
   }>('SELECT conversation, ordinal, created, updated, deleted, sealed FROM note WHERE account = ? AND name = ?', [account, name])
   if (known?.deleted) {
     // Written concurrently with the note's deletion. A follow-up tombstone will erase it.
-    await said(context, 0, name, part.chunk)
+    await linkChunk(context, 0, name, part.chunk)
     return
   }
   const conversation = known?.conversation ?? (target ? await rowFor(context, target) : 0)
   if (conversation === undefined) {
-    await leaveChunk(tx, account, part.chunk)
+    await markLeftover(tx, account, part.chunk)
     return
   }
   const before = known?.sealed ? openNote(account, keys, name, known.sealed) : undefined
@@ -63,14 +63,14 @@ export async function applyNoteWritten(
   await context.documents.put(tx, account, [
     { conversation, ordinal, time: Math.floor(updated / 1000), role: documentRoles.note, text: textIn(merged) },
   ])
-  await said(context, conversation, name, part.chunk)
+  await linkChunk(context, conversation, name, part.chunk)
 }
 
 export async function applyNoteDeleted(context: ApplyContext, { note, chunks }: PartOf<'library.note-deleted'>): Promise<void> {
   const { tx, event, keys } = context
   const { account } = event
   const name = noteName(keys, note)
-  await dropSaid(context, name, await chunksNamed(tx, account, chunks))
+  await dropNoteChunks(context, name, await chunksByDigest(tx, account, chunks))
   const known = await tx.get<{ conversation: number; ordinal: number }>(
     'SELECT conversation, ordinal FROM note WHERE account = ? AND name = ?',
     [account, name],
@@ -93,18 +93,18 @@ export async function applyNoteCompacted(
   const { tx, event, keys } = context
   const { account } = event
   const name = noteName(keys, note)
-  await dropSaid(context, name, await chunksNamed(tx, account, chunks))
+  await dropNoteChunks(context, name, await chunksByDigest(tx, account, chunks))
   const known = await tx.get<{ sealed: Uint8Array | null }>('SELECT sealed FROM note WHERE account = ? AND name = ?', [
     account,
     name,
   ])
   if (!known?.sealed) return
   const state = openNote(account, keys, name, known.sealed)
-  const sealed = sealNote(account, keys, name, { ...state, update: tidied(state.update) })
+  const sealed = sealNote(account, keys, name, { ...state, update: garbageCollect(state.update) })
   await tx.run('UPDATE note SET sealed = ? WHERE account = ? AND name = ?', [sealed, account, name])
 }
 
-async function dropSaid({ tx, event: { account } }: ApplyContext, name: Uint8Array, chunks: readonly number[]): Promise<void> {
+async function dropNoteChunks({ tx, event: { account } }: ApplyContext, name: Uint8Array, chunks: readonly number[]): Promise<void> {
   await deleteChunks(tx, account, chunks)
   for (const chunk of chunks)
     await tx.run('DELETE FROM said_chunk WHERE account = ? AND name = ? AND chunk = ?', [account, name, chunk])

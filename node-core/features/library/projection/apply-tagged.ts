@@ -4,8 +4,8 @@ import type { Did } from '../../../contract/ids.ts'
 import type { StoredPart } from '../../../log/projection.ts'
 import { openTagging, type SealedTagging, taggingName } from '../facets/taggings.ts'
 import { compareText } from '../rules.ts'
-import { type ApplyContext, OF_CONVERSATION, said } from './apply-context.ts'
-import { leaveChunk } from './clear.ts'
+import { type ApplyContext, OF_CONVERSATION, linkChunk } from './apply-context.ts'
+import { markLeftover } from './clear.ts'
 import { rowFor } from './target-row.ts'
 
 interface KnownTagging {
@@ -27,33 +27,33 @@ export async function applyTagged(
   const { account, time } = event
   const local = await rowFor(context, target)
   if (local === undefined) {
-    await leaveChunk(tx, account, part.chunk)
+    await markLeftover(tx, account, part.chunk)
     return
   }
   const name = taggingName(keys, target, tag)
   const known = await tx.get<KnownTagging>(selectKnown, [account, local, name])
   if (known) {
     const later =
-      known.milliseconds - time[0] || known.counter - time[1] || (await compareAtOnce(context, known, part, { tag, on }))
+      known.milliseconds - time[0] || known.counter - time[1] || (await breakTie(context, known, part, { tag, on }))
     // Link the losing chunk to the conversation so that they are deleted together.
-    await said(context, local, OF_CONVERSATION, later > 0 ? part.chunk : known.chunk)
+    await linkChunk(context, local, OF_CONVERSATION, later > 0 ? part.chunk : known.chunk)
     if (later > 0) return
   }
   await tx.run(upsertTagging, [account, local, name, Number(on), time[0], time[1], part.chunk])
   if (on || known?.is_on) await tags.change(context, local, { tag, was: known?.is_on === 1, on })
 }
 
-const selectSaid = `SELECT d.did, k.digest, k.sealed FROM chunk k JOIN event e ON e.account = k.account AND e.position = k.position
+const selectTaggingChunk = `SELECT d.did, k.digest, k.sealed FROM chunk k JOIN event e ON e.account = k.account AND e.position = k.position
   JOIN device d ON d.account = e.account AND d.id = e.device WHERE k.id = ? AND k.sealed IS NOT NULL`
 
 /** Breaks a timestamp tie. Positive if the stored tagging wins, negative if the new one does. */
-async function compareAtOnce(
+async function breakTie(
   { tx, event, keys }: ApplyContext,
   known: KnownTagging,
   { digest }: Pick<StoredPart, 'digest'>,
   { tag, on }: Pick<PartOf<'library.tagged'>, 'tag' | 'on'>,
 ): Promise<number> {
-  const said = await tx.get<{ did: Did } & SealedTagging>(selectSaid, [known.chunk])
+  const said = await tx.get<{ did: Did } & SealedTagging>(selectTaggingChunk, [known.chunk])
   if (!said) return -1
   return (
     compareText(said.did, event.device) ||

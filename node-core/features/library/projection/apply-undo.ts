@@ -5,39 +5,39 @@
 import { type Message, sources } from '../../../contract/content.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { PartOf } from '../../../contract/events.ts'
-import { chunkAt } from '../../../log/chunk-place.ts'
+import { chunkKeyOf } from '../../../log/chunk-place.ts'
 import { limits } from '../../../log/envelope.ts'
-import { noteNames, positionNamed } from '../../../log/names.ts'
+import { updateDigestIndex, positionByEventId } from '../../../log/names.ts'
 import { importedFacets, writeFacets } from '../facets/facets.ts'
 import { outcomes } from '../ingest/prepared.ts'
-import { beginAgain, emptyState, mergeAll, type Stamp } from '../rules.ts'
+import { carryOverEdits, emptyState, mergeAll, type Stamp } from '../rules.ts'
 import { contributionFrom } from '../store/content.ts'
 import { loadState, rowAt, type StoredRow, stampFrom } from '../store/load.ts'
 import { rowOf } from '../store/rows.ts'
-import { type StoredContribution, shownContributions } from '../store/shown.ts'
+import { type StoredContribution, visibleContributions } from '../store/shown.ts'
 import { states } from '../store/tables.ts'
 import { viewOf } from '../store/view.ts'
 import { type ApplyContext, isErased } from './apply-context.ts'
 import { readMessages } from './apply-contribution.ts'
 import { documentsOf, ordinalsOf, retitle } from './documents.ts'
-import { countItem, writeRow } from './write.ts'
+import { recordImportOutcome, writeRow } from './write.ts'
 
 export async function applyVouched(context: ApplyContext, { import: importId, parts }: PartOf<'imports.vouched'>): Promise<void> {
   const { tx, event } = context
   const { account } = event
   if (await isErased(context, importId)) return
   const shownAgain = new Set<number>()
-  await noteNames(tx, account)
+  await updateDigestIndex(tx, account)
   for (const [id, part] of parts) {
-    const position = await positionNamed(tx, account, id)
+    const position = await positionByEventId(tx, account, id)
     if (position === undefined || part >= limits.chunks) continue
-    const chunk = chunkAt(account, position, part)
+    const chunk = chunkKeyOf(account, position, part)
     const conversation = await vouch(context, importId, chunk)
     if (conversation !== undefined) shownAgain.add(conversation)
     else await awaitChunk(context, importId, chunk)
   }
   // The original import was undone after the vouching import compared against it, so restore the content.
-  for (const conversation of shownAgain) if (conversation > 0) await refold(context, conversation, 'more')
+  for (const conversation of shownAgain) if (conversation > 0) await recomputeConversation(context, conversation, 'more')
 }
 
 /**
@@ -53,7 +53,7 @@ async function vouch({ tx, event: { account } }: ApplyContext, importId: Uint8Ar
     row.conversation,
     row.n,
   ])
-  await countItem(tx, account, importId, row.conversation, outcomes.unchanged, 0)
+  await recordImportOutcome(tx, account, importId, row.conversation, outcomes.unchanged, 0)
   return row.undone > 0 ? row.conversation : 0
 }
 
@@ -82,7 +82,7 @@ export async function applyAwaitedVouches(context: ApplyContext, chunks: readonl
     for (const { import: importId } of waiting) shownAgain.add((await vouch(context, importId, chunk)) ?? 0)
     await tx.run('DELETE FROM vouch_awaited WHERE account = ? AND chunk = ?', [event.account, chunk])
   }
-  for (const conversation of shownAgain) if (conversation > 0) await refold(context, conversation, 'more')
+  for (const conversation of shownAgain) if (conversation > 0) await recomputeConversation(context, conversation, 'more')
 }
 const selectVouched = `SELECT c.conversation, c.n, (SELECT count(*) FROM undone_import u WHERE u.account = c.account AND u.import = c.import) AS undone
   FROM contribution c WHERE c.account = ? AND c.chunk = ?`
@@ -99,33 +99,33 @@ export async function applyUndone(context: ApplyContext, importId: Uint8Array): 
      UNION SELECT conversation FROM vouch WHERE account = ? AND import = ?`,
     [account, importId, account, importId],
   )
-  for (const { conversation } of affected) await refold(context, conversation, 'less')
+  for (const { conversation } of affected) await recomputeConversation(context, conversation, 'less')
 }
 
 /** Recomputes a conversation after its set of visible contributions grew or shrank. */
-async function refold(context: ApplyContext, local: number, than: 'more' | 'less'): Promise<void> {
+async function recomputeConversation(context: ApplyContext, local: number, than: 'more' | 'less'): Promise<void> {
   const { tx, event, keys } = context
   const { account } = event
   const row = await rowAt(tx, account, local)
   if (!row?.head) return
-  const shown = await shownContributions(tx, account, keys, local)
+  const shown = await visibleContributions(tx, account, keys, local)
   if (shown.length === 0) {
     await tx.run(hideRow, [states.hidden, event.position, account, local, states.shown])
     return
   }
   // Nothing was hidden. This shortcut does not apply to 'more', where the stored state is incomplete.
   if (than === 'less' && shown.length === row.contributions && row.state === states.shown) return
-  await foldFrom(context, row, shown)
+  await recomputeFrom(context, row, shown)
 }
 const hideRow = 'UPDATE conversation SET state = ?, version = ?, fingerprint = NULL WHERE account = ? AND id = ? AND state = ?'
 
-async function foldFrom(context: ApplyContext, row: StoredRow, shown: readonly StoredContribution[]): Promise<void> {
+async function recomputeFrom(context: ApplyContext, row: StoredRow, shown: readonly StoredContribution[]): Promise<void> {
   const { tx, event, keys } = context
   const { account } = event
   const before = await loadState(tx, account, keys, row)
   if (!before) throw new VivimError('storage-corrupt', 'A conversation has no tree.')
   await context.documents.remove(tx, account, row.id, ordinalsOf(before))
-  const state = beginAgain(emptyState(before.id, sources[row.source] ?? 'vivim', before.key), before)
+  const state = carryOverEdits(emptyState(before.id, sources[row.source] ?? 'vivim', before.key), before)
   const stamps = new Map(shown.map((one): [number, Stamp] => [one.n, one.stamp]))
   const values = shown.flatMap(({ n, stamp, value }) => {
     const said = value()

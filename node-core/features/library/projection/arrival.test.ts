@@ -9,7 +9,7 @@ import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
 import type { EventType, PartOf } from '../../../contract/events.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { chunkOf, encodeValue, sealChunk } from '../../../log/chunk.ts'
-import { chunkAt } from '../../../log/chunk-place.ts'
+import { chunkKeyOf } from '../../../log/chunk-place.ts'
 import { digestOf } from '../../../log/cid.ts'
 import type { StoredEvent } from '../../../log/projection.ts'
 import { documentIndex } from '../../search/document-index.ts'
@@ -53,7 +53,7 @@ async function arrive(store: TestStore, event: Foreign): Promise<void> {
         chunkOf(encodeValue(value), seededRandom(`${event.type} ${event.time} ${part}`)),
         keys.sealer,
       )
-      const chunk = chunkAt(account.id, position, part)
+      const chunk = chunkKeyOf(account.id, position, part)
       await tx.run('INSERT INTO chunk (id, digest, size, sealed) VALUES (?, ?, 0, ?)', [chunk, sealed.digest, sealed.sealed])
       parts.push({ chunk, digest: sealed.digest, value: () => value })
     }

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { otherDevice } from '../../../../tests/kit/other-device.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
 import type { EventTarget } from '../../../contract/events.ts'
-import type { Incoming } from '../../../log/accept-check.ts'
+import type { IncomingEvent } from '../../../log/accept-check.ts'
 import { openNames } from '../facets/facets.ts'
 import { distinctTags, foldedTag, openTagging, type SealedTagging } from '../facets/taggings.ts'
 import { conversationIdFor } from '../ids.ts'
@@ -31,7 +31,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ do: fc.constant('delete' as const), n }) },
 )
 
-async function made(steps: readonly Step[]): Promise<{ store: TestStore; events: Incoming[] }> {
+async function made(steps: readonly Step[]): Promise<{ store: TestStore; events: IncomingEvent[] }> {
   const store = await testStore()
   const other = await otherDevice(store, 1)
   const owner = store.account.did

@@ -19,46 +19,46 @@ export async function deleteChunks(tx: Transaction, account: number, chunks: rea
 }
 
 /** Queues a chunk that refers to deleted content for the next tombstone. */
-export const leaveChunk = (tx: Transaction, account: number, chunk: number) =>
+export const markLeftover = (tx: Transaction, account: number, chunk: number) =>
   tx.run(insertLeft, [account, chunk, account, chunk])
 const insertLeft = `INSERT INTO chunk_left (account, chunk) SELECT ?, ?
   WHERE NOT EXISTS (SELECT 1 FROM chunk_named n WHERE n.account = ? AND n.chunk = ? AND n.deleted = 1) ON CONFLICT DO NOTHING`
 
-type Within = Pick<ApplyContext, 'tx' | 'event' | 'keys' | 'documents'>
+type ClearContext = Pick<ApplyContext, 'tx' | 'event' | 'keys' | 'documents'>
 
 /** Per-conversation tables, other than `conversation` and `facet`. */
-const inside = ['conversation_tree', 'contribution', 'vouch', 'import_item', 'tagging', 'note', 'said_chunk'] as const
+const conversationTables = ['conversation_tree', 'contribution', 'vouch', 'import_item', 'tagging', 'note', 'said_chunk'] as const
 
 /** Removes all of a conversation's data except its row. */
-export async function clearConversation(within: Within, local: number): Promise<void> {
+export async function clearConversation(within: ClearContext, local: number): Promise<void> {
   const { tx, event, documents } = within
   const { account } = event
   await documents.remove(tx, account, local, 'all')
   await releaseBlobs(within, local)
-  for (const table of inside) await tx.run(`DELETE FROM ${table} WHERE account = ? AND conversation = ?`, [account, local])
+  for (const table of conversationTables) await tx.run(`DELETE FROM ${table} WHERE account = ? AND conversation = ?`, [account, local])
   await removeFacets(tx, event, local)
 }
 
 /** Queues a deleted conversation's remaining chunks, written concurrently elsewhere, for the next tombstone. */
-export const leaveAll = (tx: Transaction, account: number, local: number) =>
+export const markAllLeftover = (tx: Transaction, account: number, local: number) =>
   tx.run(
     `INSERT INTO chunk_left (account, chunk) SELECT k.account, k.id ${payloadOf} ON CONFLICT DO NOTHING`,
-    inThese(account, local),
+    payloadParameters(account, local),
   )
 
-/** SQL fragment selecting a conversation's stored chunks as `k`. Parameters: {@link inThese}. */
+/** SQL fragment selecting a conversation's stored chunks as `k`. Parameters: {@link payloadParameters}. */
 const payloadOf = `FROM (${['contribution', 'said_chunk', 'tagging']
   .map((table) => `SELECT chunk FROM ${table} WHERE account = ? AND conversation = ?`)
   .join(' UNION ')}) o JOIN chunk k ON k.id = o.chunk WHERE k.sealed IS NOT NULL`
-const inThese = (account: number, local: number) => [account, local, account, local, account, local]
+const payloadParameters = (account: number, local: number) => [account, local, account, local, account, local]
 
 /** Digests of all stored chunks of a conversation. */
 export const digestsOf = (reader: Reader, account: number, local: number) =>
-  reader.all<{ digest: Uint8Array }>(`SELECT k.digest ${payloadOf}`, inThese(account, local))
+  reader.all<{ digest: Uint8Array }>(`SELECT k.digest ${payloadOf}`, payloadParameters(account, local))
 
 /** Removes a superseded incarnation, including its row. */
-export async function endRow(context: Within, local: number): Promise<void> {
-  await leaveAll(context.tx, context.event.account, local)
+export async function removeIncarnation(context: ClearContext, local: number): Promise<void> {
+  await markAllLeftover(context.tx, context.event.account, local)
   await clearConversation(context, local)
   await context.tx.run('DELETE FROM conversation WHERE account = ? AND id = ?', [context.event.account, local])
 }

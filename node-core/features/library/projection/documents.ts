@@ -62,7 +62,7 @@ export function retitle(
  * Buffers documents until `flush`, so that a multi-part event creates one segment. Documents removed before then are never
  * indexed.
  */
-export function gathering(documents: Documents): Documents & { flush(): Promise<void> } {
+export function bufferedDocuments(documents: Documents): Documents & { flush(): Promise<void> } {
   let waiting: SearchDocument[] = []
   let flush = async (): Promise<void> => {}
   return {

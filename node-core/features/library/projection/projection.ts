@@ -12,13 +12,13 @@ import type { Transaction } from '../../../ports/storage.ts'
 import { tagCells } from '../facets/tag-cells.ts'
 import { isPrepared, type PreparedImport } from '../ingest/prepared.ts'
 import { type ApplyContext, isUndone, type LibraryDeps } from './apply-context.ts'
-import { applyContributions, runsOf, type SaidPart, saidParts } from './apply-contribution.ts'
+import { applyContributions, groupParts, type DecodedPart, decodeParts } from './apply-contribution.ts'
 import { applyDeleted, applyEdited } from './apply-edits.ts'
 import { applyErased, finishErased } from './apply-erased.ts'
 import { applyNoteCompacted, applyNoteDeleted, applyNoteWritten } from './apply-notes.ts'
 import { applyTagged } from './apply-tagged.ts'
 import { applyAwaitedVouches, applyUndone, applyVouched } from './apply-undo.ts'
-import { gathering } from './documents.ts'
+import { bufferedDocuments } from './documents.ts'
 import { noteOrdinals } from './note-ordinals.ts'
 import { writePrepared } from './write.ts'
 
@@ -42,15 +42,15 @@ const tables = [
 ] as const
 
 /** Event types that can be batched together, in any interleaving. */
-const gathered: readonly string[] = ['library.conversations-imported', 'library.tagged', 'library.note-written']
+const batchableTypes: readonly string[] = ['library.conversations-imported', 'library.tagged', 'library.note-written']
 
 export function libraryProjection(library: LibraryDeps): Projection {
   /** Applies events within one transaction. The results are complete after `flush`. */
   function batch() {
-    const documents = gathering(library.documents)
+    const documents = bufferedDocuments(library.documents)
     const tags = tagCells()
     const ordinals = noteOrdinals()
-    let imported: SaidPart[] = []
+    let imported: DecodedPart[] = []
     const contextOf = (tx: Transaction, event: StoredEvent): ApplyContext => ({
       ...library,
       documents,
@@ -64,19 +64,19 @@ export function libraryProjection(library: LibraryDeps): Projection {
       await tags.flush()
       const all = imported
       imported = []
-      for (const run of runsOf(all)) {
+      for (const run of groupParts(all)) {
         const last = run.at(-1)
         if (last) await applyContributions(contextOf(tx, last.event), run)
       }
     }
     return {
       async apply(tx: Transaction, event: StoredEvent): Promise<void> {
-        if (!gathered.includes(event.type)) await settle(tx)
+        if (!batchableTypes.includes(event.type)) await settle(tx)
         const context = contextOf(tx, event)
         if (
           event.type === 'library.conversations-imported' &&
           isPrepared(event.prepared) &&
-          !(await isLate(context, event.prepared))
+          !(await wasUndoneInFlight(context, event.prepared))
         ) {
           await applyPrepared(tx, event, context.keys, event.prepared, library.documents)
           return
@@ -84,7 +84,7 @@ export function libraryProjection(library: LibraryDeps): Projection {
         // Erased parts have no value. Their tombstone comes later in the log.
         const parts = event.parts.map((part) => ({ part, value: part.value() })).filter(({ value }) => value !== undefined)
         if (event.type === 'library.conversations-imported') {
-          imported.push(...saidParts(event, parts))
+          imported.push(...decodeParts(event, parts))
           if (!event.refilled) return
           await settle(tx)
           await applyAwaitedVouches(
@@ -108,12 +108,12 @@ export function libraryProjection(library: LibraryDeps): Projection {
       await one.apply(tx, event)
       await one.flush(tx)
     },
-    together() {
+    batch() {
       const all = batch()
       return { apply: all.apply, end: all.flush }
     },
     async finish(tx, { id: account, did: owner }, position) {
-      const documents = gathering(library.documents)
+      const documents = bufferedDocuments(library.documents)
       const event: StoredEvent = {
         account,
         owner,
@@ -148,7 +148,7 @@ export function libraryProjection(library: LibraryDeps): Projection {
   }
 }
 
-const saidIn = <T extends EventType>(type: T, part: StoredPart, value: unknown): PartOf<T> =>
+const parsePart = <T extends EventType>(type: T, part: StoredPart, value: unknown): PartOf<T> =>
   // `parsed` is the schema's output from when the event was received.
   (part.parsed ?? eventTypes[type].parse(value)) as PartOf<T>
 
@@ -161,9 +161,9 @@ async function applyPart(context: ApplyContext, part: StoredPart, value: unknown
     case 'library.conversation-deleted':
       return applyDeleted(context, eventTypes[type].parse(value))
     case 'library.tagged':
-      return applyTagged(context, part, saidIn(type, part, value))
+      return applyTagged(context, part, parsePart(type, part, value))
     case 'library.note-written':
-      return applyNoteWritten(context, part, saidIn(type, part, value))
+      return applyNoteWritten(context, part, parsePart(type, part, value))
     case 'library.note-deleted':
       return applyNoteDeleted(context, eventTypes[type].parse(value))
     case 'library.note-compacted':
@@ -178,7 +178,7 @@ async function applyPart(context: ApplyContext, part: StoredPart, value: unknown
 }
 
 /** Whether the import was undone while this event was in flight. */
-const isLate = async (context: ApplyContext, { conversations: [first] }: PreparedImport): Promise<boolean> =>
+const wasUndoneInFlight = async (context: ApplyContext, { conversations: [first] }: PreparedImport): Promise<boolean> =>
   first !== undefined && (await isUndone(context, first.import))
 
 async function applyPrepared(

@@ -1,10 +1,10 @@
 /** Resolves the conversation that a tag or note targets. */
 import type { EventTarget } from '../../../contract/events.ts'
 import { emptyState } from '../rules.ts'
-import { nameOf, rowOf } from '../store/rows.ts'
+import { conversationHash, rowOf } from '../store/rows.ts'
 import { states } from '../store/tables.ts'
-import { type ApplyContext, nextLocal } from './apply-context.ts'
-import { endRow } from './clear.ts'
+import { type ApplyContext, nextLocalId } from './apply-context.ts'
+import { removeIncarnation } from './clear.ts'
 import { writeRow } from './write.ts'
 
 const selectRow = 'SELECT id, incarnation, head IS NOT NULL AS goesOn FROM conversation WHERE account = ? AND name = ?'
@@ -12,15 +12,15 @@ const selectRow = 'SELECT id, incarnation, head IS NOT NULL AS goesOn FROM conve
 /** Returns the conversation's local id, or undefined if it is deleted. Creates a placeholder if it has not arrived yet. */
 export async function rowFor(context: ApplyContext, target: EventTarget): Promise<number | undefined> {
   const { tx, event, keys } = context
-  const name = nameOf(keys, target.conversation)
+  const name = conversationHash(keys, target.conversation)
   const row = await tx.get<{ id: number; incarnation: number; goesOn: number }>(selectRow, [event.account, name])
   const incarnation = target.incarnation ?? 0
   if (row && row.incarnation > incarnation) return undefined
   if (row?.incarnation === incarnation) return row.goesOn ? row.id : undefined
-  const local = await nextLocal(context)
+  const local = await nextLocalId(context)
   if (row) {
     context.tags.forget(row.id)
-    await endRow(context, row.id)
+    await removeIncarnation(context, row.id)
   }
   const state = emptyState(target.conversation, 'vivim', '')
   await writeRow(tx, event, {

@@ -103,7 +103,7 @@ export async function writePrepared(
   }
   await writeFacets(tx, event, local, 'imported', prepared.facets)
   if (prepared.blobs.length > 0) await addBlobUses({ tx, event, keys }, local, prepared.blobs, { stored: true })
-  await countItem(tx, account, prepared.import, local, prepared.outcome, prepared.added)
+  await recordImportOutcome(tx, account, prepared.import, local, prepared.outcome, prepared.added)
 }
 
 const conflict = (): VivimError => new VivimError('conflict', 'A conversation changed during the import.')
@@ -129,7 +129,7 @@ export const insertContribution = (
   )
 
 /** Records an import outcome. Precedence: imported, updated, unchanged. A resumed import adds to the count. */
-export const countItem = (
+export const recordImportOutcome = (
   tx: Transaction,
   account: number,
   importId: Uint8Array,

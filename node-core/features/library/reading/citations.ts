@@ -17,13 +17,13 @@ export interface Citation {
 }
 
 /** Maximum raw citations read per text. */
-const most = 200
+const MAX_CITATIONS = 200
 const longestQuote = 500
 
 /** Returns citations that identify a source. Those with a position come first, in text order. */
 export function citationsOf(text: string, raw: readonly Json[] | undefined): Citation[] {
   const found: Omit<Citation, 'number'>[] = []
-  for (const one of raw?.slice(0, most) ?? []) if (isObject(one)) found.push(...read(one, text))
+  for (const one of raw?.slice(0, MAX_CITATIONS) ?? []) if (isObject(one)) found.push(...read(one, text))
   const placed = found.filter((one) => one.end !== undefined).sort((a, b) => (a.end ?? 0) - (b.end ?? 0))
   const ordered = [...placed, ...found.filter((one) => one.end === undefined)]
   const numbers = new Map<string, number>()
@@ -43,7 +43,7 @@ export function citationsOf(text: string, raw: readonly Json[] | undefined): Cit
 }
 
 function read(raw: JsonObject, text: string): Omit<Citation, 'number'>[] {
-  const place = placeOf(raw, text)
+  const place = rangeOf(raw, text)
   const inner = listIn(raw, 'items') ?? listIn(raw, 'sources') ?? listIn(raw, 'fallback_items')
   const sources = inner?.length ? inner : [raw]
   return sources.flatMap((source) => {
@@ -53,10 +53,10 @@ function read(raw: JsonObject, text: string): Omit<Citation, 'number'>[] {
 }
 
 /** Keys under which providers nest source fields. The citation's own fields take precedence. */
-const insides = ['details', 'metadata', 'url_citation', 'file_citation', 'source', 'web', 'document'] as const
+const nestedSourceKeys = ['details', 'metadata', 'url_citation', 'file_citation', 'source', 'web', 'document'] as const
 
 function sourceOf(raw: JsonObject): { title?: string; url?: string; quote?: string } {
-  const places = [raw, ...insides.flatMap((name) => firstObject(raw[name]))]
+  const places = [raw, ...nestedSourceKeys.flatMap((name) => firstObject(raw[name]))]
   const first = (names: readonly string[]) => {
     for (const place of places)
       for (const name of names) {
@@ -72,7 +72,7 @@ function sourceOf(raw: JsonObject): { title?: string; url?: string; quote?: stri
   return { ...(title ? { title } : {}), ...(url ? { url } : {}), ...(quote ? { quote } : {}) }
 }
 
-function placeOf(raw: JsonObject, text: string): { start?: number; end?: number } {
+function rangeOf(raw: JsonObject, text: string): { start?: number; end?: number } {
   const matched = raw['matched_text']
   if (typeof matched === 'string' && matched.trim()) {
     const start = text.indexOf(matched)

@@ -5,7 +5,7 @@ import type { Output } from '../../../contract/method.ts'
 import { childrenOf } from '../../../contract/tree.ts'
 import { tagsOf } from '../facets/tag-reads.ts'
 import { ownImport } from '../snippets.ts'
-import { broughtBy } from '../store/shown.ts'
+import { contributingImports } from '../store/shown.ts'
 import { pathOf } from './paths.ts'
 import type { AccountRef, Library } from './read.ts'
 import { idOfEntry, summaryOf } from './views.ts'
@@ -26,7 +26,7 @@ export async function detailOf(
   const active = view.leaf
   const ordered = active ? [active, ...leaves.filter((entry) => entry !== active)] : leaves
   const extra = await library.extra(tree)
-  const imports = await broughtBy(library.reader, account.id, tree.row.id)
+  const imports = await contributingImports(library.reader, account.id, tree.row.id)
   return {
     ...summaryOf(tree, await tagsOf(library, account, tree.row.id)),
     key: head.key,

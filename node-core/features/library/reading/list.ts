@@ -54,7 +54,7 @@ export async function listQuery(
   cursor: Cursor | undefined,
   limit: number,
 ): Promise<Query> {
-  const { sql, parameters } = filtered(account, filters, await chosenBy(facets, account, filters))
+  const { sql, parameters } = filtered(account, filters, await facetMatches(facets, account, filters))
   const [behind, place] = cursor ? [` AND (c.${order}, c.id) < (?, ?)`, parseCursor(cursor)] : ['', []]
   return {
     sql: `SELECT c.* ${sql}${behind} ORDER BY c.${order} DESC, c.id DESC LIMIT ?`,
@@ -63,13 +63,13 @@ export async function listQuery(
 }
 
 /** Query for the local ids of all matching conversations. */
-export async function chosenQuery(facets: FacetIndex, account: number, filters: Filters): Promise<Query> {
-  const { sql, parameters } = filtered(account, filters, await chosenBy(facets, account, filters))
+export async function matchingIdsQuery(facets: FacetIndex, account: number, filters: Filters): Promise<Query> {
+  const { sql, parameters } = filtered(account, filters, await facetMatches(facets, account, filters))
   return { sql: `SELECT c.id ${sql}`, parameters }
 }
 
 /** Resolves model, project and tag filters in memory, because those values are encrypted. */
-async function chosenBy(facets: FacetIndex, account: number, filters: Filters): Promise<string[]> {
+async function facetMatches(facets: FacetIndex, account: number, filters: Filters): Promise<string[]> {
   const chosen: string[] = []
   for (const kind of facetKinds) {
     const names = filters[kind]

@@ -6,26 +6,26 @@ import { unitIdOf } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import { unitsOf } from '../text/units.ts'
-import { cursorAt, type Place, unitsBefore } from './paths.ts'
-import type { Library, ShownTree } from './read.ts'
+import { cursorAt, type PathPosition, unitsBefore } from './paths.ts'
+import type { Library, ConversationTree } from './read.ts'
 import { idOfEntry } from './views.ts'
 
 type Outline = Output<(typeof conversations)['conversations.outline']>
 type OutlineEntry = Outline['items'][number]
 
 /** Maximum entry length, in UTF-16 code units. */
-const LONGEST = 120
+const MAX_ENTRY_LENGTH = 120
 /** Characters scanned to build an entry. */
-const LOOKED_AT = 1000
+const SCAN_LENGTH = 1000
 /** Messages to decrypt before yielding to the event loop. */
 const PER_TURN = 50
 
 /** Returns up to `limit` entries starting at `from`. Skips hidden and collapsed messages. */
 export async function outlineOf(
   library: Library,
-  tree: ShownTree,
+  tree: ConversationTree,
   path: readonly TreeEntry[],
-  from: Place,
+  from: PathPosition,
   limit: number,
 ): Promise<Outline> {
   const items: OutlineEntry[] = []
@@ -84,7 +84,7 @@ export function headingOf(unit: string): { level: number; text: string } {
 const plainLine = (text: string): string =>
   oneLine(
     text
-      .slice(0, LOOKED_AT)
+      .slice(0, SCAN_LENGTH)
       .replace(/!?\[([^\][]*)\]\([^()]*\)/g, '$1')
       .replace(/(\*\*|~~|`|\*)(?=\S)([^*~`]+)\1/g, '$2')
       .replace(/(?<!\w)(__|_)(?=\S)([^_]+)\1(?!\w)/g, '$2')
@@ -92,6 +92,6 @@ const plainLine = (text: string): string =>
   )
 
 function oneLine(text: string): string {
-  const line = text.slice(0, LOOKED_AT).replace(/\s+/g, ' ').trim()
-  return line.length <= LONGEST ? line : `${line.slice(0, LONGEST - 1).replace(/[\ud800-\udbff]$/, '')}…`
+  const line = text.slice(0, SCAN_LENGTH).replace(/\s+/g, ' ').trim()
+  return line.length <= MAX_ENTRY_LENGTH ? line : `${line.slice(0, MAX_ENTRY_LENGTH - 1).replace(/[\ud800-\udbff]$/, '')}…`
 }

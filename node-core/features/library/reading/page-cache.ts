@@ -9,10 +9,10 @@ import { createCache } from './cache.ts'
 
 export interface Page {
   /** Shared by the compressed and uncompressed copies. */
-  readonly about: PageFacts
+  readonly about: PageMetadata
   readonly body: Encoded
 }
-export interface PageFacts {
+export interface PageMetadata {
   /** The latest commit at which the page was known to be valid. */
   generation: number
   /** The conversation version the page was built from. */
@@ -21,13 +21,13 @@ export interface PageFacts {
 }
 export interface PageCache {
   get(key: string): Page | undefined
-  set(key: string, about: PageFacts, text: string): Page
+  set(key: string, about: PageMetadata, text: string): Page
   /** Resolves when pending compression has finished. */
   settled(): Promise<void>
 }
 
 interface Packed {
-  readonly about: PageFacts
+  readonly about: PageMetadata
   readonly bytes: Uint8Array
   /** The compression dictionary used. */
   readonly dictionary: Buffer | undefined
@@ -38,11 +38,11 @@ interface Packed {
 const compress = promisify(zstdCompress)
 const params = { [constants.ZSTD_c_compressionLevel]: 7 }
 /** Maximum concurrent compressions. Further pages are not cached. */
-const together = 32
+const MAX_COMPRESSIONS = 32
 /** Hits after which a page is also cached uncompressed. */
-const often = 8
+const PROMOTE_AFTER_HITS = 8
 /** Fraction of the budget for uncompressed pages. */
-const openPart = 1 / 10
+const UNCOMPRESSED_SHARE = 1 / 10
 /**
  * The first pages form the compression dictionary, since pages share field names and vocabulary. This shrinks a 19 KB page
  * by a sixth; a 100 KB dictionary saved little more and was 50% slower. Level 7 is 5% smaller than level 2 and costs 0.2 ms
@@ -54,19 +54,19 @@ const overhead = 400
 
 /** `limit` is the total budget in bytes. */
 export function createPageCache(limit: number): PageCache {
-  const open = createCache<Page>(limit * openPart)
-  const packed = createCache<Packed>(limit * (1 - openPart))
-  const packing = new Map<string, PageFacts>()
+  const open = createCache<Page>(limit * UNCOMPRESSED_SHARE)
+  const packed = createCache<Packed>(limit * (1 - UNCOMPRESSED_SHARE))
+  const packing = new Map<string, PageMetadata>()
   let last: Promise<unknown> = Promise.resolve()
   const sampled = sampler()
 
-  async function pack(key: string, about: PageFacts, plain: Uint8Array): Promise<void> {
+  async function pack(key: string, about: PageMetadata, plain: Uint8Array): Promise<void> {
     packing.set(key, about)
     try {
       // The compressor allocates a full `chunkSize` buffer, so copy out only the used bytes.
       const dictionary = sampled(plain)
       const options = { params, dictionary, chunkSize: Math.max(64, plain.length), pledgedSrcSize: plain.length }
-      const bytes = alone(await compress(plain, options))
+      const bytes = unpooledCopy(await compress(plain, options))
       if (packing.get(key) === about)
         packed.set(key, { about, bytes, dictionary, size: plain.length, asked: 0 }, bytes.length + key.length + overhead)
     } finally {
@@ -83,7 +83,7 @@ export function createPageCache(limit: number): PageCache {
       const { about, bytes, dictionary, size } = small
       const plain = zstdDecompressSync(bytes, { dictionary, chunkSize: Math.max(64, size + 1) })
       const opened = { about, body: new Encoded(plain, about.etag) }
-      if (++small.asked % often === 0) open.set(key, opened, size + key.length + overhead)
+      if (++small.asked % PROMOTE_AFTER_HITS === 0) open.set(key, opened, size + key.length + overhead)
       return opened
     },
     set(key, about, text) {
@@ -91,7 +91,7 @@ export function createPageCache(limit: number): PageCache {
       packed.delete(key)
       packing.delete(key)
       const bytes = Buffer.from(text)
-      if (packing.size < together) last = Promise.all([last, pack(key, about, bytes)])
+      if (packing.size < MAX_COMPRESSIONS) last = Promise.all([last, pack(key, about, bytes)])
       return { about, body: new Encoded(bytes, about.etag) }
     },
     async settled() {
@@ -118,7 +118,7 @@ function sampler(): (page: Uint8Array) => Buffer | undefined {
 }
 
 /** Copies into an unpooled buffer. A pooled one would retain its whole 64 KiB slab. */
-function alone(bytes: Uint8Array): Uint8Array {
+function unpooledCopy(bytes: Uint8Array): Uint8Array {
   const copy = Buffer.allocUnsafeSlow(bytes.length)
   copy.set(bytes)
   return copy

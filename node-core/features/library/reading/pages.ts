@@ -4,17 +4,17 @@ import { type ConversationId, type MessageId, splitMessageId } from '../../../co
 import { childrenOf } from '../../../contract/tree.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import { unitsOf } from '../text/units.ts'
-import { hexOf, type Place } from './paths.ts'
-import type { Library, ShownTree } from './read.ts'
+import { hexOf, type PathPosition } from './paths.ts'
+import type { Library, ConversationTree } from './read.ts'
 import { idOfEntry, siblingsIn, type UnitView, unitView } from './views.ts'
 
 /** The units between two positions on a path. */
 export async function unitsBetween(
   library: Library,
-  tree: ShownTree,
+  tree: ConversationTree,
   path: readonly TreeEntry[],
-  from: Place,
-  to: Place,
+  from: PathPosition,
+  to: PathPosition,
 ): Promise<UnitView[]> {
   const entries = path.slice(from.at, to.unit > 0 ? to.at + 1 : to.at)
   const messages = await library.messagesAt(tree, entries)
@@ -31,13 +31,13 @@ export async function unitsBetween(
 }
 
 /** Position of a message on a path. Error: `not-found`. */
-export function atMessage(path: readonly TreeEntry[], id: MessageId): Place {
+export function atMessage(path: readonly TreeEntry[], id: MessageId): PathPosition {
   const at = path.findIndex((entry) => entry.id === hexOf(splitMessageId(id).message))
   if (at === -1) throw new VivimError('not-found', 'start is not on this path.')
   return { at, unit: 0 }
 }
 /** Position of a unit on a path. Error: `not-found`. */
-export function atUnit(path: readonly TreeEntry[], id: string): Place {
+export function atUnit(path: readonly TreeEntry[], id: string): PathPosition {
   const [conversation, message, unit] = id.split('-')
   return { ...atMessage(path, `${conversation}-${message}` as MessageId), unit: Number(unit ?? 0) }
 }

@@ -6,8 +6,8 @@ import type { Encoded, Handlers } from '../../../contract/method.ts'
 import { outlineOf } from './outline.ts'
 import { createPageCache } from './page-cache.ts'
 import { atUnit, leafOf, unitsBetween } from './pages.ts'
-import { cursorAt, endOf, hexOf, isFirst, move, pathOf, placeOf, unitsBefore } from './paths.ts'
-import type { AccountRef, Library, ShownTree } from './read.ts'
+import { cursorAt, endOf, hexOf, isFirst, move, pathOf, positionOfCursor, unitsBefore } from './paths.ts'
+import type { AccountRef, Library, ConversationTree } from './read.ts'
 
 export interface PathHandlerDeps {
   library: Library
@@ -33,7 +33,7 @@ export function pathHandlers({
     account: AccountRef,
     conversation: ConversationId,
     name: string,
-    make: (tree: ShownTree) => Promise<object>,
+    make: (tree: ConversationTree) => Promise<object>,
   ): Promise<Encoded> {
     const key = `${account.id}/${conversation}/${name}`
     const now = generation()
@@ -59,7 +59,7 @@ export function pathHandlers({
         async (tree) => {
           const path = pathOf(tree, leaf && hexOf(splitMessageId(leaf).message))
           const from = cursor
-            ? placeOf(path, cursor)
+            ? positionOfCursor(path, cursor)
             : at !== undefined
               ? move(path, beginning, at)
               : start
@@ -80,7 +80,7 @@ export function pathHandlers({
     'conversations.outline': ({ conversation, leaf, cursor, limit }, { account }) =>
       kept(accountOf(account), conversation, `outline/${leaf ?? ''}/${cursor ?? ''}/${limit}`, async (tree) => {
         const path = pathOf(tree, leaf && hexOf(splitMessageId(leaf).message))
-        return outlineOf(library, tree, path, cursor ? placeOf(path, cursor) : beginning, limit)
+        return outlineOf(library, tree, path, cursor ? positionOfCursor(path, cursor) : beginning, limit)
       }),
   }
 }

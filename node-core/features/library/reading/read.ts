@@ -3,7 +3,7 @@ import type { Message, Source } from '../../../contract/content.ts'
 import { sources } from '../../../contract/content.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import { type ConversationId, type Did, fromBase32, toBase32 } from '../../../contract/ids.ts'
-import { openChunk, valueIn } from '../../../log/chunk.ts'
+import { openChunk, decodeChunk } from '../../../log/chunk.ts'
 import { decode } from '../../../log/dag-cbor-read.ts'
 import type { AccountKeys, KeysOf } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
@@ -11,13 +11,13 @@ import { createFacetIndex, type FacetIndex } from '../facets/facet-index.ts'
 import type { Spilled } from '../ingest/encode.ts'
 import { type ContributionValue, storedContributionOf } from '../store/content.ts'
 import { findRow, headOf, rowAt, type StoredRow } from '../store/load.ts'
-import { type Head, nameOf, openTree, openTreeAt } from '../store/rows.ts'
+import { type Head, conversationHash, openTree, openTreeAt } from '../store/rows.ts'
 import { states } from '../store/tables.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import { inOrder, type View, viewOf } from '../store/view.ts'
 import { type Cache, createCache } from './cache.ts'
 
-export interface LibraryReads {
+export interface LibraryReaderDeps {
   reader: Reader
   keysOf: KeysOf
   readBlob(owner: Did, id: string): Promise<Uint8Array>
@@ -30,40 +30,40 @@ export interface AccountRef {
 }
 
 /** A visible conversation. */
-export interface Shown {
+export interface VisibleConversation {
   account: AccountRef
   row: StoredRow
   head: Head
   id: ConversationId
   source: Source
 }
-export interface ShownTree extends Shown {
+export interface ConversationTree extends VisibleConversation {
   entries: readonly TreeEntry[]
   blobs: Readonly<Record<string, string>>
   view: View
 }
 
 /** The tree fields needed to load messages. */
-type Placed = Pick<ShownTree, 'account' | 'row' | 'blobs'>
+type MessageSource = Pick<ConversationTree, 'account' | 'row' | 'blobs'>
 
 export interface Library {
   readonly reader: Reader
   readonly keysOf: KeysOf
   readonly facets: FacetIndex
   /** Looks up a conversation. Throws `not-found` if it is missing or not visible. */
-  find(account: AccountRef, id: ConversationId): Promise<Shown>
+  find(account: AccountRef, id: ConversationId): Promise<VisibleConversation>
   /** Looks up by local id. Undefined if the conversation is not visible. */
-  at(account: AccountRef, local: number): Promise<Shown | undefined>
-  shownOf(account: AccountRef, row: StoredRow): Shown | undefined
-  tree(shown: Shown): Promise<ShownTree>
+  at(account: AccountRef, local: number): Promise<VisibleConversation | undefined>
+  shownOf(account: AccountRef, row: StoredRow): VisibleConversation | undefined
+  tree(shown: VisibleConversation): Promise<ConversationTree>
   /** Finds one entry by search ordinal without decoding the whole tree. */
-  entry(shown: Shown, ordinal: number): Promise<{ entry: TreeEntry; blobs: ShownTree['blobs'] } | undefined>
+  entry(shown: VisibleConversation, ordinal: number): Promise<{ entry: TreeEntry; blobs: ConversationTree['blobs'] } | undefined>
   /** Loads messages in entry order, with attachment blob ids. An element is undefined if its chunk was erased. */
-  messagesAt(tree: Placed, entries: readonly TreeEntry[]): Promise<(Message | undefined)[]>
+  messagesAt(tree: MessageSource, entries: readonly TreeEntry[]): Promise<(Message | undefined)[]>
   /** Like `messagesAt`, but omits erased messages. */
-  messages(tree: ShownTree, entries: readonly TreeEntry[]): Promise<Message[]>
+  messages(tree: ConversationTree, entries: readonly TreeEntry[]): Promise<Message[]>
   /** Provider-specific conversation metadata. */
-  extra(tree: ShownTree): Promise<Record<string, unknown> | undefined>
+  extra(tree: ConversationTree): Promise<Record<string, unknown> | undefined>
   release(): void
 }
 
@@ -76,11 +76,11 @@ interface ChunkRow {
   sealed: Uint8Array | null
 }
 
-export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryReads): Library {
+export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryReaderDeps): Library {
   const chunks: Cache<ContributionValue> = createCache(cacheBytes / 2)
-  const trees: Cache<ShownTree> = createCache(cacheBytes / 2)
+  const trees: Cache<ConversationTree> = createCache(cacheBytes / 2)
 
-  const shownOf = (account: AccountRef, row: StoredRow | undefined): Shown | undefined => {
+  const shownOf = (account: AccountRef, row: StoredRow | undefined): VisibleConversation | undefined => {
     if (!row || row.state !== states.shown) return undefined
     const head = headOf(account.id, keysOf(account.id), row)
     return head && { account, row, head, id: toBase32(head.id) as ConversationId, source: sources[row.source] ?? 'vivim' }
@@ -106,7 +106,7 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
       )
       if (!row?.sealed) continue
       const bytes = openChunk(account, row.digest, row.sealed, keys.sealer)
-      const value = storedContributionOf(valueIn(bytes))
+      const value = storedContributionOf(decodeChunk(bytes))
       chunks.set(`${account}/${local}/${n}`, value, bytes.length * 3)
       found.set(n, value)
     }
@@ -115,7 +115,7 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
 
   /** Loads a message from its blob. Returns placeholder content if the blob has not synced yet. */
   async function spilledMessage(owner: Did, stored: Spilled): Promise<Message> {
-    const bytes = await arrived(readBlob(owner, stored.spilled))
+    const bytes = await ignoreMissingBlob(readBlob(owner, stored.spilled))
     if (bytes) return decode<Message>(bytes)
     const { spilled: _spilled, hash: _hash, units, ...rest } = stored
     return { ...rest, parts: Array.from({ length: Math.max(1, units) }, () => ({ type: 'unknown', kind: 'awaited', raw: null })) }
@@ -126,7 +126,7 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
     keysOf,
     facets: createFacetIndex(reader, keysOf),
     async find(account, id) {
-      const shown = shownOf(account, await findRow(reader, account.id, nameOf(keysOf(account.id), fromBase32(id))))
+      const shown = shownOf(account, await findRow(reader, account.id, conversationHash(keysOf(account.id), fromBase32(id))))
       if (!shown) throw new VivimError('not-found')
       return shown
     },
@@ -179,7 +179,7 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
       const values = await contributions(tree.account.id, keysOf(tree.account.id), tree.row.id, new Set([register[1]]))
       const extra = values.get(register[1])?.extra
       if (typeof extra?.spilled !== 'string') return extra
-      const bytes = await arrived(readBlob(tree.account.did, extra.spilled))
+      const bytes = await ignoreMissingBlob(readBlob(tree.account.did, extra.spilled))
       return bytes && decode(bytes)
     },
     release() {
@@ -192,7 +192,7 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
 }
 
 /** Maps `blob-not-found` to undefined. */
-async function arrived(reading: Promise<Uint8Array>): Promise<Uint8Array | undefined> {
+async function ignoreMissingBlob(reading: Promise<Uint8Array>): Promise<Uint8Array | undefined> {
   try {
     return await reading
   } catch (error) {

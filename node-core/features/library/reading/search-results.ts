@@ -1,19 +1,19 @@
 /** Resolves search filters and hits against the library. */
 import { fromBase32, type NoteId, toBase32, type UnitId, unitIdOf } from '../../../contract/ids.ts'
 import { documentRoles } from '../../../ports/documents.ts'
-import type { FoundDocument, FoundTexts } from '../../../ports/search-results.ts'
+import type { MatchedDocument, MatchSource } from '../../../ports/search-results.ts'
 import type { Query } from '../../../ports/storage.ts'
 import { openNote, textIn } from '../store/notes.ts'
 import { states } from '../store/tables.ts'
 import { searchTextOf, unitsOf } from '../text/units.ts'
 import { createCache } from './cache.ts'
-import { chosenQuery } from './list.ts'
+import { matchingIdsQuery } from './list.ts'
 import type { AccountRef, Library } from './read.ts'
 import { idOfEntry } from './views.ts'
 
 const FILTERS_BYTES = 8 * 1024 * 1024
 
-export function foundTexts(library: Library, accountAt: (id: number) => AccountRef, generation: () => number): FoundTexts {
+export function createHitResolver(library: Library, accountAt: (id: number) => AccountRef, generation: () => number): MatchSource {
   const { reader, keysOf } = library
   const sets = createCache<{ generation: number; ids: ReadonlySet<number> }>(FILTERS_BYTES)
 
@@ -28,7 +28,7 @@ export function foundTexts(library: Library, accountAt: (id: number) => AccountR
     return ids
   }
 
-  async function note(account: number, conversation: number, ordinal: number): Promise<FoundDocument | undefined> {
+  async function note(account: number, conversation: number, ordinal: number): Promise<MatchedDocument | undefined> {
     const row = await reader.get<{ name: Uint8Array; sealed: Uint8Array; updated: number }>(
       'SELECT name, sealed, updated FROM note WHERE account = ? AND ordinal = ? AND deleted = 0',
       [account, ordinal],
@@ -57,7 +57,7 @@ export function foundTexts(library: Library, accountAt: (id: number) => AccountR
       const given = Object.entries(filter).filter(([, value]) => value !== undefined)
       if (given.length > 0) {
         const ids = await numbers(`${account}/${JSON.stringify(given)}`, () =>
-          chosenQuery(library.facets, account, { ...others, import: importId && fromBase32(importId) }),
+          matchingIdsQuery(library.facets, account, { ...others, import: importId && fromBase32(importId) }),
         )
         return (conversation) => ids.has(conversation)
       }

@@ -9,7 +9,7 @@ import { distinctTags } from '../facets/taggings.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import type { Unit } from '../text/units.ts'
 import { citationsOf } from './citations.ts'
-import type { Shown, ShownTree } from './read.ts'
+import type { VisibleConversation, ConversationTree } from './read.ts'
 
 export type Summary = z.output<typeof conversationSummary>
 export type UnitView = z.output<typeof unit>
@@ -19,7 +19,7 @@ export const idOfEntry = (conversation: ConversationId, hex: string): MessageId 
   messageIdOf(conversation, Buffer.from(hex, 'hex'))
 
 /** A conversation's list summary. `tags` are the user's own tags. */
-export function summaryOf({ row, head, id, source }: Shown, tags: readonly string[]): Summary {
+export function summaryOf({ row, head, id, source }: VisibleConversation, tags: readonly string[]): Summary {
   const project = head.registers.project?.[0]
   return {
     id,
@@ -152,7 +152,7 @@ function changeOf(raw: Json | undefined): { change?: string } {
 }
 
 /** Returns a lookup for a message's position among its siblings, which is undefined if it has none. */
-export function siblingsIn(tree: ShownTree): (entry: TreeEntry) => UnitView['siblings'] {
+export function siblingsIn(tree: ConversationTree): (entry: TreeEntry) => UnitView['siblings'] {
   const children = childrenOf(tree.entries)
   const known = new Set(tree.entries.map((entry) => entry.id))
   return (entry) => {

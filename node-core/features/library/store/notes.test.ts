@@ -4,7 +4,7 @@ import { doorOf, outboundOf } from '../../../../tests/kit/in-step.ts'
 import { secondNode } from '../../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
 import { verifyLog } from '../../../log/verify.ts'
-import { compactNotes, dropLate } from '../../notes/compaction.ts'
+import { compactNotes, eraseLateNoteWrites } from '../../notes/compaction.ts'
 import { syncOnce, unknownPeer } from '../../sync/outbound.ts'
 import { mergeUpdates, rewrite, textIn } from './notes.ts'
 
@@ -160,12 +160,12 @@ describe('a note of many edits', () => {
     await meet(second, first)
     await meet(second, first)
     for (const store of [first, second])
-      await dropLate({ reader: store.reader, keysOf: store.keyring.keysOf, append: store.writer.append }, store.account.id)
+      await eraseLateNoteWrites({ reader: store.reader, keysOf: store.keyring.keysOf, append: store.writer.append }, store.account.id)
     await meet(second, first)
     await meet(second, first)
     for (const store of [first, second]) {
       expect((await chunksOf(store)).filter(({ bytes }) => bytes !== null)).toEqual([])
-      await dropLate({ reader: store.reader, keysOf: store.keyring.keysOf, append: store.writer.append }, store.account.id)
+      await eraseLateNoteWrites({ reader: store.reader, keysOf: store.keyring.keysOf, append: store.writer.append }, store.account.id)
       expect((await verifyLog(store.reader, store.account, store.keys.sealer, signal)).problems).toEqual([])
     }
     expect((await first.events()).filter((type) => type === 'library.note-deleted').length).toBeLessThanOrEqual(3)

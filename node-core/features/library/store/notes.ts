@@ -6,8 +6,8 @@ import type { EventTarget } from '../../../contract/events.ts'
 import { pack, unpack } from '../../../log/chunk.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import { differences } from '../../../text/diff.ts'
-import { beginning } from '../../../text/initial-update.ts'
-import { anySize, cutUpdate } from '../../../text/split.ts'
+import { initialTextUpdate } from '../../../text/initial-update.ts'
+import { NO_COUNT_LIMITS, splitTextUpdate } from '../../../text/split.ts'
 import { readUpdate, textName } from '../../../text/update.ts'
 
 /** Decrypted content of `note.sealed`. */
@@ -20,13 +20,13 @@ export interface NoteState {
 }
 
 const TEXT = textName
-const placeOf = (account: number, name: Uint8Array): string => `note/${account}/${Buffer.from(name).toString('hex')}/sealed`
+const associatedData = (account: number, name: Uint8Array): string => `note/${account}/${Buffer.from(name).toString('hex')}/sealed`
 
 export const noteName = (keys: AccountKeys, id: Uint8Array): Uint8Array => keys.keyed('note', id)
 export const sealNote = (account: number, keys: AccountKeys, name: Uint8Array, note: NoteState): Uint8Array =>
-  keys.sealer.seal(placeOf(account, name), pack(encode(note)))
+  keys.sealer.seal(associatedData(account, name), pack(encode(note)))
 export const openNote = (account: number, keys: AccountKeys, name: Uint8Array, sealed: Uint8Array): NoteState =>
-  decode(unpack(keys.sealer.open(placeOf(account, name), sealed)))
+  decode(unpack(keys.sealer.open(associatedData(account, name), sealed)))
 
 /**
  * Deterministic id of the note that replaces a unit's text, so devices editing the same text share it. `time` counts
@@ -35,7 +35,7 @@ export const openNote = (account: number, keys: AccountKeys, name: Uint8Array, s
 export const editId = (unit: string, original: string, time: number): Uint8Array =>
   hash('sha256', ['vivim/v1/edit', unit, hash('sha256', original), time].join('\0'), 'buffer').subarray(0, 16)
 /** Initial update of a unit edit: the original text, under a client id derived from `id`. */
-export const editBase = (id: Uint8Array, original: string): Uint8Array => beginning(Buffer.from(id).readUInt32LE(), original)
+export const editBase = (id: Uint8Array, original: string): Uint8Array => initialTextUpdate(Buffer.from(id).readUInt32LE(), original)
 
 /** The text of a document's state. */
 export function textIn(update: Uint8Array): string {
@@ -50,7 +50,7 @@ export function textIn(update: Uint8Array): string {
 }
 /** Fast path that reads a never-edited note without building a Y.Doc. Undefined for other notes. */
 function plainText(update: Uint8Array): string | undefined {
-  const { clients, deletions } = readUpdate(update, anySize)
+  const { clients, deletions } = readUpdate(update, NO_COUNT_LIMITS)
   const [struct, more] = clients.length === 1 && deletions.length === 0 ? (clients[0]?.structs ?? []) : []
   if (!struct || more || struct.kind !== 'text' || struct.clock !== 0) return undefined
   // Skip the varint length prefix.
@@ -61,7 +61,7 @@ function plainText(update: Uint8Array): string | undefined {
 /** Merges two states. Commutative. */
 export const mergeUpdates = (a: Uint8Array, b: Uint8Array): Uint8Array => Y.mergeUpdates([a, b])
 /** Garbage-collects deleted text. Concurrent edits still merge with the result. */
-export function tidied(update: Uint8Array): Uint8Array {
+export function garbageCollect(update: Uint8Array): Uint8Array {
   const doc = new Y.Doc({ gc: true })
   try {
     Y.applyUpdate(doc, update)
@@ -92,13 +92,13 @@ export function textAt(update: Uint8Array, revision: Uint8Array): string | undef
     // Yjs deletions have no clock, so try both with and without them.
     const [standing, all] = [true, false].map((gone) => textIn(Y.encodeStateAsUpdate(docUpTo(update, vector, gone))))
     if (standing !== undefined && is(standing)) return standing
-    return all !== undefined && (is(all) || !isTidied(update)) ? all : undefined
+    return all !== undefined && (is(all) || !isGarbageCollected(update)) ? all : undefined
   } catch {
     return undefined
   }
 }
-const isTidied = (update: Uint8Array): boolean =>
-  readUpdate(update, anySize).clients.some(({ structs }) => structs.some(({ kind }) => kind === 'gone'))
+const isGarbageCollected = (update: Uint8Array): boolean =>
+  readUpdate(update, NO_COUNT_LIMITS).clients.some(({ structs }) => structs.some(({ kind }) => kind === 'gone'))
 
 /**
  * Returns ordered updates, each small enough for an event part, that change the note to `text`. Given `seen`, the text the
@@ -116,17 +116,17 @@ export function rewrite(state: Uint8Array | undefined, text: string, client: num
     })
     const now = shared.toString()
     // `now === text` means a retried request, which must not be merged twice.
-    const wanted = seen === undefined || seen === now || now === text ? text : merged(seen, now, text)
+    const wanted = seen === undefined || seen === now || now === text ? text : threeWayMerge(seen, now, text)
     change(shared, now, wanted)
     // An empty update still records the write.
-    return cutUpdate(update ?? Y.encodeStateAsUpdate(new Y.Doc()))
+    return splitTextUpdate(update ?? Y.encodeStateAsUpdate(new Y.Doc()))
   } finally {
     doc.destroy()
   }
 }
 
 /** Three-way merge using Yjs semantics. */
-function merged(base: string, theirs: string, ours: string): string {
+function threeWayMerge(base: string, theirs: string, ours: string): string {
   const [a, b] = [new Y.Doc(), new Y.Doc()]
   a.clientID = 1
   b.clientID = 2

@@ -37,7 +37,7 @@ export interface Head {
   models: string[]
 }
 
-const places = (account: number, name: Uint8Array) => {
+const associatedData = (account: number, name: Uint8Array) => {
   const hex = Buffer.from(name).toString('hex')
   return { head: `conversation/${account}/${hex}/head`, tree: `conversation/${account}/${hex}/tree` }
 }
@@ -47,7 +47,7 @@ const names = new WeakMap<AccountKeys, Map<string, Uint8Array>>()
 const NAMES = 10_000
 
 /** Keyed hash of a conversation's id. */
-export function nameOf(keys: AccountKeys, id: Uint8Array): Uint8Array {
+export function conversationHash(keys: AccountKeys, id: Uint8Array): Uint8Array {
   const known = names.get(keys) ?? new Map<string, Uint8Array>()
   names.set(keys, known)
   const key = Buffer.from(id.buffer, id.byteOffset, id.length).toString('latin1')
@@ -61,8 +61,8 @@ export function nameOf(keys: AccountKeys, id: Uint8Array): Uint8Array {
 
 /** Encrypts a state into a row. */
 export function rowOf(state: ConversationState, account: number, keys: AccountKeys, view: View = viewOf(state)): ConversationRow {
-  const name = nameOf(keys, state.id)
-  const place = places(account, name)
+  const name = conversationHash(keys, state.id)
+  const place = associatedData(account, name)
   const head: Head = {
     id: state.id,
     key: state.key,
@@ -92,7 +92,7 @@ export function rowOf(state: ConversationState, account: number, keys: AccountKe
 
 /** Decrypts a head. It is authenticated, so its shape needs no validation. Error: `seal-broken`. */
 export const openHead = (account: number, keys: AccountKeys, name: Uint8Array, head: Uint8Array): Head =>
-  decode(unpack(keys.sealer.open(places(account, name).head, head)))
+  decode(unpack(keys.sealer.open(associatedData(account, name).head, head)))
 
 /** Decrypts a tree's entries and blob map. Error: `seal-broken`. */
 export function openTree(
@@ -124,7 +124,7 @@ const treeIn = (
   name: Uint8Array,
   tree: Uint8Array,
 ): { models: string[]; records: Uint8Array; blobs: Record<string, string> } =>
-  decode(unpack(keys.sealer.open(places(account, name).tree, tree)))
+  decode(unpack(keys.sealer.open(associatedData(account, name).tree, tree)))
 
 /** Puts head and tree together again. */
 export function stateOf(source: number, head: Head, tree: Pick<ConversationState, 'entries' | 'blobs'>): ConversationState {

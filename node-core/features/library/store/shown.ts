@@ -1,5 +1,5 @@
 /** Contribution visibility. A contribution is visible if an import that is not undone added it or vouches for it. */
-import { openChunk, valueIn } from '../../../log/chunk.ts'
+import { openChunk, decodeChunk } from '../../../log/chunk.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import type { Stamp } from '../rules.ts'
@@ -28,7 +28,7 @@ export interface StoredContribution {
 }
 
 /** Visible contributions, in arrival order. */
-export const shownContributions = async (
+export const visibleContributions = async (
   reader: Reader,
   account: number,
   keys: AccountKeys,
@@ -47,7 +47,7 @@ export const allContributions = async (
 const storedOf = (row: Row, account: number, keys: AccountKeys): StoredContribution => ({
   n: row.n,
   stamp: stampOf(row),
-  value: () => (row.sealed ? contributionOf(valueIn(openChunk(account, row.digest, row.sealed, keys.sealer))) : undefined),
+  value: () => (row.sealed ? contributionOf(decodeChunk(openChunk(account, row.digest, row.sealed, keys.sealer))) : undefined),
 })
 
 const notErased = (one: string): string =>
@@ -64,7 +64,7 @@ const selectForeign = `SELECT c.n, e.id, k.part FROM contribution c JOIN chunk k
   AND NOT EXISTS (SELECT 1 FROM vouch o WHERE o.account = c.account AND o.conversation = c.conversation AND o.n = c.n AND o.import = ?) ORDER BY c.n`
 
 /** Event id and part index of other imports' visible contributions that this import has not vouched for yet. */
-export const foreignParts = (
+export const unvouchedParts = (
   reader: Reader,
   account: number,
   local: number,
@@ -79,5 +79,5 @@ const selectBrought = `SELECT c.import FROM contribution c WHERE c.account = ? A
     AND NOT EXISTS (SELECT 1 FROM undone_import u WHERE u.account = v.account AND u.import = v.import)`
 
 /** Imports that added a conversation's visible content, or vouch for content of an undone import. */
-export const broughtBy = async (reader: Reader, account: number, local: number): Promise<Uint8Array[]> =>
+export const contributingImports = async (reader: Reader, account: number, local: number): Promise<Uint8Array[]> =>
   (await reader.all<{ import: Uint8Array }>(selectBrought, [account, local, account, local])).map((row) => row.import)

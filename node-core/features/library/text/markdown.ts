@@ -40,7 +40,7 @@ const longList = 2000
 export const blocksOf = (text: string): Block[] => new Scanner(text).blocks()
 
 /** A scanned block without surrounding blank lines. `items` holds the offsets of list items. */
-interface Taken {
+interface ScannedBlock {
   kind: BlockKind
   end: number
   code?: string
@@ -75,7 +75,7 @@ class Scanner {
   }
 
   /** The block that begins with `line`, which is not blank. */
-  #take(line: Line): Taken {
+  #take(line: Line): ScannedBlock {
     const text = this.#text
     if (line.indent > 3) return this.#indented(line)
     const fence = fenceAt(text, line)
@@ -110,7 +110,7 @@ class Scanner {
     )
   }
 
-  #paragraph(first: Line): Taken {
+  #paragraph(first: Line): ScannedBlock {
     const text = this.#text
     let last = first
     while (last.end < text.length) {
@@ -123,7 +123,7 @@ class Scanner {
     return { kind: isImage(text, first.content, last.stop) ? 'image' : 'prose', end: last.end }
   }
 
-  #fenced(opening: Line, fence: Fence): Taken {
+  #fenced(opening: Line, fence: Fence): ScannedBlock {
     const text = this.#text
     const language = fence.language ? { language: fence.language } : {}
     let at = opening.end
@@ -137,7 +137,7 @@ class Scanner {
     return { kind: 'code', end: at, code: codeOf(text.slice(opening.end, at), fence.indent), ...language }
   }
 
-  #indented(first: Line): Taken {
+  #indented(first: Line): ScannedBlock {
     const text = this.#text
     let end = first.end
     for (let at = end; at < text.length; ) {
@@ -149,7 +149,7 @@ class Scanner {
     return { kind: 'code', end, code: codeOf(text.slice(first.start, end), 4) }
   }
 
-  #quote(first: Line): Taken {
+  #quote(first: Line): ScannedBlock {
     const text = this.#text
     let last = first
     let fence = quotedFenceAt(text, first)
@@ -166,7 +166,7 @@ class Scanner {
     return { kind: 'quote', end: last.end }
   }
 
-  #list(first: Line, firstItem: Item): Taken {
+  #list(first: Line, firstItem: Item): ScannedBlock {
     const text = this.#text
     const items = [first.start]
     let item = firstItem
@@ -197,7 +197,7 @@ class Scanner {
     return { kind: 'list', end, items }
   }
 
-  #html(first: Line, ending: HtmlEnd): Taken {
+  #html(first: Line, ending: HtmlEnd): ScannedBlock {
     const text = this.#text
     if (ending !== 'blank') {
       ending.lastIndex = first.content
@@ -213,7 +213,7 @@ class Scanner {
     return { kind: 'html', end }
   }
 
-  #table(head: Line): Taken {
+  #table(head: Line): ScannedBlock {
     const text = this.#text
     let end = readLine(text, head.end).end
     while (end < text.length) {

@@ -5,36 +5,36 @@ import type { Did } from '../../../contract/ids.ts'
 import type { Handlers } from '../../../contract/method.ts'
 import { fingerprintOf, readCode } from '../../../contract/pairing.ts'
 import type { Peers } from '../../../ports/peer-transport.ts'
-import type { LetIn } from '../../identity/index.ts'
+import type { Reauthorization } from '../../identity/index.ts'
 import { countRevoked } from '../../identity/index.ts'
-import { type FollowedAccount, type Following, waitFor } from '../replication.ts'
-import { type LettingInDeps, lettingIn } from './authorize-node.ts'
-import { addressIn } from './known-nodes.ts'
-import { confirmed } from './pairing.ts'
+import { type ReplicatedAccount, type Replication, waitFor } from '../replication.ts'
+import { type NodeAuthorizerDeps, createNodeAuthorizer } from './authorize-node.ts'
+import { parseNodeAddress } from './known-nodes.ts'
+import { awaitConfirmation } from './pairing.ts'
 
 const otherAccount =
   'This node has a different account. First restore the other account with its recovery phrase, in the desktop app or with “vivim account new --from-phrase”. Then add the node using that account (“--account”).'
 
-export interface NodeDeps extends LettingInDeps {
-  following: Following
-  accountOf(did: Did): FollowedAccount
+export interface NodeDeps extends NodeAuthorizerDeps {
+  following: Replication
+  accountOf(did: Did): ReplicatedAccount
   peers: Peers
   /** Replaces this node's invalid device key and returns the updated account. */
-  letInAnew(account: number, letIn: LetIn): Promise<FollowedAccount>
+  letInAnew(account: number, letIn: Reauthorization): Promise<ReplicatedAccount>
   after(milliseconds: number, run: () => void): () => void
 }
 
 export function nodeHandlers(parts: NodeDeps): Handlers<typeof methods> {
   const { following, accountOf, peers, after, reader, keysOf } = parts
-  const { claim, bringProof, isKnown } = lettingIn(parts)
+  const { claim, bringProof, isKnown } = createNodeAuthorizer(parts)
   /** New grants by account, held while the user decides whether to keep changes made after revocation. */
-  const waiting = new Map<Did, Omit<LetIn, 'vouches'> & { secret: string; instance: Did }>()
+  const waiting = new Map<Did, Omit<Reauthorization, 'vouches'> & { secret: string; instance: Did }>()
   return {
     'nodes.list': async (_, { account }) => ({ items: await following.list(accountOf(account).id) }),
     async *'nodes.add'({ url: text, code, authority: agreed, changes }, { account: did, signal }) {
       const account = accountOf(did)
-      const { url, secret } = meant(text, code)
-      const vouching = await vouchedBy(peers, url, agreed, signal)
+      const { url, secret } = parsePairingTarget(text, code)
+      const vouching = await resolvePeerCa(peers, url, agreed, signal)
       if (vouching.unknown !== undefined) {
         yield { event: 'authority' as const, data: { fingerprint: vouching.unknown } }
         return
@@ -52,7 +52,7 @@ export function nodeHandlers(parts: NodeDeps): Handlers<typeof methods> {
         if (!known) {
           const fingerprint = fingerprintOf(device.device, Buffer.from(device.encryption).toString('base64url'))
           yield { event: 'confirm' as const, data: { fingerprint, expiresAt: claimed.expiresAt } }
-          grant = await confirmed(peer, claimed, (milliseconds, ended) => waitFor(after, milliseconds, ended), signal)
+          grant = await awaitConfirmation(peer, claimed, (milliseconds, ended) => waitFor(after, milliseconds, ended), signal)
         }
         if (!seeds || !grant) {
           // Check now, so the user sees any failure immediately.
@@ -83,8 +83,8 @@ export function nodeHandlers(parts: NodeDeps): Handlers<typeof methods> {
 }
 
 /** Parses the node address and the pairing secret or code that the user entered. Error: `bad-request`. */
-export function meant(text: string, code: string | undefined): { url: string; secret: string } {
-  const { url, secret } = addressIn(text)
+export function parsePairingTarget(text: string, code: string | undefined): { url: string; secret: string } {
+  const { url, secret } = parseNodeAddress(text)
   const typed = code === undefined ? undefined : readCode(code)
   if (code !== undefined && typed === undefined)
     throw new VivimError('bad-request', 'A pairing code is eight letters and digits, like ABCD-EFGH.')
@@ -98,7 +98,7 @@ export function meant(text: string, code: string | undefined): { url: string; se
  * Determines which CA to pin for a node: none if the system trusts its certificate, or the CA matching `agreed`. Otherwise
  * returns an `unknown` fingerprint for the user to confirm. Throws `certificate-unknown` on a mismatch.
  */
-export async function vouchedBy(
+export async function resolvePeerCa(
   peers: Peers,
   url: string,
   agreed: string | undefined,

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest'
 import { testStore } from '../../../../tests/kit/store.ts'
 import { toBase32 } from '../../../contract/ids.ts'
-import { addressIn, dropNode, putNode, readNodes } from './known-nodes.ts'
+import { parseNodeAddress, dropNode, putNode, readNodes } from './known-nodes.ts'
 
 const secret = 'A'.repeat(43)
 
 describe('the address of a node', () => {
   it('is scheme, host and port, and a pairing link’s secret', () => {
-    expect(addressIn('192.168.1.5:4747')).toEqual({ url: 'http://192.168.1.5:4747', secret: undefined })
-    expect(addressIn('https://vivim.example.org/')).toEqual({ url: 'https://vivim.example.org', secret: undefined })
-    expect(addressIn(`http://[::1]:4747/#pair=${secret}`)).toEqual({ url: 'http://[::1]:4747', secret })
+    expect(parseNodeAddress('192.168.1.5:4747')).toEqual({ url: 'http://192.168.1.5:4747', secret: undefined })
+    expect(parseNodeAddress('https://vivim.example.org/')).toEqual({ url: 'https://vivim.example.org', secret: undefined })
+    expect(parseNodeAddress(`http://[::1]:4747/#pair=${secret}`)).toEqual({ url: 'http://[::1]:4747', secret })
   })
   it.each([
     '',
@@ -23,7 +23,7 @@ describe('the address of a node', () => {
     `http://host/#link=${secret}`,
     'http://host/#pair=short',
   ])('is not %j', (text) => {
-    expect(() => addressIn(text)).toThrow(expect.objectContaining({ code: 'bad-request' }))
+    expect(() => parseNodeAddress(text)).toThrow(expect.objectContaining({ code: 'bad-request' }))
   })
 })
 

@@ -31,7 +31,7 @@ export interface KnownNode {
   readonly authority?: Uint8Array | undefined
 }
 const content = z.object({ url: z.string(), instance: did, authority: z.instanceof(Uint8Array).optional() })
-const placeOf = (account: number, name: Uint8Array): string => `other_node/${account}/${Buffer.from(name).toString('hex')}/sealed`
+const associatedDataOf = (account: number, name: Uint8Array): string => `other_node/${account}/${Buffer.from(name).toString('hex')}/sealed`
 
 /** Errors: `seal-broken`. */
 export async function readNodes(reader: Reader, account: { id: number; sealer: Sealer }): Promise<KnownNode[]> {
@@ -40,7 +40,7 @@ export async function readNodes(reader: Reader, account: { id: number; sealer: S
     [account.id],
   )
   return rows.map(({ name, added, sealed }) => {
-    const opened = account.sealer.open(placeOf(account.id, name), sealed)
+    const opened = account.sealer.open(associatedDataOf(account.id, name), sealed)
     return { id: toBase32(name), added, ...content.parse(decode(opened)) }
   })
 }
@@ -51,7 +51,7 @@ export function putNode(account: { id: number; sealer: Sealer }, node: KnownNode
   const kept = encode({ url, instance, ...(authority ? { authority } : {}) })
   return {
     sql: 'INSERT INTO other_node (account, name, added, sealed) VALUES (?, ?, ?, ?)',
-    parameters: [account.id, name, added, account.sealer.seal(placeOf(account.id, name), kept)],
+    parameters: [account.id, name, added, account.sealer.seal(associatedDataOf(account.id, name), kept)],
   }
 }
 
@@ -61,7 +61,7 @@ export const dropNode = (account: number, id: string): Query => ({
 })
 
 /** Parses a node address or pairing link into an origin and optional secret. Error: `bad-request`. */
-export function addressIn(text: string): { url: string; secret: string | undefined } {
+export function parseNodeAddress(text: string): { url: string; secret: string | undefined } {
   let url: URL
   try {
     url = new URL(text.includes('://') ? text : `http://${text}`)

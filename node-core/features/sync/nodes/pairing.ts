@@ -7,7 +7,7 @@ import type { Grant } from '../../../contract/events.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { signFor } from '../../../crypto/signing.ts'
 import type { PeerAddress } from '../../../ports/peer-transport.ts'
-import { askOpen } from '../peer-session.ts'
+import { callPublicMethod } from '../peer-session.ts'
 
 export interface NewDevice {
   readonly device: Did
@@ -28,7 +28,7 @@ export interface Claimed {
   readonly expiresAt: number
 }
 /** Polling interval while waiting for confirmation, in milliseconds. */
-const STEP = 1000
+const POLL_MS = 1000
 
 /** Claims a pairing with its secret or code. Errors: `device-forked`, `device-revoked`, `pairing-invalid`, peer errors. */
 export async function claimPairing(
@@ -41,13 +41,13 @@ export async function claimPairing(
   const signature = signFor('pairing', encode([secret, device, key, name, kind]), deviceKey)
   const claim = { secret, device, encryption: key, name, kind, signature: textOf(signature) }
   const known = grant ? { grant: textOf(encode(grant)) } : {}
-  return await askOpen(peer, pairings['pairings.claim'], { ...claim, ...known }, signal)
+  return await callPublicMethod(peer, pairings['pairings.claim'], { ...claim, ...known }, signal)
 }
 
 const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64url')
 
 /** Waits for the user to confirm and returns the DAG-CBOR grant. Errors: `pairing-invalid` (expired), `forbidden` (rejected). */
-export async function confirmed(
+export async function awaitConfirmation(
   peer: PeerAddress,
   { ticket }: Claimed,
   wait: (milliseconds: number, signal: AbortSignal) => Promise<void>,
@@ -55,9 +55,9 @@ export async function confirmed(
 ): Promise<Uint8Array> {
   for (;;) {
     signal.throwIfAborted()
-    const { state, grant } = await askOpen(peer, pairings['pairings.progress'], { ticket }, signal)
+    const { state, grant } = await callPublicMethod(peer, pairings['pairings.progress'], { ticket }, signal)
     if (state === 'refused') throw new VivimError('forbidden', 'Pairing was rejected on the other node.')
     if (state === 'confirmed' && grant !== undefined) return Uint8Array.from(Buffer.from(grant, 'base64url'))
-    await wait(STEP, signal)
+    await wait(POLL_MS, signal)
   }
 }

@@ -10,7 +10,7 @@ import { Markdown } from '../markdown/markdown.tsx'
 import type { Unit } from '../unit.ts'
 import css from './artifact.module.css'
 import { ArtifactFrame } from './artifact-frame.tsx'
-import { networkCloses } from './network-check.ts'
+import { canIsolateNetwork } from './network-check.ts'
 import { hasScripts, languageOf, type Shape, shapeOf } from './shape.ts'
 
 const about = z.object({
@@ -50,7 +50,7 @@ export function Artifact({ unit }: { unit: Unit }) {
   const show = () => {
     if (!runs) return setShown('still')
     setShown('asking')
-    void networkCloses(document, answers).then((closes) =>
+    void canIsolateNetwork(document, answers).then((closes) =>
       setShown((before) => (before === 'asking' ? (closes ? 'live' : 'still') : before)),
     )
   }

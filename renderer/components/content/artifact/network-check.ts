@@ -1,7 +1,7 @@
 /** Whether this browser can cut a frame off from the network altogether. */
 
 /** Timeout in milliseconds. Timing out counts as no. */
-const patience = 5000
+const timeoutMs = 5000
 
 let answer: Promise<boolean> | undefined
 
@@ -9,15 +9,15 @@ let answer: Promise<boolean> | undefined
  * Probes from an isolated frame (`/artifact-check.html`) and fails closed. Checks the node first with `answers`, because a
  * failed request to an unreachable node proves nothing.
  */
-export function networkCloses(page: Document, answers: () => Promise<boolean>): Promise<boolean> {
-  answer ??= ask(page, answers).then((closes) => {
+export function canIsolateNetwork(page: Document, answers: () => Promise<boolean>): Promise<boolean> {
+  answer ??= probe(page, answers).then((closes) => {
     if (!closes) answer = undefined
     return closes
   })
   return answer
 }
 
-async function ask(page: Document, answers: () => Promise<boolean>): Promise<boolean> {
+async function probe(page: Document, answers: () => Promise<boolean>): Promise<boolean> {
   if (!(await answers())) return false
   const frame = page.createElement('iframe')
   frame.src = '/artifact-check.html'
@@ -34,7 +34,7 @@ async function ask(page: Document, answers: () => Promise<boolean>): Promise<boo
       if (source !== frame.contentWindow || origin !== location.origin) return
       settle(typeof data === 'object' && data !== null && 'closed' in data && data.closed === true)
     }
-    const timer = setTimeout(() => settle(false), patience)
+    const timer = setTimeout(() => settle(false), timeoutMs)
     window.addEventListener('message', hear)
     page.body.append(frame)
   })

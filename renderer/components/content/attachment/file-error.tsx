@@ -3,7 +3,7 @@ import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { useText } from '../../../app/language.tsx'
 import { Button } from '../../button.tsx'
 import { formatBytes } from '../../bytes.ts'
-import { Dotted } from '../../dotted.tsx'
+import { DotSeparated } from '../../dotted.tsx'
 import { ErrorNotice, Notice } from '../../notice.tsx'
 import type { Unit } from '../unit.ts'
 import css from './attachment.module.css'
@@ -19,7 +19,7 @@ export function FileError(props: { file: NonNullable<Unit['file']>; name: string
     <Notice>
       <p>{text('content.file.awaited', { name: name || text('content.file') })}</p>
       <p className={css.facts}>
-        <Dotted facts={facts} />
+        <DotSeparated facts={facts} />
       </p>
       <div>
         <Button kind="quiet" onClick={again}>

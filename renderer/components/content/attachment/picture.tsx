@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'react'
 import { useText } from '../../../app/language.tsx'
-import { type InertType, useBlobAddress } from '../../../queries/blobs.ts'
+import { type InertType, useBlobUrl } from '../../../queries/blobs.ts'
 import type { Unit } from '../unit.ts'
 import css from './attachment.module.css'
 import { FileError } from './file-error.tsx'
@@ -14,7 +14,7 @@ export function Picture({ file, type, name }: { file: File; type: InertType; nam
   const [place, near] = useNear()
   const [open, setOpen] = useState(false)
   const [broken, setBroken] = useState(false)
-  const { address, error, isError, refetch } = useBlobAddress(file.blob, type, near)
+  const { address, error, isError, refetch } = useBlobUrl(file.blob, type, near)
   const { width = 0, height = 0 } = file
   const ratio = width > 0 && height > 0 ? { aspectRatio: `${width} / ${height}`, inlineSize: `min(100%, ${width}px)` } : undefined
   const label = name || text('content.image')

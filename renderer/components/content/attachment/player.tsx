@@ -1,7 +1,7 @@
 import { Play } from 'lucide-react'
 import { useState } from 'react'
 import { useText } from '../../../app/language.tsx'
-import { type InertType, useBlobAddress } from '../../../queries/blobs.ts'
+import { type InertType, useBlobUrl } from '../../../queries/blobs.ts'
 import { Button } from '../../button.tsx'
 import type { Unit } from '../unit.ts'
 import css from './attachment.module.css'
@@ -13,7 +13,7 @@ type File = NonNullable<Unit['file']>
 export function Player(props: { file: File; type: InertType; name: string; kind: 'audio' | 'video' }) {
   const text = useText()
   const [wanted, setWanted] = useState(false)
-  const { address, error, isError, refetch } = useBlobAddress(props.file.blob, props.type, wanted)
+  const { address, error, isError, refetch } = useBlobUrl(props.file.blob, props.type, wanted)
   if (isError) return <FileError file={props.file} name={props.name} error={error} again={() => void refetch()} />
   if (!wanted)
     return (

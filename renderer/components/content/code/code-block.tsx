@@ -9,9 +9,9 @@ import { useHighlight } from './highlight.ts'
 import type { Run } from './runs.ts'
 
 /** Blocks with more lines are collapsed. */
-const most = 40
+const collapseThreshold = 40
 /** Lines shown while collapsed. */
-const folded = 24
+const collapsedLines = 24
 
 export interface CodeBlockProps {
   code: string
@@ -31,10 +31,10 @@ export function CodeBlock({ code, language, name, id, wrapped = false }: CodeBlo
   const [wrap, setWrap] = useEntryState(`${id} wrap`, wrapped)
   const runs = useHighlight(code, language)
   const count = countLines(code)
-  const long = count > most
-  const shown = long && !whole ? code.slice(0, endOfLine(code, folded)) : code
+  const long = count > collapseThreshold
+  const shown = long && !whole ? code.slice(0, endOfLine(code, collapsedLines)) : code
   const label = name ?? language ?? ''
-  const [box, wide] = useWide(shown, wrap)
+  const [box, wide] = useOverflows(shown, wrap)
   const title = label ? text('content.code.of', { language: label }) : text('content.code')
   return (
     <figure className={css.block}>
@@ -84,7 +84,7 @@ function coloured(code: string, runs: readonly Run[] | undefined): ReactNode {
 }
 
 /** Whether the element overflows horizontally and so needs keyboard scrolling. */
-function useWide(content: string, wrap: boolean) {
+function useOverflows(content: string, wrap: boolean) {
   const box = useRef<HTMLPreElement>(null)
   const [wide, setWide] = useState(false)
   // biome-ignore lint/correctness/useExhaustiveDependencies: re-measures when the content changes.

@@ -1,16 +1,16 @@
 /** Highlights code off the main thread. */
 import { common, createLowlight } from 'lowlight'
-import type { Answer, Question } from './highlight.ts'
+import type { HighlightResponse, HighlightRequest } from './highlight.ts'
 import { type Run, runsOf } from './runs.ts'
 
 const lowlight = createLowlight(common)
 
-self.addEventListener('message', ({ data }: MessageEvent<Question>) => {
-  const answer: Answer = { id: data.id, runs: runs(data) }
+self.addEventListener('message', ({ data }: MessageEvent<HighlightRequest>) => {
+  const answer: HighlightResponse = { id: data.id, runs: runs(data) }
   self.postMessage(answer)
 })
 
-function runs({ code, language }: Question): Run[] | undefined {
+function runs({ code, language }: HighlightRequest): Run[] | undefined {
   try {
     return lowlight.registered(language) ? runsOf(lowlight.highlight(language, code)) : undefined
   } catch {

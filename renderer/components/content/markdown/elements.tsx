@@ -7,7 +7,7 @@ import { safeHref } from './links.ts'
 import css from './markdown.module.css'
 
 /** An external link, or plain text if the URL is unsafe. */
-export function OutsideLink({ address, children }: { address: string; children: ReactNode }) {
+export function ExternalLink({ address, children }: { address: string; children: ReactNode }) {
   const href = safeHref(address)
   return href === undefined ? (
     <span className={css.unlinked}>{children}</span>
@@ -26,7 +26,7 @@ export function ImageLink({ address, alt }: { address: string; alt: string }) {
   return (
     <span className={css.image}>
       <ImageOff size={16} strokeWidth={1.75} aria-hidden />
-      <OutsideLink address={address}>{name}</OutsideLink>
+      <ExternalLink address={address}>{name}</ExternalLink>
       <small>{hint}</small>
     </span>
   )

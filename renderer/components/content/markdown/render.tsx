@@ -10,16 +10,16 @@ import { CodeBlock } from '../code/code-block.tsx'
 import { Formula } from '../formula/formula.tsx'
 import { type Citation, splitAtMarks, unmarked } from './citation-marks.ts'
 import { directionOf } from './direction.ts'
-import { Footnote, ImageLink, OutsideLink, TableBox, TaskMark } from './elements.tsx'
+import { Footnote, ImageLink, ExternalLink, TableBox, TaskMark } from './elements.tsx'
 import css from './markdown.module.css'
 import { CitationNumber } from './sources.tsx'
 
 /** Deeper parts of a tree are shown as their source. */
-const deepest = 60
+const maxDepth = 60
 /** Cells up to this length do not wrap. */
 const shortCell = 12
 
-interface Around {
+interface RenderOptions {
   readonly source: string
   readonly id: string
   readonly citations?: readonly Citation[] | undefined
@@ -27,7 +27,7 @@ interface Around {
   readonly under?: number | undefined
 }
 
-interface Context extends Around {
+interface Context extends RenderOptions {
   readonly definitions: ReadonlyMap<string, Definition>
   readonly footnotes: ReadonlyMap<string, FootnoteDefinition>
   readonly levels: ReadonlyMap<Heading, number>
@@ -35,14 +35,14 @@ interface Context extends Around {
 }
 
 /** Renders the nodes from `source`. Appended definitions only resolve references. */
-export function renderTree(tree: Root, { source, id, citations, under = 0 }: Around): ReactNode {
+export function renderTree(tree: Root, { source, id, citations, under = 0 }: RenderOptions): ReactNode {
   const definitions = new Map<string, Definition>()
   const footnotes = new Map<string, FootnoteDefinition>()
   collect(tree, definitions, footnotes, 0)
   const own = tree.children.filter((node) => (node.position?.start.offset ?? 0) < source.length)
   const levels = new Map<Heading, number>()
   level(tree, levels, { under, open: [] }, 0)
-  return all({ ...tree, children: own }, { source, id, citations, definitions, footnotes, levels, depth: 0 })
+  return renderChildren({ ...tree, children: own }, { source, id, citations, definitions, footnotes, levels, depth: 0 })
 }
 
 /** Assigns heading levels by nesting, not by `#` count, so screen readers never meet a skipped level. */
@@ -51,17 +51,17 @@ function level(node: Nodes, levels: Map<Heading, number>, at: { under: number; o
     while ((at.open.at(-1) ?? 0) >= node.depth) at.open.pop()
     levels.set(node, at.under + at.open.length)
     at.open.push(node.depth)
-  } else if ('children' in node && depth < deepest) for (const child of node.children) level(child, levels, at, depth + 1)
+  } else if ('children' in node && depth < maxDepth) for (const child of node.children) level(child, levels, at, depth + 1)
 }
 
 function collect(node: Nodes, links: Map<string, Definition>, notes: Map<string, FootnoteDefinition>, depth: number): void {
   if (node.type === 'definition' && !links.has(node.identifier)) links.set(node.identifier, node)
   if (node.type === 'footnoteDefinition' && !notes.has(node.identifier)) notes.set(node.identifier, node)
-  if ('children' in node && depth < deepest) for (const child of node.children) collect(child, links, notes, depth + 1)
+  if ('children' in node && depth < maxDepth) for (const child of node.children) collect(child, links, notes, depth + 1)
 }
 
-function all(parent: Parents, context: Context): ReactNode {
-  if (context.depth > deepest) return sourceOf(parent, context)
+function renderChildren(parent: Parents, context: Context): ReactNode {
+  if (context.depth > maxDepth) return sourceOf(parent, context)
   const inside = { ...context, depth: context.depth + 1 }
   return parent.children.map((node, index) => {
     // biome-ignore lint/suspicious/noArrayIndexKey: the parsed tree is immutable.
@@ -74,15 +74,15 @@ function render(node: Nodes, context: Context): ReactNode {
     case 'text':
       return cited(node.value, context)
     case 'paragraph':
-      return <p dir="auto">{all(node, context)}</p>
+      return <p dir="auto">{renderChildren(node, context)}</p>
     case 'heading':
-      return heading(node, all(node, context), context)
+      return heading(node, renderChildren(node, context), context)
     case 'emphasis':
-      return <em>{all(node, context)}</em>
+      return <em>{renderChildren(node, context)}</em>
     case 'strong':
-      return <strong>{all(node, context)}</strong>
+      return <strong>{renderChildren(node, context)}</strong>
     case 'delete':
-      return <del>{all(node, context)}</del>
+      return <del>{renderChildren(node, context)}</del>
     case 'inlineCode':
       return <code dir="auto">{unmarked(node.value)}</code>
     case 'break':
@@ -90,23 +90,23 @@ function render(node: Nodes, context: Context): ReactNode {
     case 'thematicBreak':
       return <hr />
     case 'blockquote':
-      return <blockquote>{all(node, context)}</blockquote>
+      return <blockquote>{renderChildren(node, context)}</blockquote>
     case 'list':
       return node.ordered ? (
         <ol start={node.start ?? 1} dir={directionOf(node)}>
-          {all(node, context)}
+          {renderChildren(node, context)}
         </ol>
       ) : (
-        <ul dir={directionOf(node)}>{all(node, context)}</ul>
+        <ul dir={directionOf(node)}>{renderChildren(node, context)}</ul>
       )
     case 'listItem':
       return typeof node.checked === 'boolean' ? (
         <li className={css.task}>
           <TaskMark done={node.checked} />
-          <div>{all(node, context)}</div>
+          <div>{renderChildren(node, context)}</div>
         </li>
       ) : (
-        <li>{all(node, context)}</li>
+        <li>{renderChildren(node, context)}</li>
       )
     case 'code':
       return (
@@ -128,9 +128,9 @@ function render(node: Nodes, context: Context): ReactNode {
     case 'table':
       return table(node, context)
     case 'link':
-      return <OutsideLink address={unmarked(node.url)}>{all(node, context)}</OutsideLink>
+      return <ExternalLink address={unmarked(node.url)}>{renderChildren(node, context)}</ExternalLink>
     case 'linkReference':
-      return <OutsideLink address={context.definitions.get(node.identifier)?.url ?? ''}>{all(node, context)}</OutsideLink>
+      return <ExternalLink address={context.definitions.get(node.identifier)?.url ?? ''}>{renderChildren(node, context)}</ExternalLink>
     case 'image':
       return <ImageLink address={unmarked(node.url)} alt={unmarked(node.alt ?? '')} />
     case 'imageReference':
@@ -139,7 +139,7 @@ function render(node: Nodes, context: Context): ReactNode {
       const note = context.footnotes.get(node.identifier)
       return (
         <Footnote label={unmarked(node.label ?? node.identifier)}>
-          {note && note.children.length > 0 && all(note, { ...context, footnotes: new Map() })}
+          {note && note.children.length > 0 && renderChildren(note, { ...context, footnotes: new Map() })}
         </Footnote>
       )
     }
@@ -147,7 +147,7 @@ function render(node: Nodes, context: Context): ReactNode {
       return (
         <div className={css.note} dir={directionOf(node)}>
           <span aria-hidden>{unmarked(node.label ?? node.identifier)}</span>
-          <div>{all(node, context)}</div>
+          <div>{renderChildren(node, context)}</div>
         </div>
       )
     case 'html':
@@ -157,7 +157,7 @@ function render(node: Nodes, context: Context): ReactNode {
     case 'yaml':
       return null
     default:
-      return 'children' in node ? all(node, context) : sourceOf(node, context)
+      return 'children' in node ? renderChildren(node, context) : sourceOf(node, context)
   }
 }
 
@@ -184,7 +184,7 @@ function table(node: Table, context: Context): ReactNode {
           data-short={textOf(cell).length <= shortCell || undefined}
           {...(row === 0 ? { scope: 'col' } : {})}
         >
-          {all(cell, context)}
+          {renderChildren(cell, context)}
         </Cell>
       )
     })

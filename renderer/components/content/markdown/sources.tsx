@@ -1,6 +1,6 @@
 import { useText } from '../../../app/language.tsx'
 import type { Citation } from './citation-marks.ts'
-import { Footnote, OutsideLink } from './elements.tsx'
+import { Footnote, ExternalLink } from './elements.tsx'
 import css from './markdown.module.css'
 
 /** A citation number that opens its source. */
@@ -31,7 +31,7 @@ function Source({ citation: { title, url, quote } }: { citation: Citation }) {
   const name = title ?? url ?? ''
   return (
     <>
-      {name && <span dir="auto">{url ? <OutsideLink address={url}>{name}</OutsideLink> : name}</span>}
+      {name && <span dir="auto">{url ? <ExternalLink address={url}>{name}</ExternalLink> : name}</span>}
       {quote && (
         <q className={css.cited} dir="auto">
           {quote}

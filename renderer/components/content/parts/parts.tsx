@@ -6,12 +6,12 @@ import { Markdown } from '../markdown/markdown.tsx'
 import { isAwaited, type Unit } from '../unit.ts'
 import { Fold } from './fold.tsx'
 import css from './parts.module.css'
-import { inLine, readable, summaryOf } from './summary.ts'
+import { firstLine, formatValue, summaryOf } from './summary.ts'
 
 export function Reasoning({ unit }: { unit: Unit }) {
   const text = useText()
   return (
-    <Fold id={unit.id} icon={Brain} title={text('content.reasoning')} summary={inLine(unit.title ?? unit.text)}>
+    <Fold id={unit.id} icon={Brain} title={text('content.reasoning')} summary={firstLine(unit.title ?? unit.text)}>
       {() => (
         <>
           {unit.title && <Markdown text={unit.title} id={`${unit.id} title`} />}
@@ -40,7 +40,7 @@ export function ToolResult({ unit }: { unit: Unit }) {
       id={unit.id}
       icon={unit.error ? CircleAlert : CornerDownRight}
       title={title}
-      summary={inLine(unit.text) ?? summaryOf(unit.data)}
+      summary={firstLine(unit.text) ?? summaryOf(unit.data)}
       failed={unit.error}
     >
       {() => (
@@ -67,7 +67,7 @@ export function Unknown({ unit }: { unit: Unit }) {
 
 const Value = ({ value, id, name }: { value: unknown; id: string; name: string }) => (
   <CodeBlock
-    code={readable(value)}
+    code={formatValue(value)}
     language={typeof value === 'string' ? undefined : 'json'}
     name={name}
     id={`${id} value`}

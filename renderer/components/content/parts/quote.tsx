@@ -1,4 +1,4 @@
-import { OutsideLink } from '../markdown/elements.tsx'
+import { ExternalLink } from '../markdown/elements.tsx'
 import { Markdown } from '../markdown/markdown.tsx'
 import type { Unit } from '../unit.ts'
 import css from './quote.module.css'
@@ -13,7 +13,7 @@ export function Quote({ unit, around }: { unit: Unit; around?: readonly Unit[] |
         <Markdown text={text} id={id} />
       </blockquote>
       {(title || url) && (
-        <figcaption dir="auto">{url ? <OutsideLink address={url}>{title || url}</OutsideLink> : title}</figcaption>
+        <figcaption dir="auto">{url ? <ExternalLink address={url}>{title || url}</ExternalLink> : title}</figcaption>
       )}
     </figure>
   )

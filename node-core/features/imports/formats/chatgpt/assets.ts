@@ -70,7 +70,7 @@ export async function assetsOf(source: ExportSource, context: FormatContext): Pr
 async function readNames(file: ExportFile, signal: AbortSignal, byId: Map<string, ExportFile>, byName: Map<string, ExportFile>) {
   for await (const element of jsonElements(file, { signal })) {
     if ('error' in element) continue
-    for (const [left, right] of Object.entries(obj(element.value) ?? {})) tie([left, ...strings(right)], byId, byName)
+    for (const [left, right] of Object.entries(obj(element.value) ?? {})) linkAssetIds([left, ...strings(right)], byId, byName)
   }
 }
 
@@ -86,13 +86,13 @@ async function readLibrary(
     const record = obj(element.value)
     // Either records, or one object of records by id.
     const nested = record && Object.values(record).every((value) => obj(value) !== undefined)
-    if (nested) for (const [id, value] of Object.entries(record)) tie([id, ...strings(value)], byId, byName)
-    else tie(strings(element.value), byId, byName)
+    if (nested) for (const [id, value] of Object.entries(record)) linkAssetIds([id, ...strings(value)], byId, byName)
+    else linkAssetIds(strings(element.value), byId, byName)
   }
 }
 
 /** Maps every file id in `words` to the file that any of the words identifies. */
-function tie(words: readonly string[], byId: Map<string, ExportFile>, byName: Map<string, ExportFile>) {
+function linkAssetIds(words: readonly string[], byId: Map<string, ExportFile>, byName: Map<string, ExportFile>) {
   const ids = words.flatMap((word) => startsWithId.exec(baseName(word))?.[0] ?? [])
   let file: ExportFile | undefined
   for (const word of words) file ??= byName.get(baseName(word)) ?? byName.get(`${baseName(word)}.dat`)

@@ -6,14 +6,14 @@ import type { Conversation, Json } from '../../../../contract/content.ts'
 import { jsonElements } from '../../reading/json.ts'
 import { baseName } from '../detect.ts'
 import { obj, refOf, str } from '../fields.ts'
-import type { ExportSource, Format, FormatContext, Found } from '../format.ts'
+import type { ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { type ElementKeys, filesOf, someFile } from '../lists.ts'
-import { firstOfItsKey } from '../once.ts'
+import { createDuplicateFilter } from '../once.ts'
 import { repaired } from '../tree.ts'
 import { assetsOf } from './assets.ts'
-import { readConversation, type Unsettled } from './conversation.ts'
+import { readConversation, type UnresolvedConversation } from './conversation.ts'
 import { readGroupChat } from './group.ts'
-import { readDocument, sideRecords } from './sides.ts'
+import { readDocument, sidecarRecords } from './sides.ts'
 
 const named = /^conversations(?:[-_]\d+)?\.json$/i
 const isMapping = (has: ElementKeys) => has('mapping') && !has('inserted_at')
@@ -31,11 +31,11 @@ export const chatgpt: Format = {
 
   async *read(source, context) {
     const assets = await assetsOf(source, context)
-    const isFirst = firstOfItsKey()
-    const feedback = await sideRecords(source, 'message_feedback.json', context.signal)
-    const shared = await sideRecords(source, 'shared_conversations.json', context.signal)
+    const isFirst = createDuplicateFilter()
+    const feedback = await sidecarRecords(source, 'message_feedback.json', context.signal)
+    const shared = await sidecarRecords(source, 'shared_conversations.json', context.signal)
 
-    const settle = async ({ conversation, pending }: Unsettled): Promise<Conversation> => {
+    const settle = async ({ conversation, pending }: UnresolvedConversation): Promise<Conversation> => {
       for (const attachment of pending) await assets.resolve(attachment)
       const beside: Record<string, Json> = {}
       if (feedback.has(conversation.key)) beside['feedback'] = feedback.get(conversation.key) ?? []
@@ -64,9 +64,9 @@ export const chatgpt: Format = {
 async function* groupChats(
   source: ExportSource,
   { signal }: FormatContext,
-  settle: (read: Unsettled) => Promise<Conversation>,
+  settle: (read: UnresolvedConversation) => Promise<Conversation>,
   isFirst: (conversation: Conversation) => boolean,
-): AsyncIterable<Found> {
+): AsyncIterable<ImportItem> {
   for (const file of source.files) {
     if (!/^group_chats\.json$/i.test(baseName(file.path))) continue
     for await (const element of jsonElements(file, { signal })) {
@@ -80,7 +80,7 @@ async function* groupChats(
   }
 }
 
-async function* documents(source: ExportSource, { signal }: FormatContext): AsyncIterable<Found> {
+async function* documents(source: ExportSource, { signal }: FormatContext): AsyncIterable<ImportItem> {
   for (const file of source.files) {
     if (!/(?:^|\/)textdocs\/[^/]+\.json$/i.test(file.path)) continue
     for await (const element of jsonElements(file, { signal })) {

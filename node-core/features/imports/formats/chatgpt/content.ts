@@ -1,16 +1,16 @@
 /** Converts ChatGPT content to message parts. Unmapped fields are preserved in `extra.content`. */
 import type { Json, JsonObject, Part } from '../../../../contract/content.ts'
-import { arr, type Fields, isBlank, keepRest, lookUp, obj, objects, rest, some, str, text } from '../fields.ts'
+import { arr, type Fields, isBlank, copyUnmapped, lookUp, obj, objects, unmappedFields, nonEmptyObject, str, text } from '../fields.ts'
 import { partTypes, pointerPart, textParts } from './parts.ts'
 
 /** The message fields needed to interpret its content. */
-interface Around {
+interface MessageContext {
   name: string | undefined
   recipient: string
   metadata: JsonObject
 }
 
-type Reader = (content: JsonObject, around: Around, left: Fields) => Part[]
+type Reader = (content: JsonObject, around: MessageContext, left: Fields) => Part[]
 interface ContentType {
   /** Fields that `read` maps to parts. */
   known: ReadonlySet<string>
@@ -80,7 +80,7 @@ const contentTypes: Readonly<Record<string, ContentType>> = {
 }
 
 /** Converts message content to parts. An unknown content type is preserved unchanged. */
-export function readContent(kind: string, content: JsonObject, around: Around, extra: Fields): Part[] {
+export function readContent(kind: string, content: JsonObject, around: MessageContext, extra: Fields): Part[] {
   const known = lookUp(contentTypes, kind)
   if (known === undefined) return [{ type: 'unknown', kind: kind || 'content', raw: content }]
   const left: Fields = {}
@@ -93,13 +93,13 @@ export function readContent(kind: string, content: JsonObject, around: Around, e
   }
   for (const odd of arr(content['thoughts']) ?? [])
     if (known.known.has('thoughts') && !isBlank(odd) && !obj(odd)) parts.push({ type: 'unknown', kind: 'thought', raw: odd })
-  const kept = some(keepRest(left, content, known.known))
+  const kept = nonEmptyObject(copyUnmapped(left, content, known.known))
   if (kept) extra['content'] = kept
   return parts
 }
 
 /** Converts mixed text and objects in display order. Text addressed to a tool becomes a tool call. */
-function mixedParts(written: readonly Json[], { recipient, metadata }: Around, left: Fields): Part[] {
+function mixedParts(written: readonly Json[], { recipient, metadata }: MessageContext, left: Fields): Part[] {
   const parts: Part[] = []
   const leftovers: Fields = {}
   let citations: Json[] | undefined = [...(arr(metadata['citations']) ?? []), ...(arr(metadata['content_references']) ?? [])]
@@ -126,10 +126,10 @@ function mixedParts(written: readonly Json[], { recipient, metadata }: Around, l
       continue
     }
     for (const part of known.read(object)) parts.push(part)
-    const unread = rest(object, known.known)
+    const unread = unmappedFields(object, known.known)
     if (unread) leftovers[String(index)] = unread
   }
-  const unread = some(leftovers)
+  const unread = nonEmptyObject(leftovers)
   if (unread) left['parts'] = unread
   return parts
 }
@@ -139,7 +139,7 @@ function readThoughts(thoughts: readonly JsonObject[], left: Fields): Part[] {
   const parts = thoughts.map((thought, index): Part => {
     const pieces = (arr(thought['chunks']) ?? []).filter((piece) => typeof piece === 'string')
     const body = text(thought['content']) ?? pieces.join('')
-    const more = rest(thought, new Set(['summary', 'content', 'chunks', thought['finished'] === true ? 'finished' : '']))
+    const more = unmappedFields(thought, new Set(['summary', 'content', 'chunks', thought['finished'] === true ? 'finished' : '']))
     // Chunks usually duplicate the content. Keep them only if they differ.
     const differs = pieces.length > 0 && pieces.join('') !== body
     if (more || differs) chunks.push({ index, ...more, ...(differs ? { chunks: thought['chunks'] ?? null } : {}) })

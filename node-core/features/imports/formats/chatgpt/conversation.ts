@@ -2,13 +2,13 @@
 
 import type { Attachment, Conversation, Json, JsonObject } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
-import { arr, type Fields, isBlank, keepRest, obj, some, str, text, time } from '../fields.ts'
+import { arr, type Fields, isBlank, copyUnmapped, obj, nonEmptyObject, str, text, time } from '../fields.ts'
 import { emptyMessage, put, putMicros } from '../put.ts'
 import { orderTree, type TreeNode } from '../tree.ts'
 import { readMessage } from './message.ts'
 
 /** A conversation whose attachments have yet to be looked up among the export's files. */
-export interface Unsettled {
+export interface UnresolvedConversation {
   conversation: Conversation
   pending: Attachment[]
 }
@@ -28,7 +28,7 @@ const conversationFields = new Set([
   'is_starred',
 ])
 /** Parses an entry of `conversations.json`, or returns the `reason` it is unreadable. */
-export function readConversation(value: Json): Unsettled | { reason: ImportReason } {
+export function readConversation(value: Json): UnresolvedConversation | { reason: ImportReason } {
   const entry = obj(value)
   if (!entry) return { reason: importReason('no-object') }
   const mapping = obj(entry['mapping'])
@@ -58,12 +58,12 @@ export function readConversation(value: Json): Unsettled | { reason: ImportReaso
   if (key === undefined) return { reason: importReason('no-id-no-messages') }
   const conversation: Conversation = { source: 'chatgpt', key, messages: tree.messages }
   put(conversation, 'current', tree.current)
-  describe(conversation, entry, model)
+  applyMetadata(conversation, entry, model)
   return { conversation, pending }
 }
 
 /** Copies conversation-level metadata from the entry. */
-export function describe(conversation: Conversation, entry: JsonObject, model: string | undefined) {
+export function applyMetadata(conversation: Conversation, entry: JsonObject, model: string | undefined) {
   const title = text(entry['title'])
   const created = time(entry['create_time'])
   const updated = time(entry['update_time'])
@@ -83,6 +83,6 @@ export function describe(conversation: Conversation, entry: JsonObject, model: s
   if (template && template !== gizmo && template !== project) extra['conversation_template_id'] = template
   if (text(entry['id']) && text(entry['conversation_id']) && entry['id'] !== entry['conversation_id'])
     extra['id'] = entry['id'] ?? null
-  put(conversation, 'extra', some(keepRest(extra, entry, conversationFields)))
+  put(conversation, 'extra', nonEmptyObject(copyUnmapped(extra, entry, conversationFields)))
   putMicros(conversation, { created: entry['create_time'], updated: entry['update_time'] })
 }

@@ -5,11 +5,11 @@ import { type ImportReason, importReason } from '../../../../contract/import-rea
 import { arr, ident, isBlank, obj, objects, str, text } from '../fields.ts'
 import { uniqueIds } from '../put.ts'
 import { orderTree, type TreeNode } from '../tree.ts'
-import { describe, readConversation, type Unsettled } from './conversation.ts'
+import { applyMetadata, readConversation, type UnresolvedConversation } from './conversation.ts'
 import { readMessage } from './message.ts'
 
 /** Parses a group chat, stored as a tree or a flat message list. Returns undefined for an empty entry. */
-export function readGroupChat(value: Json): Unsettled | { reason: ImportReason } | undefined {
+export function readGroupChat(value: Json): UnresolvedConversation | { reason: ImportReason } | undefined {
   const entry = obj(value)
   if (!entry) return { reason: importReason('no-object') }
   if (obj(entry['mapping'])) return readConversation(value)
@@ -32,7 +32,7 @@ export function readGroupChat(value: Json): Unsettled | { reason: ImportReason }
   if ('reason' in tree) return tree
   const { messages: _, name, ...described } = entry
   const conversation: Conversation = { source: 'chatgpt', key, messages: tree.messages }
-  describe(conversation, { title: name ?? null, ...described }, model)
+  applyMetadata(conversation, { title: name ?? null, ...described }, model)
   return { conversation, pending }
 }
 

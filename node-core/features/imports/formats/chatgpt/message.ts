@@ -1,6 +1,6 @@
 /** Parses a ChatGPT message from its tree node. */
 import type { Attachment, Json, JsonObject, Message, Part, Role } from '../../../../contract/content.ts'
-import { bool, type Fields, isBlank, keepRest, lookUp, num, obj, rest, some, text, time } from '../fields.ts'
+import { bool, type Fields, isBlank, copyUnmapped, lookUp, num, obj, unmappedFields, nonEmptyObject, text, time } from '../fields.ts'
 import { keepLeftover } from '../leftover.ts'
 import { put, putMicros } from '../put.ts'
 import { readContent } from './content.ts'
@@ -35,7 +35,7 @@ const roleNames: Readonly<Record<string, Role>> = {
   developer: 'system',
   tool: 'tool',
 }
-const answeredFor = new Set(['id', 'status', 'weight', 'recipient', 'channel', 'create_time', 'update_time'])
+const handledFields = new Set(['id', 'status', 'weight', 'recipient', 'channel', 'create_time', 'update_time'])
 /** Content types that the UI collapses regardless of role. */
 const foldedContent = new Set([
   'thoughts',
@@ -88,16 +88,16 @@ export function readMessage(
   )
   if (written !== undefined && (!Object.hasOwn(roleNames, written) || written === 'developer')) extra['role'] = written
   if (text(raw['id']) !== undefined && raw['id'] !== id) extra['id'] = raw['id'] ?? null
-  const authorRest = rest(author, authorFields)
+  const authorRest = unmappedFields(author, authorFields)
   if (authorRest) extra['author'] = authorRest
-  const nodeRest = rest(node, nodeFields)
+  const nodeRest = unmappedFields(node, nodeFields)
   if (nodeRest) extra['node'] = nodeRest
   for (const field of ['author', 'metadata'] as const) {
     const odd = raw[field]
     if (odd !== undefined && !isBlank(odd) && !obj(odd)) parts.push({ type: 'unknown', kind: field, raw: odd })
   }
-  put(message, 'extra', some(extra))
-  keepLeftover(message, raw, answeredFor)
+  put(message, 'extra', nonEmptyObject(extra))
+  keepLeftover(message, raw, handledFields)
   putMicros(message, { time: raw['create_time'], ...(message.updated === undefined ? {} : { updated: raw['update_time'] }) })
   return message
 }
@@ -116,9 +116,9 @@ function keepMessageRest(extra: Fields, raw: JsonObject, metadata: JsonObject, c
   if (recipient && recipient !== 'all') extra['recipient'] = recipient
   if (channel && channel !== 'final') extra['channel'] = channel
   if (raw['end_turn'] === false) extra['end_turn'] = false
-  keepRest(extra, raw, messageFields)
+  copyUnmapped(extra, raw, messageFields)
   const kept: Fields = {}
-  keepRest(kept, metadata, metadataFields)
+  copyUnmapped(kept, metadata, metadataFields)
   if (!cited) {
     // With no text part to attach them to, citations stay in the metadata.
     for (const field of ['citations', 'content_references']) {
@@ -126,6 +126,6 @@ function keepMessageRest(extra: Fields, raw: JsonObject, metadata: JsonObject, c
       if (value !== undefined && !isBlank(value)) kept[field] = value
     }
   }
-  const metadataRest = some(kept)
+  const metadataRest = nonEmptyObject(kept)
   if (metadataRest) extra['metadata'] = metadataRest
 }

@@ -1,6 +1,6 @@
 /** Parses ChatGPT's non-text content parts and attachment records. */
 import type { Attachment, Json, JsonObject, Part } from '../../../../contract/content.ts'
-import { arr, type Fields, num, obj, objects, rest, some, text } from '../fields.ts'
+import { arr, type Fields, num, obj, objects, unmappedFields, nonEmptyObject, text } from '../fields.ts'
 import { kindOf, mimeOf, unknownMime } from '../mime.ts'
 import { idOfPointer } from './assets.ts'
 
@@ -87,10 +87,10 @@ export function joinAttachments(parts: Part[], records: readonly JsonObject[], e
     fill(attachment, 'size', num(record['size']))
     fill(attachment, 'width', num(record['width']))
     fill(attachment, 'height', num(record['height']))
-    const more = rest(record, recordFields)
+    const more = unmappedFields(record, recordFields)
     if (more) unread[id ?? name] = more
   }
-  const kept = some(unread)
+  const kept = nonEmptyObject(unread)
   if (kept) extra['attachments'] = kept
   return shown
 }

@@ -2,18 +2,18 @@
 import type { Conversation, Json } from '../../../../contract/content.ts'
 import { jsonElements } from '../../reading/json.ts'
 import { baseName } from '../detect.ts'
-import { ident, keepRest, obj, text, time } from '../fields.ts'
+import { ident, copyUnmapped, obj, text, time } from '../fields.ts'
 import type { ExportSource } from '../format.ts'
 import { put } from '../put.ts'
 
 /** Maximum sidecar size in bytes. Larger files are skipped as implausible. */
-const sideLimit = 32 * 1024 * 1024
+const maxSidecarBytes = 32 * 1024 * 1024
 
 /** Groups a sidecar file's records by conversation id, skipping records without one. */
-export async function sideRecords(source: ExportSource, name: string, signal: AbortSignal): Promise<Map<string, Json[]>> {
+export async function sidecarRecords(source: ExportSource, name: string, signal: AbortSignal): Promise<Map<string, Json[]>> {
   const found = new Map<string, Json[]>()
   for (const file of source.files) {
-    if (baseName(file.path).toLowerCase() !== name || file.size > sideLimit) continue
+    if (baseName(file.path).toLowerCase() !== name || file.size > maxSidecarBytes) continue
     for await (const element of jsonElements(file, { signal })) {
       const record = 'value' in element ? obj(element.value) : undefined
       const key = record && text(record['conversation_id'])
@@ -69,7 +69,7 @@ export function readDocument(value: Json, fileName: string, index: number): Conv
         ...(created === undefined ? {} : { time: created }),
       },
     ],
-    extra: keepRest({ kind: 'document' }, content === undefined ? {} : record, documentFields),
+    extra: copyUnmapped({ kind: 'document' }, content === undefined ? {} : record, documentFields),
   }
   put(conversation, 'title', title)
   put(conversation, 'created', created)

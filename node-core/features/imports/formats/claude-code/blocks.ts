@@ -1,7 +1,7 @@
 /** The content blocks of Claude Code's messages as parts. */
 import type { Json, JsonObject, Part } from '../../../../contract/content.ts'
 import { attachment, embedded } from '../embedded.ts'
-import { arr, obj, rest, str, text } from '../fields.ts'
+import { arr, obj, unmappedFields, str, text } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 
 /** Normalizes string or array content to blocks. Returns undefined for other values. */
@@ -42,7 +42,7 @@ export async function readBlock(block: Json, parts: Part[], context: FormatConte
     const id = text(raw['id'])
     parts.push({ type: 'tool-call', name: text(raw['name']) ?? 'tool', ...(id ? { id } : {}), input: raw['input'] ?? null })
   }
-  return rest(raw, known)
+  return unmappedFields(raw, known)
 }
 
 const call = new Set(['type', 'id', 'name', 'input'])
@@ -69,7 +69,7 @@ export async function readResult(block: JsonObject, line: JsonObject, context: F
     toolUseResult === undefined || repeats(toolUseResult, written)
       ? others
       : { ...others, toolUseResult: withoutBytes(toolUseResult) }
-  const raw = { ...result, ...rest(block, new Set(['type', 'tool_use_id', 'content', 'is_error'])) }
+  const raw = { ...result, ...unmappedFields(block, new Set(['type', 'tool_use_id', 'content', 'is_error'])) }
   const part: Part = {
     type: 'tool-result',
     ...(id ? { id } : {}),

@@ -7,17 +7,17 @@ import { jsonOf } from '../../reading/json.ts'
 import { baseName, dirName, headText } from '../detect.ts'
 import { damaged, jsonLines } from '../documents.ts'
 import { obj, text } from '../fields.ts'
-import type { ExportFile, ExportSource, Format, FormatContext, Found } from '../format.ts'
+import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { anyHead, candidates, fileStem, lineShapes } from '../heads.ts'
 import { type ClaudeCodeSession, claudeCodeSession } from './session.ts'
 
-const besides = /^(?:queue-operation|ai-title|custom-title|agent-name|last-prompt|permission-mode|mode)$/
+const metadataLineTypes = /^(?:queue-operation|ai-title|custom-title|agent-name|last-prompt|permission-mode|mode)$/
 /** Also checks `parentUuid`, which comes first, because a long message can push `uuid` past the sampled bytes. */
 const isSession = (head: string) =>
   lineShapes(head).some((shape) => {
     const type = shape.get('type') ?? ''
     if (shape.has('sessionId'))
-      return shape.has('parentUuid') || (shape.has('uuid') && shape.has('message')) || besides.test(type)
+      return shape.has('parentUuid') || (shape.has('uuid') && shape.has('message')) || metadataLineTypes.test(type)
     return (type === 'summary' && shape.has('leafUuid')) || (type === 'file-history-snapshot' && shape.has('snapshot'))
   })
 
@@ -34,7 +34,7 @@ export const claudeCode: Format = {
     for (const file of files) {
       if (files.length > 1 && isAgent(file)) continue
       const path = sessionPath(file)
-      const beside: Beside = { agents: agents.get(path) ?? [], outputs: outputs.get(path) ?? [], summaries }
+      const beside: RelatedFiles = { agents: agents.get(path) ?? [], outputs: outputs.get(path) ?? [], summaries }
       agents.delete(path)
       yield* readSession(file, beside, files, context)
     }
@@ -45,7 +45,7 @@ export const claudeCode: Format = {
 }
 
 /** Session data stored in other files. */
-interface Beside {
+interface RelatedFiles {
   agents: readonly ExportFile[]
   /** Large tool results, named by call id. */
   outputs: readonly ExportFile[]
@@ -95,10 +95,10 @@ async function summariesOf(files: readonly ExportFile[]): Promise<Map<string, st
 
 async function* readSession(
   file: ExportFile,
-  beside: Beside,
+  beside: RelatedFiles,
   files: readonly ExportFile[],
   context: FormatContext,
-): AsyncIterable<Found> {
+): AsyncIterable<ImportItem> {
   const session = claudeCodeSession(context, fileStem(file.path))
   for (const part of [file, ...beside.agents]) {
     const agent = part === file ? undefined : fileStem(part.path).replace(/^agent-/i, '')
@@ -118,7 +118,7 @@ async function readLines(
   files: readonly ExportFile[],
   context: FormatContext,
   agent?: string,
-): Promise<Found | undefined> {
+): Promise<ImportItem | undefined> {
   try {
     for await (const line of jsonLines(file, context.signal)) {
       if ('value' in line) await session.add(line.number, line.value, agent)

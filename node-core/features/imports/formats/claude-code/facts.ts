@@ -1,9 +1,9 @@
 /** Collects the metadata and titles of a Claude Code session. */
 import type { Json, JsonObject } from '../../../../contract/content.ts'
-import { type Fields, keepRest, str, text } from '../fields.ts'
+import { type Fields, copyUnmapped, str, text } from '../fields.ts'
 
 /** Fields that rarely change. Stored once per session, and again on any message that changes them. */
-const requestContext = ['sessionId', 'cwd', 'version', 'gitBranch', 'userType', 'entrypoint', 'slug'] as const
+const sessionFields = ['sessionId', 'cwd', 'version', 'gitBranch', 'userType', 'entrypoint', 'slug'] as const
 
 const lineFields = new Set<string>([
   'type',
@@ -16,31 +16,31 @@ const lineFields = new Set<string>([
   'agentId',
   'toolUseResult',
   'content',
-  ...requestContext,
+  ...sessionFields,
 ])
 
-export interface Facts {
+export interface SessionMetadata {
   /** The initial value of each session-level field. */
   readonly first: Readonly<Fields>
   /** Returns the line's unmapped fields and any changed session-level fields. */
   of(line: JsonObject): Fields
 }
 
-export function sessionFacts(): Facts {
+export function trackSessionMetadata(): SessionMetadata {
   const first: Fields = {}
   const now: Fields = {}
   return {
     first,
     of(line) {
       const left: Fields = {}
-      for (const name of requestContext) {
+      for (const name of sessionFields) {
         const value = line[name]
         if (value === undefined || value === null || value === now[name]) continue
         if (first[name] === undefined) first[name] = value
         else left[name] = value
         now[name] = value
       }
-      return keepRest(left, line, lineFields)
+      return copyUnmapped(left, line, lineFields)
     },
   }
 }

@@ -5,13 +5,13 @@
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { baseName } from '../detect.ts'
 import { attachment } from '../embedded.ts'
-import { type Fields, obj, rest, some, str, text, time } from '../fields.ts'
+import { type Fields, obj, unmappedFields, nonEmptyObject, str, text, time } from '../fields.ts'
 import type { ExportFile, FormatContext } from '../format.ts'
 import { keepLeftovers } from '../leftover.ts'
 import { projectAt, put } from '../put.ts'
 import { blocksOf, readBlock, readResult } from './blocks.ts'
-import { sessionFacts, sessionTitles } from './facts.ts'
-import { type Strand, sessionStrands } from './strands.ts'
+import { trackSessionMetadata, sessionTitles } from './facts.ts'
+import { type AgentThread, createAgentThreads } from './strands.ts'
 
 export interface ClaudeCodeSession {
   /** Adds a line from the session file or from the file of subagent `agent`. */
@@ -25,12 +25,12 @@ export interface ClaudeCodeSession {
 }
 
 export function claudeCodeSession(context: FormatContext, stem: string): ClaudeCodeSession {
-  const strands = sessionStrands()
+  const strands = createAgentThreads()
   const { byLine } = strands
   /** Content by line id, to distinguish duplicate lines from id collisions. */
   const said = new Map<string, Json>()
   const calls = new Map<string, Message>()
-  const facts = sessionFacts()
+  const facts = trackSessionMetadata()
   const titles = sessionTitles()
   const kept: Json[] = []
   const progress = new Map<string, number>()
@@ -52,7 +52,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
     notes.set(message, [raw])
   }
 
-  const addAnswer = async (number: number, line: JsonObject, raw: JsonObject, strand: Strand): Promise<Message> => {
+  const addAnswer = async (number: number, line: JsonObject, raw: JsonObject, strand: AgentThread): Promise<Message> => {
     const id = text(raw['id'])
     const open = id === undefined ? undefined : strand.answers.get(id)
     const message = open ?? strands.begin(number, line, 'assistant', strand)
@@ -79,10 +79,10 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
       const prompt = text(obj(part.input)?.['prompt'])
       if (prompt) strands.prompts.set(prompt, message)
     }
-    return rest(raw, blocks ? messageFields : new Set(Object.keys(raw)))
+    return unmappedFields(raw, blocks ? messageFields : new Set(Object.keys(raw)))
   }
 
-  const addTurn = async (number: number, line: JsonObject, raw: JsonObject, strand: Strand): Promise<Message> => {
+  const addTurn = async (number: number, line: JsonObject, raw: JsonObject, strand: AgentThread): Promise<Message> => {
     const blocks = blocksOf(raw['content'])
     const others: Json[] = []
     const lost: JsonObject[] = []
@@ -112,7 +112,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
     return message
   }
 
-  const addMessage = async (number: number, line: JsonObject, strand: Strand): Promise<Message | undefined> => {
+  const addMessage = async (number: number, line: JsonObject, strand: AgentThread): Promise<Message | undefined> => {
     const uuid = text(line['uuid'])
     const content = line['message'] ?? line['content'] ?? null
     if (uuid !== undefined && said.has(uuid) && JSON.stringify(said.get(uuid)) === JSON.stringify(content)) return undefined
@@ -199,7 +199,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
       if (titles.all.length > 0) extra['titles'] = titles.all
       if (kept.length > 0) extra['lines'] = kept
       if (progress.size > 0) extra['progress'] = Object.fromEntries(progress)
-      put(conversation, 'extra', some(extra))
+      put(conversation, 'extra', nonEmptyObject(extra))
       return conversation
     },
   }

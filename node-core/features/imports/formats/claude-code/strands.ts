@@ -5,7 +5,7 @@ import { emptyMessage, put, uniqueIds } from '../put.ts'
 import { orderTree } from '../tree.ts'
 
 /** The main thread or a subagent's thread. */
-export interface Strand {
+export interface AgentThread {
   readonly agent: string | undefined
   /** The most recently started message. */
   last: Message | undefined
@@ -13,28 +13,28 @@ export interface Strand {
   readonly answers: Map<string, Message>
 }
 
-export interface Strands {
+export interface AgentThreads {
   /** Returns the thread of `agent`, or the main thread for undefined. */
-  of(agent: string | undefined): Strand
+  of(agent: string | undefined): AgentThread
   /** Maps a line id to the message containing that line. */
   readonly byLine: Map<string, Message>
   /** Messages that started subagents, by agent id (`starts`) and by prompt (`prompts`). */
   readonly starts: Map<string, Message>
   readonly prompts: Map<string, Message>
   /** Creates a message for `line` under its parent. `number` is the line number. */
-  begin(number: number, line: JsonObject, role: Role, strand: Strand): Message
+  begin(number: number, line: JsonObject, role: Role, strand: AgentThread): Message
   /** Returns all messages, parents first, and the main thread's last message id. */
   settle(): { messages: Message[]; current: string | undefined }
 }
 
 /** A subagent's first message. Its parent is resolved after all lines are read. */
-interface Beginning {
+interface SubagentRoot {
   message: Message
   agent: string
   before: Message | undefined
 }
 
-export function sessionStrands(): Strands {
+export function createAgentThreads(): AgentThreads {
   const messages: Message[] = []
   /** Main-thread messages. */
   const talk: Message[] = []
@@ -42,11 +42,11 @@ export function sessionStrands(): Strands {
   const byLine = new Map<string, Message>()
   const starts = new Map<string, Message>()
   const prompts = new Map<string, Message>()
-  const beginnings: Beginning[] = []
-  const strands = new Map<string | undefined, Strand>()
+  const beginnings: SubagentRoot[] = []
+  const strands = new Map<string | undefined, AgentThread>()
   let linked = false
 
-  const of = (agent: string | undefined): Strand => {
+  const of = (agent: string | undefined): AgentThread => {
     const strand = strands.get(agent) ?? { agent, last: undefined, answers: new Map() }
     strands.set(agent, strand)
     return strand
@@ -54,7 +54,7 @@ export function sessionStrands(): Strands {
   const main = of(undefined)
 
   /** Finds the message that started a subagent: by agent id, then prompt, then timestamp. */
-  const placeOf = ({ message, agent, before }: Beginning): Message | undefined => {
+  const placeOf = ({ message, agent, before }: SubagentRoot): Message | undefined => {
     const prompt = message.parts.find((part) => part.type === 'text')
     const told = starts.get(agent) ?? (prompt?.type === 'text' ? prompts.get(prompt.text) : undefined)
     if (told) return told

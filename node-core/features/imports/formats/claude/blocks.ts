@@ -1,6 +1,6 @@
 /** The content blocks of Claude's messages as parts. */
 import type { Json, JsonObject, Message, Part } from '../../../../contract/content.ts'
-import { arr, bool, type Fields, isBlank, keepRest, lookUp, num, obj, objects, some, str, text, time } from '../fields.ts'
+import { arr, bool, type Fields, isBlank, copyUnmapped, lookUp, num, obj, objects, nonEmptyObject, str, text, time } from '../fields.ts'
 import { kindOf, mimeOf } from '../mime.ts'
 import { put } from '../put.ts'
 
@@ -47,13 +47,13 @@ export function readBlocks(blocks: readonly Json[], at: number | undefined, arti
     }
     for (const part of blockParts(kind, block, artifacts)) parts.push(part)
     const kept: Fields = {}
-    keepRest(kept, block, fields)
+    copyUnmapped(kept, block, fields)
     for (const stamp of ['start_timestamp', 'stop_timestamp'])
       if (at !== undefined && time(kept[stamp]) === at) delete kept[stamp]
-    const unread = some(kept)
+    const unread = nonEmptyObject(kept)
     if (unread) left[String(index)] = unread
   }
-  return { parts, count: blocks.length, rest: some(left) }
+  return { parts, count: blocks.length, rest: nonEmptyObject(left) }
 }
 
 /** Appends the blocks' parts. The flat text is a lossy copy, used only as a fallback. */

@@ -5,9 +5,9 @@
 import { jsonElements } from '../../reading/json.ts'
 import { baseName } from '../detect.ts'
 import { obj, refOf, str, text } from '../fields.ts'
-import type { ExportFile, ExportSource, Format, Found } from '../format.ts'
+import type { ExportFile, ExportSource, Format, ImportItem } from '../format.ts'
 import { type ElementKeys, filesOf, someFile } from '../lists.ts'
-import { firstOfItsKey } from '../once.ts'
+import { createDuplicateFilter } from '../once.ts'
 import { repaired } from '../tree.ts'
 import { readConversation } from './conversation.ts'
 import { readDesignChat } from './design.ts'
@@ -19,7 +19,7 @@ const isChat = (has: ElementKeys) =>
 const isDocument = (has: ElementKeys) => has('conversations_memory') || (has('uuid') && has('prompt_template'))
 
 /** Maps path patterns to file kinds. */
-const places: readonly (readonly [RegExp, 'project' | 'memories' | 'design'])[] = [
+const fileKinds: readonly (readonly [RegExp, 'project' | 'memories' | 'design'])[] = [
   [/(?:^|\/)projects\.json$|(?:^|\/)projects\/[^/]+\.json$/i, 'project'],
   [/(?:^|\/)memories\.json$|(?:^|\/)memories\/[^/]+\.json$/i, 'memories'],
   [/(?:^|\/)design_chats(?:\/[^/]+)?\.json$/i, 'design'],
@@ -36,7 +36,7 @@ export const claude: Format = {
   },
 
   async *read(source, { signal }) {
-    const isFirst = firstOfItsKey()
+    const isFirst = createDuplicateFilter()
     const projects = await projectNames(source, signal)
     for (const file of await chatFiles(source)) {
       for await (const element of jsonElements(file, { signal })) {
@@ -47,25 +47,25 @@ export const claude: Format = {
       }
     }
     for (const file of source.files) {
-      const place = placeOf(file)
-      if (place !== undefined) yield* readBeside(file, place, isFirst, signal)
+      const place = fileKindOf(file)
+      if (place !== undefined) yield* readSidecar(file, place, isFirst, signal)
     }
   },
 }
 
-const placeOf = ({ path }: ExportFile) => places.find(([pattern]) => pattern.test(path))?.[1]
+const fileKindOf = ({ path }: ExportFile) => fileKinds.find(([pattern]) => pattern.test(path))?.[1]
 
 async function chatFiles(source: ExportSource): Promise<ExportFile[]> {
   const files = await filesOf(source, named, isChat)
-  return files.filter((file) => placeOf(file) === undefined && !/^(?:users|manifest.*)\.json$/i.test(baseName(file.path)))
+  return files.filter((file) => fileKindOf(file) === undefined && !/^(?:users|manifest.*)\.json$/i.test(baseName(file.path)))
 }
 
-async function* readBeside(
+async function* readSidecar(
   file: ExportFile,
   place: 'project' | 'memories' | 'design',
-  isFirst: ReturnType<typeof firstOfItsKey>,
+  isFirst: ReturnType<typeof createDuplicateFilter>,
   signal: AbortSignal,
-): AsyncIterable<Found> {
+): AsyncIterable<ImportItem> {
   for await (const element of jsonElements(file, { signal })) {
     const value = 'value' in element ? obj(element.value) : undefined
     const ref = refOf(file.path, element.index, text(value?.['name']) ?? text(value?.['title']))
@@ -88,7 +88,7 @@ async function* readBeside(
 async function projectNames(source: ExportSource, signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
   const names = new Map<string, string>()
   for (const file of source.files) {
-    if (placeOf(file) !== 'project') continue
+    if (fileKindOf(file) !== 'project') continue
     for await (const element of jsonElements(file, { signal })) {
       const project = 'value' in element ? obj(element.value) : undefined
       const id = text(project?.['uuid'])

@@ -2,7 +2,7 @@
 
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
-import { arr, type Fields, keepRest, obj, objects, some, str, text, time } from '../fields.ts'
+import { arr, type Fields, copyUnmapped, obj, objects, nonEmptyObject, str, text, time } from '../fields.ts'
 import { keepLeftover } from '../leftover.ts'
 import { emptyMessage, put, putMicros, roleOf, uniqueIds } from '../put.ts'
 import { orderTree, type TreeNode } from '../tree.ts'
@@ -36,7 +36,7 @@ const messageFields = new Set([
   'model',
 ])
 
-const answeredFor = new Set(['uuid', 'text', 'sender', 'role', 'created_at', 'updated_at', 'parent_message_uuid'])
+const handledFields = new Set(['uuid', 'text', 'sender', 'role', 'created_at', 'updated_at', 'parent_message_uuid'])
 
 /** Parses an entry of `conversations.json`. `projects` maps ids to names. */
 export function readConversation(value: Json, projects: ReadonlyMap<string, string>): Conversation | { reason: ImportReason } {
@@ -57,7 +57,7 @@ export function readConversation(value: Json, projects: ReadonlyMap<string, stri
   put(conversation, 'current', tree.current)
   put(conversation, 'project', projectOf(entry, projects))
   if (entry['is_starred'] === true) conversation.starred = true
-  put(conversation, 'extra', some(keepRest({}, entry, conversationFields)))
+  put(conversation, 'extra', nonEmptyObject(copyUnmapped({}, entry, conversationFields)))
   putMicros(conversation, { created: entry['created_at'], updated: entry['updated_at'] })
   return conversation
 }
@@ -99,8 +99,8 @@ function readMessage(id: string, raw: JsonObject, artifacts: ArtifactTexts): Mes
   const blocks = readBlocks(arr(raw['content']) ?? [], created, artifacts)
   addBlocks(message, blocks, text(raw['text']) ?? str(raw['content']), extra)
   if (written === 'developer') extra['role'] = written
-  put(message, 'extra', some(keepRest(extra, raw, messageFields)))
-  keepLeftover(message, raw, answeredFor)
+  put(message, 'extra', nonEmptyObject(copyUnmapped(extra, raw, messageFields)))
+  keepLeftover(message, raw, handledFields)
   putMicros(message, { time: raw['created_at'], ...(message.updated === undefined ? {} : { updated: raw['updated_at'] }) })
   return message
 }

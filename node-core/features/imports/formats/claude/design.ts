@@ -2,7 +2,7 @@
 
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
-import { arr, type Fields, ident, keepRest, obj, objects, some, str, text, time } from '../fields.ts'
+import { arr, type Fields, ident, copyUnmapped, obj, objects, nonEmptyObject, str, text, time } from '../fields.ts'
 import { keepLeftover } from '../leftover.ts'
 import { emptyMessage, put, putMicros, roleOf, uniqueIds } from '../put.ts'
 import { ArtifactTexts, addBlocks, readBlocks } from './blocks.ts'
@@ -22,7 +22,7 @@ const designFields = new Set([
   'model',
 ])
 const designMessageFields = new Set(['uuid', 'id', 'role', 'content', 'created_at', 'createdAt', 'model'])
-const answeredFor = new Set(['uuid', 'id', 'role', 'created_at', 'createdAt'])
+const handledFields = new Set(['uuid', 'id', 'role', 'created_at', 'createdAt'])
 const designContentFields = new Set(['content', 'contentBlocks', 'attachments', 'timestamp', 'role', 'id'])
 
 /** Parses a file in `design_chats/`. Its messages have no branches. */
@@ -46,9 +46,9 @@ export function readDesignChat(value: Json): Conversation | { reason: ImportReas
     for (const file of objects(content['attachments'])) message.parts.push(readAttachment(designAttachment(file), extra))
     const blocks = readBlocks((arr(content['contentBlocks']) ?? []).map(plainBlock), message.time, artifacts)
     addBlocks(message, blocks, str(content['content']), extra)
-    keepRest(extra, content, designContentFields)
-    put(message, 'extra', some(keepRest(extra, raw, designMessageFields)))
-    keepLeftover(message, raw, answeredFor)
+    copyUnmapped(extra, content, designContentFields)
+    put(message, 'extra', nonEmptyObject(copyUnmapped(extra, raw, designMessageFields)))
+    keepLeftover(message, raw, handledFields)
     putMicros(message, { time: raw['created_at'] ?? raw['createdAt'] ?? content['timestamp'] })
     messages.push(message)
   }
@@ -57,7 +57,7 @@ export function readDesignChat(value: Json): Conversation | { reason: ImportReas
   put(conversation, 'created', time(entry['created_at']) ?? time(entry['createdAt']))
   put(conversation, 'updated', time(entry['updated_at']) ?? time(entry['updatedAt']))
   put(conversation, 'project', projectOf(entry, new Map()))
-  conversation.extra = keepRest({ surface: 'design' }, entry, designFields)
+  conversation.extra = copyUnmapped({ surface: 'design' }, entry, designFields)
   return conversation
 }
 

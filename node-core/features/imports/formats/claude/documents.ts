@@ -5,7 +5,7 @@
 
 import type { Conversation, Json, Message } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
-import { type Fields, ident, keepRest, obj, objects, rest, some, str, text, time } from '../fields.ts'
+import { type Fields, ident, copyUnmapped, obj, objects, unmappedFields, nonEmptyObject, str, text, time } from '../fields.ts'
 import { mimeOf } from '../mime.ts'
 import { chain, put, uniqueIds } from '../put.ts'
 
@@ -43,7 +43,7 @@ export function readProject(value: Json): Conversation | { reason: ImportReason 
     const message = messages.at(-1)
     if (!message) continue
     put(message, 'time', time(doc['created_at']))
-    put(message, 'extra', rest(doc, documentFields))
+    put(message, 'extra', unmappedFields(doc, documentFields))
   }
   chain(messages)
   const conversation: Conversation = { source: 'claude', key: `project:${id}`, messages }
@@ -52,7 +52,7 @@ export function readProject(value: Json): Conversation | { reason: ImportReason 
   put(conversation, 'created', time(entry['created_at']))
   put(conversation, 'updated', time(entry['updated_at']))
   conversation.project = name === undefined ? { id } : { id, name }
-  conversation.extra = keepRest({ kind: 'project' }, entry, projectFields)
+  conversation.extra = copyUnmapped({ kind: 'project' }, entry, projectFields)
   return conversation
 }
 
@@ -73,7 +73,7 @@ export function readMemories(value: Json): Conversation | { reason: ImportReason
       author,
       parts: [{ type: 'text', text: str(body) ?? '' }],
     }
-    if (extra) put(message, 'extra', some(extra))
+    if (extra) put(message, 'extra', nonEmptyObject(extra))
     messages.push(message)
   }
   add('conversations', 'conversations', entry['conversations_memory'])
@@ -81,7 +81,7 @@ export function readMemories(value: Json): Conversation | { reason: ImportReason
   for (const id of Object.keys(projects)) add(`project:${id}`, `project ${id}`, projects[id])
   for (const [index, file] of objects(entry['memory_files']).entries()) {
     const path = text(file['path']) ?? `file ${index + 1}`
-    add(`file:${path}`, path, file['content'], keepRest({}, file, new Set(['path', 'content'])))
+    add(`file:${path}`, path, file['content'], copyUnmapped({}, file, new Set(['path', 'content'])))
   }
   chain(messages)
   const account = ident(entry['account_uuid'])
@@ -90,6 +90,6 @@ export function readMemories(value: Json): Conversation | { reason: ImportReason
     key: account ? `memories:${account}` : 'memories',
     title: 'Memories',
     messages,
-    extra: keepRest({ kind: 'memory', ...(account ? { account_uuid: account } : {}) }, entry, memoryFields),
+    extra: copyUnmapped({ kind: 'memory', ...(account ? { account_uuid: account } : {}) }, entry, memoryFields),
   }
 }

@@ -1,6 +1,6 @@
 /** Parses file references in Claude messages. The export never includes the files. */
 import type { JsonObject, Part } from '../../../../contract/content.ts'
-import { type Fields, ident, num, obj, rest, text } from '../fields.ts'
+import { type Fields, ident, num, obj, unmappedFields, text } from '../fields.ts'
 import { kindOf, mimeOf } from '../mime.ts'
 import { put } from '../put.ts'
 
@@ -14,7 +14,7 @@ export function readAttachment(raw: JsonObject, extra: Fields): Part {
   const part: Part = { type: 'attachment', kind: kindOf(mime), name, mime, pointer }
   put(part, 'size', num(raw['file_size']))
   put(part, 'text', text(raw['extracted_content']))
-  keepUnder(extra, 'attachments', pointer, rest(raw, attachmentFields))
+  keepUnder(extra, 'attachments', pointer, unmappedFields(raw, attachmentFields))
   return part
 }
 
@@ -33,7 +33,7 @@ export function readFile(raw: JsonObject, extra: Fields): Part {
     pointer,
   }
   put(part, 'size', num(raw['size_bytes']))
-  keepUnder(extra, 'files', pointer, rest(raw, fileFields))
+  keepUnder(extra, 'files', pointer, unmappedFields(raw, fileFields))
   return part
 }
 

@@ -9,7 +9,7 @@ import { jsonElements } from '../../reading/json.ts'
 import { baseName, headText } from '../detect.ts'
 import { damaged, jsonLines } from '../documents.ts'
 import { arr, obj, text } from '../fields.ts'
-import type { ExportFile, ExportSource, Format, FormatContext, Found } from '../format.ts'
+import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { anyHead, candidates, fileStem, lineShapes, shapeOf } from '../heads.ts'
 import { codexSession } from './session.ts'
 
@@ -52,7 +52,7 @@ async function* readFile(
   source: ExportSource,
   titles: ReadonlyMap<string, string>,
   context: FormatContext,
-): AsyncIterable<Found> {
+): AsyncIterable<ImportItem> {
   const head = await headText(file)
   const old = !isLines(head) && isObject(head)
   if (!old && !isLines(head) && !named.test(baseName(file.path))) {

@@ -1,7 +1,7 @@
 /** One item of a Codex session as parts of a message. */
 import type { Json, JsonObject, Part } from '../../../../contract/content.ts'
 import { attachmentAt } from '../embedded.ts'
-import { arr, ident, obj, objects, rest, str, text } from '../fields.ts'
+import { arr, ident, obj, objects, unmappedFields, str, text } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { parsedJson } from '../put.ts'
 
@@ -87,7 +87,7 @@ async function outputParts(
     (typeof obj(inner?.['metadata'])?.['exit_code'] === 'number' && obj(inner?.['metadata'])?.['exit_code'] !== 0)
   const error = failed ? { error: true } : {}
   if (shown !== undefined && inner) {
-    const left = rest(inner, new Set(['output', 'content']))
+    const left = unmappedFields(inner, new Set(['output', 'content']))
     parts.push({ type: 'tool-result', ...named, text: shown, ...error, ...(left ? { raw: left } : {}) })
   } else if (list) {
     const inside: Part[] = []

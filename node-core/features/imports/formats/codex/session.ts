@@ -3,7 +3,7 @@
  * message. Line numbers serve as message ids, which is stable because session files are append-only.
  */
 import type { Conversation, Json, JsonObject, Message, Role } from '../../../../contract/content.ts'
-import { obj, rest, some, str, text, time } from '../fields.ts'
+import { obj, unmappedFields, nonEmptyObject, str, text, time } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftovers } from '../leftover.ts'
 import { chain, emptyMessage, projectAt, put, roleOf } from '../put.ts'
@@ -67,7 +67,7 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
     remember(number, item, message)
     for (const part of message.parts.slice(from)) if (part.type === 'text') said.add(part.text.trim())
     if (role === 'user' && isPreamble(message.parts)) message.folded = true
-    const left = rest(item, messageFields)
+    const left = unmappedFields(item, messageFields)
     if (left) message.extra = { ...message.extra, ...left }
   }
 
@@ -86,7 +86,7 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
       for (const thought of [part.text, part.summary]) for (const piece of thought?.split('\n\n') ?? []) said.add(piece.trim())
       said.add(part.text.trim())
     }
-    const left = added.some((part) => part.type === 'unknown') ? undefined : rest(item, itemFields)
+    const left = added.some((part) => part.type === 'unknown') ? undefined : unmappedFields(item, itemFields)
     if (left) note({ type: item['type'] ?? null, ...left })
   }
 
@@ -129,7 +129,7 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
       else if (payload && type === 'compacted') {
         const summary = begin(number, 'system', at)
         if (text(payload['message'])) summary.parts.push({ type: 'text', text: text(payload['message']) ?? '' })
-        put(summary, 'extra', rest(payload, new Set(['message'])))
+        put(summary, 'extra', unmappedFields(payload, new Set(['message'])))
       } else if (payload) note(line)
       else if (type === undefined && line['role'] === undefined && text(line['id']) && !meta) addMeta(line)
       else if (type !== undefined || line['role'] !== undefined) await addItem(number, line, at)
@@ -143,7 +143,7 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
         if (under) note(raw, under)
         else kept.push(raw)
       }
-      for (const [message, items] of raws) keepLeftovers(message, items, answeredFor)
+      for (const [message, items] of raws) keepLeftovers(message, items, handledFields)
       chain(messages)
       const key = text(meta?.['id']) ?? /[\da-f]{8}-[\da-f-]{27}$/i.exec(stem)?.[0] ?? stem
       const conversation: Conversation = { source: 'codex', key, messages }
@@ -152,15 +152,15 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
       put(conversation, 'updated', last ?? started)
       put(conversation, 'model', model)
       put(conversation, 'project', projectAt(cwd))
-      const extra: Record<string, Json> = { ...(meta && rest(meta, metaFields)) }
+      const extra: Record<string, Json> = { ...(meta && unmappedFields(meta, metaFields)) }
       if (kept.length > 0) extra['lines'] = kept
-      put(conversation, 'extra', some(extra))
+      put(conversation, 'extra', nonEmptyObject(extra))
       return conversation
     },
   }
 }
 
-const answeredFor = new Set(['type', 'role', 'id', 'call_id', 'timestamp'])
+const handledFields = new Set(['type', 'role', 'id', 'call_id', 'timestamp'])
 const messageFields = new Set(['type', 'role', 'content'])
 const itemFields = new Set([
   'type',

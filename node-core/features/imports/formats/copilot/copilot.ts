@@ -9,7 +9,7 @@ import { importReason } from '../../../../contract/import-reasons.ts'
 import { csvRows } from '../../reading/csv.ts'
 import { damaged } from '../documents.ts'
 import { time } from '../fields.ts'
-import type { ExportFile, ExportSource, Format, Found } from '../format.ts'
+import type { ExportFile, ExportSource, Format, ImportItem } from '../format.ts'
 import { anyHead, candidates } from '../heads.ts'
 import { chain, emptyMessage, put, roleOf, uniqueIds } from '../put.ts'
 
@@ -102,7 +102,7 @@ async function survey(file: ExportFile, signal: AbortSignal): Promise<Survey | u
   return columns && { columns, rows, newestFirst: first === undefined || last === undefined || first >= last }
 }
 
-async function* readFile(file: ExportFile, source: ExportSource, signal: AbortSignal): AsyncIterable<Found> {
+async function* readFile(file: ExportFile, source: ExportSource, signal: AbortSignal): AsyncIterable<ImportItem> {
   const known = await survey(file, signal)
   if (!known) return
   const { columns, rows, newestFirst } = known

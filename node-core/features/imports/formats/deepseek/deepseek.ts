@@ -6,12 +6,12 @@
 import type { Conversation, Json, JsonObject, Message, Part } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
 import { jsonElements } from '../../reading/json.ts'
-import { arr, type Fields, ident, keepRest, num, obj, objects, refOf, rest, some, str, text, time } from '../fields.ts'
+import { arr, type Fields, ident, copyUnmapped, num, obj, objects, refOf, unmappedFields, nonEmptyObject, str, text, time } from '../fields.ts'
 import type { Format } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
 import { type ElementKeys, filesOf, someFile } from '../lists.ts'
 import { kindOf, mimeOf } from '../mime.ts'
-import { firstOfItsKey } from '../once.ts'
+import { createDuplicateFilter } from '../once.ts'
 import { emptyMessage, put, putMicros, roleOf } from '../put.ts'
 import { orderTree, repaired, type TreeNode } from '../tree.ts'
 
@@ -25,7 +25,7 @@ export const deepseek: Format = {
   detect: async (source) => ((await someFile(source, isDeepseek)) ? 1 : 0),
 
   async *read(source, { signal }) {
-    const isFirst = firstOfItsKey()
+    const isFirst = createDuplicateFilter()
     for (const file of await filesOf(source, named, isDeepseek)) {
       for await (const element of jsonElements(file, { signal })) {
         const entry = 'value' in element ? unwrap(element.value) : undefined
@@ -73,7 +73,7 @@ function readConversation(entry: JsonObject | undefined): Conversation | { reaso
   put(conversation, 'updated', time(entry['updated_at']))
   put(conversation, 'current', tree.current)
   if (entry['pinned'] === true) conversation.starred = true
-  put(conversation, 'extra', some(keepRest({}, entry, conversationFields)))
+  put(conversation, 'extra', nonEmptyObject(copyUnmapped({}, entry, conversationFields)))
   putMicros(conversation, { created: entry['inserted_at'], updated: entry['updated_at'] })
   return conversation
 }
@@ -109,7 +109,7 @@ const messageFields = new Set([
 ])
 
 const fileFields = new Set('id file_id file_name name mime_type file_size size content inserted_at updated_at'.split(' '))
-const answeredFor = new Set(['message_id', 'id', 'parent_id', 'inserted_at', 'role', 'model'])
+const handledFields = new Set(['message_id', 'id', 'parent_id', 'inserted_at', 'role', 'model'])
 
 function readMessage(id: string, raw: JsonObject): Message {
   const fragments = objects(raw['fragments'])
@@ -122,7 +122,7 @@ function readMessage(id: string, raw: JsonObject): Message {
   const kept: Fields = {}
   for (const [index, fragment] of fragments.entries()) {
     message.parts.push(...fragmentParts(fragment))
-    const unread = some(keepRest({}, fragment, fragmentFields))
+    const unread = nonEmptyObject(copyUnmapped({}, fragment, fragmentFields))
     if (unread && fragmentKinds.has(text(fragment['type']) ?? '')) kept[String(index)] = unread
   }
   if (fragments.length === 0) {
@@ -134,16 +134,16 @@ function readMessage(id: string, raw: JsonObject): Message {
   const files: Fields = {}
   for (const [index, file] of objects(raw['files']).entries()) {
     message.parts.push(attachment(file))
-    const unread = rest(file, fileFields)
+    const unread = unmappedFields(file, fileFields)
     if (unread) files[String(index)] = unread
   }
-  const fileRest = some(files)
+  const fileRest = nonEmptyObject(files)
   if (fileRest) extra['files'] = fileRest
   if (text(raw['role'])?.toLowerCase() === 'developer') extra['role'] = 'developer'
-  const fragmentRest = some(kept)
+  const fragmentRest = nonEmptyObject(kept)
   if (fragmentRest) extra['fragments'] = fragmentRest
-  put(message, 'extra', some(keepRest(extra, raw, messageFields)))
-  keepLeftover(message, raw, answeredFor)
+  put(message, 'extra', nonEmptyObject(copyUnmapped(extra, raw, messageFields)))
+  keepLeftover(message, raw, handledFields)
   putMicros(message, { time: raw['inserted_at'] })
   return message
 }

@@ -5,7 +5,7 @@ import type { JsonObject } from '../../../../contract/content.ts'
 import type { ImportReason } from '../../../../contract/import-reasons.ts'
 import { htmlCells } from '../../reading/html.ts'
 import { jsonElements } from '../../reading/json.ts'
-import { arr, type Fields, keepRest, obj, objects, rest, some, str, text, time } from '../fields.ts'
+import { arr, type Fields, copyUnmapped, obj, objects, unmappedFields, nonEmptyObject, str, text, time } from '../fields.ts'
 import type { ExportFile } from '../format.ts'
 import { readCell } from './cells.ts'
 import { readTitle } from './titles.ts'
@@ -30,16 +30,16 @@ export interface Activity {
 export const isGemini = (words: string): boolean => /gemini|\bbard\b/i.test(words)
 
 /** An unreadable log entry with its zero-based index. */
-export interface Unread {
+export interface UnreadableActivity {
   index: number
   error: ImportReason
 }
 
-export async function* activitiesOf(file: ExportFile, signal: AbortSignal): AsyncIterable<Activity | Unread> {
+export async function* activitiesOf(file: ExportFile, signal: AbortSignal): AsyncIterable<Activity | UnreadableActivity> {
   const html = /\.html?$/i.test(file.path) || /^\s*</.test(new TextDecoder().decode(await file.head(64)))
   if (html) {
     for await (const cell of htmlCells(file, 'outer-cell', { signal })) {
-      const activity = ofCell(cell)
+      const activity = parseHtmlActivity(cell)
       if (activity) yield activity
     }
     return
@@ -48,7 +48,7 @@ export async function* activitiesOf(file: ExportFile, signal: AbortSignal): Asyn
     if ('error' in element) yield element
     else {
       const record = obj(element.value)
-      const activity = record && ofRecord(record)
+      const activity = record && parseJsonActivity(record)
       if (activity) yield activity
     }
   }
@@ -69,7 +69,7 @@ const htmlFields = new Set(['html', 'htmlValue'])
 const fileFields = new Set(['name'])
 const subtitleFields = new Set(['name', 'url'])
 
-function ofRecord(record: JsonObject): Activity | undefined {
+function parseJsonActivity(record: JsonObject): Activity | undefined {
   const products = (arr(record['products']) ?? []).map((product) => str(product) ?? '')
   if (![str(record['header']) ?? '', ...products].some(isGemini)) return undefined
   const items = objects(record['safeHtmlItem'])
@@ -84,8 +84,8 @@ function ofRecord(record: JsonObject): Activity | undefined {
     ...new Set((arr(record['attachedFiles']) ?? []).flatMap((file) => text(file) ?? text(obj(file)?.['name']) ?? [])),
   ]
   const picture = text(record['imageFile'])
-  const extra = saidBeside(str(record['header']), str(record['title']) ?? '', prompt)
-  const files = objects(record['attachedFiles']).filter((file) => rest(file, fileFields))
+  const extra = nonDefaultLabels(str(record['header']), str(record['title']) ?? '', prompt)
+  const files = objects(record['attachedFiles']).filter((file) => unmappedFields(file, fileFields))
   if (files.length > 0) extra['attachedFiles'] = files
   const sources: JsonObject[] = []
   const others: JsonObject[] = []
@@ -93,33 +93,33 @@ function ofRecord(record: JsonObject): Activity | undefined {
     const url = text(line['url'])
     if (url && /^https?:/i.test(url)) sources.push(line)
     // Skip subtitles that only repeat an attachment's name.
-    else if (!(url && attached.includes(url)) || rest(line, subtitleFields)) others.push(line)
+    else if (!(url && attached.includes(url)) || unmappedFields(line, subtitleFields)) others.push(line)
   }
   if (others.length > 0) extra['subtitles'] = others
-  const itemRest = items.flatMap((item) => rest(item, htmlFields) ?? [])
+  const itemRest = items.flatMap((item) => unmappedFields(item, htmlFields) ?? [])
   if (itemRest.length > 0) extra['safeHtmlItem'] = itemRest
-  keepRest(extra, record, recordFields)
+  copyUnmapped(extra, record, recordFields)
   if (plain) delete extra['text']
   return finish(time(record['time']), prompt, answers, {
     attached,
     pictures: picture && !attached.includes(picture) ? [picture] : [],
     sources,
-    extra: some(extra),
+    extra: nonEmptyObject(extra),
   })
 }
 
-function ofCell(html: string): Activity | undefined {
+function parseHtmlActivity(html: string): Activity | undefined {
   const cell = readCell(html)
   if (!cell || !isGemini(cell.header)) return undefined
   const answers = cell.answer === '' ? [] : [cell.answer]
   const prompt = readTitle(cell.title, answers.length > 0)
   if (prompt === undefined) return undefined
-  const extra: Fields = { ...saidBeside(cell.header, cell.title, prompt), ...(cell.zone ? { zone: cell.zone } : {}) }
-  return finish(cell.time, prompt, answers, { attached: cell.attached, pictures: cell.pictures, sources: [], extra: some(extra) })
+  const extra: Fields = { ...nonDefaultLabels(cell.header, cell.title, prompt), ...(cell.zone ? { zone: cell.zone } : {}) }
+  return finish(cell.time, prompt, answers, { attached: cell.attached, pictures: cell.pictures, sources: [], extra: nonEmptyObject(extra) })
 }
 
 /** Preserves the product name and title verb if they differ from the defaults. */
-function saidBeside(header: string | undefined, title: string, prompt: string): Fields {
+function nonDefaultLabels(header: string | undefined, title: string, prompt: string): Fields {
   const extra: Fields = {}
   const named = header?.trim()
   if (named && named !== 'Gemini Apps') extra['header'] = named

@@ -20,7 +20,7 @@ export const gemini: Format = {
   name: 'gemini',
 
   async detect(source) {
-    for (const file of ofInterest(source).slice(0, 24)) if (await holdsActivities(file)) return 1
+    for (const file of candidateLogs(source).slice(0, 24)) if (await holdsActivities(file)) return 1
     return 0
   },
 
@@ -30,14 +30,14 @@ export const gemini: Format = {
    */
   async *read(source, context) {
     const files: ExportFile[] = []
-    for (const file of ofInterest(source)) if (await holdsActivities(file)) files.push(file)
+    for (const file of candidateLogs(source)) if (await holdsActivities(file)) files.push(file)
     const plan = planThreads()
     for (const file of files) {
       plan.nextFile()
       for await (const activity of activitiesOf(file, context.signal)) if (!('error' in activity)) plan.add(activity)
     }
     const threads = plan.finish()
-    const beside = besideOf(source)
+    const beside = siblingLookup(source)
     const open = new Map<number, { activity: Activity; file: ExportFile; place: number }[]>()
     let place = -1
     for (const file of files) {
@@ -72,7 +72,7 @@ export const gemini: Format = {
 const refOf = (file: ExportFile, { title }: Conversation) => `${file.path}${title ? ` “${title}”` : ''}`
 
 /** Returns candidate log files, most likely first. */
-function ofInterest(source: ExportSource): readonly ExportFile[] {
+function candidateLogs(source: ExportSource): readonly ExportFile[] {
   const logs = source.files.filter(({ path }) => /\.(?:json|html?)$/i.test(path))
   if (source.files.length === 1) return source.files
   // Paths are localized, except for the product name.
@@ -92,7 +92,7 @@ async function holdsActivities(file: ExportFile): Promise<boolean> {
 }
 
 /** Returns a lookup for files in the same folder as a log. */
-function besideOf(source: ExportSource): (log: ExportFile, name: string) => ExportFile | undefined {
+function siblingLookup(source: ExportSource): (log: ExportFile, name: string) => ExportFile | undefined {
   const byPath = new Map(source.files.map((file) => [file.path, file]))
   return (log, name) => byPath.get(dirName(log.path) + name)
 }

@@ -4,7 +4,7 @@
  * stored turn.
  */
 import type { Conversation } from '../../../../contract/content.ts'
-import type { KeptMessage, KeptThread } from '../../../../ports/intake.ts'
+import type { ExistingMessage, ExistingThread } from '../../../../ports/intake.ts'
 import { put } from '../put.ts'
 import type { Activity } from './activities.ts'
 
@@ -17,23 +17,23 @@ export const messageIds = ({ id }: Pick<Activity, 'id'>): { question: string; an
 /** A thread's turns. `kept` is the matching stored thread, if any. */
 export interface Joined<T> {
   members: T[]
-  kept?: KeptThread
+  kept?: ExistingThread
 }
 
 /** Divides the turns of an inferred thread, oldest first, among the stored threads that hold some of them. */
 export function joinThreads<T extends { activity: Pick<Activity, 'id'> }>(
   members: readonly T[],
-  stored: readonly KeptThread[],
+  stored: readonly ExistingThread[],
 ): Joined<T>[] {
   if (stored.length === 0) return [{ members: [...members] }]
-  const holders = new Map<string, KeptThread>()
+  const holders = new Map<string, ExistingThread>()
   for (const thread of [...stored].sort(oldestFirst))
     for (const { id } of thread.messages) if (!holders.has(id)) holders.set(id, thread)
   const keptOf = ({ activity }: T) => {
     const { question, answer } = messageIds(activity)
     return holders.get(question) ?? holders.get(answer)
   }
-  const joined = new Map<KeptThread, T[]>()
+  const joined = new Map<ExistingThread, T[]>()
   let thread = members.map(keptOf).find((kept) => kept !== undefined)
   if (!thread) return [{ members: [...members] }]
   for (const member of members) {
@@ -50,7 +50,7 @@ export function joinThreads<T extends { activity: Pick<Activity, 'id'> }>(
  * if the stored thread's start or end determines them. If earlier turns are inserted, sets `asOf` to the stored thread's
  * end.
  */
-export function fitInto(conversation: Conversation, { key, messages }: KeptThread): void {
+export function fitInto(conversation: Conversation, { key, messages }: ExistingThread): void {
   conversation.key = key
   const [first] = conversation.messages
   if (!first) return
@@ -69,7 +69,7 @@ export function fitInto(conversation: Conversation, { key, messages }: KeptThrea
 }
 
 /** Finds the last message before `moment`. A prompt and its response share a timestamp, so the child wins ties. */
-function lastBefore(messages: readonly KeptMessage[], moment: number): KeptMessage | undefined {
+function lastBefore(messages: readonly ExistingMessage[], moment: number): ExistingMessage | undefined {
   const before = messages.filter(({ time }) => (time ?? 0) < moment)
   const latest = Math.max(...before.map(({ time }) => time ?? 0))
   const parents = new Set(before.map(({ parent }) => parent))
@@ -77,5 +77,5 @@ function lastBefore(messages: readonly KeptMessage[], moment: number): KeptMessa
   return last.find(({ id }) => !parents.has(id)) ?? last.at(-1)
 }
 
-const beginOf = ({ messages }: KeptThread): number => Math.min(...messages.map(({ time }) => time ?? 0))
-const oldestFirst = (a: KeptThread, b: KeptThread): number => beginOf(a) - beginOf(b) || (a.key < b.key ? -1 : 1)
+const beginOf = ({ messages }: ExistingThread): number => Math.min(...messages.map(({ time }) => time ?? 0))
+const oldestFirst = (a: ExistingThread, b: ExistingThread): number => beginOf(a) - beginOf(b) || (a.key < b.key ? -1 : 1)

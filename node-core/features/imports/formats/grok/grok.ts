@@ -7,8 +7,8 @@ import type { Conversation, JsonObject } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
 import { jsonElements } from '../../reading/json.ts'
 import { baseName, filesByHead, jsonFiles } from '../detect.ts'
-import { arr, bool, ident, obj, objects, refOf, rest, text, time } from '../fields.ts'
-import type { ExportFile, ExportSource, Format, FormatContext, Found } from '../format.ts'
+import { arr, bool, ident, obj, objects, refOf, unmappedFields, text, time } from '../fields.ts'
+import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { anyHead, candidates, shapeOf } from '../heads.ts'
 import { chain, emptyMessage, put, uniqueIds } from '../put.ts'
 import { orderTree, repaired } from '../tree.ts'
@@ -91,13 +91,13 @@ async function readConversation(
   const project = text(head['workspace_id'])
   if (project) conversation.project = { id: project }
   put(conversation, 'model', messages.findLast(({ model }) => model !== undefined)?.model)
-  const extra = { ...rest(head, conversationFields), ...rest(raw, new Set(['conversation', 'responses'])) }
+  const extra = { ...unmappedFields(head, conversationFields), ...unmappedFields(raw, new Set(['conversation', 'responses'])) }
   if (Object.keys(extra).length > 0) conversation.extra = extra
   return conversation
 }
 
 /** Yields workspaces, tasks and media posts as documents. */
-async function* documents(file: ExportFile, { signal }: FormatContext): AsyncIterable<Found> {
+async function* documents(file: ExportFile, { signal }: FormatContext): AsyncIterable<ImportItem> {
   for (const [list, kind] of [
     ['projects', 'project'],
     ['tasks', 'task'],
@@ -128,7 +128,7 @@ function documentOf(raw: JsonObject, kind: string, index: number): Conversation 
     source: 'grok',
     key: `${kind}:${id}`,
     messages: [message],
-    extra: { kind, ...rest(raw, documentFields) },
+    extra: { kind, ...unmappedFields(raw, documentFields) },
   }
   put(conversation, 'title', text(raw['name']) ?? text(raw['title']))
   put(conversation, 'created', message.time)

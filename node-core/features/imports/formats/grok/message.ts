@@ -1,7 +1,7 @@
 /** One of Grok's responses, `{response: {…}, share_link}`, as a message. */
 import type { Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { attachment } from '../embedded.ts'
-import { arr, ident, obj, objects, rest, str, text, time } from '../fields.ts'
+import { arr, ident, obj, objects, unmappedFields, str, text, time } from '../fields.ts'
 import type { ExportFile, FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
 import { emptyMessage, put, putMicros, roleOf } from '../put.ts'
@@ -21,7 +21,7 @@ const responseFields = new Set([
   'file_attachments',
 ])
 
-const answeredFor = new Set(['_id', 'conversation_id', 'sender', 'create_time', 'parent_response_id'])
+const handledFields = new Set(['_id', 'conversation_id', 'sender', 'create_time', 'parent_response_id'])
 
 /** Parses a response. `unique` deduplicates ids, and `index` is the fallback id. */
 export async function readResponse(
@@ -59,10 +59,10 @@ export async function readResponse(
     const asset = assets.get(/([\da-f-]{36})/.exec(str(url) ?? '')?.[1] ?? '')
     message.parts.push(await attachment(str(url) ?? '', { kind: 'image' }, asset, context))
   }
-  const extra = { ...rest(raw, responseFields), ...rest(entry, new Set(['response'])) }
+  const extra = { ...unmappedFields(raw, responseFields), ...unmappedFields(entry, new Set(['response'])) }
   if (raw !== entry && Object.keys(extra).length > 0) message.extra = extra
-  else if (raw === entry) put(message, 'extra', rest(raw, responseFields))
-  keepLeftover(message, raw, answeredFor)
+  else if (raw === entry) put(message, 'extra', unmappedFields(raw, responseFields))
+  keepLeftover(message, raw, handledFields)
   putMicros(message, { time: obj(raw['create_time'])?.['$date'] ?? raw['create_time'] })
   return message
 }

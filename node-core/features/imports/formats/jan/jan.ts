@@ -5,8 +5,8 @@ import { importReason } from '../../../../contract/import-reasons.ts'
 import { baseName, dirName, headText } from '../detect.ts'
 import { damaged, documents, jsonLines } from '../documents.ts'
 import { attachmentAt, type FilesByName, filesByName } from '../embedded.ts'
-import { arr, ident, num, obj, objects, rest, str, text, time } from '../fields.ts'
-import type { ExportFile, ExportSource, Format, FormatContext, Found } from '../format.ts'
+import { arr, ident, num, obj, objects, unmappedFields, str, text, time } from '../fields.ts'
+import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { anyHead, candidates, fileStem, lineShapes, shapeOf } from '../heads.ts'
 import { keepLeftover } from '../leftover.ts'
 import { answerParts, chain, emptyMessage, parsedJson, put, roleOf, uniqueIds } from '../put.ts'
@@ -53,7 +53,7 @@ async function* readThread(
   source: ExportSource,
   files: FilesByName,
   context: FormatContext,
-): AsyncIterable<Found> {
+): AsyncIterable<ImportItem> {
   let head: JsonObject = {}
   if (thread.thread) {
     for await (const found of documents([thread.thread], context.signal, source.files.length === 1)) {
@@ -105,13 +105,13 @@ function threadOf(head: JsonObject, key: string, messages: Message[]): Conversat
     const name = text(project?.['name'])
     conversation.project = name ? { id: projectId, name } : { id: projectId }
   }
-  put(conversation, 'extra', rest(head, threadFields))
+  put(conversation, 'extra', unmappedFields(head, threadFields))
   return conversation
 }
 
 const messageFields = new Set(['id', 'object', 'thread_id', 'role', 'content', 'created_at', 'completed_at', 'model'])
 
-const answeredFor = new Set(['id', 'object', 'thread_id', 'role', 'created_at', 'completed_at'])
+const handledFields = new Set(['id', 'object', 'thread_id', 'role', 'created_at', 'completed_at'])
 
 async function readMessage(raw: JsonObject, id: string, files: FilesByName, context: FormatContext): Promise<Message> {
   const message = emptyMessage(id, null, roleOf(raw['role']) ?? 'assistant')
@@ -128,13 +128,13 @@ async function readMessage(raw: JsonObject, id: string, files: FilesByName, cont
   if (typeof content === 'string') message.parts.push(...answerParts(content))
   for (const part of arr(content) ?? []) await readPart(part, message, files, context)
   for (const call of objects(metadata?.['tool_calls'])) readCall(call, message)
-  const extra = rest(raw, messageFields)
+  const extra = unmappedFields(raw, messageFields)
   if (extra && metadata?.['tool_calls'] !== undefined) {
     const { metadata: _, ...others } = extra
-    const left = rest(metadata, new Set(['tool_calls']))
+    const left = unmappedFields(metadata, new Set(['tool_calls']))
     put(message, 'extra', left ? { ...others, metadata: left } : Object.keys(others).length > 0 ? others : undefined)
   } else put(message, 'extra', extra)
-  keepLeftover(message, raw, answeredFor)
+  keepLeftover(message, raw, handledFields)
   return message
 }
 

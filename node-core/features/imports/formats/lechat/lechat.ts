@@ -9,7 +9,7 @@ import { jsonElements } from '../../reading/json.ts'
 import { baseName, dirName } from '../detect.ts'
 import { damaged } from '../documents.ts'
 import { ident, obj, text } from '../fields.ts'
-import type { ExportFile, ExportSource, Format, FormatContext, Found } from '../format.ts'
+import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { anyHead, candidates, fileStem, shapeOf } from '../heads.ts'
 import { chain, put, uniqueIds } from '../put.ts'
 import { orderTree } from '../tree.ts'
@@ -41,7 +41,7 @@ export const lechat: Format = {
   },
 }
 
-async function* readChat(file: ExportFile, source: ExportSource, context: FormatContext): AsyncIterable<Found> {
+async function* readChat(file: ExportFile, source: ExportSource, context: FormatContext): AsyncIterable<ImportItem> {
   const unique = uniqueIds()
   const files = filesBeside(file, source)
   const messages: Message[] = []

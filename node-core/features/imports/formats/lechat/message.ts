@@ -1,7 +1,7 @@
 /** One message of Le Chat. */
 import type { Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { attachment } from '../embedded.ts'
-import { arr, ident, num, obj, objects, rest, str, text, time } from '../fields.ts'
+import { arr, ident, num, obj, objects, unmappedFields, str, text, time } from '../fields.ts'
 import type { ExportFile, FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
 import { emptyMessage, parsedJson, put, putMicros, roleOf } from '../put.ts'
@@ -21,7 +21,7 @@ const messageFields = new Set([
   'quotes',
 ])
 
-const answeredFor = new Set(['id', 'chatId', 'role', 'createdAt', 'updatedAt', 'parentId'])
+const handledFields = new Set(['id', 'chatId', 'role', 'createdAt', 'updatedAt', 'parentId'])
 
 /** `files` holds the chat's attachments by name. */
 export async function readMessage(
@@ -53,8 +53,8 @@ export async function readMessage(
     }
     message.parts.push(await attachment(text(file['id']) ?? text(file['url']) ?? name, facts, files.get(name), context))
   }
-  put(message, 'extra', rest(raw, messageFields))
-  keepLeftover(message, raw, answeredFor)
+  put(message, 'extra', unmappedFields(raw, messageFields))
+  keepLeftover(message, raw, handledFields)
   putMicros(message, { time: raw['createdAt'], ...(message.updated === undefined ? {} : { updated: raw['updatedAt'] }) })
   return message
 }
@@ -85,7 +85,7 @@ function readCall(raw: JsonObject, message: Message): void {
   const named = id ? { id } : {}
   message.parts.push({ type: 'tool-call', name, ...named, input: parsedJson(raw['publicArguments'] ?? raw['arguments']) })
   const result = raw['publicResult'] ?? raw['result']
-  const left = rest(raw, new Set(['type', 'name', 'id', 'publicArguments', 'arguments', 'isDone']))
+  const left = unmappedFields(raw, new Set(['type', 'name', 'id', 'publicArguments', 'arguments', 'isDone']))
   if (result === undefined && !left) return
   const written = result === undefined || result === null ? '' : typeof result === 'string' ? result : JSON.stringify(result)
   message.parts.push({
@@ -114,7 +114,7 @@ function readCanvas(canvas: Json, message: Message): void {
     ...(title ? { title } : {}),
     ...(language ? { language } : {}),
     text: written,
-    raw: rest(raw, new Set(['content'])) ?? {},
+    raw: unmappedFields(raw, new Set(['content'])) ?? {},
   })
 }
 

@@ -7,7 +7,7 @@ import type { Conversation, JsonObject, Message } from '../../../../contract/con
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
 import { documents } from '../documents.ts'
 import { type FilesByName, filesByName } from '../embedded.ts'
-import { arr, ident, obj, objects, refOf, rest, text, time } from '../fields.ts'
+import { arr, ident, obj, objects, refOf, unmappedFields, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { anyHead, candidates, shapeOf } from '../heads.ts'
 import { chain, put, uniqueIds } from '../put.ts'
@@ -127,7 +127,7 @@ async function readChat(
   if (raw['isArchived'] === true) conversation.archived = true
   const tags = (arr(raw['tags']) ?? []).map((tag) => text(tag)).filter((tag) => tag !== undefined)
   if (tags.length > 0) conversation.tags = tags
-  put(conversation, 'extra', rest(raw, chatFields))
+  put(conversation, 'extra', unmappedFields(raw, chatFields))
   return conversation
 }
 

@@ -1,7 +1,7 @@
 /** One message of LibreChat. */
 import type { Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { attachmentAt, type FilesByName } from '../embedded.ts'
-import { arr, ident, num, obj, objects, rest, str, text, time } from '../fields.ts'
+import { arr, ident, num, obj, objects, unmappedFields, str, text, time } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
 import { answerParts, emptyMessage, parsedJson, put, putMicros } from '../put.ts'
@@ -26,7 +26,7 @@ const messageFields = new Set([
   'siblingIndex',
 ])
 
-const answeredFor = new Set(
+const handledFields = new Set(
   'messageId parentMessageId conversationId sender createdAt updatedAt children _id __v user depth siblingIndex'.split(' '),
 )
 
@@ -53,8 +53,8 @@ export async function readMessage(
   const said = message.parts.some((part) => part.type === 'text' || part.type === 'reasoning')
   if (!said && written) message.parts.push(...(person ? [{ type: 'text' as const, text: written }] : answerParts(written)))
   for (const file of objects(raw['files'])) await readFile(file, message, files, context)
-  put(message, 'extra', rest(raw, messageFields))
-  keepLeftover(message, said ? raw : { ...raw, text: null }, answeredFor)
+  put(message, 'extra', unmappedFields(raw, messageFields))
+  keepLeftover(message, said ? raw : { ...raw, text: null }, handledFields)
   putMicros(message, { time: raw['createdAt'], ...(message.updated === undefined ? {} : { updated: raw['updatedAt'] }) })
   return message
 }
@@ -85,7 +85,7 @@ function readCall(call: JsonObject, message: Message): void {
   message.parts.push({ type: 'tool-call', name, ...named, input: parsedJson(input) })
   const output = call['output'] ?? inner?.['output']
   if (output === undefined || output === null) return
-  const left = rest(call, new Set(['id', 'name', 'args', 'type', 'output', 'progress', 'function', 'code_interpreter']))
+  const left = unmappedFields(call, new Set(['id', 'name', 'args', 'type', 'output', 'progress', 'function', 'code_interpreter']))
   message.parts.push({
     type: 'tool-result',
     name,

@@ -7,7 +7,7 @@ import type { Conversation, Json, JsonObject, Message } from '../../../../contra
 import { importReason } from '../../../../contract/import-reasons.ts'
 import { documents } from '../documents.ts'
 import { type FilesByName, filesByName } from '../embedded.ts'
-import { arr, bool, num, obj, objects, refOf, rest, text, time } from '../fields.ts'
+import { arr, bool, num, obj, objects, refOf, unmappedFields, text, time } from '../fields.ts'
 import type { ExportFile, Format, FormatContext } from '../format.ts'
 import { anyHead, candidates, fileStem, shapeOf } from '../heads.ts'
 import { keepLeftover } from '../leftover.ts'
@@ -70,7 +70,7 @@ async function readChat(raw: JsonObject, file: ExportFile, files: FilesByName, c
   if (bool(raw['pinned'])) conversation.starred = true
   const model = obj(raw['lastUsedModel'])
   put(conversation, 'model', text(model?.['identifier']) ?? text(model?.['indexedModelIdentifier']))
-  put(conversation, 'extra', rest(raw, chatFields))
+  put(conversation, 'extra', unmappedFields(raw, chatFields))
 
   let parent: string | null = null
   for (const [place, entry] of objects(raw['messages']).entries()) {
@@ -86,7 +86,7 @@ async function readChat(raw: JsonObject, file: ExportFile, files: FilesByName, c
   return conversation
 }
 
-const answeredFor = new Set(['type', 'role'])
+const handledFields = new Set(['type', 'role'])
 const versionFields = new Set(['type', 'role', 'content', 'steps', 'senderInfo'])
 
 async function readVersion(
@@ -106,8 +106,8 @@ async function readVersion(
   const sender = text(obj(raw['senderInfo'])?.['senderName'])
   if (message.role === 'assistant') put(message, 'model', model ?? sender)
   if (sender !== message.model) put(message, 'author', sender)
-  const left = rest(raw, versionFields)
+  const left = unmappedFields(raw, versionFields)
   if (left) message.extra = { ...message.extra, ...left }
-  keepLeftover(message, raw, answeredFor)
+  keepLeftover(message, raw, handledFields)
   return message
 }

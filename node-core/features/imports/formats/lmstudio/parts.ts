@@ -1,7 +1,7 @@
 /** The contents of one version of an LM Studio message: plain content, or the steps of an answer. */
 import type { Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { attachmentAt, type FilesByName } from '../embedded.ts'
-import { arr, ident, num, obj, objects, rest, str, text } from '../fields.ts'
+import { arr, ident, num, obj, objects, unmappedFields, str, text } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { answerParts, parsedJson } from '../put.ts'
 
@@ -22,7 +22,7 @@ export async function versionParts(
       await readContent(arr(step['content']) ?? [], message, notes, files, context, thinking)
       const info = obj(step['genInfo'])
       model = text(info?.['identifier']) ?? text(info?.['indexedModelIdentifier']) ?? model
-      const left = rest(step, contentFields)
+      const left = unmappedFields(step, contentFields)
       if (left) notes.push(left)
     } else others.push(step)
   }
@@ -67,7 +67,7 @@ async function readContent(
         ...(id ? { id } : {}),
         input: parsedJson(raw['parameters'] ?? raw['arguments']),
       })
-      const left = rest(raw, callFields)
+      const left = unmappedFields(raw, callFields)
       if (left) notes.push(left)
     } else if (kind === 'toolCallResult') {
       const id = ident(raw['toolCallId']) ?? ident(raw['toolCallRequestId'])

@@ -1,7 +1,7 @@
 /** One message of Open WebUI. */
 import type { Json, JsonObject, Message, Part } from '../../../../contract/content.ts'
 import { attachmentAt, type FilesByName } from '../embedded.ts'
-import { arr, type Fields, ident, num, obj, objects, rest, str, text, time } from '../fields.ts'
+import { arr, type Fields, ident, num, obj, objects, unmappedFields, str, text, time } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
 import { emptyMessage, parsedJson, put, roleOf } from '../put.ts'
@@ -23,7 +23,7 @@ const messageFields = new Set([
   'done',
 ])
 
-const answeredFor = new Set(['id', 'parentId', 'childrenIds', 'role', 'timestamp'])
+const handledFields = new Set(['id', 'parentId', 'childrenIds', 'role', 'timestamp'])
 
 export async function readMessage(raw: JsonObject, id: string, files: FilesByName, context: FormatContext): Promise<Message> {
   // Infer a missing role from assistant-only fields.
@@ -46,10 +46,10 @@ export async function readMessage(raw: JsonObject, id: string, files: FilesByNam
   const left: Json[] = []
   for (const file of objects(raw['files'])) {
     message.parts.push(await readFile(file, files, context))
-    const more = rest(file, fileFields)
+    const more = unmappedFields(file, fileFields)
     if (more) left.push(more)
   }
-  const extra = rest(raw, messageFields)
+  const extra = unmappedFields(raw, messageFields)
   // Store `done` only when it is false.
   const unfinished = raw['done'] === false ? { done: false } : {}
   const whole: Fields = { ...extra, ...unfinished, ...(left.length > 0 ? { files: left } : {}) }
@@ -62,7 +62,7 @@ export async function readMessage(raw: JsonObject, id: string, files: FilesByNam
         ? detailParts(content).map((part) => ('text' in part ? (part.text ?? '') : ''))
         : null
       : (content ?? null)
-  keepLeftover(message, { ...raw, content: repeated }, answeredFor)
+  keepLeftover(message, { ...raw, content: repeated }, handledFields)
   return message
 }
 
@@ -102,7 +102,7 @@ function outputParts(item: JsonObject, parts: Part[]): void {
     parts.push({ type: 'tool-call', name: text(item['name']) ?? '', ...named, input: parsedJson(item['arguments']) })
   } else if (kind === 'function_call_output') {
     const simple = (arr(item['output']) ?? []).every((part) => typeof obj(part)?.['text'] === 'string')
-    const left = rest(item, new Set(['type', 'call_id', 'id', 'status', ...(simple ? ['output'] : [])]))
+    const left = unmappedFields(item, new Set(['type', 'call_id', 'id', 'status', ...(simple ? ['output'] : [])]))
     parts.push({ type: 'tool-result', ...named, text: textOf(item['output']), ...(left ? { raw: left } : {}) })
   } else if (kind === 'open_webui:code_interpreter' && text(item['code'])) {
     parts.push({ type: 'code', text: text(item['code']) ?? '', language: text(item['lang']) ?? 'python' })

@@ -7,7 +7,7 @@ import type { Conversation, JsonObject } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
 import { documents } from '../documents.ts'
 import { type FilesByName, filesByName } from '../embedded.ts'
-import { arr, bool, ident, obj, objects, refOf, rest, text, time } from '../fields.ts'
+import { arr, bool, ident, obj, objects, refOf, unmappedFields, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { anyHead, candidates, shapeOf } from '../heads.ts'
 import { chain, put, uniqueIds } from '../put.ts'
@@ -97,10 +97,10 @@ async function readChat(
   const meta = obj(raw['meta'])
   // The outer title is the displayed one. `chat.title` may be stale.
   const inner = text(chat['title'])
-  const leftMeta = meta && rest(meta, new Set(['tags']))
+  const leftMeta = meta && unmappedFields(meta, new Set(['tags']))
   const extra = {
-    ...rest(raw === chat ? {} : raw, recordFields),
-    ...rest(chat, chatFields),
+    ...unmappedFields(raw === chat ? {} : raw, recordFields),
+    ...unmappedFields(chat, chatFields),
     ...(leftMeta ? { meta: leftMeta } : {}),
     ...(inner !== undefined && inner !== conversation.title ? { chat: { title: inner } } : {}),
   }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { readAll, sourceOf } from '../../../../../tests/kit/exports.ts'
 import { wordsOf } from '../../../../contract/import-reasons.ts'
-import type { Found } from '../format.ts'
+import type { ImportItem } from '../format.ts'
 import { detectFormat } from '../index.ts'
 import { vivim } from './vivim.ts'
 
@@ -27,8 +27,8 @@ const conversation = {
 }
 const note = { id: 'a'.repeat(26), text: 'n', created: 1, updated: 2 }
 
-async function foundIn(files: Record<string, unknown>): Promise<Found[]> {
-  const all: Found[] = []
+async function foundIn(files: Record<string, unknown>): Promise<ImportItem[]> {
+  const all: ImportItem[] = []
   const attach = async ({ path }: { path: string }) => `stored ${path}`
   for await (const found of vivim.read(sourceOf(files), { signal: new AbortController().signal, attach })) all.push(found)
   return all

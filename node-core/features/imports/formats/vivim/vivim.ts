@@ -15,15 +15,15 @@ import {
 } from '../../../../contract/export.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
 import { notJson } from '../../reading/json.ts'
-import { refuse } from '../../reading/refuse.ts'
+import { importError } from '../../reading/refuse.ts'
 import { decode } from '../../reading/text.ts'
 import { firstNotUtf8, notUtf8 } from '../../reading/utf8.ts'
 import { baseName, dirName, headText } from '../detect.ts'
 import { refOf } from '../fields.ts'
-import type { ExportFile, ExportSource, Format, FormatContext, Found } from '../format.ts'
+import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 
 /** Size limit for a JSON file, which is read into memory. Exceeds any importable conversation. */
-const largest = 256 * 1024 * 1024
+const maxJsonBytes = 256 * 1024 * 1024
 const marked = /^\s*\{\s*"format"\s*:\s*"vivim-export"/
 
 export const vivim: Format = {
@@ -48,10 +48,10 @@ async function manifestsIn(source: ExportSource): Promise<ExportFile[]> {
 
 /** Errors: `import-damaged`, `import-unknown-format` (newer export version). */
 async function readManifest(file: ExportFile): Promise<ExportManifest> {
-  const parsed = exportManifest.safeParse(parse(await file.bytes(largest)).value)
-  if (!parsed.success) throw refuse('import-damaged', file.path, importReason('no-manifest'))
+  const parsed = exportManifest.safeParse(parse(await file.bytes(maxJsonBytes)).value)
+  if (!parsed.success) throw importError('import-damaged', file.path, importReason('no-manifest'))
   if (parsed.data.version > exportVersion)
-    throw refuse('import-unknown-format', file.path, importReason('newer-version', { version: parsed.data.version }))
+    throw importError('import-unknown-format', file.path, importReason('newer-version', { version: parsed.data.version }))
   return parsed.data
 }
 
@@ -61,7 +61,7 @@ async function* readExport(
   manifest: ExportManifest,
   source: ExportSource,
   context: FormatContext,
-): AsyncIterable<Found> {
+): AsyncIterable<ImportItem> {
   const broken = new Set(manifest.incomplete.map(({ path }) => root + path))
   const talks: ExportFile[] = []
   const blobs = new Map<string, ExportFile>()
@@ -94,7 +94,7 @@ async function* readExport(
   for (const file of personal.values()) yield await readPersonal(file, context)
 }
 
-async function readPersonal(file: ExportFile, context: FormatContext): Promise<Found> {
+async function readPersonal(file: ExportFile, context: FormatContext): Promise<ImportItem> {
   const read = await readJson(file, exportedPersonal, context)
   if ('reason' in read) return { type: 'unreadable', ref: file.path, reason: read.reason }
   return { type: 'personal', ref: file.path, personal: read.value }
@@ -147,7 +147,7 @@ async function readJson<T>(
 /** Returns a `reason` for an unreadable file, so that the import can continue. */
 async function parseWhole(file: ExportFile, { signal }: FormatContext): Promise<ReturnType<typeof parse>> {
   try {
-    return parse(await file.bytes(largest, signal))
+    return parse(await file.bytes(maxJsonBytes, signal))
   } catch (error) {
     if (isVivimError(error, 'import-damaged', 'import-too-large') && error.fault) return { reason: error.fault.reason }
     throw error
