@@ -8,32 +8,32 @@ import { createBackupCheck } from './backups/check.ts'
 import { createCapture } from './capture/capture.ts'
 import { createKeyring, type RandomBytes } from './keys/index.ts'
 import { electronKeyringDeps } from './keys/system.ts'
-import { createComputerSettings } from './lifetime/choices.ts'
 import { createComputerHandlers, toNodeStatus } from './lifetime/computer.ts'
-import type { LaunchRequest, LaunchQueue } from './lifetime/handed.ts'
+import type { LaunchQueue, LaunchRequest } from './lifetime/launch-queue.ts'
 import { createLifetime } from './lifetime/lifetime.ts'
 import { hasTrayHost } from './lifetime/linux.ts'
 import { entryLogin, systemLogin } from './lifetime/login.ts'
 import { electronSystemMonitor } from './lifetime/machine.ts'
 import { createNetwork } from './lifetime/network.ts'
-import { createWorkPolicyController } from './lifetime/pace.ts'
+import { createComputerSettings } from './lifetime/settings.ts'
 import { reportWindows } from './lifetime/window-reports.ts'
+import { createWorkPolicyController } from './lifetime/work-policy.ts'
 import { createFiles } from './links/files.ts'
 import { createLinks } from './links/links.ts'
 import { createContextMenus } from './menus/context-menus.ts'
 import { createMenus } from './menus/menus.ts'
 import { wordsFor } from './messages/index.ts'
+import { handleAppRequest } from './node/app-protocol.ts'
 import { createCrashReports } from './node/crash-reports.ts'
 import { forkNode } from './node/fork.ts'
 import { type ScheduleTimeout, superviseNode } from './node/node-process.ts'
-import { handleAppRequest } from './node/pages.ts'
 import { createNotifications } from './notifications/notifications.ts'
 import { createNoticeSettings } from './notifications/settings.ts'
 import { notifyOnNodeStop } from './notifications/stops.ts'
 import { argumentsOf } from './options.ts'
 import { createPreferences } from './preferences/preferences.ts'
 import { createPrinting } from './printing/pdf.ts'
-import { dispatchShellCall, type ShellHandlers } from './shell/answer.ts'
+import { dispatchShellCall, type ShellHandlers } from './shell/dispatch.ts'
 import { createSpelling } from './spelling/spelling.ts'
 import { createTray } from './tray/tray.ts'
 import { createAppUpdates } from './updates/create.ts'
@@ -43,7 +43,7 @@ import { createDrafts } from './windows/drafts.ts'
 import { guardSession } from './windows/guards.ts'
 import { scheme } from './windows/policy.ts'
 import { recover } from './windows/recovery.ts'
-import { guardUnsavedChanges } from './windows/unfinished.ts'
+import { guardUnsavedChanges } from './windows/unsaved-changes.ts'
 import { createWindow } from './windows/window.ts'
 import { createWindows } from './windows/windows.ts'
 
@@ -65,7 +65,12 @@ export interface SystemServices {
  * @param options the node's
  * @param first what this start itself hands over; everything later comes by `handover`
  */
-export function createApp(options: Omit<Start, 'type'>, first: LaunchRequest, handover: LaunchQueue, machine: SystemServices): void {
+export function createApp(
+  options: Omit<Start, 'type'>,
+  first: LaunchRequest,
+  handover: LaunchQueue,
+  machine: SystemServices,
+): void {
   const { now, random, environment, restart } = machine
   const reports = createCrashReports(join(app.getPath('userData'), 'crash-reports'), {
     version: app.getVersion(),

@@ -3,10 +3,17 @@ import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { app, dialog, Menu, protocol } from 'electron'
 import { createApp } from './app.ts'
-import { createLaunchQueue } from './lifetime/handed.ts'
-import { withoutForeignAppImage, launchAfterExit } from './lifetime/linux.ts'
+import { createLaunchQueue } from './lifetime/launch-queue.ts'
+import { launchAfterExit, withoutForeignAppImage } from './lifetime/linux.ts'
 import { wordsFor } from './messages/index.ts'
-import { relaunchArguments, initialLaunchRequest, parseSecondInstance, parseLaunchRequest, optionsOf, type SecondInstanceData } from './options.ts'
+import {
+  initialLaunchRequest,
+  optionsOf,
+  parseLaunchRequest,
+  parseSecondInstance,
+  relaunchArguments,
+  type SecondInstanceData,
+} from './options.ts'
 import { disableDictionaryDownloads } from './spelling/spelling.ts'
 import { restartFile, takeRestartArguments } from './updates/restart.ts'
 import { guardContents } from './windows/guards.ts'
@@ -49,7 +56,10 @@ if (app.requestSingleInstanceLock(started)) {
 async function run(): Promise<void> {
   const { platform } = process
   // What was left comes last: it ends with files.
-  const args = [...own, ...takeRestartArguments(join(app.getPath('userData'), restartFile), { platform, args: own, now: Date.now() })]
+  const args = [
+    ...own,
+    ...takeRestartArguments(join(app.getPath('userData'), restartFile), { platform, args: own, now: Date.now() }),
+  ]
   const options = startOptions(args)
   if (!options) return
   await app.whenReady()

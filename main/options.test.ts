@@ -1,8 +1,15 @@
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, it } from 'vitest'
-import { createLaunchQueue, type LaunchRequest } from './lifetime/handed.ts'
-import { relaunchArguments, argumentsOf, initialLaunchRequest, parseSecondInstance, parseLaunchRequest, optionsOf } from './options.ts'
+import { createLaunchQueue, type LaunchRequest } from './lifetime/launch-queue.ts'
+import {
+  argumentsOf,
+  initialLaunchRequest,
+  optionsOf,
+  parseLaunchRequest,
+  parseSecondInstance,
+  relaunchArguments,
+} from './options.ts'
 
 const folder = resolve('/home/person')
 
@@ -90,7 +97,11 @@ it('starts again with the same options and with what came too late, not with wha
   const args = relaunchArguments(before, late)
   expect(args.slice(0, 3)).toEqual(['--user-data-dir=/x', '--data=notes', '--no-sandbox'])
   expect(optionsOf(args, folder)).toEqual(optionsOf(before, folder))
-  expect(parseLaunchRequest(args, folder)).toMatchObject({ files: [resolve('/tmp/-a b.zip')], links: ['vivim://open/x'], show: 'library' })
+  expect(parseLaunchRequest(args, folder)).toMatchObject({
+    files: [resolve('/tmp/-a b.zip')],
+    links: ['vivim://open/x'],
+    show: 'library',
+  })
   expect(parseLaunchRequest(relaunchArguments(before, [{ files: [], links: [], show: 'nothing' }]), folder).show).toBe('nothing')
 })
 

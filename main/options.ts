@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { z } from 'zod'
 import type { ToNode } from '../node-core/contract/desktop.ts'
-import type { LaunchRequest } from './lifetime/handed.ts'
+import type { LaunchRequest } from './lifetime/launch-queue.ts'
 
 /** What the app takes itself; everything else that begins with “-” is Chromium's own. */
 const options = {

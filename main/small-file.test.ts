@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { MemoryKeychain } from '../node-core/adapters/keychain-memory/keychain.ts'
-import { createKeychainProxy } from './keys/door.ts'
+import { createKeychainProxy } from './keys/keychain-proxy.ts'
 import { openEntryNames } from './keys/names.ts'
-import { createComputerSettings } from './lifetime/choices.ts'
+import { createComputerSettings } from './lifetime/settings.ts'
 import { writeSmallFile } from './small-file.ts'
-import { readWindows, defaultWindowState, writeWindows } from './windows/window-state.ts'
+import { defaultWindowState, readWindows, writeWindows } from './windows/window-state.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'vivim-small-file-'))
 afterAll(() => rmSync(folder, { recursive: true }))

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { readConfig, validateSetting, settings, settingExpectations } from './config.ts'
+import { readConfig, settingExpectations, settings, validateSetting } from './config.ts'
 
 let data: string
 beforeEach(() => {

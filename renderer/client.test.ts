@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { accounts } from '../node-core/contract/api/account.ts'
 import { auth } from '../node-core/contract/api/auth.ts'
 import { defineMethods } from '../node-core/contract/method.ts'
-import { type TokenProvider, requestJson, createClient, type Fetch } from './client.ts'
+import { createClient, type Fetch, requestJson, type TokenProvider } from './client.ts'
 
 const own = defineMethods({
   'thing.get': {

@@ -8,7 +8,7 @@ import { fromBase64url, toBase64url } from '../renderer/base64url.ts'
 import type { Fetch } from '../renderer/client.ts'
 import { type DeviceKeys, makeDeviceKeys, type PairedDevice, sign } from '../renderer/device/key.ts'
 import type { PendingPairing } from '../renderer/device/pairing.ts'
-import { storeInMemory } from '../renderer/kept.ts'
+import { storeInMemory } from '../renderer/stored-value.ts'
 
 const account = 'did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK' as Did
 const instance = 'did:key:z6Mkfriq1MqLBoPWecGoDLjguo1sB9brj6wT3qZ5BxkKpuP6' as Did

@@ -1,7 +1,7 @@
 /** Whether a backup is good: the person chooses it, and the node reads it to its end. */
 import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
-import { type NodeChannel, askNode } from '../node/ask.ts'
-import type { ShellHandlers } from '../shell/answer.ts'
+import { askNode, type NodeChannel } from '../node/ask.ts'
+import type { ShellHandlers } from '../shell/dispatch.ts'
 
 interface IpcCaller {
   readonly sender: Electron.WebContents

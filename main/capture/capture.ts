@@ -1,7 +1,7 @@
 /** Quick capture: a small window above all others, which a shortcut opens from anywhere. */
 import { app, type BrowserWindow, globalShortcut } from 'electron'
 import { captureWindowPath } from '../../node-core/contract/shell-capture.ts'
-import type { ShellHandlers } from '../shell/answer.ts'
+import type { ShellHandlers } from '../shell/dispatch.ts'
 import { defaultWindowState, type WindowState } from '../windows/window-state.ts'
 import { createShortcut } from './shortcut.ts'
 

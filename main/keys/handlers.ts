@@ -2,7 +2,7 @@
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { isKeyFileCorrupt, type KeysState } from '../../node-core/contract/shell-keys.ts'
 import type { ShellMethodName } from '../../node-core/contract/shell-names.ts'
-import type { ShellHandlers } from '../shell/answer.ts'
+import type { ShellHandlers } from '../shell/dispatch.ts'
 import { bytesOf, type Keys } from './keys.ts'
 import type { Locks } from './locks.ts'
 import type { LockSettingsStore } from './settings.ts'

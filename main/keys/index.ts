@@ -1,21 +1,21 @@
 /** Keys and locks put together: what main/app.ts makes of this folder. */
 import { join } from 'node:path'
+import { classifyKeychainError } from '../../node-core/adapters/keychain-os/classify-error.ts'
 import { openOsKeychain } from '../../node-core/adapters/keychain-os/keychain.ts'
-import { classifyKeychainError } from '../../node-core/adapters/keychain-os/trouble.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { KeysState } from '../../node-core/contract/shell-keys.ts'
 import type { RandomBytes } from '../../node-core/ports/clock.ts'
 import type { NodeProcess } from '../node/node-process.ts'
-import { createKeychainProxy } from './door.ts'
 import { type KeysHandlerDeps, type KeysHandlers, keysHandlers } from './handlers.ts'
 import { type ScreenWatch, watchScreen } from './idle.ts'
-import { persistLock } from './kept-lock.ts'
+import { createKeychainProxy } from './keychain-proxy.ts'
 import { createKeys, type Keys } from './keys.ts'
 import { createLocks, type Locks } from './locks.ts'
 import { openEntryNames } from './names.ts'
+import { persistLock } from './persist-lock.ts'
 import { createRestore, type Restore, type RestoreDeps } from './restore.ts'
 import { openLockSettings } from './settings.ts'
-import { stateOf, classifyKeychainProblem } from './state.ts'
+import { classifyKeychainProblem, stateOf } from './state.ts'
 
 export type { RandomBytes }
 

@@ -4,10 +4,10 @@
  */
 import { timingSafeEqual } from 'node:crypto'
 import type { FromNode, Start, ToNode } from '../../node-core/contract/desktop.ts'
-import type { KeysAnswer, KeyLocation, KeysTask } from '../../node-core/contract/desktop-keys.ts'
+import type { KeyLocation, KeysAnswer, KeysTask } from '../../node-core/contract/desktop-keys.ts'
 import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
 import type { KeyStorageInfo } from '../../node-core/contract/shell-keys.ts'
-import type { KeychainProxy } from './door.ts'
+import type { KeychainProxy } from './keychain-proxy.ts'
 
 export interface Keys {
   /** What the node starts with; gathered anew for each start, so that nothing has to be kept in between. Never rejects. */

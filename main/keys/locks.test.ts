@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import type { LockSettings } from '../../node-core/contract/shell-keys.ts'
 import { watchScreen } from './idle.ts'
-import { persistLock } from './kept-lock.ts'
 import { createLocks } from './locks.ts'
+import { persistLock } from './persist-lock.ts'
 
 function stage(mayStop: () => Promise<boolean> | undefined = () => undefined) {
   const done: string[] = []

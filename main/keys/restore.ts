@@ -6,7 +6,7 @@
 import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
 import { isDamaged, type KeysState } from '../../node-core/contract/shell-keys.ts'
 import type { NodeProcess } from '../node/node-process.ts'
-import type { ShellHandlers } from '../shell/answer.ts'
+import type { ShellHandlers } from '../shell/dispatch.ts'
 import type { IpcCaller } from './handlers.ts'
 import { bytesOf, type Keys } from './keys.ts'
 import type { RestoreState } from './state.ts'

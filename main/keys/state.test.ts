@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { classifyKeychainError } from '../../node-core/adapters/keychain-os/trouble.ts'
+import { classifyKeychainError } from '../../node-core/adapters/keychain-os/classify-error.ts'
 import { type ErrorCode, VivimError } from '../../node-core/contract/errors.ts'
-import { type KeysFacts, stateOf, classifyKeychainProblem } from './state.ts'
+import { classifyKeychainProblem, type KeysFacts, stateOf } from './state.ts'
 
 const facts: KeysFacts = {
   lock: { is: 'open' },
@@ -49,7 +49,8 @@ it('tells a new store without a keychain from an old one whose keychain is locke
 })
 
 it('knows what is the matter with a keychain', () => {
-  const because = (message: string) => classifyKeychainError(new VivimError('keychain-unavailable', undefined, { cause: new Error(message) }))
+  const because = (message: string) =>
+    classifyKeychainError(new VivimError('keychain-unavailable', undefined, { cause: new Error(message) }))
   expect(because('Platform failure: DBus error: The name org.freedesktop.secrets was not provided by any .service files')).toBe(
     'none',
   )

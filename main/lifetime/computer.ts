@@ -4,9 +4,9 @@ import { VivimError } from '../../node-core/contract/errors.ts'
 import type { CrashReports } from '../node/crash-reports.ts'
 import type { NodeProcess } from '../node/node-process.ts'
 import type { NodeState } from '../node/node-state.ts'
-import type { ShellHandlers } from '../shell/answer.ts'
-import type { ComputerSettingsStore } from './choices.ts'
+import type { ShellHandlers } from '../shell/dispatch.ts'
 import type { Login } from './login.ts'
+import type { ComputerSettingsStore } from './settings.ts'
 
 export interface ComputerDeps {
   readonly choices: ComputerSettingsStore

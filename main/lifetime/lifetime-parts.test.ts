@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
 import { requires } from '../../tests/kit/requires.ts'
-import { createComputerSettings } from './choices.ts'
 import { afterLastWindow, askBeforeQuit } from './closing.ts'
 import { desktopEntry, startsAtLogin } from './desktop-entry.ts'
 import { withoutForeignAppImage } from './linux.ts'
 import { entryLogin, systemLogin } from './login.ts'
+import { createComputerSettings } from './settings.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'vivim-lifetime-'))
 afterAll(() => rmSync(folder, { recursive: true }))

@@ -2,9 +2,9 @@
 import { app, BrowserWindow, dialog, Notification, powerMonitor } from 'electron'
 import type { Words } from '../messages/index.ts'
 import type { NodeProcess } from '../node/node-process.ts'
-import type { ComputerSettingsStore } from './choices.ts'
 import { afterLastWindow, askBeforeQuit } from './closing.ts'
-import type { LaunchRequest, LaunchQueue } from './handed.ts'
+import type { LaunchQueue, LaunchRequest } from './launch-queue.ts'
+import type { ComputerSettingsStore } from './settings.ts'
 
 export interface LifetimeDeps {
   /** Whether the app was started to go on without a window. */

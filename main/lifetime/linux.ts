@@ -1,7 +1,7 @@
 /** What is Linux's own: how the app was started there and is started again, and what a desktop says of itself over D-Bus. */
 import { spawn } from 'node:child_process'
 import { basename, dirname } from 'node:path'
-import { callBus, busSocket } from './dbus.ts'
+import { busSocket, callBus } from './dbus.ts'
 
 /** So long an answer is waited for, in milliseconds: nobody sees the question. */
 const busTimeoutMs = 1500

@@ -2,7 +2,7 @@
 import { networkInterfaces } from 'node:os'
 import { net, powerMonitor } from 'electron'
 import { isMetered, isOnBattery } from './linux.ts'
-import type { SystemMonitor } from './pace.ts'
+import type { SystemMonitor } from './work-policy.ts'
 
 /** @param systemBus its address, where it is another than the usual; Linux alone has one */
 export const electronSystemMonitor = (systemBus: string | undefined): SystemMonitor => ({

@@ -2,9 +2,9 @@
 import { BrowserWindow, dialog } from 'electron'
 import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
 import type { Words } from '../messages/index.ts'
-import { type NodeChannel, askNode } from '../node/ask.ts'
+import { askNode, type NodeChannel } from '../node/ask.ts'
 import type { NodeProcess } from '../node/node-process.ts'
-import type { ShellHandlers } from '../shell/answer.ts'
+import type { ShellHandlers } from '../shell/dispatch.ts'
 
 export interface NetworkDeps {
   /** Its `address` rejects while the windows are locked: whoever sits there then opens nothing. */

@@ -7,7 +7,7 @@ import { BrowserWindow, dialog } from 'electron'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { Words } from '../messages/index.ts'
 import type { NodeChannel } from '../node/ask.ts'
-import type { ShellHandlers } from '../shell/answer.ts'
+import type { ShellHandlers } from '../shell/dispatch.ts'
 import { createOpener, waitForNode } from './opener.ts'
 import { groupPaths } from './paths.ts'
 

@@ -1,7 +1,7 @@
 /** What the system hands over: links, which a person agrees to before anything is done, and files, which are imported. */
 import { dialog, type MessageBoxOptions } from 'electron'
 import { toProblem } from '../../node-core/contract/errors.ts'
-import type { LaunchRequest } from '../lifetime/handed.ts'
+import type { LaunchRequest } from '../lifetime/launch-queue.ts'
 import type { Words } from '../messages/index.ts'
 import type { Windows } from '../windows/windows.ts'
 import type { Files } from './files.ts'

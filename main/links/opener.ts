@@ -1,7 +1,7 @@
 /** Has the node open files of this machine; knows no Electron. */
 import { errorOf } from '../../node-core/contract/errors.ts'
 import type { ImportId } from '../../node-core/contract/ids.ts'
-import { type NodeChannel, askNode } from '../node/ask.ts'
+import { askNode, type NodeChannel } from '../node/ask.ts'
 import type { NodeProcess } from '../node/node-process.ts'
 
 /** Asks the node, once it is ready, and waits for its answer or its end; whatever became of it then, the list of imports shows it. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { wordsFor } from '../messages/index.ts'
-import { type ContextAction, contextTemplate, type ClickTarget } from './context.ts'
+import { type ClickTarget, type ContextAction, contextTemplate } from './context.ts'
 
 const flags = {
   canUndo: true,

@@ -47,7 +47,11 @@ export function contextTemplate(words: Words, under: ClickTarget, act: (chosen: 
     .flatMap((group, at): Item[] => (at === 0 ? group : [{ type: 'separator' }, ...group]))
 }
 
-function spelling(words: Words, { misspelledWord, dictionarySuggestions, learns }: ClickTarget, act: (chosen: ContextAction) => void): Item[] {
+function spelling(
+  words: Words,
+  { misspelledWord, dictionarySuggestions, learns }: ClickTarget,
+  act: (chosen: ContextAction) => void,
+): Item[] {
   if (misspelledWord === '') return []
   return [
     ...dictionarySuggestions
@@ -76,7 +80,11 @@ function link(words: Words, { linkURL: url }: ClickTarget, act: (chosen: Context
   ]
 }
 
-function image(words: Words, { mediaType, hasImageContents, srcURL: url }: ClickTarget, act: (chosen: ContextAction) => void): Item[] {
+function image(
+  words: Words,
+  { mediaType, hasImageContents, srcURL: url }: ClickTarget,
+  act: (chosen: ContextAction) => void,
+): Item[] {
   if (mediaType !== 'image' || !hasImageContents) return []
   return [
     { id: 'copy-image', label: words('context.copy-image'), click: () => act({ do: 'copy-image' }) },

@@ -1,9 +1,9 @@
 /** The application menu, kept true to what the window that has the focus can do. */
 import { BrowserWindow, Menu } from 'electron'
 import {
-  globalCommandIds,
   appCommandIds,
   type CommandId,
+  globalCommandIds,
   isGlobalCommand,
   type PageCommandId,
   type SectionCommandId,
@@ -11,7 +11,7 @@ import {
 import type { ShellInput } from '../../node-core/contract/shell.ts'
 import type { Locks } from '../keys/locks.ts'
 import type { Words } from '../messages/index.ts'
-import type { ShellHandlers } from '../shell/answer.ts'
+import type { ShellHandlers } from '../shell/dispatch.ts'
 import type { Windows } from '../windows/windows.ts'
 import { menuTemplate } from './template.ts'
 

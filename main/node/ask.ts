@@ -10,7 +10,11 @@ export type NodeChannel = Pick<NodeProcess, 'address' | 'hear' | 'on' | 'post'>
  * @param answerIn what a message of the node answers; undefined where it answers something else
  * @throws `VivimError`: why there is no node, `unavailable` where it ended before it answered
  */
-export async function askNode<T>(node: NodeChannel, question: ToNode, answerIn: (message: FromNode) => T | undefined): Promise<T> {
+export async function askNode<T>(
+  node: NodeChannel,
+  question: ToNode,
+  answerIn: (message: FromNode) => T | undefined,
+): Promise<T> {
   await node.address(new AbortController().signal)
   return await askRunningNode(node, question, answerIn)
 }

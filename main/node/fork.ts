@@ -1,7 +1,7 @@
 /** The node's process as Electron starts it. */
 import { utilityProcess } from 'electron'
 import type { Child } from './node-process.ts'
-import { createSafeWriter } from './outlet.ts'
+import { createSafeWriter } from './safe-writer.ts'
 
 /** The app's own standard error, for every node that is started. */
 let outlet: ((text: string) => void) | undefined

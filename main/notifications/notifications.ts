@@ -1,14 +1,14 @@
 /** Native notifications and the badge, whether a window is open or not; nothing is said while one has the focus. */
 import { app, BrowserWindow, Notification, nativeImage } from 'electron'
 import type { MessageId, Words } from '../messages/index.ts'
-import type { ScheduleTimeout, NodeProcess } from '../node/node-process.ts'
-import type { ShellHandlers } from '../shell/answer.ts'
+import type { NodeProcess, ScheduleTimeout } from '../node/node-process.ts'
+import type { ShellHandlers } from '../shell/dispatch.ts'
 import type { Windows } from '../windows/windows.ts'
 import { createBadge, dotBitmap } from './badge.ts'
-import { pollNode } from './follow.ts'
-import { createSnapshotSource } from './look.ts'
-import { type Notice, noticesOf, badgeCount } from './seen.ts'
+import { badgeCount, type Notice, noticesOf } from './notices.ts'
+import { pollNode } from './poll.ts'
 import type { NoticeSettingsStore } from './settings.ts'
+import { createSnapshotSource } from './snapshot.ts'
 
 export interface NotificationDeps {
   readonly settings: NoticeSettingsStore

@@ -2,7 +2,7 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { z } from 'zod'
 import { shellMethods } from '../../node-core/contract/shell.ts'
-import type { ShellHandlers } from '../shell/answer.ts'
+import type { ShellHandlers } from '../shell/dispatch.ts'
 
 const chosen = z.object({ language: z.string() })
 const text = shellMethods['preferences.save'].input

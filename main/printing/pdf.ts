@@ -3,7 +3,7 @@ import { rename, rm, writeFile } from 'node:fs/promises'
 import { BrowserWindow, dialog } from 'electron'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { Words } from '../messages/index.ts'
-import type { ShellHandlers } from '../shell/answer.ts'
+import type { ShellHandlers } from '../shell/dispatch.ts'
 import { fileNameOf } from './file-name.ts'
 
 export function createPrinting({

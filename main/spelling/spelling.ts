@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { app, type Session } from 'electron'
 import { shellMethods } from '../../node-core/contract/shell.ts'
-import type { ShellHandlers } from '../shell/answer.ts'
+import type { ShellHandlers } from '../shell/dispatch.ts'
 import { writeSmallFile } from '../small-file.ts'
 
 /** Electron loads the words of the system's language for every session, also where no page is checked: here it does not. */

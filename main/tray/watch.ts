@@ -4,7 +4,7 @@
  */
 import { z } from 'zod'
 import { entityPattern } from '../../node-core/contract/ids.ts'
-import type { ScheduleTimeout, NodeProcess } from '../node/node-process.ts'
+import type { NodeProcess, ScheduleTimeout } from '../node/node-process.ts'
 import type { NodeAddress } from '../node/node-state.ts'
 
 export interface NodeView {

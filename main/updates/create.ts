@@ -5,12 +5,12 @@ import { app, net, powerMonitor } from 'electron'
 import type { Start } from '../../node-core/contract/desktop.ts'
 import type { UpdatesState } from '../../node-core/contract/updates.ts'
 import type { ScheduleTimeout } from '../node/node-process.ts'
-import { relaunchArguments, argumentsOf } from '../options.ts'
-import { createUpdateSettings } from './choices.ts'
+import { argumentsOf, relaunchArguments } from '../options.ts'
 import { type IdleDeps, isIdle } from './idle.ts'
-import { type UpdateFeed, updatedByOf, parseUpdateFeed } from './installation.ts'
+import { parseUpdateFeed, type UpdateFeed, updatedByOf } from './installation.ts'
 import { releaseKey, releaseText, updateSystems } from './release.ts'
 import { saveRestartArguments } from './restart.ts'
+import { createUpdateSettings } from './settings.ts'
 import type { SystemEngineDeps } from './systems.ts'
 import { createUpdates, type Engine, type Updates } from './updates.ts'
 
@@ -86,7 +86,11 @@ function lazyEngine({ url, key }: UpdateFeed, needs: Pick<SystemEngineDeps, 'ins
 
 /** A release's text, by the system's proxies; nothing that says who asks goes along. */
 async function read(url: URL): Promise<string> {
-  const answer = await net.fetch(url.href, { credentials: 'omit', cache: 'no-store', signal: AbortSignal.timeout(fetchTimeoutMs) })
+  const answer = await net.fetch(url.href, {
+    credentials: 'omit',
+    cache: 'no-store',
+    signal: AbortSignal.timeout(fetchTimeoutMs),
+  })
   if (!answer.ok) throw new Error(`answered ${answer.status}`)
   return await releaseText(answer)
 }

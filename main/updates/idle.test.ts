@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { FromNode } from '../../node-core/contract/desktop.ts'
-import { restartPreservesState, type IdleDeps, isIdle } from './idle.ts'
+import { type IdleDeps, isIdle, restartPreservesState } from './idle.ts'
 
 /** A node without a session, as behind locked windows. */
 function nodeThat({ busy }: { busy: boolean }): IdleDeps['node'] {

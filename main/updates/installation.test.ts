@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { type InstallationFacts, updatedByOf, parseUpdateFeed } from './installation.ts'
+import { type InstallationFacts, parseUpdateFeed, updatedByOf } from './installation.ts'
 
 const image: InstallationFacts = {
   packaged: true,

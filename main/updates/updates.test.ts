@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import type { UpdatesState } from '../../node-core/contract/updates.ts'
-import { createUpdateSettings } from './choices.ts'
 import { type Offer, UpdateRefused } from './release.ts'
+import { createUpdateSettings } from './settings.ts'
 import { createUpdates, type Engine } from './updates.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'vivim-updates-'))

@@ -3,11 +3,11 @@
  * installed when the app quits. Knows no Electron: what loads and installs comes in.
  */
 import type { UpdateFailure, UpdatesState } from '../../node-core/contract/updates.ts'
-import type { LaunchRequest } from '../lifetime/handed.ts'
+import type { LaunchRequest } from '../lifetime/launch-queue.ts'
 import type { ScheduleTimeout } from '../node/node-process.ts'
-import type { ShellHandlers } from '../shell/answer.ts'
-import type { UpdateSettingsStore } from './choices.ts'
+import type { ShellHandlers } from '../shell/dispatch.ts'
 import { compareVersions, type Offer, UpdateRefused } from './release.ts'
+import type { UpdateSettingsStore } from './settings.ts'
 
 /** What loads and installs an update. */
 export interface Engine {

@@ -3,7 +3,7 @@
  * in it; this outlives that here, in memory alone, and goes back to the same window once it is open.
  */
 import { VivimError } from '../../node-core/contract/errors.ts'
-import type { ShellHandlers } from '../shell/answer.ts'
+import type { ShellHandlers } from '../shell/dispatch.ts'
 
 /** Of one window; the one that was written in longest ago is forgotten first. */
 const maxDrafts = 50

@@ -30,6 +30,8 @@ export function guardSession(session: Session): void {
     answer(isPermissionAllowed(permission, requestingUrl, isMainFrame)),
   )
   // The origin comes as an address: `app://vivim/`.
-  session.setPermissionCheckHandler((_, permission, origin, { isMainFrame }) => isPermissionAllowed(permission, origin, isMainFrame))
+  session.setPermissionCheckHandler((_, permission, origin, { isMainFrame }) =>
+    isPermissionAllowed(permission, origin, isMainFrame),
+  )
   session.setDevicePermissionHandler(() => false)
 }

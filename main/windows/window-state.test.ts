@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { onScreen, pathOf, readWindows, defaultWindowState, writeWindows, zoomed } from './window-state.ts'
+import { defaultWindowState, onScreen, pathOf, readWindows, writeWindows, zoomed } from './window-state.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'vivim-window-'))
 afterAll(() => rmSync(folder, { recursive: true }))

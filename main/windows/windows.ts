@@ -3,7 +3,16 @@ import { app, type BrowserWindow, screen } from 'electron'
 import type { ShellEvent } from '../../node-core/contract/shell.ts'
 import { shellChannels } from '../../node-core/contract/shell-names.ts'
 import { present } from './window.ts'
-import { cascadeFrom, onScreen, pathOf, readWindows, defaultWindowState, type WindowState, writeWindows, zoomed } from './window-state.ts'
+import {
+  cascadeFrom,
+  defaultWindowState,
+  onScreen,
+  pathOf,
+  readWindows,
+  type WindowState,
+  writeWindows,
+  zoomed,
+} from './window-state.ts'
 
 export interface Windows {
   /** A new window on an address of the page, beside the one that has the focus. */

@@ -1,7 +1,7 @@
 /** The list of features, each created after the ones it depends on. */
 import { createBackups } from '../features/backup/handlers.ts'
 import type { FeatureContext, FeatureHooks } from '../features/feature.ts'
-import type { CleanupStack } from './closing.ts'
+import type { CleanupStack } from './cleanup.ts'
 import type { Content } from './content.ts'
 import type { Devices } from './devices.ts'
 import type { Nodes } from './nodes.ts'

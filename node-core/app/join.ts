@@ -18,7 +18,7 @@ import { createKeyring } from '../features/identity/keyring.ts'
 import { timesOf } from '../features/sync/clocks.ts'
 import { parsePairingTarget, resolvePeerCa } from '../features/sync/nodes/handlers.ts'
 import { type KnownNode, putNode, readNodes } from '../features/sync/nodes/known-nodes.ts'
-import { claimPairing, awaitConfirmation } from '../features/sync/nodes/pairing.ts'
+import { awaitConfirmation, claimPairing } from '../features/sync/nodes/pairing.ts'
 import { syncOnce, unknownPeer } from '../features/sync/outbound.ts'
 import { syncPeer } from '../features/sync/peer.ts'
 import { peerTokens } from '../features/sync/peer-session.ts'
@@ -99,7 +99,12 @@ const sealerOf = ({ random }: JoinContext, account: OpenAccount) => {
 }
 
 /** Pairs with the other node and creates the local account rows. */
-async function pairAndCreateAccount(parts: JoinContext, text: string, code: string | undefined, signal: AbortSignal): Promise<OpenAccount> {
+async function pairAndCreateAccount(
+  parts: JoinContext,
+  text: string,
+  code: string | undefined,
+  signal: AbortSignal,
+): Promise<OpenAccount> {
   const { clock, random, device } = parts
   const { url, secret } = parsePairingTarget(text, code)
   const authority = await confirmPeerCa(parts, url, signal)

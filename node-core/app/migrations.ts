@@ -1,7 +1,7 @@
 /** The store schema. Never edit or renumber a released migration: add a new one at the end. */
 
 import { importsMigration } from '../features/imports/tables.ts'
-import { watchingMigration } from '../features/imports/watching/kept.ts'
+import { watchingMigration } from '../features/imports/watching/store.ts'
 import { libraryMigration } from '../features/library/store/tables.ts'
 import { recordsMigration } from '../features/records/tables.ts'
 import { searchMigration } from '../features/search/tables.ts'

@@ -20,7 +20,7 @@ import { createStalledDevices } from '../features/sync/stalled-devices.ts'
 import { streamHandlers } from '../features/sync/stream.ts'
 import { readAuthorityEvents } from '../log/stored-authority.ts'
 import type { ReplicationChannel } from '../ports/live.ts'
-import type { CleanupStack } from './closing.ts'
+import type { CleanupStack } from './cleanup.ts'
 import type { Content } from './content.ts'
 import type { OpenedStore } from './store.ts'
 

@@ -5,11 +5,11 @@ import { type Grant, grantSchema } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import { didOf, privateKeyOf } from '../crypto/ed25519.ts'
 import { listDevices } from '../features/devices/listing.ts'
-import { saveRootKey, phraseOf, rootKeyOf } from '../features/identity/accounts.ts'
+import { phraseOf, rootKeyOf, saveRootKey } from '../features/identity/accounts.ts'
 import { createKeyring } from '../features/identity/keyring.ts'
 import { phraseKeys } from '../features/identity/roots.ts'
 import { readAuthorityEvents } from '../log/stored-authority.ts'
-import { createCleanupStack } from './closing.ts'
+import { createCleanupStack } from './cleanup.ts'
 import { createRenewal } from './renewal.ts'
 
 const [one, other] = [7, 8].map((n) => didOf(privateKeyOf(new Uint8Array(32).fill(n)))) as [Did, Did]
@@ -109,7 +109,9 @@ describe('a node that is told that its key is in use twice', () => {
 
 describe('a node whose device may let nobody in', () => {
   const grantsOf = async () =>
-    (await readAuthorityEvents(store.reader, 1, store.keys.sealer)).flatMap(({ value }) => grantSchema.safeParse(value).data ?? [])
+    (await readAuthorityEvents(store.reader, 1, store.keys.sealer)).flatMap(
+      ({ value }) => grantSchema.safeParse(value).data ?? [],
+    )
   const given = async () => (await grantsOf()).find(({ device }) => device === own())
 
   it('takes a key that may, once the root’s is here', async () => {

@@ -13,7 +13,7 @@ import { createKeyring, type OpenAccount } from '../features/identity/keyring.ts
 import type { Logger } from '../http/problems.ts'
 import { createWakeups, type Tail } from '../log/consumer.ts'
 import type { Keychain } from '../ports/keychain.ts'
-import type { CleanupStack } from './closing.ts'
+import type { CleanupStack } from './cleanup.ts'
 import { remoteTransactor } from './remote-store.ts'
 import { startWriter } from './workers/spawn.ts'
 import type { WriterNotification } from './workers/writer.ts'

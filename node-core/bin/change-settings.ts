@@ -1,6 +1,6 @@
 /** Writes the settings in the data directory's config.json; a running node takes them at its next start. */
 import { makeFolder, replaceFile } from '../adapters/durable-file.ts'
-import { readSettings, type Settings, validateSetting, settings, settingsFile } from '../config.ts'
+import { readSettings, type Settings, settings, settingsFile, validateSetting } from '../config.ts'
 import { VivimError } from '../contract/errors.ts'
 
 /**

@@ -1,7 +1,7 @@
 /** Messages between the desktop app and its node process. Both sides validate them. Times are epoch milliseconds. */
 import { z } from 'zod'
 import { importId } from './api/fields.ts'
-import { failedAnswer, keysFromNode, keysToNode, startKeys, secretInput } from './desktop-keys.ts'
+import { failedAnswer, keysFromNode, keysToNode, secretInput, startKeys } from './desktop-keys.ts'
 
 /** From the app to the node. */
 export const toNode = z.discriminatedUnion('type', [

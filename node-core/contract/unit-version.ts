@@ -1,5 +1,5 @@
 /** Resolves the user's edited version of a unit. */
-import { rebaseEdits } from '../text/carry.ts'
+import { rebaseEdits } from '../text/rebase.ts'
 
 interface Edit {
   readonly text: string

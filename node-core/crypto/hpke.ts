@@ -44,7 +44,9 @@ export async function hpkeOpen(
   try {
     const recipientKey = await suite.kem.importKey('raw', toArrayBuffer(privateKey), false)
     const enc = toArrayBuffer(sealed.subarray(0, ENC))
-    return new Uint8Array(await suite.open({ recipientKey, enc, info: infoOf(purpose) }, toArrayBuffer(sealed.subarray(ENC)), utf8(place)))
+    return new Uint8Array(
+      await suite.open({ recipientKey, enc, info: infoOf(purpose) }, toArrayBuffer(sealed.subarray(ENC)), utf8(place)),
+    )
   } catch (cause) {
     throw new VivimError('seal-broken', undefined, { cause })
   }

@@ -64,7 +64,8 @@ export async function sendDownload(
   if (size === undefined)
     return request.method === 'HEAD' ? reply.send() : reply.send(await primedStream(download.open(undefined, signal)))
   reply.header('accept-ranges', 'bytes')
-  const part = request.method === 'HEAD' ? undefined : resolveRange(reply, size, () => rangeOf(size, etag, range, single(ifRange)))
+  const part =
+    request.method === 'HEAD' ? undefined : resolveRange(reply, size, () => rangeOf(size, etag, range, single(ifRange)))
   if (part) reply.code(206).header('content-range', `bytes ${part.start}-${part.end - 1}/${size}`)
   reply.header('content-length', part ? part.end - part.start : size)
   if (request.method === 'HEAD') return reply.send()

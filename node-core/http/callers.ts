@@ -56,7 +56,9 @@ export function identify(
   const token = /^Bearer ([\w.-]+)$/i.exec(authorization)?.[1]
   if (!token) throw new VivimError('unauthenticated')
   const session = sessions.verify(token)
-  return session instanceof Promise ? session.then((proven) => setSessionCaller(request, proven)) : setSessionCaller(request, session)
+  return session instanceof Promise
+    ? session.then((proven) => setSessionCaller(request, proven))
+    : setSessionCaller(request, session)
 }
 
 function setSessionCaller(request: FastifyRequest, { account, session, device, capabilities, ended }: VerifiedSession): void {

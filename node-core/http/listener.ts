@@ -64,7 +64,9 @@ export function listening(server: Server | NetServer, logger: Logger, place: str
     server.once('error', failed)
     server.once('listening', () => {
       server.off('error', failed)
-      server.on('error', (error) => logger.error(errorLogFields('listener', '', toVivimError(error)), 'failed to accept a connection'))
+      server.on('error', (error) =>
+        logger.error(errorLogFields('listener', '', toVivimError(error)), 'failed to accept a connection'),
+      )
       resolve()
     })
     start()

@@ -17,7 +17,10 @@ export function boundaryOf(mediaType: string | undefined): string | undefined {
  * Yields files in order, buffering one body chunk at a time. Advancing skips a file's unread bytes.
  * Errors: `bad-request` for a malformed or truncated form, and the body stream's errors.
  */
-export async function* parseMultipart(body: AsyncIterable<Uint8Array>, boundary: string): AsyncGenerator<UploadedFile, void, undefined> {
+export async function* parseMultipart(
+  body: AsyncIterable<Uint8Array>,
+  boundary: string,
+): AsyncGenerator<UploadedFile, void, undefined> {
   const pieces = body[Symbol.asyncIterator]()
   const delimiter = Buffer.from(`\r\n--${boundary}`)
   // Prepend a CRLF, so the first boundary matches like the others.

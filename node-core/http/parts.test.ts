@@ -12,7 +12,7 @@ import { createHosts, isLoopbackAddress, localHosts } from './hosts.ts'
 import { inputReader } from './input.ts'
 import { checkLocal, localAddress, prepareLocal } from './local.ts'
 import { errorLogFields, toVivimError } from './problems.ts'
-import { addressList, isAddressRange, clientViewOf } from './proxies.ts'
+import { addressList, clientViewOf, isAddressRange } from './proxies.ts'
 import { rangeOf } from './ranges.ts'
 
 const codeOf = (work: () => unknown): string => {
@@ -139,7 +139,9 @@ describe('hosts and origins', () => {
       expect(clientViewOf(headers, { remoteAddress }, trusted), remoteAddress).toEqual(told)
     for (const remoteAddress of ['11.0.0.1', '192.0.2.8', '::1', '127.0.0.1', '', undefined])
       expect(clientViewOf(headers, { remoteAddress }, trusted), remoteAddress).toEqual(plain)
-    expect(clientViewOf({ host: 'a', 'x-forwarded-proto': 'http' }, { remoteAddress: '10.0.0.1', encrypted: true }, trusted)).toEqual({
+    expect(
+      clientViewOf({ host: 'a', 'x-forwarded-proto': 'http' }, { remoteAddress: '10.0.0.1', encrypted: true }, trusted),
+    ).toEqual({
       host: 'a',
       secure: false,
     })

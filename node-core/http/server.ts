@@ -25,9 +25,9 @@ import { createMetrics, type Metrics } from './metrics.ts'
 import { type Logger, sendProblem } from './problems.ts'
 import { addressList, clientViewOf } from './proxies.ts'
 import { addPublicRoutes } from './public.ts'
-import { unmatchedRouteHandler } from './refusal.ts'
 import { addRoutes } from './routes.ts'
 import { newSetupServer } from './setup-page.ts'
+import { unmatchedRouteHandler } from './unmatched-route.ts'
 
 export interface HttpConfig {
   /** The address to listen on. Port 0 picks a free port. */
@@ -103,7 +103,9 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
   const certified = () => needs.tls?.names ?? []
   let hosts: Hosts = createHosts(config.port, { ...config, certified })
   const hostsOf = (request: FastifyRequest): Hosts => (isLocal(request) ? localHosts : hosts)
-  const refuse = unmatchedRouteHandler(dispatch.methods, (request) => identify(request, isLocal(request), true, sessions, accounts))
+  const refuse = unmatchedRouteHandler(dispatch.methods, (request) =>
+    identify(request, isLocal(request), true, sessions, accounts),
+  )
   const unknownMeter = metrics.meter('unknown', true)
 
   const live = createLive({

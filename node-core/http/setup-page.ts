@@ -5,7 +5,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { TlsRoot } from '../ports/tls.ts'
 import { commonHeaders, stylePolicy } from './headers.ts'
-import { type System, setupMessages, systems } from './setup-words.ts'
+import { type System, setupMessages, systems } from './setup-messages.ts'
 
 export const rootPath = '/vivim-root.crt'
 

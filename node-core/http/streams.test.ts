@@ -3,7 +3,7 @@ import { createConnection } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
 import { type Door, type DoorOptions, openDoor } from '../../tests/kit/door.ts'
 import { VivimError } from '../contract/errors.ts'
-import { heartbeat, CLOSE_GRACE_MS } from './events.ts'
+import { CLOSE_GRACE_MS, heartbeat } from './events.ts'
 
 let door: Door
 const open = async (options?: DoorOptions) => {

@@ -7,8 +7,8 @@ import type { Transaction } from '../ports/storage.ts'
 import type { Authority } from './authority.ts'
 import { type Chains, emptyChains, hexOf } from './chain.ts'
 import { eventIdOf } from './cid.ts'
+import { eventAt } from './digest-index.ts'
 import type { Envelope } from './envelope.ts'
-import { eventAt } from './names.ts'
 import { authorityFrom, readAuthorityEvents } from './stored-authority.ts'
 
 /** A device's local id and chain head. A forked chain has one of these per segment. */
@@ -58,7 +58,8 @@ export async function loadChains(
   const row = await tx.get<{ did: Did; named: number }>('SELECT did, named FROM account WHERE id = ?', [account])
   if (!row) throw new VivimError('not-found')
   const newest = (await tx.get<{ position: number | null }>(selectAuthorityPosition, [account]))?.position ?? 0
-  const authority = known?.position === newest ? known.authority : authorityFrom(row.did, await readAuthorityEvents(tx, account, sealer))
+  const authority =
+    known?.position === newest ? known.authority : authorityFrom(row.did, await readAuthorityEvents(tx, account, sealer))
   const chains: Chains = { ...emptyChains(row.did), authority }
   const devices = new Map<ChainId, StoredDevice>()
   // Positions are never reused, even if the last indexed events were removed.

@@ -2,7 +2,7 @@
 import { VivimError } from '../contract/errors.ts'
 import { type EventType, eventTypes, isErasable } from '../contract/events.ts'
 import type { Sealer } from '../ports/sealer.ts'
-import { type SealedChunk, sealChunk, decodeChunk } from './chunk.ts'
+import { decodeChunk, type SealedChunk, sealChunk } from './chunk.ts'
 import { digestOf } from './cid.ts'
 import { limits, parseEnvelope, type SignedEnvelope } from './envelope.ts'
 

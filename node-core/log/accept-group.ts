@@ -1,7 +1,7 @@
 /** Groups incoming events into short transactions. */
 import type { Did } from '../contract/ids.ts'
-import { type IncomingEvent, type ReadyEvent, prepareEvent } from './accept-check.ts'
-import type { AcceptContext } from './accept-judge.ts'
+import { type IncomingEvent, prepareEvent, type ReadyEvent } from './accept-check.ts'
+import type { AcceptContext } from './accept-validate.ts'
 
 /** Size limits for one transaction. */
 export interface BatchLimits {

@@ -1,10 +1,10 @@
 /** Stores a received event and applies it to projections. */
 import type { Transaction } from '../ports/storage.ts'
-import { segmentId, segmentsOf, type StoredChains, type StoredDevice } from './accept-chains.ts'
+import { type StoredChains, type StoredDevice, segmentId, segmentsOf } from './accept-chains.ts'
 import type { ReadyEvent } from './accept-check.ts'
 import { insertChunk, insertEvent, upsertDevice } from './append.ts'
 import { chunkKeyOf } from './chunk-place.ts'
-import type { StoredEvent, ProjectionBatch } from './projection.ts'
+import type { ProjectionBatch, StoredEvent } from './projection.ts'
 
 /** Appends the event to its chain. Returns the updated device, which the caller persists with {@link saveDevice}. */
 export async function insert(

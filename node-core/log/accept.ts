@@ -13,19 +13,19 @@ import type { Clock } from '../ports/clock.ts'
 import type { Transactor } from '../ports/storage.ts'
 import { type CachedAuthority, loadChains, type StoredDevice } from './accept-chains.ts'
 import type { IncomingEvent, ReadyEvent } from './accept-check.ts'
-import { nextEventBatch, type BatchLimits } from './accept-group.ts'
+import { type BatchLimits, nextEventBatch } from './accept-group.ts'
 import { insert, saveDevice } from './accept-insert.ts'
-import { type AcceptContext, validateIncoming, type Outcome, toRejection } from './accept-judge.ts'
+import { type AcceptContext, type Outcome, toRejection, validateIncoming } from './accept-validate.ts'
 import { assertWithinQuota } from './append.ts'
 import { isEventValid } from './authority.ts'
-import { updateDigestIndex } from './names.ts'
+import { updateDigestIndex } from './digest-index.ts'
 import type { Projection, ProjectionBatch } from './projection.ts'
 import { upToDateProjections } from './rebuild.ts'
-import { verifyRuns, isCoveredBySignatures } from './run.ts'
+import { isCoveredBySignatures, verifyRuns } from './run.ts'
 import { forkChain } from './split.ts'
-import { isAuthority, indexAuthorityEvent, updateCutoffs } from './stored-authority.ts'
+import { indexAuthorityEvent, isAuthority, updateCutoffs } from './stored-authority.ts'
 
-export type { EventOrigin, Outcome } from './accept-judge.ts'
+export type { EventOrigin, Outcome } from './accept-validate.ts'
 
 export interface AcceptDeps {
   storage: Transactor
@@ -61,7 +61,8 @@ export function createAccept(parts: AcceptDeps) {
   let worked = 0
   /** Adaptive batch size, used while other writers are active. */
   let size: number = MIN_BATCH_EVENTS
-  const step = (): BatchLimits => (parts.clock.monotonic() - parts.wroteAt() < IDLE_AFTER_MS ? { events: size, bytes: BUSY_BYTES } : IDLE_BATCH)
+  const step = (): BatchLimits =>
+    parts.clock.monotonic() - parts.wroteAt() < IDLE_AFTER_MS ? { events: size, bytes: BUSY_BYTES } : IDLE_BATCH
 
   /** Stores a batch in one transaction. Adds rejected and duplicate events to `barred`. */
   async function storeAll(call: AcceptContext, events: readonly ReadyEvent[], barred: Set<ReadyEvent>): Promise<Outcome[]> {
@@ -113,7 +114,8 @@ export function createAccept(parts: AcceptDeps) {
         await save()
         stored = await loadChains(tx, account, sealer, undefined)
       }
-      if (!isCoveredBySignatures(kept)) throw new VivimError('event-signature', 'The signed event that authenticates it was not stored.')
+      if (!isCoveredBySignatures(kept))
+        throw new VivimError('event-signature', 'The signed event that authenticates it was not stored.')
       for (const applied of current) await applied.end(tx)
       await assertWithinQuota(tx, account, total)
       await save()

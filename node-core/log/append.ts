@@ -12,15 +12,15 @@ import type { Did } from '../contract/ids.ts'
 import type { Clock, RandomBytes } from '../ports/clock.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Transaction, Transactor } from '../ports/storage.ts'
-import { chunkOf, encodeValue, openChunk, type SealedChunk, sealChunk, decodeChunk } from './chunk.ts'
+import { chunkOf, decodeChunk, encodeValue, openChunk, type SealedChunk, sealChunk } from './chunk.ts'
 import { chunkKeyOf } from './chunk-place.ts'
+import { updateDigestIndex } from './digest-index.ts'
 import { compareHlc, type Head, type Hlc, limits, nextHlc, signEnvelope } from './envelope.ts'
 import { unreportedForks } from './forks.ts'
-import { updateDigestIndex } from './names.ts'
 import type { Projection, StoredEvent, StoredPart } from './projection.ts'
 import { upToDateProjections } from './rebuild.ts'
 import { reSign } from './redate.ts'
-import { hasCapability, isAuthority, indexAuthorityEvent, updateCutoffs } from './stored-authority.ts'
+import { hasCapability, indexAuthorityEvent, isAuthority, updateCutoffs } from './stored-authority.ts'
 
 /** An event to append, with unencoded parts. */
 export type Change = { [T in EventType]: { type: T; parts: PartOf<T>[]; prepared?: unknown } }[EventType]
@@ -196,7 +196,20 @@ export function createLog(parts: LogDeps): Log {
       await indexAuthorityEvent(tx, account, event.position)
     }
     const { device, seq, prev, position, time } = chain
-    await tx.run(upsertDevice, [account, device, signer.did, INITIAL_SEGMENT, null, 1, seq, prev, position, time[0], time[1], bytes])
+    await tx.run(upsertDevice, [
+      account,
+      device,
+      signer.did,
+      INITIAL_SEGMENT,
+      null,
+      1,
+      seq,
+      prev,
+      position,
+      time[0],
+      time[1],
+      bytes,
+    ])
     if (authority) await updateCutoffs(tx, account, signer.sealer)
     chain.unnamed += changes.length + ready.flat().length
     if (chain.unnamed >= INDEX_BATCH) {
@@ -292,7 +305,9 @@ async function insert(
     const place = chunkKeyOf(account, chain.position, part)
     await tx.run(insertChunk, [place, chunk.digest, chunk.size, chunk.sealed])
     const value =
-      'chunks' in change ? () => decodeChunk(openChunk(account, chunk.digest, chunk.sealed, signer.sealer)) : () => change.parts[part]
+      'chunks' in change
+        ? () => decodeChunk(openChunk(account, chunk.digest, chunk.sealed, signer.sealer))
+        : () => change.parts[part]
     stored.push({ chunk: place, digest: chunk.digest, value })
   }
   return {

@@ -3,12 +3,13 @@ import { describe, expect, it } from 'vitest'
 import { keyOf, type Made, signedHistory, take, takeAll } from '../../tests/kit/devices.ts'
 import { isVivimError } from '../contract/errors.ts'
 import { didOf } from '../crypto/ed25519.ts'
-import { cutoffOf, rootsOf, isEventValid } from './authority.ts'
+import { cutoffOf, isEventValid, rootsOf } from './authority.ts'
 import type { Chains } from './chain.ts'
 
 const [laptop, phone, tablet, thief] = [keyOf(2), keyOf(3), keyOf(4), keyOf(5)]
 const placeOf = ({ signed: { envelope, id } }: Made) => ({ device: envelope.device, seq: envelope.seq, id })
-const standing = ({ authority }: Chains, events: readonly Made[]) => events.map((event) => isEventValid(authority, placeOf(event)))
+const standing = ({ authority }: Chains, events: readonly Made[]) =>
+  events.map((event) => isEventValid(authority, placeOf(event)))
 const codeOf = (work: () => unknown): string | undefined => {
   try {
     work()

@@ -59,7 +59,11 @@ export const newAuthority = (owner: Did): Authority => ({
 })
 
 /** Records an accepted authority event and ignores other types. `first` is the value of its first part. */
-export function recordAuthorityEvent(authority: Authority, { envelope, id }: Pick<SignedEnvelope, 'envelope' | 'id'>, first: unknown): void {
+export function recordAuthorityEvent(
+  authority: Authority,
+  { envelope, id }: Pick<SignedEnvelope, 'envelope' | 'id'>,
+  first: unknown,
+): void {
   const device = envelope.device
   const place: EventRef = { device, seq: envelope.seq, id }
   if (envelope.type === 'account.created' && device === authority.owner) {

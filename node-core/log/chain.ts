@@ -3,7 +3,15 @@ import { VivimError } from '../contract/errors.ts'
 import { capabilityFor, forkSchema, type Grant, grantSchema, revocationSchema, successionSchema } from '../contract/events.ts'
 import { type ChainId, chainIdOf, type Did } from '../contract/ids.ts'
 import { verifyGrant, verifySuccession } from '../crypto/grants.ts'
-import { type Authority, announcementOf, cutoffForGrant, newAuthority, recordAuthorityEvent, rootsOf, isEventValid } from './authority.ts'
+import {
+  type Authority,
+  announcementOf,
+  cutoffForGrant,
+  isEventValid,
+  newAuthority,
+  recordAuthorityEvent,
+  rootsOf,
+} from './authority.ts'
 import { digestOf, eventIdOf } from './cid.ts'
 import { compareHlc, type Envelope, type Hlc, type SignedEnvelope, verifyEnvelope } from './envelope.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { testStore } from '../../tests/kit/store.ts'
-import { createWakeups, tailLog, runConsumer } from './consumer.ts'
+import { createWakeups, runConsumer, tailLog } from './consumer.ts'
 
 const conversation = (key: string) => ({ source: 'chatgpt' as const, key, title: key, messages: [] })
 

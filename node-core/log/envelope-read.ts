@@ -82,7 +82,8 @@ class Reader {
       const before = deps[n - 1]
       if (dep.device === device || dep.seq === 0 || (before && before.device >= dep.device)) throw fallback
     }
-    if (chunks.length > 1 && new Set(chunks.map((one) => Buffer.from(one).toString('latin1'))).size < chunks.length) throw fallback
+    if (chunks.length > 1 && new Set(chunks.map((one) => Buffer.from(one).toString('latin1'))).size < chunks.length)
+      throw fallback
   }
 
   #take(length: number): Buffer {

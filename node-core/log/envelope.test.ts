@@ -6,7 +6,7 @@ import { type ErrorCode, isVivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import { didOf, privateKeyOf } from '../crypto/ed25519.ts'
 import { signGrant } from '../crypto/grants.ts'
-import { type Chains, checkNext, emptyChains, advanceChain } from './chain.ts'
+import { advanceChain, type Chains, checkNext, emptyChains } from './chain.ts'
 import { cidOf, digestOf } from './cid.ts'
 import { compareHlc, type Envelope, type Hlc, nextHlc, parseEnvelope, signEnvelope, verifyEnvelope } from './envelope.ts'
 

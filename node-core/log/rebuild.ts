@@ -27,7 +27,11 @@ export async function outdated(storage: Transactor, account: number, projections
 }
 
 /** The up-to-date projections, which receive new events. The others catch up during their rebuild. */
-export async function upToDateProjections(tx: Transaction, account: number, projections: readonly Projection[]): Promise<Projection[]> {
+export async function upToDateProjections(
+  tx: Transaction,
+  account: number,
+  projections: readonly Projection[],
+): Promise<Projection[]> {
   const rows = await tx.all<{ name: string; version: number; position: number | null }>(
     'SELECT name, version, position FROM projection WHERE account = ?',
     [account],

@@ -10,12 +10,12 @@ import type { RandomBytes } from '../ports/clock.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Transaction } from '../ports/storage.ts'
 import { hexOf } from './chain.ts'
-import { chunkOf, encodeValue, openChunk, type SealedChunk, sealChunk, decodeChunk } from './chunk.ts'
+import { chunkOf, decodeChunk, encodeValue, openChunk, type SealedChunk, sealChunk } from './chunk.ts'
 import { chunkKeyRange } from './chunk-place.ts'
+import { positionByEventId, updateDigestIndex } from './digest-index.ts'
 import { endOfChain } from './forks.ts'
-import { updateDigestIndex, positionByEventId } from './names.ts'
-import { type EventRemap, remapParts } from './places.ts'
-import { type EndedChains, truncateChains, mergeLoneBranches } from './redate-chains.ts'
+import { type EndedChains, mergeLoneBranches, truncateChains } from './redate-chains.ts'
+import { type EventRemap, remapParts } from './remap.ts'
 import { endOfPeriod } from './run.ts'
 import { isAuthority, updateCutoffs } from './stored-authority.ts'
 
@@ -122,7 +122,13 @@ async function chunksOf(
 /** Event types whose payloads reference other events. */
 const referencingTypes: readonly EventType[] = ['imports.vouched', 'device.revoked']
 
-async function remapPayload(tx: Transaction, account: number, type: EventType, value: unknown, places: EventRemap): Promise<unknown> {
+async function remapPayload(
+  tx: Transaction,
+  account: number,
+  type: EventType,
+  value: unknown,
+  places: EventRemap,
+): Promise<unknown> {
   if (type === 'imports.vouched') {
     const { parts, ...rest } = eventTypes[type].parse(value)
     return { ...rest, parts: remapParts(parts, places) }

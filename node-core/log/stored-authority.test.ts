@@ -96,7 +96,10 @@ describe('a store', () => {
     expect(await store.writer.outdated(store.account.id)).toEqual([])
     const failed = await edit('void').catch((error: unknown) => error)
     expect(isVivimError(failed, 'event-revoked')).toBe(true)
-    const authority = authorityFrom(store.account.did, await readAuthorityEvents(store.reader, store.account.id, store.keys.sealer))
+    const authority = authorityFrom(
+      store.account.did,
+      await readAuthorityEvents(store.reader, store.account.id, store.keys.sealer),
+    )
     expect(cutoffOf(authority, store.account.device)).toMatchObject({ seq: (await head()).seq })
   })
 

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Y from 'yjs'
 import { toBase32 } from '../contract/ids.ts'
-import { initialTextUpdate, firstClient, initialNoteUpdates } from './initial-update.ts'
+import { firstClient, initialNoteUpdates, initialTextUpdate } from './initial-update.ts'
 import { isTextUpdate, textName } from './update.ts'
 
 const client = fc.nat(0xffff_ffff)

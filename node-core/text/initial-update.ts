@@ -3,7 +3,7 @@
  * does not duplicate the text. Also runs in browsers.
  */
 import { sha256 } from '@noble/hashes/sha2.js'
-import { concatByteArrays, encodeVarUint, encodeVarString } from './bytes.ts'
+import { concatByteArrays, encodeVarString, encodeVarUint } from './bytes.ts'
 import { splitTextUpdate } from './split.ts'
 import { textName } from './update.ts'
 
@@ -30,4 +30,5 @@ export function firstClient(note: string, text: string): number {
 }
 
 /** A new note's initial text, split into updates that each fit a chunk. */
-export const initialNoteUpdates = (note: string, text: string): Uint8Array[] => splitTextUpdate(initialTextUpdate(firstClient(note, text), text))
+export const initialNoteUpdates = (note: string, text: string): Uint8Array[] =>
+  splitTextUpdate(initialTextUpdate(firstClient(note, text), text))

@@ -1,5 +1,5 @@
 /** Splits a large Yjs text update into updates that each fit a chunk. */
-import { concatByteArrays, encodeVarUint, encodeVarString } from './bytes.ts'
+import { concatByteArrays, encodeVarString, encodeVarUint } from './bytes.ts'
 import { type CountLimits, isTextUpdate, readUpdate, type TextStruct, updateLimits } from './update.ts'
 
 /** Maximum UTF-16 units per run. Each takes at most three bytes. */

@@ -4,7 +4,7 @@ import { Opening } from '../screens/gate/opening.tsx'
 import { Starting } from '../screens/gate/starting.tsx'
 import { useDrafts } from './drafts-context.tsx'
 import type { Host } from './host.ts'
-import { useSlow } from './use-late.ts'
+import { useSlow } from './use-slow.ts'
 
 const Locked = lazy(() => import('../screens/locked/locked.tsx'))
 

@@ -9,7 +9,9 @@ const maxKnownDevices = 100
 
 /** Authorized devices missing from `known`, excluding this browser (`own`). */
 export const unknownDevices = (devices: readonly Device[], known: string, own: Did | undefined): Device[] =>
-  devices.filter(({ did, current, state }) => !current && did !== own && isAuthorized(state) && !parseSuffixes(known).includes(keySuffix(did)))
+  devices.filter(
+    ({ did, current, state }) => !current && did !== own && isAuthorized(state) && !parseSuffixes(known).includes(keySuffix(did)),
+  )
 
 /** Adds `told` to `known` and drops devices that are no longer on the account. */
 export function withKnown(known: string, told: readonly Did[], devices: readonly Device[]): string {

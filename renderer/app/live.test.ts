@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { Client } from '../client.ts'
 import { subscribeToChanges } from './live.ts'
-import { type TabGroup, createTabGroup } from './pages.ts'
+import { createTabGroup, type TabGroup } from './tabs.ts'
 
 /** A browser whose locks and channels are those of this process, where both exist. */
 const host = globalThis as unknown as Parameters<typeof createTabGroup>[0]

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { store } from '../../node-core/contract/api/store.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Client } from '../client.ts'
-import type { TabGroup } from './pages.ts'
+import type { TabGroup } from './tabs.ts'
 
 /** Maps an event type prefix to the query key prefixes it invalidates. */
 const invalidatedKeys: Readonly<Record<string, readonly string[]>> = {

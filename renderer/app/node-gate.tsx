@@ -3,7 +3,7 @@ import type { NodeProcessState } from '../../node-core/contract/computer.ts'
 import { Starting } from '../screens/gate/starting.tsx'
 import type { Host } from './host.ts'
 
-const NodeCrashed = lazy(() => import('../screens/gate/given-up.tsx'))
+const NodeCrashed = lazy(() => import('../screens/gate/node-crashed.tsx'))
 
 /** Shows a recovery screen once the app stops restarting a repeatedly crashing node. */
 export function NodeGate({ host, children }: { host: Host; children: ReactNode }) {

@@ -3,7 +3,7 @@ import type { Did } from '../../node-core/contract/ids.ts'
 import type { Fetch } from '../client.ts'
 import { makeDeviceKeys, type PairedDevice } from '../device/key.ts'
 import type { PendingPairing } from '../device/pairing.ts'
-import { type StoredValue, storeInMemory } from '../kept.ts'
+import { type StoredValue, storeInMemory } from '../stored-value.ts'
 import { createSession } from './session.ts'
 import type { StoredSession } from './session-key.ts'
 

@@ -6,12 +6,12 @@ import { type AccessToken, auth } from '../../node-core/contract/api/auth.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import type { Capability, SessionId } from '../../node-core/contract/method.ts'
-import { type TokenProvider, requestJson, type Fetch } from '../client.ts'
+import { type Fetch, requestJson, type TokenProvider } from '../client.ts'
 import type { PairedDevice } from '../device/key.ts'
 import type { PairingDeps, PendingPairing } from '../device/pairing.ts'
-import type { StoredValue } from '../kept.ts'
-import { singleFlight } from '../together.ts'
-import { type StoredSession, makeKey, signChallenge } from './session-key.ts'
+import { singleFlight } from '../single-flight.ts'
+import type { StoredValue } from '../stored-value.ts'
+import { makeKey, type StoredSession, signChallenge } from './session-key.ts'
 
 /**
  * `no-session`: none stored. `link-invalid`: link used or expired. `ended`: ended by the node. `left`: user signed out.
@@ -244,7 +244,13 @@ async function accepted(exchange: Promise<void>): Promise<boolean> {
 
 /** Returns undefined if a different node responds, since it could be relaying our node's challenge. */
 async function refresh(fetch: Fetch, kept: StoredSession, signal?: AbortSignal): Promise<AccessToken | undefined> {
-  const { challenge, audience } = await requestJson(fetch, auth['auth.renew-challenge'], { session: kept.session }, undefined, signal)
+  const { challenge, audience } = await requestJson(
+    fetch,
+    auth['auth.renew-challenge'],
+    { session: kept.session },
+    undefined,
+    signal,
+  )
   if (audience !== kept.instance) return undefined
   const signature = await signChallenge(kept, challenge)
   return await requestJson(fetch, auth['auth.renew'], { session: kept.session, challenge, signature }, undefined, signal)

@@ -4,15 +4,15 @@ import { Link, useLocation } from 'wouter'
 import { ErrorBoundary } from '../components/boundary.tsx'
 import { Loading } from '../components/loading.tsx'
 import type { MessageId } from '../messages/shape.ts'
-import { ScreenBoundary } from './broken.tsx'
 import { useCommands } from './command-registry.ts'
+import { ScreenBoundary } from './error-screens.tsx'
 import { useText } from './language.tsx'
 import css from './shell.module.css'
 import { useShortcuts } from './shortcuts.ts'
 import { StatusButton } from './status-button.tsx'
 
 const NewDevices = lazy(() => import('./new-devices.tsx'))
-const UnsyncedWarning = lazy(() => import('./waits-at-risk.tsx'))
+const UnsyncedWarning = lazy(() => import('./unsynced-warning.tsx'))
 
 interface NavItem {
   readonly to: string

@@ -6,25 +6,25 @@ import { captureWindowPath } from '../../node-core/contract/shell-capture.ts'
 import type { Client } from '../client.ts'
 import { ErrorBoundary } from '../components/boundary.tsx'
 import { ToastProvider } from '../components/toasts.tsx'
-import { usePreload } from './ahead.ts'
-import { PaletteFallback } from './broken.tsx'
-import { lazyComponent } from './chunk.tsx'
 import { ClientProvider } from './client-context.tsx'
 import { createRegistry, RegistryProvider } from './command-registry.ts'
-import { bufferKeys, clearKeyBuffer } from './held-keys.ts'
+import { PaletteFallback } from './error-screens.tsx'
 import { useHost } from './host-context.tsx'
-import { subscribeToChanges, type Live } from './live.ts'
+import { bufferKeys, clearKeyBuffer } from './key-buffer.ts'
+import { lazyComponent } from './lazy-component.tsx'
+import { type Live, subscribeToChanges } from './live.ts'
 import { LiveProvider } from './live-context.tsx'
-import { UpdatePrompt } from './newer-page.tsx'
 import { useOffline, useOfflineState } from './offline-context.tsx'
-import { createTabGroup } from './pages.ts'
+import { usePreload } from './preload.ts'
 import { Routes } from './routes.tsx'
 import { useSession } from './session-context.tsx'
 import { Shell } from './shell.tsx'
+import { createTabGroup } from './tabs.ts'
+import { UpdatePrompt } from './update-prompt.tsx'
 import { UploadsProvider } from './uploads-provider.tsx'
 
 const CaptureWindow = lazy(() => import('../screens/capture/capture-window.tsx'))
-const HostBridge = lazy(() => import('./follow-host.tsx'))
+const HostBridge = lazy(() => import('./host-bridge.tsx'))
 const lazyPalette = lazyComponent(() => import('../screens/search/palette.tsx'))
 /** Idle time before preloading, in milliseconds. */
 const preloadDelayMs = 500

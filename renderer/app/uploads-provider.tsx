@@ -1,7 +1,7 @@
 import { type ReactNode, useEffect, useRef, useState } from 'react'
 import { useLocation } from 'wouter'
 import type { ImportId } from '../../node-core/contract/ids.ts'
-import { isWatchedSessionImport } from '../../node-core/contract/import-news.ts'
+import { isWatchedSessionImport } from '../../node-core/contract/import-notifications.ts'
 import { useToast } from '../components/toasts.tsx'
 import { type ImportRun, isInProgress, useImports, useImportsChanged } from '../queries/imports.ts'
 import { useClient } from './client-context.tsx'

@@ -7,8 +7,8 @@ import { VivimError } from '../../node-core/contract/errors.ts'
 import type { ImportId } from '../../node-core/contract/ids.ts'
 import type { Output } from '../../node-core/contract/method.ts'
 import type { Client } from '../client.ts'
-import { rateOf, type Sample, secondsLeft, withSample } from './pace.ts'
 import type { Picked } from './picking.ts'
+import { rateOf, type Sample, secondsLeft, withSample } from './transfer-rate.ts'
 
 export type ImportRun = Output<(typeof imports)['imports.upload']>
 

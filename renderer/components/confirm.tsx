@@ -1,4 +1,4 @@
-import { lazyComponent } from '../app/chunk.tsx'
+import { lazyComponent } from '../app/lazy-component.tsx'
 import type { ConfirmProps } from './confirm-dialog.tsx'
 
 const dialog = lazyComponent(() => import('./confirm-dialog.tsx'))

@@ -7,8 +7,8 @@ import { pairings } from '../../node-core/contract/api/pairings.ts'
 import { isVivimError, VivimError } from '../../node-core/contract/errors.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { toBase64url } from '../base64url.ts'
-import { requestJson, type Fetch } from '../client.ts'
-import type { StoredValue } from '../kept.ts'
+import { type Fetch, requestJson } from '../client.ts'
+import type { StoredValue } from '../stored-value.ts'
 import { type DeviceKeys, type PairedDevice, sign } from './key.ts'
 import { signInDevice } from './sign-in.ts'
 
@@ -90,7 +90,8 @@ export async function awaitConfirmation(
     } catch (error) {
       if (isVivimError(error, 'pairing-invalid')) {
         // Either expired or confirmed while the tab was suspended. Try signing in to find out.
-        if (await isAuthorized(fetch, { ...keys, name, account, instance, grant: undefined }, signal)) return await admit(undefined)
+        if (await isAuthorized(fetch, { ...keys, name, account, instance, grant: undefined }, signal))
+          return await admit(undefined)
         await pending.clear()
         throw error
       }

@@ -3,7 +3,7 @@ import { encode } from '@ipld/dag-cbor'
 import { auth, type DeviceToken } from '../../node-core/contract/api/auth.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import { toBase64url } from '../base64url.ts'
-import { requestJson, type Fetch } from '../client.ts'
+import { type Fetch, requestJson } from '../client.ts'
 import { type PairedDevice, sign } from './key.ts'
 
 /**

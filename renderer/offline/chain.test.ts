@@ -59,7 +59,10 @@ describe('events that a page signs', () => {
 
   it('name a cause once', async () => {
     const device = await signer()
-    const seen: SyncState = { ...initialSyncState, heads: { [vectors.owner]: { seq: 1, id: toBase64url(bytes(genesis.digest)) } } }
+    const seen: SyncState = {
+      ...initialSyncState,
+      heads: { [vectors.owner]: { seq: 1, id: toBase64url(bytes(genesis.digest)) } },
+    }
     const first = await signNext(device, seen, intentOf(granted), 1, randomOf(granted))
     expect(first.standing.named).toEqual({ [vectors.owner]: 1 })
     const second = await signNext(device, first.standing, intentOf(contribution), 2, randomOf(contribution))

@@ -14,11 +14,11 @@ import { otherDevice } from '../../tests/kit/other-device.ts'
 import { secondNode } from '../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../tests/kit/store.ts'
 import type { Call } from '../client.ts'
+import { createOfflineCache, type OfflineCache } from './cache.ts'
 import { encoded, grantIntent, type Signer, signNext } from './chain.ts'
 import { type Database, openDatabase, removeDatabase } from './database.ts'
 import { exchange } from './exchange.ts'
-import { type OfflineCache, createOfflineCache } from './held.ts'
-import { type Outbox, createOutbox } from './outbox.ts'
+import { createOutbox, type Outbox } from './outbox.ts'
 
 const random = (length: number) => crypto.getRandomValues(new Uint8Array(length))
 const { signal } = new AbortController()

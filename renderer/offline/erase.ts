@@ -7,7 +7,7 @@ import type { SignedEvent } from '../../node-core/contract/api/sync.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Call } from '../client.ts'
 import type { ChainEvent, Signer } from './chain.ts'
-import { type Deletions, isDeleted, recordDeletions, noteIn } from './ended.ts'
+import { type Deletions, isDeleted, noteIn, recordDeletions } from './deletions.ts'
 import { readEvent } from './incoming.ts'
 import type { Outbox } from './outbox.ts'
 

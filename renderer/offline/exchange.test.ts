@@ -8,10 +8,10 @@ import { fromBase64url } from '../base64url.ts'
 import type { Call } from '../client.ts'
 import { makeDeviceKeys, sign } from '../device/key.ts'
 import { append } from './append.ts'
+import { createOfflineCache } from './cache.ts'
 import { encoded, grantIntent, type Intent, initialSyncState, type Signer, type SyncState, signNext } from './chain.ts'
 import { openDatabase } from './database.ts'
 import { exchange } from './exchange.ts'
-import { createOfflineCache } from './held.ts'
 import { createOutbox } from './outbox.ts'
 
 const account = 'did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK' as Did

@@ -3,15 +3,24 @@
  * not the log, so after a long absence it skips to the latest events and refetches everything.
  */
 import { CID } from 'multiformats/cid'
-import { type SyncResponse, type SyncHeads, sync } from '../../node-core/contract/api/sync.ts'
+import { type SyncHeads, type SyncResponse, sync } from '../../node-core/contract/api/sync.ts'
 import { compareHlc, limits } from '../../node-core/contract/envelope.ts'
 import { catalogue, VivimError } from '../../node-core/contract/errors.ts'
 import type { ConversationId, EventId, NoteId } from '../../node-core/contract/ids.ts'
 import { toBase64url } from '../base64url.ts'
 import type { Call } from '../client.ts'
-import { type ChainEvent, grantIntent, type Intent, isChange, hasKeyChanged, type Signer, type SyncState, signNext } from './chain.ts'
+import { type CacheKey, type OfflineCache, standaloneKey } from './cache.ts'
+import {
+  type ChainEvent,
+  grantIntent,
+  hasKeyChanged,
+  type Intent,
+  isChange,
+  type Signer,
+  type SyncState,
+  signNext,
+} from './chain.ts'
 import { eraseDeleted } from './erase.ts'
-import { standaloneKey, type OfflineCache, type CacheKey } from './held.ts'
 import { readEvent, rootOf } from './incoming.ts'
 import type { Outbox } from './outbox.ts'
 

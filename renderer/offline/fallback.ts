@@ -6,10 +6,10 @@ import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { NoteId } from '../../node-core/contract/ids.ts'
 import type { Method, Output } from '../../node-core/contract/method.ts'
 import type { Client } from '../client.ts'
-import type { OfflineHandler } from './answers.ts'
-import type { OfflineCache } from './held.ts'
-import { streamCachedNote } from './held-note.ts'
-import { withTimeout } from './in-time.ts'
+import type { OfflineCache } from './cache.ts'
+import { streamCachedNote } from './cached-note.ts'
+import type { OfflineHandler } from './reads.ts'
+import { withTimeout } from './timeout.ts'
 
 export interface FallbackDeps {
   readonly base: Client

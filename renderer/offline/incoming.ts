@@ -6,8 +6,8 @@ import type { SignedEvent } from '../../node-core/contract/api/sync.ts'
 import { cidOf, type Hlc } from '../../node-core/contract/envelope.ts'
 import { type ConversationId, didPattern, type NoteId, toBase32 } from '../../node-core/contract/ids.ts'
 import { fromBase64url } from '../base64url.ts'
+import { type CacheKey, standaloneKey } from './cache.ts'
 import type { SyncState } from './chain.ts'
-import { standaloneKey, type CacheKey } from './held.ts'
 
 const count = z.int().min(0)
 const envelopeShape = z.looseObject({

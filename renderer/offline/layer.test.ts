@@ -13,8 +13,8 @@ import { type TestStore, testStore } from '../../tests/kit/store.ts'
 import type { Client } from '../client.ts'
 import { removeDatabase } from './database.ts'
 import { cacheChannel } from './exchange.ts'
-import type { CacheStats } from './figures.ts'
 import { type Layer, openLayer } from './layer.ts'
+import type { CacheStats } from './stats.ts'
 
 const methods: Readonly<Record<string, Method>> = { ...accounts, ...conversations, ...imports, ...notes, ...sync }
 const random = (length: number) => crypto.getRandomValues(new Uint8Array(length))

@@ -3,7 +3,7 @@ import type { z } from 'zod'
 import type { conversations } from '../../node-core/contract/api/conversations.ts'
 import type { Cursor } from '../../node-core/contract/ids.ts'
 import type { Output } from '../../node-core/contract/method.ts'
-import type { Head } from './held.ts'
+import type { Head } from './cache.ts'
 
 type List = (typeof conversations)['conversations.list']
 export type Filters = Omit<z.output<List['input']>, 'order' | 'cursor' | 'limit'>

@@ -5,11 +5,11 @@
 import type { Did } from '../../node-core/contract/ids.ts'
 import type { Client } from '../client.ts'
 import type { PairedDevice } from '../device/key.ts'
-import type { StoredValue } from '../kept.ts'
+import type { StoredValue } from '../stored-value.ts'
 import type { ChangeSummary } from './chain.ts'
-import type { CacheStats } from './figures.ts'
 import type { Layer } from './layer.ts'
 import type { RejectedChange } from './outbox.ts'
+import type { CacheStats } from './stats.ts'
 
 export interface OfflineState {
   /** `off`: no cache. `opening`: the cache is loading. */
@@ -32,7 +32,7 @@ export interface Offline {
   remove(lost: boolean): Promise<void>
   readonly layer: () => Promise<Layer | undefined>
 }
-export type { CacheStats, RejectedChange, ChangeSummary }
+export type { CacheStats, ChangeSummary, RejectedChange }
 
 export interface OfflineDeps {
   readonly base: Client

@@ -1,9 +1,17 @@
 /** Stores this device's signed events awaiting sync, and changes that the node rejected. */
 import { z } from 'zod'
 import { catalogue, type ErrorCode } from '../../node-core/contract/errors.ts'
-import { type ChainEvent, type Intent, isChange, initialSyncState, type ChangeSummary, type SyncState, emptySummary } from './chain.ts'
+import type { CacheKey, OfflineCache } from './cache.ts'
+import {
+  type ChainEvent,
+  type ChangeSummary,
+  emptySummary,
+  type Intent,
+  initialSyncState,
+  isChange,
+  type SyncState,
+} from './chain.ts'
 import type { Database } from './database.ts'
-import type { OfflineCache, CacheKey } from './held.ts'
 
 /** A rejected change and the reason. */
 export interface RejectedChange {

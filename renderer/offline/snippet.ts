@@ -2,7 +2,7 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { type ConversationId, type Did, messageIdOf, toBase32, unitIdOf } from '../../node-core/contract/ids.ts'
 import { conversationSeed, messageSeed, snippet } from '../../node-core/contract/snippet.ts'
-import type { CachedConversation } from './held.ts'
+import type { CachedConversation } from './cache.ts'
 
 const digest = (seed: string, length: number): Uint8Array => sha256(new TextEncoder().encode(seed)).subarray(0, length)
 

@@ -11,10 +11,10 @@ import { secondNode } from '../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../tests/kit/store.ts'
 import type { Call } from '../client.ts'
 import { sign } from '../device/key.ts'
+import { createOfflineCache } from './cache.ts'
 import { encoded, grantIntent, type Intent, type Signer, signNext } from './chain.ts'
 import { openDatabase } from './database.ts'
 import { exchange } from './exchange.ts'
-import { createOfflineCache } from './held.ts'
 import { createOutbox } from './outbox.ts'
 
 const DAY = 86_400_000

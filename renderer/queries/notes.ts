@@ -11,8 +11,8 @@ import {
   type UnitId,
 } from '../../node-core/contract/ids.ts'
 import type { Input, Output } from '../../node-core/contract/method.ts'
-import { useRandom } from '../app/chance.tsx'
 import { useClient } from '../app/client-context.tsx'
+import { useRandom } from '../app/random-context.tsx'
 
 export type Note = Output<(typeof notes)['notes.get']>
 /** Anything that can have notes and tags. */

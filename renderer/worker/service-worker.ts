@@ -5,7 +5,7 @@
 import './jitless.ts'
 import { type BuiltFile, fileFor, pageFile } from './files.ts'
 import { outboxTag, takeOver } from './messages.ts'
-import { syncOutbox } from './send-waiting.ts'
+import { syncOutbox } from './sync-outbox.ts'
 
 declare const self: ServiceWorkerGlobalScope
 /** Injected at build time: the file list and build id. */
@@ -70,4 +70,5 @@ const isAsset = ({ method, url }: Request): boolean => {
   const { origin, pathname } = new URL(url)
   return method === 'GET' && origin === self.location.origin && pathname.startsWith('/assets/')
 }
-const previousBuildAsset = async (request: Request): Promise<Response> => (await caches.match(request.url)) ?? (await fetch(request))
+const previousBuildAsset = async (request: Request): Promise<Response> =>
+  (await caches.match(request.url)) ?? (await fetch(request))

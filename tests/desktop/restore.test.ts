@@ -277,7 +277,10 @@ it('says where the library of before is, also where a power cut and a passphrase
   await app.quit()
   const keychain = await openFileKeychain({ directory: app.data, passphrase: passphraseBytes(secret), random: randomBytes })
   const device = { name: 'this one', kind: 'desktop' } as const
-  await stageRestore({ dataDirectory: app.data, phrase: words, keychain, clock: systemClock, random: randomBytes, device }, backup)
+  await stageRestore(
+    { dataDirectory: app.data, phrase: words, keychain, clock: systemClock, random: randomBytes, device },
+    backup,
+  )
   for (const seen of [false, true]) {
     await using next = await launchApp({ ...options, folder: app.folder })
     const window = await next.firstWindow()

@@ -162,7 +162,7 @@ describe('a second node', () => {
       device: { name: 'cut off', kind: 'server' as const },
       wait: () => new Promise<void>((resolve) => setImmediate(resolve)),
       agree: async () => false,
-      onNumber: () => {},
+      onFingerprint: () => {},
       onProgress: () => {},
     }
     const request = { url: link, code: undefined }

@@ -4,7 +4,7 @@ import type { Capability, Grant, Succession } from '../../node-core/contract/eve
 import type { Did } from '../../node-core/contract/ids.ts'
 import { didOf, privateKeyOf, publicBytesOf } from '../../node-core/crypto/ed25519.ts'
 import { signGrant, signSuccession } from '../../node-core/crypto/grants.ts'
-import { type Chains, checkNext, emptyChains, advanceChain } from '../../node-core/log/chain.ts'
+import { advanceChain, type Chains, checkNext, emptyChains } from '../../node-core/log/chain.ts'
 import { digestOf } from '../../node-core/log/cid.ts'
 import { encode } from '../../node-core/log/dag-cbor.ts'
 import { type Head, type SignedEnvelope, signEnvelope } from '../../node-core/log/envelope.ts'

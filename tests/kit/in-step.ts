@@ -12,7 +12,7 @@ import { awaitedFiles } from '../../node-core/features/library/files/awaited-fil
 import { createScopes } from '../../node-core/features/library/scopes.ts'
 import type { Acknowledged } from '../../node-core/features/sync/acknowledged.ts'
 import { type Clocks, createClocks } from '../../node-core/features/sync/clocks.ts'
-import { createBackfiller, type Backfiller } from '../../node-core/features/sync/fill.ts'
+import { type Backfiller, createBackfiller } from '../../node-core/features/sync/fill.ts'
 import type { FillPeerDeps } from '../../node-core/features/sync/fill-peer.ts'
 import { syncHandlers } from '../../node-core/features/sync/handlers.ts'
 import { merkleRoot } from '../../node-core/features/sync/merkle.ts'

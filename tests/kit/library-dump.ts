@@ -223,7 +223,9 @@ export async function dumpRows(store: TestStore) {
     ),
     blobs: sorted(
       (
-        await Promise.all([...names].map(async ([id, name]) => [name, sorted(await blobsOfConversation(reader, account.id, keys, id))]))
+        await Promise.all(
+          [...names].map(async ([id, name]) => [name, sorted(await blobsOfConversation(reader, account.id, keys, id))]),
+        )
       ).filter(([, used]) => used && used.length > 0),
     ),
   }

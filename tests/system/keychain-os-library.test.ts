@@ -1,8 +1,8 @@
 /** The system’s keychain where the machine code that opens it is missing, as for a processor that nobody packed it for. */
 import { randomBytes } from 'node:crypto'
 import { expect, it } from 'vitest'
+import { classifyKeychainError } from '../../node-core/adapters/keychain-os/classify-error.ts'
 import { openOsKeychain } from '../../node-core/adapters/keychain-os/keychain.ts'
-import { classifyKeychainError } from '../../node-core/adapters/keychain-os/trouble.ts'
 
 it('is no keychain, and says why', async () => {
   process.env['NAPI_RS_NATIVE_LIBRARY_PATH'] = '/nonexistent/keyring.node'

@@ -32,7 +32,10 @@ const none = new Map<string, Uint8Array>()
 
 keychainAcceptance('HandedKeychain', async () => {
   const { holder } = app()
-  return { keychain: await openDelegatedKeychain({ holder, held: none }), reopen: () => openDelegatedKeychain({ holder, held: none }) }
+  return {
+    keychain: await openDelegatedKeychain({ holder, held: none }),
+    reopen: () => openDelegatedKeychain({ holder, held: none }),
+  }
 })
 
 describe('HandedKeychain', () => {

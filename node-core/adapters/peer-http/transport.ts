@@ -3,7 +3,7 @@ import { Agent as PlainAgent, request as plainRequest } from 'node:http'
 import { Agent, request as secureRequest } from 'node:https'
 import { VivimError } from '../../contract/errors.ts'
 import type { LivePeerTransport, PeerAddress, Peers } from '../../ports/peer-transport.ts'
-import { authorityAt, pemOf, connectionError } from './authority.ts'
+import { authorityAt, connectionError, pemOf } from './authority.ts'
 import { openLink } from './link.ts'
 
 /** Maximum response size in bytes, enough for the largest event. */

@@ -1,8 +1,8 @@
 /** Diagnoses a database file that fails to open. */
 import { open } from 'node:fs/promises'
 import { isVivimError } from '../../contract/errors.ts'
-import { integrityErrors } from './damages.ts'
 import { sizeOf, storeFiles } from './files.ts'
+import { integrityErrors } from './integrity.ts'
 import { applicationId, openReadOnly } from './open.ts'
 
 /** SQLite header offsets (file format, section 1.3). Values are big-endian. */

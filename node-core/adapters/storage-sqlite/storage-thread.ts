@@ -1,8 +1,8 @@
 /** Worker entry point for `job.ts`. */
 import { dirname } from 'node:path'
 import { parentPort, workerData } from 'node:worker_threads'
-import { integrityErrors } from './damages.ts'
 import { toStorageError } from './errors.ts'
+import { integrityErrors } from './integrity.ts'
 import type { Job, JobMessage } from './job.ts'
 import { openReadOnly } from './open.ts'
 import { copyInto } from './pages.ts'

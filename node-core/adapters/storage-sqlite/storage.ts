@@ -12,7 +12,7 @@ import { freeBytes } from './free-disk.ts'
 import { type CheckStage, checkStore } from './job.ts'
 import { type DirectoryLock, lockDirectory } from './lock.ts'
 import { migrate, newestVersion, schemaVersion } from './migrate.ts'
-import { openWriter, checkpointWhenIdle } from './open.ts'
+import { checkpointWhenIdle, openWriter } from './open.ts'
 import { Queue } from './queue.ts'
 import { openSqliteReader, type SqliteReader } from './reader.ts'
 import { runTransaction } from './transaction.ts'
@@ -87,7 +87,10 @@ export class SqliteStorage implements Storage {
   /** Checks and copies under way. */
   readonly #jobs = new Set<Promise<void>>()
   /** Idle timer, reset by each transaction. */
-  readonly #rest = setTimeout(() => void this.#queue.run(() => checkpointWhenIdle(this.#writer)).catch(nothing), IDLE_AFTER_MS).unref()
+  readonly #rest = setTimeout(
+    () => void this.#queue.run(() => checkpointWhenIdle(this.#writer)).catch(nothing),
+    IDLE_AFTER_MS,
+  ).unref()
   #closed: Promise<void> | undefined
 
   /** Use {@link openSqliteStorage}. */

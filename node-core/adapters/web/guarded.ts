@@ -28,7 +28,7 @@ export const systemResolver: DnsResolver = {
   addressesOf: async (host) => (await lookup(host, { all: true })).map(({ address }) => address),
 }
 
-export function createGuardedWeb({ names, allows = isPublicAddress, authorities, time = TIME }: GuardedDeps): Web {
+export function createGuardedWeb({ names, allows = isPublicAddress, authorities, time = TIMEOUT_MS }: GuardedDeps): Web {
   /** Picks the address to connect to. Rejects the host if any of its addresses is disallowed. */
   async function addressOf(url: URL): Promise<string> {
     const host = url.hostname.replace(/^\[(.*)\]$/, '$1')

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { diskError, makeFolder, replaceFile, syncFolder } from '../../adapters/durable-file.ts'
 import { lockDirectory } from '../../adapters/storage-sqlite/lock.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { restoreNoticeFile, restoreStages } from '../../features/backup/arrival.ts'
+import { restoreNoticeFile, restoreStages } from '../../features/backup/staged-restore.ts'
 import { recoverStore } from './recover.ts'
 import { type RestoreDeps, restoreBackup } from './restore.ts'
 

@@ -73,7 +73,8 @@ export async function restoreBackup(path: string, parts: RestoreDeps): Promise<R
 /** Cleans up an interrupted restore, including blobs that were moved into place without their database. */
 async function clearUnfinished(dataDirectory: string, stage: string): Promise<void> {
   if (!(await pathExists(stage))) return
-  if (!(await pathExists(join(dataDirectory, storeMember)))) await rm(join(dataDirectory, 'blobs'), { recursive: true, force: true })
+  if (!(await pathExists(join(dataDirectory, storeMember))))
+    await rm(join(dataDirectory, 'blobs'), { recursive: true, force: true })
   await rm(stage, { recursive: true })
 }
 

@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util'
 import { VivimError } from '../../contract/errors.ts'
 import type { Context } from './context.ts'
 import { type Globals, globals, type Options, type Values } from './options.ts'
-import { validateArgument } from './takes.ts'
+import { validateArgument } from './validators.ts'
 
 /** 0 done, 1 failed, 2 wrong use, 3 partly done. */
 export type ExitCode = 0 | 1 | 2 | 3

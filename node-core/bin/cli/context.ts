@@ -111,7 +111,7 @@ export function createContext(needs: {
       const { createNode } = await import('../../app/node.ts')
       const { openLog } = await import('./log.ts')
       const { refuseLostStore } = await import('../secrets/lost-store.ts')
-      const { applyStagedRestore } = await import('../../features/backup/arrival.ts')
+      const { applyStagedRestore } = await import('../../features/backup/staged-restore.ts')
       const { copyGenerated } = await import('../secrets/generated.ts')
       const { dataDirectory, configDirectory } = config
       const aside = await applyStagedRestore(dataDirectory, (kept) => copyGenerated(configDirectory, dataDirectory, kept))

@@ -2,7 +2,7 @@
 import { VivimError } from '../../contract/errors.ts'
 import { dateOf, edgeOf } from './dates.ts'
 import type { Options, Values } from './options.ts'
-import { validators } from './takes.ts'
+import { validators } from './validators.ts'
 
 export const filterOptions = {
   'source': {

@@ -1,5 +1,5 @@
 /** Options of commands as data, and those that every command takes. */
-import { type Validator, validators } from './takes.ts'
+import { type Validator, validators } from './validators.ts'
 
 interface Common {
   /** May be given several times. */

@@ -61,7 +61,11 @@ export function createReader(
   }
 }
 
-function headOf({ role, author, time, model, siblings, message, hidden, folded }: UnitView, look: TextStyle, marked: boolean): string {
+function headOf(
+  { role, author, time, model, siblings, message, hidden, folded }: UnitView,
+  look: TextStyle,
+  marked: boolean,
+): string {
   const facts = [
     author ? oneLine(author) : undefined,
     time === undefined ? undefined : formatDateTime(time),

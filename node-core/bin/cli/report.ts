@@ -1,6 +1,6 @@
 /** An import's report as text. */
 import type { ImportReport } from '../../contract/api/imports.ts'
-import { pluralize, duration, escapeControls, number, oneLine } from './format.ts'
+import { duration, escapeControls, number, oneLine, pluralize } from './format.ts'
 import type { Terminal } from './terminal.ts'
 
 /** Unreadable conversations that are listed; the JSON has more. */

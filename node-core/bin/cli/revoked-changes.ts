@@ -3,8 +3,8 @@ import { type RevokedChanges, revokedChanges } from '../../contract/api/nodes.ts
 import { VivimError } from '../../contract/errors.ts'
 import { pluralize } from './format.ts'
 import type { Options } from './options.ts'
-import { validators } from './takes.ts'
 import type { Terminal } from './terminal.ts'
+import { validators } from './validators.ts'
 
 export const changesOption = {
   changes: {

@@ -1,8 +1,8 @@
 /** A person's own versions of units, for those who read the talk. */
 import type { ConversationId, MessageId, UnitId } from '../../contract/ids.ts'
-import { withTrailingSpaceOf, versionOf } from '../../contract/unit-version.ts'
+import { versionOf, withTrailingSpaceOf } from '../../contract/unit-version.ts'
 import type { NodeClient, OutputOf } from '../client/client.ts'
-import { collectPages } from './pages.ts'
+import { collectPages } from './pagination.ts'
 import type { ApplyEdits } from './reader.ts'
 
 type Note = OutputOf<'notes.list'>['items'][number]
@@ -20,6 +20,8 @@ export async function loadEdits(
   for (const note of items) if (note.edits) edits.set(note.target, [...(edits.get(note.target) ?? []), note])
   return (unit) => {
     const version = versionOf(unit.text, edits.get(unit.id) ?? [])
-    return version ? { unit: { ...unit, text: withTrailingSpaceOf(unit.text, version.text) }, edited: true } : { unit, edited: false }
+    return version
+      ? { unit: { ...unit, text: withTrailingSpaceOf(unit.text, version.text) }, edited: true }
+      : { unit, edited: false }
   }
 }

@@ -8,7 +8,7 @@ import type { Did, NoteId } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { createDispatch } from '../../dispatch.ts'
 import type { NodeClient } from './client.ts'
-import { inProcessClient } from './inside.ts'
+import { inProcessClient } from './in-process.ts'
 import { isResponding, socketClient } from './socket.ts'
 
 const [one, two] = [newDid(), newDid()]

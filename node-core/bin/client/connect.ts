@@ -4,7 +4,7 @@ import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { checkLocal, localAddress } from '../../http/local.ts'
 import type { NodeClient } from './client.ts'
-import { inProcessClient, type InProcessNode } from './inside.ts'
+import { type InProcessNode, inProcessClient } from './in-process.ts'
 import { isResponding, socketClient } from './socket.ts'
 
 /** Where a node's socket may be; the configuration has all of it. */
@@ -26,7 +26,11 @@ export async function runningNode(place: SocketConfig, account?: Did): Promise<N
 }
 
 /** The running node, else one that `open` opens here. Errors: `store-locked`, what `open` throws. */
-export async function connect(place: SocketConfig, account: Did | undefined, open: () => Promise<InProcessNode>): Promise<NodeClient> {
+export async function connect(
+  place: SocketConfig,
+  account: Did | undefined,
+  open: () => Promise<InProcessNode>,
+): Promise<NodeClient> {
   const running = await runningNode(place, account)
   if (running) return running
   try {

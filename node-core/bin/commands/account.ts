@@ -3,9 +3,9 @@ import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
 import { bytes, day, oneLine } from '../cli/format.ts'
 import { phraseOption, readRecoveryPhrase } from '../cli/phrases.ts'
-import { changesOption, askAboutRevokedChanges } from '../cli/revoked-changes.ts'
+import { askAboutRevokedChanges, changesOption } from '../cli/revoked-changes.ts'
 import { sizeOf } from '../cli/sizes.ts'
-import { validators } from '../cli/takes.ts'
+import { validators } from '../cli/validators.ts'
 import { runningNode } from '../client/connect.ts'
 
 const list = command({

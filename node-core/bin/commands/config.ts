@@ -1,5 +1,5 @@
 /** `vivim config`: the settings in the data directory's config.json. */
-import { type Settings, secretSettings, settings, settingExpectations } from '../../config.ts'
+import { type Settings, secretSettings, settingExpectations, settings } from '../../config.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { changeSettings } from '../change-settings.ts'
 import { command } from '../cli/arguments.ts'

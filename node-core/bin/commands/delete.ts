@@ -1,7 +1,7 @@
 /** `vivim delete`: for good, so it asks. */
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
-import { pluralize, oneLine } from '../cli/format.ts'
+import { oneLine, pluralize } from '../cli/format.ts'
 import { parseConversation } from '../cli/ids.ts'
 
 export const deleteCommand = command({

@@ -6,8 +6,8 @@ import type { Did } from '../../contract/ids.ts'
 import { probePublicUrl } from '../../features/identity/public-address.ts'
 import { command, type ExitCode } from '../cli/arguments.ts'
 import type { Context } from '../cli/context.ts'
-import { bytes, pluralize, duration, number, oneLine } from '../cli/format.ts'
-import { validateArgument, validators } from '../cli/takes.ts'
+import { bytes, duration, number, oneLine, pluralize } from '../cli/format.ts'
+import { validateArgument, validators } from '../cli/validators.ts'
 import type { NodeClient } from '../client/client.ts'
 import { openOrDiagnose, printDamage } from './doctor-damages.ts'
 
@@ -88,7 +88,8 @@ async function quickCheck(context: Context, node: NodeClient): Promise<ExitCode>
 /** Whether others get to this node by the address that it gives them first. */
 async function checkReachability(node: NodeClient, instance: Did, signal: AbortSignal): Promise<Finding[]> {
   const [url] = (await node.call('pairings.list', {}, signal)).addresses
-  const led = url === undefined ? 'unknown' : await probePublicUrl(createGuardedWeb({ names: systemResolver }), url, instance, signal)
+  const led =
+    url === undefined ? 'unknown' : await probePublicUrl(createGuardedWeb({ names: systemResolver }), url, instance, signal)
   if (led === 'unknown') return []
   if (led === 'here') return [{ ok: true, what: `Others reach this node at ${url}.` }]
   const what =

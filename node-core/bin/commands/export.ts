@@ -11,7 +11,7 @@ import { filterOptions, filtersOf, nonEmptyLists } from '../cli/filters.ts'
 import { bytes } from '../cli/format.ts'
 import { refuseExisting } from '../cli/new-file.ts'
 import type { Progress } from '../cli/progress.ts'
-import { validators } from '../cli/takes.ts'
+import { validators } from '../cli/validators.ts'
 
 export const exportCommand = command({
   name: 'export',
@@ -36,7 +36,10 @@ export const exportCommand = command({
   ],
   more: 'The file is not encrypted: whoever has it can read it. For a sealed copy there is “vivim backup”.',
   async run({ values, words: [file = ''], context: { terminal, signal, connect } }) {
-    const input = parseInput(api['export.get'].input, { ...filtersOf(values), ...nonEmptyLists({ conversation: values.conversation }) })
+    const input = parseInput(api['export.get'].input, {
+      ...filtersOf(values),
+      ...nonEmptyLists({ conversation: values.conversation }),
+    })
     const piped = file === '-'
     const path = resolve(file)
     if (piped && terminal.shown) throw new VivimError('bad-request', 'A ZIP is nothing for a terminal; name a file.')

@@ -3,8 +3,8 @@ import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
-import { trackImport } from '../cli/follow.ts'
-import { validators } from '../cli/takes.ts'
+import { trackImport } from '../cli/import-progress.ts'
+import { validators } from '../cli/validators.ts'
 
 export const importCommand = command({
   name: 'import',

@@ -2,11 +2,11 @@
 import { command } from '../cli/arguments.ts'
 import type { Context } from '../cli/context.ts'
 import { amountOf } from '../cli/filters.ts'
-import { trackImport, showReport } from '../cli/follow.ts'
-import { pluralize, formatDateTime, oneLine } from '../cli/format.ts'
+import { formatDateTime, oneLine, pluralize } from '../cli/format.ts'
 import { parseImport } from '../cli/ids.ts'
-import { collectPages } from '../cli/pages.ts'
-import { validators } from '../cli/takes.ts'
+import { showReport, trackImport } from '../cli/import-progress.ts'
+import { collectPages } from '../cli/pagination.ts'
+import { validators } from '../cli/validators.ts'
 
 const list = command({
   name: 'imports',

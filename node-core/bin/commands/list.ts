@@ -3,9 +3,9 @@ import { api } from '../../contract/api/index.ts'
 import { parseInput } from '../../dispatch.ts'
 import { command } from '../cli/arguments.ts'
 import { amountOf, filterOptions, filtersOf } from '../cli/filters.ts'
-import { pluralize, day, oneLine, truncate } from '../cli/format.ts'
-import { collectPages } from '../cli/pages.ts'
-import { validators } from '../cli/takes.ts'
+import { day, oneLine, pluralize, truncate } from '../cli/format.ts'
+import { collectPages } from '../cli/pagination.ts'
+import { validators } from '../cli/validators.ts'
 
 export const listCommand = command({
   name: 'list',

@@ -4,9 +4,9 @@ import type { OtherNode, RevokedChanges } from '../../contract/api/nodes.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
 import type { Context } from '../cli/context.ts'
-import { pluralize, formatDateTime, oneLine } from '../cli/format.ts'
-import { changesOption, askAboutRevokedChanges } from '../cli/revoked-changes.ts'
-import { validators } from '../cli/takes.ts'
+import { formatDateTime, oneLine, pluralize } from '../cli/format.ts'
+import { askAboutRevokedChanges, changesOption } from '../cli/revoked-changes.ts'
+import { validators } from '../cli/validators.ts'
 import type { NodeClient } from '../client/client.ts'
 import { runningNode } from '../client/connect.ts'
 
@@ -93,7 +93,8 @@ async function addNode(
         fate,
       )
     if (event === 'authority') {
-      if (!(await confirmAuthority(context, request, data.fingerprint))) throw new VivimError('certificate-unknown', 'Nothing was changed.')
+      if (!(await confirmAuthority(context, request, data.fingerprint)))
+        throw new VivimError('certificate-unknown', 'Nothing was changed.')
       return await addNode(context, node, { ...request, authority: data.fingerprint }, fate)
     }
     terminal.say(waiting(data.fingerprint))

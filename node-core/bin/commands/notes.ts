@@ -4,9 +4,9 @@ import { command } from '../cli/arguments.ts'
 import { amountOf } from '../cli/filters.ts'
 import { escapeControls, formatDateTime } from '../cli/format.ts'
 import { parseNote, parseTarget } from '../cli/ids.ts'
-import { collectPages } from '../cli/pages.ts'
+import { collectPages } from '../cli/pagination.ts'
 import { pipedText } from '../cli/piped.ts'
-import { validateArgument, validators } from '../cli/takes.ts'
+import { validateArgument, validators } from '../cli/validators.ts'
 
 /** In UTF-16 code units. */
 const longestNote = 100_000
@@ -87,7 +87,9 @@ const list = command({
     if (terminal.json) terminal.printJson(page)
     else
       for (const one of page.items)
-        terminal.print(`${terminal.dim(`${one.id}  ${formatDateTime(one.updated)}  ${one.target ?? ''}`)}\n${escapeControls(one.text)}\n`)
+        terminal.print(
+          `${terminal.dim(`${one.id}  ${formatDateTime(one.updated)}  ${one.target ?? ''}`)}\n${escapeControls(one.text)}\n`,
+        )
     return 0
   },
 })

@@ -6,8 +6,8 @@ import type { Output } from '../../contract/method.ts'
 import { command } from '../cli/arguments.ts'
 import { formatDateTime, oneLine } from '../cli/format.ts'
 import { phraseOption, readRecoveryPhrase } from '../cli/phrases.ts'
-import { validators } from '../cli/takes.ts'
 import type { Terminal } from '../cli/terminal.ts'
+import { validators } from '../cli/validators.ts'
 import { findDevice } from './devices.ts'
 
 type Device = Output<(typeof devices)['devices.list']>['items'][number]
@@ -81,7 +81,12 @@ interface DeviceDecisions {
 }
 
 /** Asks of every device that was not named what becomes of it. */
-async function ask(terminal: Terminal, items: readonly Device[], { keep, drop }: DeviceDecisions, signal: AbortSignal): Promise<void> {
+async function ask(
+  terminal: Terminal,
+  items: readonly Device[],
+  { keep, drop }: DeviceDecisions,
+  signal: AbortSignal,
+): Promise<void> {
   terminal.say(
     'This node stays. For every other device answer yes: it is yours and goes on working; past: it stops, and what it wrote until now stays; no: a thief let it in, and all that it ever wrote disappears.\n',
   )

@@ -3,10 +3,10 @@ import { api } from '../../contract/api/index.ts'
 import { parseInput } from '../../dispatch.ts'
 import { command } from '../cli/arguments.ts'
 import { amountOf, filterOptions, filtersOf, nonEmptyLists } from '../cli/filters.ts'
-import { pluralize, day, escapeControls, oneLine } from '../cli/format.ts'
-import { collectPages } from '../cli/pages.ts'
-import { validateArgument, type Validator, validators } from '../cli/takes.ts'
+import { day, escapeControls, oneLine, pluralize } from '../cli/format.ts'
+import { collectPages } from '../cli/pagination.ts'
 import type { Terminal } from '../cli/terminal.ts'
+import { type Validator, validateArgument, validators } from '../cli/validators.ts'
 import type { OutputOf } from '../client/client.ts'
 
 type Hit = OutputOf<'search.find'>['items'][number]

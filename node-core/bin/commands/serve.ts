@@ -4,12 +4,12 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { command, type ExitCode } from '../cli/arguments.ts'
 import { openInBrowser } from '../cli/browser.ts'
 import type { Context } from '../cli/context.ts'
-import { validators } from '../cli/takes.ts'
+import { validators } from '../cli/validators.ts'
 import { readAddress, removeAddress, writeAddress } from '../client/address.ts'
 import type { NodeClient } from '../client/client.ts'
 import { runningNode } from '../client/connect.ts'
-import { inProcessClient } from '../client/inside.ts'
-import { collectWhileIdle } from '../rest.ts'
+import { inProcessClient } from '../client/in-process.ts'
+import { collectWhileIdle } from '../idle-gc.ts'
 
 export const serveCommand = command({
   name: 'serve',
@@ -30,7 +30,12 @@ export const serveCommand = command({
       takes: validators.publicUrl,
       summary: 'the address by which others reach it: https://vivim.example.org',
     },
-    'tls-cert': { type: 'string', value: 'FILE', takes: validators.file, summary: 'a certificate (PEM), read anew when it changes' },
+    'tls-cert': {
+      type: 'string',
+      value: 'FILE',
+      takes: validators.file,
+      summary: 'a certificate (PEM), read anew when it changes',
+    },
     'tls-key': { type: 'string', value: 'FILE', takes: validators.file, summary: 'its key (PEM)' },
     'trusted-proxy': {
       type: 'string',

@@ -1,6 +1,6 @@
 /** `vivim status`: what the node is doing and holds. */
 import { command } from '../cli/arguments.ts'
-import { bytes, pluralize, duration, formatDateTime, oneLine } from '../cli/format.ts'
+import { bytes, duration, formatDateTime, oneLine, pluralize } from '../cli/format.ts'
 
 export const statusCommand = command({
   name: 'status',

@@ -5,7 +5,7 @@ import { command } from '../cli/arguments.ts'
 import type { Terminal } from '../cli/terminal.ts'
 import type { NodeClient } from '../client/client.ts'
 import { runningNode } from '../client/connect.ts'
-import { closeToNetwork, openToNetwork, refuseCustomCertificate } from '../own-network.ts'
+import { closeToNetwork, openToNetwork, refuseCustomCertificate } from '../lan-access.ts'
 
 const setup = command({
   name: 'tls setup',

@@ -4,7 +4,7 @@ import { resolve } from 'node:path'
 import type { FolderSuggestion, WatchedFolder } from '../../contract/api/watching.ts'
 import { catalogue, VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
-import { bytes, pluralize, oneLine } from '../cli/format.ts'
+import { bytes, oneLine, pluralize } from '../cli/format.ts'
 import type { NodeClient } from '../client/client.ts'
 
 const programs = { 'claude-code': 'Claude Code', 'codex': 'Codex', 'downloads': 'Downloads' } as const

@@ -2,7 +2,7 @@
 import type { FromNode } from '../../contract/desktop.ts'
 import { toProblem } from '../../contract/errors.ts'
 import type { Context } from '../cli/context.ts'
-import { closeToNetwork, openToNetwork } from '../own-network.ts'
+import { closeToNetwork, openToNetwork } from '../lan-access.ts'
 
 /**
  * Sets it for the next start.

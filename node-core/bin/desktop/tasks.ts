@@ -66,7 +66,8 @@ export async function doKeysTask(
     case 'check-phrase': {
       const text = parsePhrase(decodeAndWipe(task.phrase))
       // It would come back empty, in place of what it holds here.
-      if (task.alone && library.accounts.some((account) => phraseMatchesAccount(text, account))) throw new VivimError('already-there')
+      if (task.alone && library.accounts.some((account) => phraseMatchesAccount(text, account)))
+        throw new VivimError('already-there')
       return { holds: await library.holds() }
     }
   }

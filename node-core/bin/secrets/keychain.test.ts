@@ -198,7 +198,9 @@ describe('recovering', () => {
   it('goes on with the file where its passphrase is known', async () => {
     const path = await passphraseFile()
     await use(start(undefined, { passphraseFile: path }))
-    expect(await (await use(start(undefined, { passphraseFile: path }), openKeychainForRecovery)).get('account:a')).toEqual(secret)
+    expect(await (await use(start(undefined, { passphraseFile: path }), openKeychainForRecovery)).get('account:a')).toEqual(
+      secret,
+    )
   })
 
   it('sets a file aside that nobody can open, and chooses anew', async () => {

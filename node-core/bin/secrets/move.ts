@@ -11,7 +11,7 @@ import { type FileKeychain, openFileKeychain } from '../../adapters/keychain-fil
 import { VivimError } from '../../contract/errors.ts'
 import type { KdfCost } from '../../crypto/passphrase.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
-import type { Keychain, KeyBackend } from '../../ports/keychain.ts'
+import type { KeyBackend, Keychain } from '../../ports/keychain.ts'
 import { writeMarker } from './marker.ts'
 
 export interface MoveOptions {

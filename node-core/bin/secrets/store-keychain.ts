@@ -1,7 +1,7 @@
 /** The keychain that a node works with: it stays the same to the node while the keys move to another place. */
 import { FileKeychain } from '../../adapters/keychain-file/keychain.ts'
 import { VivimError } from '../../contract/errors.ts'
-import type { Keychain, KeyBackend, MovableKeychain } from '../../ports/keychain.ts'
+import type { KeyBackend, Keychain, MovableKeychain } from '../../ports/keychain.ts'
 import { type MoveOptions, moveToFile, moveToOs, removeCopies } from './move.ts'
 
 export interface StoreKeychainDeps extends MoveOptions {

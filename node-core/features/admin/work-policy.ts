@@ -1,5 +1,5 @@
 /** The background-work policy. Stays `normal` unless the host application changes it. */
-import type { WorkPolicy, BackgroundWorkKind, WorkPolicyState } from '../../ports/work-policy.ts'
+import type { BackgroundWorkKind, WorkPolicy, WorkPolicyState } from '../../ports/work-policy.ts'
 
 export interface WorkPolicyControl extends WorkPolicy {
   set(next: WorkPolicyState): void

@@ -11,7 +11,7 @@ import type { Clock, RandomBytes } from '../../ports/clock.ts'
 import type { Reader, StorageStats } from '../../ports/storage.ts'
 import { type BlockFilter, blockFilter } from './blocks.ts'
 import { BLOCK, encodeManifest, type Manifest, newHeader, storeMember, TRAILER } from './format.ts'
-import { blobMembers, pathExists, type Member, totalSize } from './members.ts'
+import { blobMembers, type Member, pathExists, totalSize } from './members.ts'
 
 export interface BackupDeps {
   dataDirectory: string

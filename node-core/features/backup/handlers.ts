@@ -7,7 +7,7 @@ import type { Handlers } from '../../contract/method.ts'
 import type { WorkPolicy } from '../../ports/work-policy.ts'
 import { type BackupDeps, type BackupResult, backupBytes, createBackup } from './create.ts'
 import { backUpInto, checkFolder } from './folder.ts'
-import { savePlan, readPlan } from './plan.ts'
+import { readPlan, savePlan } from './plan.ts'
 import { createBackupSchedule } from './schedule.ts'
 
 export interface BackupHandlerDeps extends Pick<BackupDeps, 'reader' | 'writer' | 'clock' | 'random'> {

@@ -7,7 +7,7 @@ import { deviceKinds, capabilities as knownCapabilities } from '../../contract/e
 import type { Did } from '../../contract/ids.ts'
 import type { Input, Output } from '../../contract/method.ts'
 import { fingerprintOf } from '../../contract/pairing.ts'
-import { validImmediately, signGrant } from '../../crypto/grants.ts'
+import { signGrant, validImmediately } from '../../crypto/grants.ts'
 import type { Change } from '../../log/append.ts'
 import { rootsOf } from '../../log/authority.ts'
 import { isWithinGrant } from '../../log/chain.ts'

@@ -5,7 +5,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Change } from '../../log/append.ts'
-import { cutoffForGrant, ancestorsOf, rootsOf } from '../../log/authority.ts'
+import { ancestorsOf, cutoffForGrant, rootsOf } from '../../log/authority.ts'
 import { endOfChain } from '../../log/forks.ts'
 import { type Account, createGrants, type GrantDeps, type Row } from './grants.ts'
 

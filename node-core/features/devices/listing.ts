@@ -1,9 +1,9 @@
 /** Derives an account's device list from its authorization events. */
 import { forkSchema, type Grant, grantSchema } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
-import { type Authority, cutoffOf, cutoffForGrant, isEventValid } from '../../log/authority.ts'
+import { type Authority, cutoffForGrant, cutoffOf, isEventValid } from '../../log/authority.ts'
 import { compareHlc, type Hlc } from '../../log/envelope.ts'
-import { authorityFrom, type AuthorityEvent } from '../../log/stored-authority.ts'
+import { type AuthorityEvent, authorityFrom } from '../../log/stored-authority.ts'
 
 export interface Device {
   readonly did: Did
@@ -64,7 +64,10 @@ function forkTimes(authority: Authority, said: readonly AuthorityEvent[]): Map<s
 }
 
 /** Each device's latest name from an authorized device, ordered by `(time, device)`. */
-function latestNames(authority: Authority, said: readonly AuthorityEvent[]): Map<Did, { name: string; time: Hlc; by: Did; id: Uint8Array }> {
+function latestNames(
+  authority: Authority,
+  said: readonly AuthorityEvent[],
+): Map<Did, { name: string; time: Hlc; by: Did; id: Uint8Array }> {
   const names = new Map<Did, { name: string; time: Hlc; by: Did; id: Uint8Array }>()
   for (const { envelope, id, value } of said) {
     if (envelope.type !== 'device.renamed' || !isEventValid(authority, { ...envelope, id })) continue

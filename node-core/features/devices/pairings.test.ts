@@ -8,7 +8,7 @@ import type { Did } from '../../contract/ids.ts'
 import { fingerprintOf, pairingCode, readCode, showCode } from '../../contract/pairing.ts'
 import { didOf } from '../../crypto/ed25519.ts'
 import { signFor } from '../../crypto/signing.ts'
-import { type Claim, claimBytes, createPairings, type OpenPairing, pairingLifetime, MAX_WRONG_CODES } from './pairings.ts'
+import { type Claim, claimBytes, createPairings, MAX_WRONG_CODES, type OpenPairing, pairingLifetime } from './pairings.ts'
 
 const alice = didOf(generateKeyPairSync('ed25519').publicKey)
 const bob = didOf(generateKeyPairSync('ed25519').publicKey)

@@ -92,7 +92,8 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
   const meant = (secret: string): Entry | undefined => {
     const byCode = secret.length < 43
     const fits = ({ misses, ...entry }: Entry) =>
-      equal(byCode ? entry.code : entry.secret, secret) && (!byCode || misses < MAX_WRONG_CODES || entry.claimed?.secret === secret)
+      equal(byCode ? entry.code : entry.secret, secret) &&
+      (!byCode || misses < MAX_WRONG_CODES || entry.claimed?.secret === secret)
     const found = current().filter(fits)[0]
     if (!found && byCode) for (const entry of entries) if (!entry.claimed) entry.misses++
     return found

@@ -5,7 +5,7 @@ import type { Handlers, Input } from '../../contract/method.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { AccountRef, Library, VisibleConversation } from '../library/index.ts'
-import { matchingIdsQuery, foldedTag, rowColumns, type StoredRow, states, summaryOf, tagsOf } from '../library/index.ts'
+import { foldedTag, matchingIdsQuery, rowColumns, type StoredRow, states, summaryOf, tagsOf } from '../library/index.ts'
 import { archiveOf } from './archive.ts'
 import { exportFiles } from './files.ts'
 import { dateOf } from './names.ts'
@@ -83,7 +83,11 @@ async function documents(library: Library, account: AccountRef, filters: Filters
 }
 
 /** Applies the same filter semantics as the conversation list. */
-async function passes(library: Library, shown: VisibleConversation, { source, model, project, tag, from, to }: Filters): Promise<boolean> {
+async function passes(
+  library: Library,
+  shown: VisibleConversation,
+  { source, model, project, tag, from, to }: Filters,
+): Promise<boolean> {
   const summary = summaryOf(shown, tag ? await tagsOf(library, shown.account, shown.row.id) : [])
   return (
     (!source || source.includes(summary.source)) &&

@@ -10,11 +10,11 @@ import {
 } from '../../contract/export.ts'
 import type { BlobId } from '../../contract/ids.ts'
 import type { Blobs } from '../../ports/blobs.ts'
-import type { AccountRef, Library, ConversationTree } from '../library/index.ts'
+import type { AccountRef, ConversationTree, Library } from '../library/index.ts'
 import type { ArchiveEntry } from './archive.ts'
 import { markdownOf } from './markdown.ts'
 import { blobPathOf, fileNameOf, isCompressed } from './names.ts'
-import { fieldsOf, type MessageReader, messageReader, standaloneNotes, personalOf, ignoreCorrupt } from './read.ts'
+import { fieldsOf, ignoreCorrupt, type MessageReader, messageReader, personalOf, standaloneNotes } from './read.ts'
 
 export interface ExportDeps {
   library: Library
@@ -99,7 +99,12 @@ const personalFile = (name: string, time: number, personal: ExportedPersonal): A
 })
 
 /** Streams a `Conversation` as JSON, one message per line, and registers its attachments with `files`. */
-async function* jsonOf(library: Library, tree: ConversationTree, messages: MessageReader, files: BlobFiles): AsyncGenerator<string> {
+async function* jsonOf(
+  library: Library,
+  tree: ConversationTree,
+  messages: MessageReader,
+  files: BlobFiles,
+): AsyncGenerator<string> {
   const fields = JSON.stringify(await fieldsOf(library, tree, messages))
   yield `${fields.slice(0, -1)},"messages":[`
   let between = '\n'

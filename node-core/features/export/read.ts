@@ -4,7 +4,7 @@ import { isVivimError } from '../../contract/errors.ts'
 import type { EventTarget } from '../../contract/events.ts'
 import type { ExportedPersonal } from '../../contract/export.ts'
 import { toBase32 } from '../../contract/ids.ts'
-import type { AccountRef, Library, ConversationTree, TreeEntry } from '../library/index.ts'
+import type { AccountRef, ConversationTree, Library, TreeEntry } from '../library/index.ts'
 import { hexOf, loadStamps, openNote, taggingsIn, textIn } from '../library/index.ts'
 
 /** Messages per batch. */
@@ -52,7 +52,11 @@ export function messageReader(library: Library, tree: ConversationTree): Message
 }
 
 /** Reads a batch, falling back to single reads so that a corrupt chunk loses only its own messages. */
-async function readOrEach(library: Library, tree: ConversationTree, entries: readonly TreeEntry[]): Promise<(Message | undefined)[]> {
+async function readOrEach(
+  library: Library,
+  tree: ConversationTree,
+  entries: readonly TreeEntry[],
+): Promise<(Message | undefined)[]> {
   const together = await ignoreCorrupt(library.messages(tree, entries))
   // A short result means a chunk was erased. Single reads identify the affected messages.
   if (together?.length === entries.length) return together

@@ -88,7 +88,9 @@ function mayPublish({ account, device, grants }: UnsignedRecord, authority: Auth
   if (!top || grants[0]?.device !== device || cutoffForGrant(authority, top) !== undefined) return false
   return grants.every((grant, at) => {
     const above = grants[at + 1]
-    const led = above ? above.device === grant.issuer && above.capabilities.includes('grant') && isWithinGrant(grant, above) : true
+    const led = above
+      ? above.device === grant.issuer && above.capabilities.includes('grant') && isWithinGrant(grant, above)
+      : true
     return (
       led &&
       grant.account === account &&

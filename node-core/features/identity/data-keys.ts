@@ -73,7 +73,12 @@ export async function recoverDataKeys(
     keys: byKind(opened),
     rewrap: opened.map(({ row, key }) => ({
       sql: 'UPDATE data_key SET by_keychain = ? WHERE account = ? AND kind = ? AND number = ?',
-      parameters: [wrapKey(to.kek, associatedDataOf(to.did, row.kind, row.number), key, random), to.account, row.kind, row.number],
+      parameters: [
+        wrapKey(to.kek, associatedDataOf(to.did, row.kind, row.number), key, random),
+        to.account,
+        row.kind,
+        row.number,
+      ],
     })),
   }
 }

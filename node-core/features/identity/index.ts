@@ -1,10 +1,10 @@
 /** The identity feature's interface for other features. */
 
 export { signRecord } from './account-record.ts'
-export { type AccountDeps, confirmPhrase, createAccount, type DeviceInfo, saveRootKey, phraseOf, rootKeyOf } from './accounts.ts'
+export { type AccountDeps, confirmPhrase, createAccount, type DeviceInfo, phraseOf, rootKeyOf, saveRootKey } from './accounts.ts'
 export { decodeBundle, keychainEntryName } from './bundle.ts'
 export { type FreshKeys, freshKeys } from './join-account.ts'
 export type { OpenAccount } from './keyring.ts'
 export { countRevoked } from './re-sign.ts'
 export type { Reauthorization } from './renew-device.ts'
-export { phraseKeys, currentRootKey, createSuccession } from './roots.ts'
+export { createSuccession, currentRootKey, phraseKeys } from './roots.ts'

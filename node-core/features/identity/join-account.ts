@@ -11,7 +11,7 @@ import type { Did } from '../../contract/ids.ts'
 import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
 import { x25519Of } from '../../crypto/x25519.ts'
 import { type AccountDeps, dataKeysOf } from './accounts.ts'
-import { decodeBundle, encodeBundle, keychainEntryName, type KeyBundle } from './bundle.ts'
+import { decodeBundle, encodeBundle, type KeyBundle, keychainEntryName } from './bundle.ts'
 import { dataKeyKinds, newDataKey, openDataKeys } from './data-keys.ts'
 import type { OpenAccount } from './keyring.ts'
 

@@ -8,9 +8,9 @@ import type { Did } from '../../contract/ids.ts'
 import type { Change } from '../../log/append.ts'
 import { type Authority, cutoffOf, rootsOf } from '../../log/authority.ts'
 import { hexOf } from '../../log/chain.ts'
-import { type EventRemap, remapParts } from '../../log/places.ts'
 import type { StoredEvent } from '../../log/projection.ts'
 import { countVoid, readVoid } from '../../log/read.ts'
+import { type EventRemap, remapParts } from '../../log/remap.ts'
 import { authorityFrom, isAuthority, readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
@@ -29,7 +29,9 @@ interface PreviousDevice {
 /** Counts a revoked device's changes that will be lost unless the user confirms them. Throws storage errors. */
 export async function countRevoked(reader: Reader, { id, did, device }: PreviousDevice, sealer: Sealer): Promise<number> {
   const count = await countVoid(reader, id, device)
-  return count === 0 || isGrantedByReplacedRoot(authorityFrom(did, await readAuthorityEvents(reader, id, sealer)), device) ? 0 : count
+  return count === 0 || isGrantedByReplacedRoot(authorityFrom(did, await readAuthorityEvents(reader, id, sealer)), device)
+    ? 0
+    : count
 }
 
 /**

@@ -8,11 +8,11 @@ import { x25519Of } from '../../crypto/x25519.ts'
 import { rootsOf } from '../../log/authority.ts'
 import { authorityFrom, readAuthorityEvents } from '../../log/stored-authority.ts'
 import { type AccountDeps, dataKeysOf, findAccount, scrubFormerDeviceEntries, startAccount } from './accounts.ts'
-import { encodeBundle, keychainEntryName, type KeyBundle } from './bundle.ts'
+import { encodeBundle, type KeyBundle, keychainEntryName } from './bundle.ts'
 import { recoverDataKeys } from './data-keys.ts'
 import type { OpenAccount } from './keyring.ts'
 import { countRevoked, reSignVoidEvents } from './re-sign.ts'
-import { commitmentTo, phraseKeys, currentRootKey } from './roots.ts'
+import { commitmentTo, currentRootKey, phraseKeys } from './roots.ts'
 
 /**
  * Recovers the data keys after the keychain entry is lost, and replaces this node's device with a new one. If the old device

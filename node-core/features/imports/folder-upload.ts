@@ -1,9 +1,9 @@
 /** Packs an uploaded folder into one archive for import. */
 import { importReason } from '../../contract/import-reasons.ts'
 import type { UploadedFile } from '../../contract/method.ts'
+import { displayPath, importError } from './reading/errors.ts'
 import { Budget, defaultLimits, type SourceLimits } from './reading/limits.ts'
 import { isHiddenPath, isSystemFile, safeName } from './reading/names.ts'
-import { importError, displayPath } from './reading/refuse.ts'
 
 export interface FolderEntry {
   path: string

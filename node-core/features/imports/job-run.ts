@@ -1,8 +1,8 @@
 /** Runs one import job and persists its outcome. */
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Change } from '../../log/append.ts'
-import { finishRecord, reportForEvent } from './finished.ts'
-import { type ImportJobsDeps, type Job, toReportError, saveJob, notifyListeners } from './job.ts'
+import { finishRecord, reportForEvent } from './final-report.ts'
+import { type ImportJobsDeps, type Job, notifyListeners, saveJob, toReportError } from './job.ts'
 import { type ImportOwner, type ImportRecord, putQuery } from './records.ts'
 import type { RunReport } from './run.ts'
 

@@ -4,8 +4,8 @@
  * visible content. A job whose outcome could not be saved counts as interrupted and can resume.
  */
 import { VivimError } from '../../contract/errors.ts'
-import { finishRecord } from './finished.ts'
-import { type ImportJobsDeps, type Job, type LiveProgress, saveJob, notifyListeners } from './job.ts'
+import { finishRecord } from './final-report.ts'
+import { type ImportJobsDeps, type Job, type LiveProgress, notifyListeners, saveJob } from './job.ts'
 import { createJobRun } from './job-run.ts'
 import { findImport, type ImportOwner, type ImportRecord, importsIn, putQuery } from './records.ts'
 

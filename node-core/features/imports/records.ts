@@ -43,7 +43,8 @@ interface Row {
 }
 const columns = 'name, state, started, finished, conversations, messages, staged, sealed'
 const hashOf = (keys: AccountKeys, id: Uint8Array): Uint8Array => keys.keyed('import', id)
-const associatedData = (account: number, name: Uint8Array): string => `import/${account}/${Buffer.from(name).toString('hex')}/sealed`
+const associatedData = (account: number, name: Uint8Array): string =>
+  `import/${account}/${Buffer.from(name).toString('hex')}/sealed`
 
 /** The statement that stores a run. */
 export function putQuery(account: number, keys: AccountKeys, record: ImportRecord): Query {

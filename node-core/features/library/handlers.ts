@@ -13,7 +13,7 @@ import { cursorOf, listQuery } from './reading/list.ts'
 import { atMessage, leafOf, parentsFirst } from './reading/pages.ts'
 import { pathHandlers } from './reading/path-handlers.ts'
 import { cursorAt, hexOf, pathOf, positionOfCursor } from './reading/paths.ts'
-import type { AccountRef, Library, ConversationTree } from './reading/read.ts'
+import type { AccountRef, ConversationTree, Library } from './reading/read.ts'
 import { idOfEntry, messageView, siblingsIn, summaryOf, unitView } from './reading/views.ts'
 import type { StoredRow } from './store/load.ts'
 import type { TreeEntry } from './store/tree-block.ts'
@@ -41,7 +41,10 @@ export function libraryHandlers({
     library.tree(await library.find(account, id))
 
   const detail = (account: AccountRef, id: ConversationId) => detailOf(library, account, id)
-  const one = async (account: AccountRef, id: MessageId): Promise<{ tree: ConversationTree; entry: TreeEntry; message: Message }> => {
+  const one = async (
+    account: AccountRef,
+    id: MessageId,
+  ): Promise<{ tree: ConversationTree; entry: TreeEntry; message: Message }> => {
     const { conversation, message: key } = splitMessageId(id)
     const tree = await treeOf(account, conversation)
     const entry = tree.entries.find((candidate) => candidate.id === hexOf(key))

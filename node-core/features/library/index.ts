@@ -9,13 +9,14 @@ export { type ExistingConversation, type PrepareContext, type Prepared, prepareC
 export type { PreparedImport } from './ingest/prepared.ts'
 export { matchingIdsQuery } from './reading/list.ts'
 export { hexOf } from './reading/paths.ts'
-export type { AccountRef, Library, VisibleConversation, ConversationTree } from './reading/read.ts'
+export type { AccountRef, ConversationTree, Library, VisibleConversation } from './reading/read.ts'
 export { idOfEntry, summaryOf } from './reading/views.ts'
 export type { ConversationState } from './rules.ts'
 export { findRow, headOf, loadStamps, loadState, rowAt, rowColumns, type StoredRow } from './store/load.ts'
 export {
   editBase,
   editId,
+  garbageCollect,
   type NoteState,
   noteName,
   openNote,
@@ -23,10 +24,9 @@ export {
   rewrite,
   textAt,
   textIn,
-  garbageCollect,
 } from './store/notes.ts'
 export { conversationHash } from './store/rows.ts'
-export { unvouchedParts, visibleContributions } from './store/shown.ts'
 export { states } from './store/tables.ts'
 export type { TreeEntry } from './store/tree-block.ts'
+export { unvouchedParts, visibleContributions } from './store/visibility.ts'
 export { unitsOf } from './text/units.ts'

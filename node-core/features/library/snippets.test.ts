@@ -83,7 +83,12 @@ describe('a snippet', () => {
   })
 
   it('refuses what is empty or too long', async () => {
-    for (const input of [{ text: '' }, { text: ' \n\t' }, { text: 'x'.repeat(MAX_SNIPPET_LENGTH + 1) }, { text: 'a', key: 'short' }])
+    for (const input of [
+      { text: '' },
+      { text: ' \n\t' },
+      { text: 'x'.repeat(MAX_SNIPPET_LENGTH + 1) },
+      { text: 'a', key: 'short' },
+    ])
       await expect(store.call('library.capture', input)).rejects.toMatchObject({ code: 'bad-request' })
     // three bytes a character: it still fits
     expect(await store.call('library.capture', { text: '語'.repeat(MAX_SNIPPET_LENGTH) })).toMatchObject({ messages: 1 })

@@ -2,7 +2,7 @@
 import { noteMessage } from '../../contract/api/live-notes.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { NoteId } from '../../contract/ids.ts'
-import type { LiveChannel, ChannelHandler, LiveLink } from '../../ports/live.ts'
+import type { ChannelHandler, LiveChannel, LiveLink } from '../../ports/live.ts'
 import { applyChange, type LiveNotes } from './live-notes.ts'
 import type { Room } from './live-room.ts'
 import { parseStateVector } from './live-updates.ts'
@@ -30,7 +30,11 @@ function openEndpoint(notes: LiveNotes, link: LiveLink): ChannelHandler {
   async function follow(note: NoteId, vector: string | undefined): Promise<void> {
     if (followed.has(note)) throw new VivimError('conflict', 'The note is open on this connection already.')
     if (followed.size >= MAX_OPEN_NOTES) throw new VivimError('too-many-requests', 'Too many notes are open on this connection.')
-    const { peer, room, letters, leave } = await notes.join(caller, note, vector === undefined ? undefined : parseStateVector(vector))
+    const { peer, room, letters, leave } = await notes.join(
+      caller,
+      note,
+      vector === undefined ? undefined : parseStateVector(vector),
+    )
     followed.set(note, { peer, room, stop: letters.end })
     letters.deliver(
       (letter) => link.send(withNoteId(note, letter)),

@@ -6,8 +6,8 @@ import * as Y from 'yjs'
 import { VivimError } from '../../contract/errors.ts'
 import { splitTextUpdate } from '../../text/split.ts'
 import { textName } from '../../text/update.ts'
-import { updateMessages, lengthDelta, encodeBase64Url, withDependencies } from './live-updates.ts'
-import { type RoomMessage, createMessageQueue } from './message-queue.ts'
+import { encodeBase64Url, lengthDelta, updateMessages, withDependencies } from './live-updates.ts'
+import { createMessageQueue, type RoomMessage } from './message-queue.ts'
 
 /** In milliseconds: the save debounce (`rest`), the maximum save delay (`work`) and the retry delay (`again`). */
 export const saveDelays = { rest: 2000, work: 10_000, again: 10_000 } as const
@@ -22,7 +22,8 @@ export type Side = 'here' | 'follower' | 'followed'
  * Whether presence is forwarded between two sides. It travels to an upstream node and that node's replicas only, to prevent
  * loops. Edits go everywhere, because duplicates are not rebroadcast.
  */
-const forwardsPresence = (to: Side, from: Side): boolean => to === 'here' || from === 'here' || (to === 'follower' && from === 'follower')
+const forwardsPresence = (to: Side, from: Side): boolean =>
+  to === 'here' || from === 'here' || (to === 'follower' && from === 'follower')
 
 /** A participant's cursor. */
 export type NotePresence = Extract<RoomMessage, { event: 'seen' }>['data']
@@ -58,7 +59,8 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
     for (const writer of writers.values()) if (writer !== but) writer.letters.put(letter)
   }
   const tellOf = (from: Writer, letter: RoomMessage): void => {
-    for (const writer of writers.values()) if (writer !== from && forwardsPresence(writer.side, from.side)) writer.letters.put(letter)
+    for (const writer of writers.values())
+      if (writer !== from && forwardsPresence(writer.side, from.side)) writer.letters.put(letter)
   }
   const stateOf = (): Uint8Array => (made ? Y.encodeStateAsUpdate(made) : logged)
   let made: Y.Doc | undefined
@@ -146,7 +148,9 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
       }
       const whole = stateOf()
       for (const letter of updateMessages(vector ? Y.diffUpdate(whole, vector) : whole)) letters.put(letter)
-      const others = [...writers.values()].flatMap((other) => (forwardsPresence(side, other.side) ? [...other.seen.values()] : []))
+      const others = [...writers.values()].flatMap((other) =>
+        forwardsPresence(side, other.side) ? [...other.seen.values()] : [],
+      )
       letters.put({ event: 'opened', data: { peer, vector: encodeBase64Url(Y.encodeStateVectorFromUpdate(whole)), others } })
       writers.set(peer, writer)
       return letters

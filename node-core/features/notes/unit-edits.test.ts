@@ -4,7 +4,7 @@ import { doorOf, outboundOf } from '../../../tests/kit/in-step.ts'
 import { secondNode } from '../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
 import type { ConversationId, UnitId } from '../../contract/ids.ts'
-import { rebaseEdits } from '../../text/carry.ts'
+import { rebaseEdits } from '../../text/rebase.ts'
 import { createIntake } from '../imports/intake/intake.ts'
 import { syncOnce, unknownPeer } from '../sync/outbound.ts'
 

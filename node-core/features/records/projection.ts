@@ -1,8 +1,8 @@
 /** Indexes live record versions, and applies every tombstone that is not the library's, including unknown ones. */
 import { erasedChunks, eventTypes, isKnownType } from '../../contract/events.ts'
 import { isBlobId } from '../../contract/ids.ts'
+import { chunksByDigest } from '../../log/digest-index.ts'
 import { awaitMissingChunks, dropChunks } from '../../log/erase.ts'
-import { chunksByDigest } from '../../log/names.ts'
 import type { Projection, StoredEvent, StoredPart } from '../../log/projection.ts'
 import type { AccountKeys, KeysOf } from '../../ports/sealer.ts'
 import type { Transaction } from '../../ports/storage.ts'

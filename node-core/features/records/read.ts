@@ -1,7 +1,7 @@
 /** Reads one account's records. */
 import { VivimError } from '../../contract/errors.ts'
 import type { PartOf } from '../../contract/events.ts'
-import { openChunk, decodeChunk } from '../../log/chunk.ts'
+import { decodeChunk, openChunk } from '../../log/chunk.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Reader, Value } from '../../ports/storage.ts'
 import { type Collection, groupName, recordName } from './collection.ts'

@@ -61,7 +61,8 @@ function fold(codePoint: number): number {
   }
   const bare = (word: string) => word.normalize('NFKD').replace(accent, '')
   let folded = ''
-  for (const character of bare(bare(text).toLowerCase())) if (wordCharacter.test(character)) folded += plain[character] ?? character
+  for (const character of bare(bare(text).toLowerCase()))
+    if (wordCharacter.test(character)) folded += plain[character] ?? character
   const first = folded.codePointAt(0)
   if (first === undefined) return transparent << classShift
   if (folded.length === (first > 0xffff ? 2 : 1)) return (letter << classShift) | first

@@ -11,7 +11,7 @@ import { distance } from './distance.ts'
 import { prepareSegment } from './prepare.ts'
 import { deleteDocuments, insertSegment } from './projection.ts'
 import type { Clause, Query } from './query.ts'
-import { fuzzyPenalty, lengthNorms, inverseDocumentFrequency, weight } from './rank.ts'
+import { fuzzyPenalty, inverseDocumentFrequency, lengthNorms, weight } from './rank.ts'
 import type { Hit } from './score.ts'
 import { Tokenizer } from './tokenize.ts'
 

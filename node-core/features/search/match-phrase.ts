@@ -3,7 +3,7 @@
 import type { TermEntry } from './dictionary.ts'
 import { addEntries, entriesWith, gather, type Matches, none, type ResolvedClause } from './matches.ts'
 import type { OpenSegment } from './open-segment.ts'
-import { collectPositions, decodePostings, type Postings, positionSpan, maxTermFrequency } from './postings.ts'
+import { collectPositions, decodePostings, maxTermFrequency, type Postings, positionSpan } from './postings.ts'
 
 /** `times` in the result counts phrase occurrences. */
 export async function matchPhrase(segment: OpenSegment, parts: (ResolvedClause & { kind: 'phrase' })['parts']): Promise<Matches> {

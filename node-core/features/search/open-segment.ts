@@ -9,8 +9,8 @@ import type { Reader } from '../../ports/storage.ts'
 import { DocumentBlock, documentsPerBlock } from './columns.ts'
 import { blockFor, findInBlock, type TermEntry } from './dictionary.ts'
 import {
-  blockNumber,
   blockAad,
+  blockNumber,
   decodeHeader,
   documentsIn,
   headerBlock,

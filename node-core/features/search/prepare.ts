@@ -2,7 +2,7 @@
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { SearchDocument } from '../../ports/documents.ts'
 import type { Sealer } from '../../ports/sealer.ts'
-import { blockNumber, blockAad, headerBlock } from './format.ts'
+import { blockAad, blockNumber, headerBlock } from './format.ts'
 import { SegmentBuilder } from './segment.ts'
 import { Tokenizer } from './tokenize.ts'
 

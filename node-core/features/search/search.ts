@@ -5,13 +5,13 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
-import { allOf, type Candidates, applyFilter, hasFilters, type SearchFilter, removeExcluded } from './candidates.ts'
+import { allOf, applyFilter, type Candidates, hasFilters, removeExcluded, type SearchFilter } from './candidates.ts'
 import { match } from './match.ts'
 import { entriesWith, type Matches, type ResolvedClause } from './matches.ts'
 import type { OpenSegment } from './open-segment.ts'
 import type { Clause, Query, Word } from './query.ts'
-import { TopHits, lengthNorms, inverseDocumentFrequency } from './rank.ts'
-import { type SearchAfter, type Hit, hitsOf, offerAll, relevance, times } from './score.ts'
+import { inverseDocumentFrequency, lengthNorms, TopHits } from './rank.ts'
+import { type Hit, hitsOf, offerAll, relevance, type SearchAfter, times } from './score.ts'
 import { type IndexDeps, SegmentSet } from './segment-set.ts'
 import { fuzzyTerms } from './typos.ts'
 

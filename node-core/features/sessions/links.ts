@@ -36,7 +36,10 @@ export function createLinks({ clock, random }: { clock: Clock; random: RandomByt
     create(grant) {
       const secret = Buffer.from(random(32)).toString('base64url')
       const expires = clock.now() + linkLifetime
-      open = [...open.filter((link) => link.expires > clock.now()).slice(1 - MAX_LINKS), { ...grant, hash: hashOf(secret), expires }]
+      open = [
+        ...open.filter((link) => link.expires > clock.now()).slice(1 - MAX_LINKS),
+        { ...grant, hash: hashOf(secret), expires },
+      ]
       return { secret, expires }
     },
     redeem(secret) {

@@ -51,7 +51,9 @@ export function createClocks({ reader, clock, redate, onAhead }: ClockDeps) {
     },
     /** Reports any skew against peers, or else future-dated events in the log. */
     async troubleOf(account: number): Promise<ClockProblem | undefined> {
-      const valid = [...(compared.get(account)?.values() ?? [])].filter((one) => Math.abs(started() - one.started) < CLOCK_JUMP_MS)
+      const valid = [...(compared.get(account)?.values() ?? [])].filter(
+        (one) => Math.abs(started() - one.started) < CLOCK_JUMP_MS,
+      )
       const by = valid.reduce((most, one) => (Math.abs(one.by) > Math.abs(most) ? one.by : most), 0)
       if (Math.abs(by) > limits.clockAheadMs) return { kind: 'differs', by }
       const ahead = (await newestTime(reader, account)) - clock.now()

@@ -114,7 +114,11 @@ describe('files', () => {
     // it is indexed once: an edit elsewhere in the conversation changes nothing of that
     await second.rebuild()
     expect(await found(second, 'walnut')).toBe(1)
-    expect(await backfillOnce(fillOf(second, http), signal)).toEqual({ pulled: 0, pushed: 0, lacking: { here: false, there: false } })
+    expect(await backfillOnce(fillOf(second, http), signal)).toEqual({
+      pulled: 0,
+      pushed: 0,
+      lacking: { here: false, there: false },
+    })
     await same()
   })
 

@@ -3,7 +3,14 @@
  * Event sync never waits for this.
  * Invariant: completed data matches its digest. Pieces of a large file are kept, so transfers resume.
  */
-import { type FillCursor, FILL_LIMITS, type FilePiece, type FillPayload, PIECE_BYTES, type FillWants } from '../../contract/api/sync.ts'
+import {
+  FILL_LIMITS,
+  type FilePiece,
+  type FillCursor,
+  type FillPayload,
+  type FillWants,
+  PIECE_BYTES,
+} from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import { blobIdOf } from '../../crypto/blob-id.ts'

@@ -14,7 +14,7 @@ import type { Acknowledged } from './acknowledged.ts'
 import type { Clocks } from './clocks.ts'
 import type { Backfiller } from './fill.ts'
 import { merkleRoot } from './merkle.ts'
-import { type ChainEnd, clockOf, epochOf, resumePosition, readLogSnapshot, readId, readMissingEvents, readParts } from './read.ts'
+import { type ChainEnd, clockOf, epochOf, readId, readLogSnapshot, readMissingEvents, readParts, resumePosition } from './read.ts'
 import type { StalledDevices } from './stalled-devices.ts'
 
 export interface SyncDeps {

@@ -9,7 +9,11 @@ export type HostAuthorization = 'stands' | 'revoked' | undefined
  * Call before sending any events to a peer. If its device is unknown, first pulls events to find its grant.
  * Errors: `node-revoked`, peer and storage errors.
  */
-export async function checkHost(parts: OutboundDeps, standing: () => Promise<HostAuthorization>, signal: AbortSignal): Promise<void> {
+export async function checkHost(
+  parts: OutboundDeps,
+  standing: () => Promise<HostAuthorization>,
+  signal: AbortSignal,
+): Promise<void> {
   if (!(await standing())) await pullUntil(parts, async () => !!(await standing()), signal)
   if ((await standing()) !== 'stands') throw new VivimError('node-revoked')
 }

@@ -11,7 +11,10 @@ const conversation = (key: string, text = key) => ({
   messages: [{ id: 'm', parent: null, role: 'user' as const, parts: [{ type: 'text' as const, text }] }],
 })
 const text = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64url')
-const asJson = ({ envelope, chunks }: IncomingEvent) => ({ envelope: text(envelope), chunks: chunks.map((one) => one && text(one)) })
+const asJson = ({ envelope, chunks }: IncomingEvent) => ({
+  envelope: text(envelope),
+  chunks: chunks.map((one) => one && text(one)),
+})
 
 let store: TestStore
 let node: Awaited<ReturnType<typeof liveDoor>>

@@ -2,11 +2,11 @@
  * The sync channel for live connections. Serves exchanges until the client has caught up, then pushes new events. Progress
  * is kept only in memory, since a reconnecting client sends its vector clock.
  */
-import { type SyncResponse, type SyncRequest, sync, type VectorClock } from '../../contract/api/sync.ts'
+import { type SyncRequest, type SyncResponse, sync, type VectorClock } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { ChainId, Did } from '../../contract/ids.ts'
-import type { LiveChannel, ChannelHandler, LiveLink } from '../../ports/live.ts'
-import { type SubscriberState, isTooLarge, type SyncUpdateDeps, watchUpdates, readSyncUpdate } from './notifications.ts'
+import type { ChannelHandler, LiveChannel, LiveLink } from '../../ports/live.ts'
+import { isTooLarge, readSyncUpdate, type SubscriberState, type SyncUpdateDeps, watchUpdates } from './notifications.ts'
 
 export interface SyncChannelDeps extends SyncUpdateDeps {
   accountOf(did: Did): { id: number }

@@ -2,7 +2,7 @@
  * Two-way sync with another node of the same account. Each exchange carries vector clocks, so sync is resumable and
  * idempotent.
  */
-import type { SignedEvent, SyncResponse, SyncPosition, ClockReport, VectorClock } from '../../contract/api/sync.ts'
+import type { ClockReport, SignedEvent, SyncPosition, SyncResponse, VectorClock } from '../../contract/api/sync.ts'
 import { type ErrorCode, isVivimError } from '../../contract/errors.ts'
 import type { ChainId, EventId } from '../../contract/ids.ts'
 import type { EventOrigin, Outcome } from '../../log/accept.ts'

@@ -2,15 +2,15 @@
 import { decode, encode } from '@ipld/dag-cbor'
 import type { z } from 'zod'
 import {
-  type FillResponse,
   type FillRequest,
+  type FillResponse,
   fillResponse,
-  type SyncResponse,
   type SyncHeads,
   type SyncRequest,
+  type SyncResponse,
   sync,
-  syncResponse,
   syncHeads,
+  syncResponse,
 } from '../../contract/api/sync.ts'
 import { catalogue, type ErrorCode, VivimError } from '../../contract/errors.ts'
 import type { ChainId } from '../../contract/ids.ts'

@@ -9,7 +9,7 @@ import { type TestStore, testStore } from '../../../tests/kit/store.ts'
 import { httpPeerTransport } from '../../adapters/peer-http/transport.ts'
 import { createWakeups } from '../../log/consumer.ts'
 import type { LivePeerTransport } from '../../ports/peer-transport.ts'
-import { runSyncLoop, syncDelays, type SyncReport } from './outbound.ts'
+import { runSyncLoop, type SyncReport, syncDelays } from './outbound.ts'
 import { liveSyncStep } from './replicate-live.ts'
 
 const conversation = (key: string, text = key) => ({

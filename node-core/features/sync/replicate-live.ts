@@ -3,12 +3,20 @@
  * dropped connection, is left to the next sync.
  */
 import { z } from 'zod'
-import { type SyncResponse, type SyncRequest, syncResponse } from '../../contract/api/sync.ts'
+import { type SyncRequest, type SyncResponse, syncResponse } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { ReplicationChannel } from '../../ports/live.ts'
 import type { LivePeerTransport } from '../../ports/peer-transport.ts'
 import { merkleRoot } from './merkle.ts'
-import { hasUnsentEvents, type OutboundDeps, type SyncLoopHooks, type PeerState, syncDelays, type SyncReport, storeReceived } from './outbound.ts'
+import {
+  hasUnsentEvents,
+  type OutboundDeps,
+  type PeerState,
+  type SyncLoopHooks,
+  type SyncReport,
+  storeReceived,
+  syncDelays,
+} from './outbound.ts'
 import { clockOf, readLogSnapshot, readMissingEvents } from './read.ts'
 import { type IncomingLiveMessage, type SharedLink, shareLink } from './shared-link.ts'
 
@@ -91,7 +99,12 @@ export function liveSyncStep(
 }
 
 /** The sync protocol on one connection. Methods return false to fall back to a full sync. */
-function createLiveExchange(parts: LiveDeps, state: PeerState, link: SharedLink, onReport: ((report: SyncReport) => void) | undefined) {
+function createLiveExchange(
+  parts: LiveDeps,
+  state: PeerState,
+  link: SharedLink,
+  onReport: ((report: SyncReport) => void) | undefined,
+) {
   const { reader, account } = parts
   /** ID of the single pending request. */
   let open: number | undefined

@@ -29,7 +29,8 @@ export interface ReplicatedNode {
 }
 export function recordSyncReport(one: ReplicatedNode, { refused: [first], fork, equal }: SyncReport, now: number): void {
   if (equal) one.lastSynced = now
-  if (fork && !equal) recordFailure(one, 'event-fork', `${catalogue['event-fork'].title} (${fork.device}, number ${fork.seq})`, now)
+  if (fork && !equal)
+    recordFailure(one, 'event-fork', `${catalogue['event-fork'].title} (${fork.device}, number ${fork.seq})`, now)
   else if (first?.code === 'event-schema') {
     const [code, who] = first.by === 'there' ? ['peer-needs-update', 'The other node'] : [first.code, 'This node']
     recordFailure(one, code, `${who} needs an update to read newer changes. Sync resumes afterwards and nothing is lost.`, now)
@@ -52,7 +53,11 @@ export function notifyWaiters(one: ReplicatedNode): void {
   for (const go of one.asked.splice(0)) go()
 }
 
-export function toNodeStatus({ node, state, live, lastSynced, trouble }: ReplicatedNode, held: LogSnapshot, pace: WorkPolicy): OtherNode {
+export function toNodeStatus(
+  { node, state, live, lastSynced, trouble }: ReplicatedNode,
+  held: LogSnapshot,
+  pace: WorkPolicy,
+): OtherNode {
   const { id, url, instance, added, authority } = node
   return {
     ...{ id, url, instance, added, lastSynced, trouble, behind: replicationLag(held, state) },

@@ -12,15 +12,15 @@ import type { Query, Reader } from '../../ports/storage.ts'
 import type { WorkPolicy } from '../../ports/work-policy.ts'
 import type { Clocks } from './clocks.ts'
 import type { Backfiller } from './fill.ts'
-import { type FillReport, backfillOnce } from './fill-peer.ts'
+import { backfillOnce, type FillReport } from './fill-peer.ts'
 import { checkHost, type HostAuthorization } from './host.ts'
 import { dropNode, type KnownNode, putNode, readNodes } from './nodes/known-nodes.ts'
-import { runSyncLoop, type OutboundDeps, type SyncReport, unknownPeer } from './outbound.ts'
+import { type OutboundDeps, runSyncLoop, type SyncReport, unknownPeer } from './outbound.ts'
 import { syncPeer } from './peer.ts'
 import { peerTokens } from './peer-session.ts'
 import { readFirst, readLogSnapshot } from './read.ts'
 import { liveSyncStep } from './replicate-live.ts'
-import { type ReplicatedNode, recordFailure, recordSyncReport, toNodeStatus, notifyWaiters } from './replicated-node.ts'
+import { notifyWaiters, type ReplicatedNode, recordFailure, recordSyncReport, toNodeStatus } from './replicated-node.ts'
 
 export interface ReplicatedAccount {
   readonly id: number

@@ -26,7 +26,7 @@ it('flags a device that rejects newer events, until it is updated and has caught
   await host.call('library.capture', { text: 'from a newer version' })
   const outdated: typeof deps = {
     ...deps,
-    accept: async (_, events) => events.map(() => ({ event: undefined, code: 'event-schema' })),
+    accept: async (_, events) => events.map(() => ({ code: 'event-schema' })),
   }
   for (let n = 0; n < 4; n++) await syncOnce(outdated, state, signal)
   expect(stalled.has(device)).toBe(true)

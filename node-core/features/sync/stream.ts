@@ -3,7 +3,7 @@ import type { SyncPosition } from '../../contract/api/sync.ts'
 import type { syncStream } from '../../contract/api/sync-stream.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import { pushResponse, type SubscriberState, type SyncUpdateDeps, watchUpdates, readSyncUpdate } from './notifications.ts'
+import { pushResponse, readSyncUpdate, type SubscriberState, type SyncUpdateDeps, watchUpdates } from './notifications.ts'
 import { epochOf, readLogSnapshot } from './read.ts'
 
 export function streamHandlers(parts: SyncUpdateDeps & { accountOf(did: Did): { id: number } }): Handlers<typeof syncStream> {

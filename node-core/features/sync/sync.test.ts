@@ -13,7 +13,7 @@ import type { SignedEvent, SyncResponse } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { createWakeups } from '../../log/consumer.ts'
 import type { PeerTransport } from '../../ports/peer-transport.ts'
-import { runSyncLoop, syncDelays, type SyncReport, syncOnce, unknownPeer } from './outbound.ts'
+import { runSyncLoop, type SyncReport, syncDelays, syncOnce, unknownPeer } from './outbound.ts'
 
 const signal = new AbortController().signal
 let first: TestStore

@@ -1,7 +1,7 @@
 import { SlidersHorizontal } from 'lucide-react'
 import { useRef, useState } from 'react'
-import { lazyComponent } from '../../app/chunk.tsx'
 import { useText } from '../../app/language.tsx'
+import { lazyComponent } from '../../app/lazy-component.tsx'
 import type { FilterPopoverProps } from './filter-popover.tsx'
 import css from './filters.module.css'
 import { countFilters } from './filters.ts'

@@ -7,7 +7,7 @@ import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { useToast } from '../toasts.tsx'
 import { type LiveState, type LiveText, openLiveText } from './live-text.ts'
-import { resolveCursors, setRemoteCursors } from './others.ts'
+import { resolveCursors, setRemoteCursors } from './remote-cursors.ts'
 import css from './text-editor.module.css'
 import { createTextView } from './view.ts'
 

@@ -1,6 +1,6 @@
 /** The editor theme, using the app's design tokens. */
 import { EditorView } from '@codemirror/view'
-import { cursorColors } from './others.ts'
+import { cursorColors } from './remote-cursors.ts'
 
 /** Distinct hues that keep white text readable in both themes. */
 const hues = [250, 20, 145, 305, 75] as const

@@ -15,7 +15,7 @@ import { yCollab, ySyncAnnotation, yUndoManagerKeymap } from 'y-codemirror.next'
 import * as Y from 'yjs'
 import { toBase64url } from '../../base64url.ts'
 import type { Caret } from './live-text.ts'
-import { remoteCursors } from './others.ts'
+import { remoteCursors } from './remote-cursors.ts'
 import { theme } from './theme.ts'
 
 /** The node's text limit, in characters. */

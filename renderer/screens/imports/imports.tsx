@@ -6,9 +6,9 @@ import { Page, PageHead } from '../../components/page.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
 import { ServiceSteps } from '../../components/service-steps.tsx'
 import { useImports } from '../../queries/imports.ts'
+import { ActiveImports } from './active-imports.tsx'
 import css from './imports.module.css'
 import { PastImports } from './past-imports.tsx'
-import { ActiveImports } from './under-way.tsx'
 import { WatchedFolders } from './watched-folders.tsx'
 
 export default function Imports() {

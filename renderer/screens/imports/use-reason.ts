@@ -14,7 +14,10 @@ export function useReason(): (finding: ImportFinding) => LocalizedReason {
   return (finding) => {
     const reason = knownReason(finding)
     if (!reason) return { words: finding.reason, lang: 'en' }
-    const values = Object.entries(reason.params).map(([name, value]) => [name, typeof value === 'string' ? bidiIsolate(value) : value])
+    const values = Object.entries(reason.params).map(([name, value]) => [
+      name,
+      typeof value === 'string' ? bidiIsolate(value) : value,
+    ])
     return { words: text(`imports.reason.${reason.code}`, Object.fromEntries(values)), lang: undefined }
   }
 }

@@ -2,8 +2,8 @@ import { useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useCallback, useState } from 'react'
 import { useLocation } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
-import { lazyComponent } from '../../app/chunk.tsx'
 import { useText } from '../../app/language.tsx'
+import { lazyComponent } from '../../app/lazy-component.tsx'
 import { Confirm } from '../../components/confirm.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { cachedSummary, useDelete, useSetFlags } from '../../queries/conversations.ts'
@@ -29,7 +29,11 @@ export interface Actions {
 }
 
 /** Row actions. `gone` is called when an action may remove a row. */
-export function useActions(parts: { open: ConversationId | undefined; tell: (told: StatusMessage) => void; gone: () => void }): Actions {
+export function useActions(parts: {
+  open: ConversationId | undefined
+  tell: (told: StatusMessage) => void
+  gone: () => void
+}): Actions {
   const { open, tell, gone } = parts
   const text = useText()
   const queries = useQueryClient()

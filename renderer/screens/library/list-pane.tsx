@@ -12,16 +12,16 @@ import { countFilters, filterInput, libraryDefaults } from '../../components/fil
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { SearchField } from '../../components/search-field.tsx'
-import { useThrottled } from '../../components/use-paced.ts'
+import { useThrottled } from '../../components/use-throttled.ts'
 import { useWindowKey } from '../../components/use-window-key.ts'
 import { useConversations } from '../../queries/conversations.ts'
 import { maxQueryLength, useHits } from '../../queries/search.ts'
 import { type StatusMessage, useActions } from './actions.tsx'
 import { ConversationList, type ListHandle } from './conversation-list.tsx'
+import { EmptyList } from './empty-states.tsx'
 import { type Entry, entryOf, entryOfHit } from './entries.ts'
 import css from './library.module.css'
 import { useLibraryState } from './library-state.ts'
-import { EmptyList } from './nothing.tsx'
 
 const minute = 60_000
 /** Search throttle in milliseconds. */

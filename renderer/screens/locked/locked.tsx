@@ -9,14 +9,14 @@ import { Button } from '../../components/button.tsx'
 import { errorText } from '../../components/notice.tsx'
 import { Gate } from '../gate/gate.tsx'
 import { UpdatesPart } from '../settings/updates.tsx'
-import { ChooseKeyStorage } from './choose.tsx'
+import { ChooseKeyStorage } from './choose-key-storage.tsx'
+import { KeychainHelp } from './keychain-help.tsx'
 import css from './locked.module.css'
 import { PassphraseForm } from './passphrase-form.tsx'
 import { Recover } from './recover.tsx'
 import { Restore } from './restore.tsx'
 import { RestoreForm } from './restore-form.tsx'
-import { KeychainHelp } from './trouble.tsx'
-import { ActionError, useAsyncAction } from './use-act.tsx'
+import { ActionError, useAsyncAction } from './use-async-action.tsx'
 
 /** Every state in which the library is not shown. */
 type Closed = Exclude<KeysState, { is: 'open' | 'opening' }>

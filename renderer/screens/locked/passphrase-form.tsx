@@ -5,7 +5,7 @@ import fields from '../../components/fields.module.css'
 import { Notice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
 import css from './locked.module.css'
-import { ActionError, useAsyncAction } from './use-act.tsx'
+import { ActionError, useAsyncAction } from './use-async-action.tsx'
 
 /** Minimum passphrase length in characters. */
 const minPassphraseLength = 8
@@ -63,7 +63,12 @@ export function NewPassphrase({ value, change }: { value: NewSecret; change: (va
       <label htmlFor={first}>{text('locked.new.field')}</label>
       <PasswordInput id={first} value={next} change={(typed) => change({ ...value, next: typed })} autoComplete="new-password" />
       <label htmlFor={second}>{text('locked.new.again')}</label>
-      <PasswordInput id={second} value={again} change={(typed) => change({ ...value, again: typed })} autoComplete="new-password" />
+      <PasswordInput
+        id={second}
+        value={again}
+        change={(typed) => change({ ...value, again: typed })}
+        autoComplete="new-password"
+      />
       <span className={css.soft} role="status">
         {text(problem ?? 'locked.new.hint')}
       </span>

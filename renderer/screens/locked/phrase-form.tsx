@@ -5,7 +5,7 @@ import fields from '../../components/fields.module.css'
 import { Actions, HelpText } from '../../components/parts.tsx'
 import css from './locked.module.css'
 import { PhraseField, parseRecoveryPhrase } from './phrase-field.tsx'
-import { ActionError, useAsyncAction } from './use-act.tsx'
+import { ActionError, useAsyncAction } from './use-async-action.tsx'
 
 /** A recovery phrase form. Keeps the input on error so typos can be fixed. */
 export function PhraseForm(props: { action: string; give: (phrase: string) => Promise<unknown>; close: () => void }) {

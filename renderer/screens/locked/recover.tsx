@@ -9,7 +9,7 @@ import type { MessageId } from '../../messages/shape.ts'
 import css from './locked.module.css'
 import { isUsable, NewPassphrase, noSecret } from './passphrase-form.tsx'
 import { PhraseField, parseRecoveryPhrase } from './phrase-field.tsx'
-import { ActionError, useAsyncAction } from './use-act.tsx'
+import { ActionError, useAsyncAction } from './use-async-action.tsx'
 
 /** Recovers keys from the recovery phrase. `passphrase` also asks for a new key file passphrase. */
 export function Recover(props: { host: Host; title: MessageId; passphrase?: boolean; open?: boolean }) {

@@ -11,7 +11,7 @@ import { Choice } from '../settings/choice.tsx'
 import locked from './locked.module.css'
 import { PhraseField, parseRecoveryPhrase } from './phrase-field.tsx'
 import css from './restore-form.module.css'
-import { ActionError, useAsyncAction } from './use-act.tsx'
+import { ActionError, useAsyncAction } from './use-async-action.tsx'
 
 type From = ShellInput<'restore.begin'>['from']
 

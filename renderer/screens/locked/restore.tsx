@@ -14,7 +14,7 @@ import { errorText } from '../../components/notice.tsx'
 import { Actions, HelpText } from '../../components/parts.tsx'
 import { Progress } from '../../components/progress.tsx'
 import { Gate } from '../gate/gate.tsx'
-import { ActionError, useAsyncAction } from './use-act.tsx'
+import { ActionError, useAsyncAction } from './use-async-action.tsx'
 
 type RestoreState = Extract<KeysState, { is: 'restoring' | 'restored' | 'not-restored' }>
 

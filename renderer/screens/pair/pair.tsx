@@ -6,10 +6,10 @@ import type { Session } from '../../app/session.ts'
 import { Button } from '../../components/button.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { makeDeviceKeys, type PairedDevice } from '../../device/key.ts'
-import { claim, awaitConfirmation, type PendingPairing } from '../../device/pairing.ts'
+import { awaitConfirmation, claim, type PendingPairing } from '../../device/pairing.ts'
 import { Gate } from '../gate/gate.tsx'
-import { PairingForm } from './introduce.tsx'
 import css from './pair.module.css'
+import { PairingForm } from './pairing-form.tsx'
 
 type Claimed = PendingPairing & Required<Pick<PendingPairing, 'claimed'>>
 const isClaimed = (pairing: PendingPairing): pairing is Claimed => pairing.claimed !== undefined

@@ -3,9 +3,9 @@ import { createPortal, flushSync } from 'react-dom'
 import { useText } from '../../app/language.tsx'
 import type { Conversation } from '../../queries/conversation.ts'
 import type { LoadedUnits, Unit } from '../../queries/units.ts'
-import { PrintLayout } from './paper.tsx'
+import { PrintLayout } from './print-layout.tsx'
 import css from './print-view.module.css'
-import type { Annotations } from './use-said.ts'
+import type { Annotations } from './use-annotations.ts'
 
 /** Maximum units to render synchronously. */
 const most = 400

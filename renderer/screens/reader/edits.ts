@@ -1,5 +1,5 @@
 /** Applies user edits to units. */
-import { withTrailingSpaceOf, versionOf as versionOfText } from '../../../node-core/contract/unit-version.ts'
+import { versionOf as versionOfText, withTrailingSpaceOf } from '../../../node-core/contract/unit-version.ts'
 import type { Note } from '../../queries/notes.ts'
 import type { Unit } from '../../queries/units.ts'
 

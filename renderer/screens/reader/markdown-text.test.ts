@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { MessageId, UnitId } from '../../../node-core/contract/ids.ts'
 import type { Unit } from '../../queries/units.ts'
 import { fileName } from './file-name.ts'
-import { type SelectedUnit, documentOf, markdownOf } from './markdown-text.ts'
+import { documentOf, markdownOf, type SelectedUnit } from './markdown-text.ts'
 
 const chosen = (message: string, number: number, text: string, index: number, more: Partial<Unit> = {}): SelectedUnit => ({
   index,

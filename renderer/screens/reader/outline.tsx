@@ -6,7 +6,7 @@ import { Button } from '../../components/button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { type OutlineEntry, useOutline } from '../../queries/conversation.ts'
 import css from './outline.module.css'
-import { type TopIndex, useTopIndex } from './top.ts'
+import { type TopIndex, useTopIndex } from './top-index.ts'
 
 /** An outline of questions and headings that marks the current position. */
 export function Outline(props: {

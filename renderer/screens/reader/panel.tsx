@@ -9,7 +9,7 @@ import type { UnitPath } from '../../queries/units.ts'
 import { NoteList } from './note-list.tsx'
 import { Outline } from './outline.tsx'
 import css from './panel.module.css'
-import type { TopIndex } from './top.ts'
+import type { TopIndex } from './top-index.ts'
 import { useWidth } from './use-width.ts'
 
 /** Minimum pane width for a side panel, in rem. */

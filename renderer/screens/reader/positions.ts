@@ -4,7 +4,7 @@
  */
 import type { CacheSnapshot, VirtualizerHandle } from 'virtua'
 import { recentMap } from '../../app/recent-map.ts'
-import { tabPositions } from '../../app/tab-numbers.ts'
+import { tabPositions } from '../../app/tab-positions.ts'
 import type { UnitPath } from '../../queries/units.ts'
 
 export interface Position {

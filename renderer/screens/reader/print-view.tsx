@@ -10,9 +10,9 @@ import type { Conversation } from '../../queries/conversation.ts'
 import { useTitle } from '../../queries/first-words.ts'
 import { loadUnits, type Unit, type UnitPath } from '../../queries/units.ts'
 import { useAnnounce } from './announce.tsx'
-import { PrintLayout } from './paper.tsx'
+import { PrintLayout } from './print-layout.tsx'
 import css from './print-view.module.css'
-import type { Annotations } from './use-said.ts'
+import type { Annotations } from './use-annotations.ts'
 
 /** Maximum units to print, roughly a thousand pages. */
 const most = 5000

@@ -3,7 +3,7 @@ import { useText } from '../../app/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
 import { Page, PageHead } from '../../components/page.tsx'
 import { RestoreForm } from '../locked/restore-form.tsx'
-import { CliStep } from '../welcome/typed.tsx'
+import { CliStep } from '../welcome/cli-step.tsx'
 
 /** The restore screen: a form on desktop, CLI instructions in a browser. */
 export default function Restore() {

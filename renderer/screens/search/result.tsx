@@ -2,10 +2,10 @@ import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { useText } from '../../app/language.tsx'
 import { formatWhen } from '../../components/day.ts'
-import { Highlighted } from '../../components/marked.tsx'
-import { stripMarkdown } from '../../components/plain-words.ts'
+import { Highlighted } from '../../components/highlighted.tsx'
 import { sourceNames } from '../../components/source-name.ts'
-import { addressOf, type Line } from './found.ts'
+import { stripMarkdown } from '../../components/strip-markdown.ts'
+import { addressOf, type Line } from './hit-groups.ts'
 import css from './search.module.css'
 
 interface ResultProps {

@@ -7,10 +7,10 @@ import { Button } from '../../components/button.tsx'
 import dialog from '../../components/dialog.module.css'
 import fields from '../../components/fields.module.css'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
-import { useFocusFallback } from '../../components/use-kept-focus.ts'
+import { useFocusFallback } from '../../components/use-focus-fallback.ts'
 import { type AddNodeState, type NodeRequest, useAddNode } from '../../queries/nodes.ts'
-import type { PendingNode } from './handed-node.ts'
 import css from './pair-device.module.css'
+import type { PendingNode } from './pending-node.ts'
 
 const titles = {
   form: 'nodes.add.title',

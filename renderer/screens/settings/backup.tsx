@@ -2,14 +2,14 @@ import { Link } from 'wouter'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { Command } from '../../components/command.tsx'
-import { CommandHint } from '../../components/command-place.tsx'
+import { CommandHint } from '../../components/command-hint.tsx'
 import { Notice } from '../../components/notice.tsx'
-import { Page, PageSection, HelpText } from '../../components/parts.tsx'
+import { HelpText, Page, PageSection } from '../../components/parts.tsx'
 import { useAccount } from '../../queries/account.ts'
 import { CheckBackup } from './check-backup.tsx'
 import { MakeBackup } from './make-backup.tsx'
-import { ScheduledBackupSettings } from './own-backups.tsx'
 import { PhraseSteps } from './phrase-steps.tsx'
+import { ScheduledBackupSettings } from './scheduled-backups.tsx'
 
 /** Creating, verifying and restoring backups. */
 export function BackupSection() {

@@ -4,8 +4,8 @@ import type { CrashReport } from '../../../node-core/contract/computer.ts'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { Actions, Entries, Entry, EntryFact, PageSection, HelpText } from '../../components/parts.tsx'
-import { ActionError, useAsyncAction } from '../locked/use-act.tsx'
+import { Actions, Entries, Entry, EntryFact, HelpText, PageSection } from '../../components/parts.tsx'
+import { ActionError, useAsyncAction } from '../locked/use-async-action.tsx'
 
 /** Lists crash reports. They stay on this computer unless the user shares them. */
 export function CrashReports() {

@@ -3,7 +3,7 @@ import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { Command } from '../../components/command.tsx'
 import { Actions } from '../../components/parts.tsx'
-import { ActionError, useAsyncAction } from '../locked/use-act.tsx'
+import { ActionError, useAsyncAction } from '../locked/use-async-action.tsx'
 
 /** Opens the data folder on desktop, or shows the command that prints its path. */
 export function DataFolder() {

@@ -12,12 +12,12 @@ import fields from '../../components/fields.module.css'
 import { Loading } from '../../components/loading.tsx'
 import { NameField } from '../../components/name-field.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
-import { Actions, Entries, Entry, EntryFact, Page, PageSection, HelpText } from '../../components/parts.tsx'
-import { TimeAgo } from '../../components/spoken-time.tsx'
+import { Actions, Entries, Entry, EntryFact, HelpText, Page, PageSection } from '../../components/parts.tsx'
+import { TimeAgo } from '../../components/time-ago.tsx'
 import { type Device, type Pairing, useChangeDevice, useDevices, usePairings } from '../../queries/devices.ts'
-import { CannotPair } from './may-not.tsx'
+import { CannotPair } from './cannot-pair.tsx'
+import { LanAccess } from './lan-access.tsx'
 import { OtherNodesPart } from './other-nodes.tsx'
-import { LanAccess } from './own-network.tsx'
 import { PairDevice } from './pair-device.tsx'
 
 /** Pairing, renaming and revoking devices. */
@@ -28,7 +28,8 @@ export function DevicesSection() {
   const may = useCapability('admin')
   return (
     <Page title={text('settings.devices')} lead={text('settings.devices.lead')}>
-      {may && (data?.some(({ current, capabilities }) => current && !capabilities.includes('grant')) ? <CannotPair /> : <AddDevice />)}
+      {may &&
+        (data?.some(({ current, capabilities }) => current && !capabilities.includes('grant')) ? <CannotPair /> : <AddDevice />)}
       <PageSection title={text('devices.list')}>
         <HelpText>{text('devices.list.text')}</HelpText>
         {data ? (

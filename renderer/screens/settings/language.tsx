@@ -1,7 +1,7 @@
 import { useText } from '../../app/language.tsx'
 import { languageNames, languages, matchLanguage } from '../../app/languages.ts'
 import { usePreference } from '../../app/preferences-context.tsx'
-import { Page, HelpText } from '../../components/parts.tsx'
+import { HelpText, Page } from '../../components/parts.tsx'
 import { Choice } from './choice.tsx'
 import { SpellingPart } from './spelling.tsx'
 

@@ -6,11 +6,11 @@ import { Button } from '../../components/button.tsx'
 import { Confirm } from '../../components/confirm.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { Actions, Entries, Entry, EntryFact, PageSection, HelpText } from '../../components/parts.tsx'
-import { TimeAgo } from '../../components/spoken-time.tsx'
+import { Actions, Entries, Entry, EntryFact, HelpText, PageSection } from '../../components/parts.tsx'
+import { TimeAgo } from '../../components/time-ago.tsx'
 import { type OtherNode, useChangeNode, useOtherNodes } from '../../queries/nodes.ts'
 import { AddNode } from './add-node.tsx'
-import { type PendingNode, onPendingNode, takePendingNode } from './handed-node.ts'
+import { onPendingNode, type PendingNode, takePendingNode } from './pending-node.ts'
 
 /** Lists, adds and removes the nodes that this one syncs with. */
 export function OtherNodesPart({ may }: { may: boolean }) {

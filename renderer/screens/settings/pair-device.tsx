@@ -10,7 +10,7 @@ import { type Device, type Pairing, useChangePairing, usePairings } from '../../
 import { useChangeNetwork } from '../../queries/network.ts'
 import { Choice } from './choice.tsx'
 import css from './pair-device.module.css'
-import { PairingOptions } from './pairing-ways.tsx'
+import { PairingOptions } from './pairing-options.tsx'
 
 /**
  * The pairing dialog: shows the link and code, then asks to confirm the device. `begun` resumes an open pairing. `paired`

@@ -9,7 +9,7 @@ import { useToast } from '../../components/toasts.tsx'
 import { useConfirmPhrase } from '../../queries/locks.ts'
 import { PassphraseForm } from '../locked/passphrase-form.tsx'
 import { PhraseForm } from '../locked/phrase-form.tsx'
-import { ActionError, useAsyncAction } from '../locked/use-act.tsx'
+import { ActionError, useAsyncAction } from '../locked/use-async-action.tsx'
 
 /** Steps to view and confirm the recovery phrase. Browsers show the `typed` instructions instead. */
 export function PhraseSteps({ typed = <Commands /> }: { typed?: ReactNode }) {

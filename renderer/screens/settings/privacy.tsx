@@ -5,7 +5,7 @@ import { useSession } from '../../app/session-context.tsx'
 import { Page, PageSection } from '../../components/parts.tsx'
 import { useDevices } from '../../queries/devices.ts'
 import { useStatus } from '../../queries/status.ts'
-import { NotificationSettings } from './notices.tsx'
+import { NotificationSettings } from './notifications.tsx'
 import css from './privacy.module.css'
 
 /** Explains who can see which data, including what is not protected. */

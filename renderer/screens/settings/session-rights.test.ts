@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { grantableLevels, accessLevelOf } from './session-rights.ts'
+import { accessLevelOf, grantableLevels } from './session-rights.ts'
 
 it('never says less than a session may do', () => {
   expect(accessLevelOf(['read'])).toBe('read')

@@ -6,7 +6,7 @@ import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/fields.module.css'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { Actions, Entries, Entry, PageSection, HelpText } from '../../components/parts.tsx'
+import { Actions, Entries, Entry, HelpText, PageSection } from '../../components/parts.tsx'
 
 const key = ['app', 'spelling']
 

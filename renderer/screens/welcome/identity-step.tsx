@@ -4,7 +4,7 @@ import { CopyButton } from '../../components/copy-button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { useAccount } from '../../queries/account.ts'
 import { PhraseSteps } from '../settings/phrase-steps.tsx'
-import { CliStep } from './typed.tsx'
+import { CliStep } from './cli-step.tsx'
 import css from './welcome.module.css'
 
 /** Onboarding step: account identity and recovery phrase. */

@@ -8,9 +8,9 @@ import { Button } from '../../components/button.tsx'
 import { Page } from '../../components/page.tsx'
 import type { MessageId } from '../../messages/shape.ts'
 import { useImports } from '../../queries/imports.ts'
+import { BackupStep } from './backup-step.tsx'
 import { ChatsStep } from './chats-step.tsx'
 import { IdentityStep } from './identity-step.tsx'
-import { BackupStep } from './safe-step.tsx'
 import css from './welcome.module.css'
 
 interface Step {

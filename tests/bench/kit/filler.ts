@@ -2,7 +2,7 @@
 import { MemoryBlobs } from '../../../node-core/adapters/blobs-memory/blobs.ts'
 import { systemRandom } from '../../../node-core/adapters/clock.ts'
 import { awaitedFiles } from '../../../node-core/features/library/files/awaited-files.ts'
-import { createBackfiller, type Backfiller } from '../../../node-core/features/sync/fill.ts'
+import { type Backfiller, createBackfiller } from '../../../node-core/features/sync/fill.ts'
 import type { KeysOf } from '../../../node-core/ports/sealer.ts'
 import type { Writing } from './writing.ts'
 

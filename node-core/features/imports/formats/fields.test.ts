@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { isBlank, copyUnmapped, micros, objects, refOf, unmappedFields, time } from './fields.ts'
+import { copyUnmapped, isBlank, micros, objects, refOf, time, unmappedFields } from './fields.ts'
 
 describe('time', () => {
   const expected = Date.UTC(2023, 10, 14, 22, 13, 20)

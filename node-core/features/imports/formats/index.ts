@@ -1,6 +1,6 @@
 /** The format registry. To add a format, export a `Format` from a new subfolder and list it here. */
 import { importReason } from '../../../contract/import-reasons.ts'
-import { importError } from '../reading/refuse.ts'
+import { importError } from '../reading/errors.ts'
 import { chatgpt } from './chatgpt/chatgpt.ts'
 import { claude } from './claude/claude.ts'
 import { claudeCode } from './claude-code/claude-code.ts'

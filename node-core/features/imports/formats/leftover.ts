@@ -4,7 +4,7 @@
  */
 import type { Json, JsonObject, Message } from '../../../contract/content.ts'
 import { type Fields, time } from './fields.ts'
-import { parsedJson } from './put.ts'
+import { parsedJson } from './message-builders.ts'
 
 /** Discriminator fields, already implied by the part type. */
 const tags = new Set(['type', 'content_type', 'role', 'stepIdentifier'])

@@ -7,13 +7,23 @@ import type { PreparedDocuments } from '../../../ports/documents.ts'
 import type { Intake } from '../../../ports/intake.ts'
 import type { AccountKeys, Sealer } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
-import { unvouchedParts, type PrepareContext, prepareConversation } from '../../library/index.ts'
+import { type PrepareContext, prepareConversation, unvouchedParts } from '../../library/index.ts'
 import { documentBatches } from '../../search/index.ts'
 import type { Writer } from '../../writer.ts'
-import { BATCH, type Batch, type ConversationDiff, changesOf, isFull, newBatch, overflows, addToBatch, vouchesOf } from './batch.ts'
-import { createThreadLookup } from './holders.ts'
-import { annotationChanges } from './personal.ts'
+import { annotationChanges } from './annotations.ts'
+import {
+  addToBatch,
+  BATCH,
+  type Batch,
+  type ConversationDiff,
+  changesOf,
+  isFull,
+  newBatch,
+  overflows,
+  vouchesOf,
+} from './batch.ts'
 import { countItems, findExisting } from './reads.ts'
+import { createThreadLookup } from './thread-lookup.ts'
 
 export interface IntakeDeps {
   account: { id: number; did: Did }

@@ -4,7 +4,7 @@ import type { IntakeCounts } from '../../../ports/intake.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import type { ExistingConversation } from '../../library/index.ts'
-import { findRow, loadStamps, loadState, visibleContributions, states } from '../../library/index.ts'
+import { findRow, loadStamps, loadState, states, visibleContributions } from '../../library/index.ts'
 
 /** Finds a conversation by its hashed id. Its message tree is loaded on demand. */
 export async function findExisting(

@@ -2,7 +2,7 @@
 
 import { VivimError } from '../../../contract/errors.ts'
 import { importReason } from '../../../contract/import-reasons.ts'
-import { importError } from './refuse.ts'
+import { importError } from './errors.ts'
 
 export interface RandomAccess {
   /** Total size in bytes. */

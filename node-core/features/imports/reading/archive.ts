@@ -2,9 +2,9 @@
 import { importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
+import { importError } from './errors.ts'
 import type { Budget } from './limits.ts'
 import { partNames } from './names.ts'
-import { importError } from './refuse.ts'
 import type { Spool } from './spool.ts'
 import { looksZipped, openZip } from './zip.ts'
 

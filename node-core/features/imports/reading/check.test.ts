@@ -36,7 +36,9 @@ describe('checkWhole', () => {
 
   it('tells how far it is', async () => {
     const seen: [number, number][] = []
-    await validateSource(await given('a.json', `[${'1,'.repeat(400_000)}1]`), undefined, (done, total) => seen.push([done, total]))
+    await validateSource(await given('a.json', `[${'1,'.repeat(400_000)}1]`), undefined, (done, total) =>
+      seen.push([done, total]),
+    )
     expect(seen.length).toBeGreaterThan(1)
     expect(seen.at(-1)).toEqual([800_003, 800_003])
   })

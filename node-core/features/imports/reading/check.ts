@@ -2,12 +2,12 @@
 import { type ImportFault, importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile, ExportSource } from '../formats/format.ts'
 import { csvRows } from './csv.ts'
+import { importError } from './errors.ts'
 import { jsonOf } from './json.ts'
 import { JsonScanner } from './json-scanner.ts'
 import { levelLimit } from './limits.ts'
 import { assertText } from './lines.ts'
 import { isAttachment } from './names.ts'
-import { importError } from './refuse.ts'
 import { utf8Check } from './utf8.ts'
 
 /** Files up to this size are parsed directly, because the scanner rejects top-level scalars. */
@@ -52,7 +52,8 @@ export async function validateSource(
 }
 
 const extensionOf = (path: string): string => /\.([a-z0-9]+)$/i.exec(path)?.[1]?.toLowerCase() ?? ''
-const isText = (path: string): boolean => !isAttachment(path) && (extensionOf(path) === 'json' || knownText.has(extensionOf(path)))
+const isText = (path: string): boolean =>
+  !isAttachment(path) && (extensionOf(path) === 'json' || knownText.has(extensionOf(path)))
 
 async function checkFile(file: ExportFile, alone: boolean, signal?: AbortSignal): Promise<void> {
   const ending = extensionOf(file.path)

@@ -2,9 +2,9 @@
 import { importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import { throwIfCancelled } from './access.ts'
+import { importError } from './errors.ts'
 import { elementLimit } from './limits.ts'
 import { assertText } from './lines.ts'
-import { importError } from './refuse.ts'
 import { onlyUtf8 } from './utf8.ts'
 
 /** Characters that end a run of unquoted text. */

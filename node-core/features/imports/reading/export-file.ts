@@ -3,7 +3,7 @@ import { importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
 import { memoryAccess, readChunks } from './access.ts'
-import { importError } from './refuse.ts'
+import { importError } from './errors.ts'
 
 /** Opens a new stream. `first` limits read-ahead if the caller needs only that many bytes. */
 export type Open = (signal?: AbortSignal, first?: number) => AsyncIterable<Uint8Array>
@@ -24,7 +24,9 @@ export function exportFile(path: string, size: number, open: Open): ExportFile {
 
 /** An uncompressed file backed by `access`. */
 export const plainFile = (path: string, access: RandomAccess): ExportFile =>
-  exportFile(path, access.size, (signal, first) => readChunks(access, path, 0, Math.min(access.size, first ?? access.size), signal))
+  exportFile(path, access.size, (signal, first) =>
+    readChunks(access, path, 0, Math.min(access.size, first ?? access.size), signal),
+  )
 
 /** A file that is in memory already. */
 export const memoryFile = (path: string, content: Uint8Array | string): ExportFile =>

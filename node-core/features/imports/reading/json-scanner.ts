@@ -5,9 +5,9 @@
 
 import type { VivimError } from '../../../contract/errors.ts'
 import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
-import { SpanBuffer } from './gathering.ts'
+import { type ErrorLocation, importError } from './errors.ts'
 import { JsonSkim } from './json-skim.ts'
-import { type ErrorLocation, importError } from './refuse.ts'
+import { SpanBuffer } from './span-buffer.ts'
 
 export interface ScanOptions {
   /** Key path to the array. Defaults to `conversations` or `chats`, or else the root value. */

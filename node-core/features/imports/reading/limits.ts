@@ -1,6 +1,6 @@
 /** Resource limits for reading exports. */
 import { importReason } from '../../../contract/import-reasons.ts'
-import { importError } from './refuse.ts'
+import { importError } from './errors.ts'
 
 /** Default maximum size of an element or line, in bytes. */
 export const elementLimit = 64 * 1024 * 1024

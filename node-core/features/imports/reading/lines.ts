@@ -2,9 +2,9 @@
 import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import { throwIfCancelled } from './access.ts'
-import { SpanBuffer } from './gathering.ts'
+import { importError } from './errors.ts'
 import { elementLimit } from './limits.ts'
-import { importError } from './refuse.ts'
+import { SpanBuffer } from './span-buffer.ts'
 import { decode } from './text.ts'
 import { endsMidCharacter, firstNotUtf8, notUtf8 } from './utf8.ts'
 

@@ -8,10 +8,10 @@ import { importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
 import { readChunks } from './access.ts'
+import { displayPath, importError } from './errors.ts'
 import { exportFile } from './export-file.ts'
 import type { Budget } from './limits.ts'
 import { isHiddenPath, isSystemFile, safeName } from './names.ts'
-import { importError, displayPath } from './refuse.ts'
 
 /** Maximum folder depth. */
 const folderDepth = 64

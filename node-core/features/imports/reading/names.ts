@@ -1,7 +1,7 @@
 /** Validates and classifies paths in archives and folders. */
 import type { VivimError } from '../../../contract/errors.ts'
 import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
-import { importError } from './refuse.ts'
+import { importError } from './errors.ts'
 
 /**
  * Removes `./` and duplicate slashes. Folders end in `/` and the root is empty. Throws `import-unsafe-name` if the path

@@ -2,7 +2,7 @@
 import { importReason } from '../../../contract/import-reasons.ts'
 import type { RandomAccess } from './access.ts'
 import { memoryAccess } from './access.ts'
-import { importError } from './refuse.ts'
+import { importError } from './errors.ts'
 
 export interface Spool {
   create(): Promise<SpoolFile>

@@ -2,7 +2,7 @@
 
 import { isUtf8 } from 'node:buffer'
 import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
-import { importError } from './refuse.ts'
+import { importError } from './errors.ts'
 
 export interface Utf8Check {
   push(piece: Uint8Array): void

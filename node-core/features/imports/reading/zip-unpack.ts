@@ -6,7 +6,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import { importReason } from '../../../contract/import-reasons.ts'
 import type { RandomAccess } from './access.ts'
 import { readChunks, throwIfCancelled } from './access.ts'
-import { importError } from './refuse.ts'
+import { importError } from './errors.ts'
 
 /** An entry's location and sizes. */
 export interface ZipEntryInfo {

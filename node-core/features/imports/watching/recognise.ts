@@ -6,8 +6,8 @@ import { detectFormat } from '../formats/index.ts'
 import { defaultLimits } from '../reading/limits.ts'
 import { openSource } from '../reading/source.ts'
 import type { Spool } from '../reading/spool.ts'
+import type { Recognised } from './auto-import.ts'
 import { isLooseAgent } from './rules.ts'
-import type { Recognised } from './take.ts'
 
 /** Stricter archive limits for auto-import. */
 const limits = { ...defaultLimits, entries: 100_000, depth: 1 }

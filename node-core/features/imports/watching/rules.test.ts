@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { batchOutcome, isCandidate, isSettled, isUnpacked, SETTLE_MS, groupBySession } from './rules.ts'
+import { batchOutcome, groupBySession, isCandidate, isSettled, isUnpacked, SETTLE_MS } from './rules.ts'
 
 describe('what a watched folder takes', () => {
   it('goes by the name: sessions at any depth, exports in the folder itself, nothing that is being written', () => {

@@ -1,6 +1,6 @@
 /** Suggests local folders to watch. */
 import type { FolderSuggestion } from '../../../contract/api/watching.ts'
-import { scanFolder } from './look.ts'
+import { scanFolder } from './scan.ts'
 
 export interface KnownFolders {
   readonly claudeCode: string

@@ -6,19 +6,19 @@ import { type ErrorCode, isVivimError } from '../../../contract/errors.ts'
 import type { Clock } from '../../../ports/clock.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
 import type { ChangeWatcher, ChangeWatcherFactory } from './changes.ts'
+import { isSettled, isToolResult, type ScannedFile, SETTLE_MS } from './rules.ts'
+import { scanFolder } from './scan.ts'
 import {
   type FileFailure,
   filePathHash,
   fileStateHash,
-  type ProcessedFiles,
-  type StoredFolder,
   type Outcome,
   type Owner,
+  type ProcessedFiles,
   putFile,
   readFiles,
-} from './kept.ts'
-import { scanFolder } from './look.ts'
-import { isSettled, isToolResult, SETTLE_MS, type ScannedFile } from './rules.ts'
+  type StoredFolder,
+} from './store.ts'
 
 export interface WatchedFolderDeps {
   owner: Owner

@@ -10,10 +10,10 @@ import type { KeysOf } from '../../../ports/sealer.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
 import type { WorkPolicy } from '../../../ports/work-policy.ts'
 import type { ImportOwner } from '../records.ts'
+import { type AutoImportDeps, importNext } from './auto-import.ts'
 import type { ChangeWatcherFactory } from './changes.ts'
-import { dropFolder, type StoredFolder, type Owner, putFolder, readFolders } from './kept.ts'
-import { scanFolder } from './look.ts'
-import { importNext, type AutoImportDeps } from './take.ts'
+import { scanFolder } from './scan.ts'
+import { dropFolder, type Owner, putFolder, readFolders, type StoredFolder } from './store.ts'
 import { type WatchedFolder, watchedFolder } from './watched-folder.ts'
 
 export interface WatchingDeps extends AutoImportDeps {

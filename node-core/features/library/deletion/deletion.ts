@@ -44,6 +44,7 @@ export async function deleteConversation(
 export function digestParts(chunks: readonly { digest: Uint8Array }[]): Uint8Array[][] {
   const digests = chunks.map((chunk) => chunk.digest)
   const parts = [digests.slice(0, DIGESTS_PER_PART)]
-  for (let at = DIGESTS_PER_PART; at < digests.length; at += DIGESTS_PER_PART) parts.push(digests.slice(at, at + DIGESTS_PER_PART))
+  for (let at = DIGESTS_PER_PART; at < digests.length; at += DIGESTS_PER_PART)
+    parts.push(digests.slice(at, at + DIGESTS_PER_PART))
   return parts
 }

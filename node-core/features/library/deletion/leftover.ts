@@ -2,7 +2,7 @@
 import { eventTypes } from '../../../contract/events.ts'
 import { toBase32 } from '../../../contract/ids.ts'
 import type { Change } from '../../../log/append.ts'
-import { openChunk, decodeChunk } from '../../../log/chunk.ts'
+import { decodeChunk, openChunk } from '../../../log/chunk.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import { contributionOf } from '../store/content.ts'

@@ -16,7 +16,8 @@ export type FacetNames = Readonly<Record<FacetKind, readonly string[]>>
 /** Whether a value came from an import or from the user. */
 export type FacetSide = 'imported' | 'own'
 
-const associatedData = (account: number, conversation: number, side: FacetSide): string => `facet/${account}/${conversation}/${side}`
+const associatedData = (account: number, conversation: number, side: FacetSide): string =>
+  `facet/${account}/${conversation}/${side}`
 
 /** Encrypts a conversation's imported facets. */
 export const importedFacets = (
@@ -47,7 +48,11 @@ export function openNames(
   keys: AccountKeys,
   sealed: Uint8Array,
 ): FacetNames {
-  const [model, project, tag] = openCell<[string[], string[], string[]]>(keys, associatedData(account, conversation, side), sealed)
+  const [model, project, tag] = openCell<[string[], string[], string[]]>(
+    keys,
+    associatedData(account, conversation, side),
+    sealed,
+  )
   return { model, project, tag }
 }
 
@@ -69,7 +74,11 @@ export const writeFacets = async (
 }
 
 /** Clears a conversation's facets. An empty row remains so readers see the change; reinserting it frees the space. */
-export const removeFacets = async (tx: Transaction, { account, position }: EventPosition, conversation: number): Promise<void> => {
+export const removeFacets = async (
+  tx: Transaction,
+  { account, position }: EventPosition,
+  conversation: number,
+): Promise<void> => {
   const { changes } = await tx.run('DELETE FROM facet WHERE account = ? AND conversation = ?', [account, conversation])
   if (changes > 0)
     await tx.run('INSERT INTO facet (account, conversation, changed) VALUES (?, ?, ?)', [account, conversation, position])

@@ -79,11 +79,20 @@ const upsertUse = `INSERT INTO blob_use (account, conversation, sealed) VALUES (
   ON CONFLICT (account, conversation) DO UPDATE SET sealed = excluded.sealed`
 
 /** Local ids of the conversations, visible or not, that reference a blob. */
-export const conversationsUsingBlob = async (reader: Reader, account: number, keys: AccountKeys, id: BlobId): Promise<readonly number[]> =>
-  (await usesOf(reader, account, keys, blobName(keys, id)))?.conversations ?? []
+export const conversationsUsingBlob = async (
+  reader: Reader,
+  account: number,
+  keys: AccountKeys,
+  id: BlobId,
+): Promise<readonly number[]> => (await usesOf(reader, account, keys, blobName(keys, id)))?.conversations ?? []
 
 /** The blobs that a conversation uses. */
-export async function blobsOfConversation(reader: Reader, account: number, keys: AccountKeys, conversation: number): Promise<string[]> {
+export async function blobsOfConversation(
+  reader: Reader,
+  account: number,
+  keys: AccountKeys,
+  conversation: number,
+): Promise<string[]> {
   const row = await reader.get<{ sealed: Uint8Array }>('SELECT sealed FROM blob_use WHERE account = ? AND conversation = ?', [
     account,
     conversation,

@@ -76,7 +76,9 @@ export function computeDelta(
       const known = held.registers[name as FieldName]
       if (!known || !same(known[0], value) || stampOf(known[1]).updated < updated) return true
       const since = stampOf(known[1])
-      return rivals.fields.get(name)?.some((rival) => !same(rival.value, value) && isBetween(since, rival.stamp, pendingStamp(updated)))
+      return rivals.fields
+        .get(name)
+        ?.some((rival) => !same(rival.value, value) && isBetween(since, rival.stamp, pendingStamp(updated)))
     }),
   )
   return {

@@ -36,7 +36,11 @@ const CHUNK_HEAD = 18
 export function encodeParts(meta: PartMeta, said: ConversationDelta): EncodedPart[] {
   const head = encode(meta)
   const total = said.messages.reduce((sum, { bytes }) => sum + bytes.length, 0)
-  const groups = groupsOf(said.messages, ({ bytes }) => bytes.length, Math.min(Math.max(PART_BYTES, total / TARGET_PART_COUNT), MAX_PART_BYTES))
+  const groups = groupsOf(
+    said.messages,
+    ({ bytes }) => bytes.length,
+    Math.min(Math.max(PART_BYTES, total / TARGET_PART_COUNT), MAX_PART_BYTES),
+  )
   const pointers = groupsOf(Object.entries(said.blobs), ([pointer, blob]) => 2 * pointer.length + blob.length + 8, PART_BYTES)
   const parts: EncodedPart[] = []
   for (let n = 0; n < Math.max(groups.length, pointers.length, 1); n++) {

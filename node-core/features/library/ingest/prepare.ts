@@ -11,12 +11,20 @@ import { importedFacets } from '../facets/facets.ts'
 import { blobsIn } from '../files/blob-uses.ts'
 import { conversationIdFor } from '../ids.ts'
 import { documentsOf, ordinalsOf, retitle } from '../projection/documents.ts'
-import { carryOverEdits, type Contribution, type ConversationState, emptyState, mergeAll, type Stamp } from '../rules.ts'
+import { type Contribution, type ConversationState, carryOverEdits, emptyState, mergeAll, type Stamp } from '../rules.ts'
 import { contributionFrom } from '../store/content.ts'
 import { conversationHash, rowOf } from '../store/rows.ts'
-import type { StoredContribution } from '../store/shown.ts'
 import { viewOf } from '../store/view.ts'
-import { coversContribution, coversState, mergeIntoEmpty, isEmptyDelta, computeDelta, pendingStamp, type ConversationDelta } from './compare.ts'
+import type { StoredContribution } from '../store/visibility.ts'
+import {
+  type ConversationDelta,
+  computeDelta,
+  coversContribution,
+  coversState,
+  isEmptyDelta,
+  mergeIntoEmpty,
+  pendingStamp,
+} from './compare.ts'
 import { type EncodedConversation, encodeConversation, type Spill } from './encode.ts'
 import { encodeParts } from './pack.ts'
 import { outcomes, type PreparedConversation } from './prepared.ts'
@@ -182,7 +190,9 @@ function buildPrepared(
     blobs,
     entries,
   }))
-  const { changed, dead, added, changes } = mergeAll(state, contributions, (n) => (n < firstN ? stampOf(n) : pendingStamp(updated)))
+  const { changed, dead, added, changes } = mergeAll(state, contributions, (n) =>
+    n < firstN ? stampOf(n) : pendingStamp(updated),
+  )
   const messages = new Map(said.messages.map(({ entry, message }): [string, Message] => [entry.id, message]))
   const view = viewOf(state)
   const documents = [...documentsOf(place.local, changed, messages), ...retitle(state, titleBefore, dead, place.local, view)]

@@ -38,7 +38,12 @@ export const isErased = async ({ tx, event }: Pick<ApplyContext, 'tx' | 'event'>
   undefined
 
 /** Links a chunk to a conversation (empty `name`) or a note, so that they are deleted together. */
-export const linkChunk = ({ tx, event }: Pick<ApplyContext, 'tx' | 'event'>, conversation: number, name: Uint8Array, chunk: number) =>
+export const linkChunk = (
+  { tx, event }: Pick<ApplyContext, 'tx' | 'event'>,
+  conversation: number,
+  name: Uint8Array,
+  chunk: number,
+) =>
   tx.run('INSERT INTO said_chunk (account, conversation, name, chunk) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING', [
     event.account,
     conversation,

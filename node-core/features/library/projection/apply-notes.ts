@@ -1,9 +1,9 @@
 /** Applies note events. */
 import type { PartOf } from '../../../contract/events.ts'
-import { chunksByDigest } from '../../../log/names.ts'
+import { chunksByDigest } from '../../../log/digest-index.ts'
 import type { StoredPart } from '../../../log/projection.ts'
 import { documentRoles } from '../../../ports/documents.ts'
-import { mergeUpdates, noteName, openNote, sealNote, textIn, garbageCollect } from '../store/notes.ts'
+import { garbageCollect, mergeUpdates, noteName, openNote, sealNote, textIn } from '../store/notes.ts'
 import { type ApplyContext, linkChunk } from './apply-context.ts'
 import { deleteChunks, markLeftover } from './clear.ts'
 import { NOTE_ORDINALS } from './note-ordinals.ts'
@@ -104,7 +104,11 @@ export async function applyNoteCompacted(
   await tx.run('UPDATE note SET sealed = ? WHERE account = ? AND name = ?', [sealed, account, name])
 }
 
-async function dropNoteChunks({ tx, event: { account } }: ApplyContext, name: Uint8Array, chunks: readonly number[]): Promise<void> {
+async function dropNoteChunks(
+  { tx, event: { account } }: ApplyContext,
+  name: Uint8Array,
+  chunks: readonly number[],
+): Promise<void> {
   await deleteChunks(tx, account, chunks)
   for (const chunk of chunks)
     await tx.run('DELETE FROM said_chunk WHERE account = ? AND name = ? AND chunk = ?', [account, name, chunk])

@@ -4,7 +4,7 @@ import type { Did } from '../../../contract/ids.ts'
 import type { StoredPart } from '../../../log/projection.ts'
 import { openTagging, type SealedTagging, taggingName } from '../facets/taggings.ts'
 import { compareText } from '../rules.ts'
-import { type ApplyContext, OF_CONVERSATION, linkChunk } from './apply-context.ts'
+import { type ApplyContext, linkChunk, OF_CONVERSATION } from './apply-context.ts'
 import { markLeftover } from './clear.ts'
 import { rowFor } from './target-row.ts'
 
@@ -33,8 +33,7 @@ export async function applyTagged(
   const name = taggingName(keys, target, tag)
   const known = await tx.get<KnownTagging>(selectKnown, [account, local, name])
   if (known) {
-    const later =
-      known.milliseconds - time[0] || known.counter - time[1] || (await breakTie(context, known, part, { tag, on }))
+    const later = known.milliseconds - time[0] || known.counter - time[1] || (await breakTie(context, known, part, { tag, on }))
     // Link the losing chunk to the conversation so that they are deleted together.
     await linkChunk(context, local, OF_CONVERSATION, later > 0 ? part.chunk : known.chunk)
     if (later > 0) return

@@ -35,7 +35,8 @@ export async function clearConversation(within: ClearContext, local: number): Pr
   const { account } = event
   await documents.remove(tx, account, local, 'all')
   await releaseBlobs(within, local)
-  for (const table of conversationTables) await tx.run(`DELETE FROM ${table} WHERE account = ? AND conversation = ?`, [account, local])
+  for (const table of conversationTables)
+    await tx.run(`DELETE FROM ${table} WHERE account = ? AND conversation = ?`, [account, local])
   await removeFacets(tx, event, local)
 }
 

@@ -7,7 +7,7 @@ import type { Output } from '../../../contract/method.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import { unitsOf } from '../text/units.ts'
 import { cursorAt, type PathPosition, unitsBefore } from './paths.ts'
-import type { Library, ConversationTree } from './read.ts'
+import type { ConversationTree, Library } from './read.ts'
 import { idOfEntry } from './views.ts'
 
 type Outline = Output<(typeof conversations)['conversations.outline']>

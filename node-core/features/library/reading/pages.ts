@@ -5,7 +5,7 @@ import { childrenOf } from '../../../contract/tree.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import { unitsOf } from '../text/units.ts'
 import { hexOf, type PathPosition } from './paths.ts'
-import type { Library, ConversationTree } from './read.ts'
+import type { ConversationTree, Library } from './read.ts'
 import { idOfEntry, siblingsIn, type UnitView, unitView } from './views.ts'
 
 /** The units between two positions on a path. */

@@ -7,7 +7,7 @@ import { outlineOf } from './outline.ts'
 import { createPageCache } from './page-cache.ts'
 import { atUnit, leafOf, unitsBetween } from './pages.ts'
 import { cursorAt, endOf, hexOf, isFirst, move, pathOf, positionOfCursor, unitsBefore } from './paths.ts'
-import type { AccountRef, Library, ConversationTree } from './read.ts'
+import type { AccountRef, ConversationTree, Library } from './read.ts'
 
 export interface PathHandlerDeps {
   library: Library

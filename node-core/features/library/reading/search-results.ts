@@ -13,7 +13,11 @@ import { idOfEntry } from './views.ts'
 
 const FILTERS_BYTES = 8 * 1024 * 1024
 
-export function createHitResolver(library: Library, accountAt: (id: number) => AccountRef, generation: () => number): MatchSource {
+export function createHitResolver(
+  library: Library,
+  accountAt: (id: number) => AccountRef,
+  generation: () => number,
+): MatchSource {
   const { reader, keysOf } = library
   const sets = createCache<{ generation: number; ids: ReadonlySet<number> }>(FILTERS_BYTES)
 

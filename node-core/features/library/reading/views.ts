@@ -9,7 +9,7 @@ import { distinctTags } from '../facets/taggings.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import type { Unit } from '../text/units.ts'
 import { citationsOf } from './citations.ts'
-import type { VisibleConversation, ConversationTree } from './read.ts'
+import type { ConversationTree, VisibleConversation } from './read.ts'
 
 export type Summary = z.output<typeof conversationSummary>
 export type UnitView = z.output<typeof unit>

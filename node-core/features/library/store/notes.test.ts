@@ -160,12 +160,18 @@ describe('a note of many edits', () => {
     await meet(second, first)
     await meet(second, first)
     for (const store of [first, second])
-      await eraseLateNoteWrites({ reader: store.reader, keysOf: store.keyring.keysOf, append: store.writer.append }, store.account.id)
+      await eraseLateNoteWrites(
+        { reader: store.reader, keysOf: store.keyring.keysOf, append: store.writer.append },
+        store.account.id,
+      )
     await meet(second, first)
     await meet(second, first)
     for (const store of [first, second]) {
       expect((await chunksOf(store)).filter(({ bytes }) => bytes !== null)).toEqual([])
-      await eraseLateNoteWrites({ reader: store.reader, keysOf: store.keyring.keysOf, append: store.writer.append }, store.account.id)
+      await eraseLateNoteWrites(
+        { reader: store.reader, keysOf: store.keyring.keysOf, append: store.writer.append },
+        store.account.id,
+      )
       expect((await verifyLog(store.reader, store.account, store.keys.sealer, signal)).problems).toEqual([])
     }
     expect((await first.events()).filter((type) => type === 'library.note-deleted').length).toBeLessThanOrEqual(3)

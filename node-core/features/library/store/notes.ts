@@ -20,7 +20,8 @@ export interface NoteState {
 }
 
 const TEXT = textName
-const associatedData = (account: number, name: Uint8Array): string => `note/${account}/${Buffer.from(name).toString('hex')}/sealed`
+const associatedData = (account: number, name: Uint8Array): string =>
+  `note/${account}/${Buffer.from(name).toString('hex')}/sealed`
 
 export const noteName = (keys: AccountKeys, id: Uint8Array): Uint8Array => keys.keyed('note', id)
 export const sealNote = (account: number, keys: AccountKeys, name: Uint8Array, note: NoteState): Uint8Array =>
@@ -35,7 +36,8 @@ export const openNote = (account: number, keys: AccountKeys, name: Uint8Array, s
 export const editId = (unit: string, original: string, time: number): Uint8Array =>
   hash('sha256', ['vivim/v1/edit', unit, hash('sha256', original), time].join('\0'), 'buffer').subarray(0, 16)
 /** Initial update of a unit edit: the original text, under a client id derived from `id`. */
-export const editBase = (id: Uint8Array, original: string): Uint8Array => initialTextUpdate(Buffer.from(id).readUInt32LE(), original)
+export const editBase = (id: Uint8Array, original: string): Uint8Array =>
+  initialTextUpdate(Buffer.from(id).readUInt32LE(), original)
 
 /** The text of a document's state. */
 export function textIn(update: Uint8Array): string {

@@ -11,7 +11,7 @@ import type { PeerAddress, PeerTransport } from '../../../ports/peer-transport.t
 import type { KeysOf } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import type { DeviceInfo } from '../../identity/index.ts'
-import { decodeBundle, keychainEntryName, type FreshKeys, freshKeys } from '../../identity/index.ts'
+import { decodeBundle, type FreshKeys, freshKeys, keychainEntryName } from '../../identity/index.ts'
 import { timesOf } from '../clocks.ts'
 import { checkHost, type HostAuthorization } from '../host.ts'
 import { type OutboundDeps, syncOnce, unknownPeer } from '../outbound.ts'
@@ -34,7 +34,16 @@ export interface NodeAuthorizerDeps {
 /** The device this node pairs as. `seeds` is set if its keys are new. */
 export type PairingDevice = NewDevice & Partial<FreshKeys>
 
-export function createNodeAuthorizer({ keychain, clock, device: own, reader, keysOf, random, accept, standingOf }: NodeAuthorizerDeps) {
+export function createNodeAuthorizer({
+  keychain,
+  clock,
+  device: own,
+  reader,
+  keysOf,
+  random,
+  accept,
+  standingOf,
+}: NodeAuthorizerDeps) {
   /** The current device's details. */
   async function asItself(account: ReplicatedAccount): Promise<PairingDevice> {
     const stored = await keychain.get(keychainEntryName(account.device))

@@ -8,7 +8,7 @@ import type { Peers } from '../../../ports/peer-transport.ts'
 import type { Reauthorization } from '../../identity/index.ts'
 import { countRevoked } from '../../identity/index.ts'
 import { type ReplicatedAccount, type Replication, waitFor } from '../replication.ts'
-import { type NodeAuthorizerDeps, createNodeAuthorizer } from './authorize-node.ts'
+import { createNodeAuthorizer, type NodeAuthorizerDeps } from './authorize-node.ts'
 import { parseNodeAddress } from './known-nodes.ts'
 import { awaitConfirmation } from './pairing.ts'
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { testStore } from '../../../../tests/kit/store.ts'
 import { toBase32 } from '../../../contract/ids.ts'
-import { parseNodeAddress, dropNode, putNode, readNodes } from './known-nodes.ts'
+import { dropNode, parseNodeAddress, putNode, readNodes } from './known-nodes.ts'
 
 const secret = 'A'.repeat(43)
 

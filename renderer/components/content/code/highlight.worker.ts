@@ -1,6 +1,6 @@
 /** Highlights code off the main thread. */
 import { common, createLowlight } from 'lowlight'
-import type { HighlightResponse, HighlightRequest } from './highlight.ts'
+import type { HighlightRequest, HighlightResponse } from './highlight.ts'
 import { type Run, runsOf } from './runs.ts'
 
 const lowlight = createLowlight(common)

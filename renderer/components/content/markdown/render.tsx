@@ -10,7 +10,7 @@ import { CodeBlock } from '../code/code-block.tsx'
 import { Formula } from '../formula/formula.tsx'
 import { type Citation, splitAtMarks, unmarked } from './citation-marks.ts'
 import { directionOf } from './direction.ts'
-import { Footnote, ImageLink, ExternalLink, TableBox, TaskMark } from './elements.tsx'
+import { ExternalLink, Footnote, ImageLink, TableBox, TaskMark } from './elements.tsx'
 import css from './markdown.module.css'
 import { CitationNumber } from './sources.tsx'
 
@@ -130,7 +130,9 @@ function render(node: Nodes, context: Context): ReactNode {
     case 'link':
       return <ExternalLink address={unmarked(node.url)}>{renderChildren(node, context)}</ExternalLink>
     case 'linkReference':
-      return <ExternalLink address={context.definitions.get(node.identifier)?.url ?? ''}>{renderChildren(node, context)}</ExternalLink>
+      return (
+        <ExternalLink address={context.definitions.get(node.identifier)?.url ?? ''}>{renderChildren(node, context)}</ExternalLink>
+      )
     case 'image':
       return <ImageLink address={unmarked(node.url)} alt={unmarked(node.alt ?? '')} />
     case 'imageReference':

@@ -1,6 +1,6 @@
 import { useText } from '../../../app/language.tsx'
 import type { Citation } from './citation-marks.ts'
-import { Footnote, ExternalLink } from './elements.tsx'
+import { ExternalLink, Footnote } from './elements.tsx'
 import css from './markdown.module.css'
 
 /** A citation number that opens its source. */

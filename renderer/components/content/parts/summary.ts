@@ -1,12 +1,26 @@
 /** One-line summaries of tool input. */
 
 /** Fields to summarize, in priority order. */
-const summaryFields = ['description', 'command', 'cmd', 'query', 'q', 'file_path', 'path', 'url', 'pattern', 'title', 'prompt', 'code']
+const summaryFields = [
+  'description',
+  'command',
+  'cmd',
+  'query',
+  'q',
+  'file_path',
+  'path',
+  'url',
+  'pattern',
+  'title',
+  'prompt',
+  'code',
+]
 
 /** Summarizes tool input in up to 160 characters. Undefined if it has no text. */
 export function summaryOf(input: unknown): string | undefined {
   if (typeof input === 'string') return firstLine(input)
-  if (Array.isArray(input)) return input.every((one) => typeof one === 'string') ? firstLine(input.join(' ')) : summaryOf(input[0])
+  if (Array.isArray(input))
+    return input.every((one) => typeof one === 'string') ? firstLine(input.join(' ')) : summaryOf(input[0])
   if (typeof input !== 'object' || input === null) return undefined
   const fields = new Map(Object.entries(input))
   for (const name of summaryFields) {

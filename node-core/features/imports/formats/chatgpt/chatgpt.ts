@@ -4,16 +4,16 @@
  */
 import type { Conversation, Json } from '../../../../contract/content.ts'
 import { jsonElements } from '../../reading/json.ts'
+import { createDuplicateFilter } from '../deduplicate.ts'
 import { baseName } from '../detect.ts'
 import { obj, refOf, str } from '../fields.ts'
 import type { ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { type ElementKeys, filesOf, someFile } from '../lists.ts'
-import { createDuplicateFilter } from '../once.ts'
 import { repaired } from '../tree.ts'
 import { assetsOf } from './assets.ts'
 import { readConversation, type UnresolvedConversation } from './conversation.ts'
 import { readGroupChat } from './group.ts'
-import { readDocument, sidecarRecords } from './sides.ts'
+import { readDocument, sidecarRecords } from './sidecars.ts'
 
 const named = /^conversations(?:[-_]\d+)?\.json$/i
 const isMapping = (has: ElementKeys) => has('mapping') && !has('inserted_at')

@@ -1,6 +1,18 @@
 /** Converts ChatGPT content to message parts. Unmapped fields are preserved in `extra.content`. */
 import type { Json, JsonObject, Part } from '../../../../contract/content.ts'
-import { arr, type Fields, isBlank, copyUnmapped, lookUp, obj, objects, unmappedFields, nonEmptyObject, str, text } from '../fields.ts'
+import {
+  arr,
+  copyUnmapped,
+  type Fields,
+  isBlank,
+  lookUp,
+  nonEmptyObject,
+  obj,
+  objects,
+  str,
+  text,
+  unmappedFields,
+} from '../fields.ts'
 import { partTypes, pointerPart, textParts } from './parts.ts'
 
 /** The message fields needed to interpret its content. */
@@ -139,7 +151,10 @@ function readThoughts(thoughts: readonly JsonObject[], left: Fields): Part[] {
   const parts = thoughts.map((thought, index): Part => {
     const pieces = (arr(thought['chunks']) ?? []).filter((piece) => typeof piece === 'string')
     const body = text(thought['content']) ?? pieces.join('')
-    const more = unmappedFields(thought, new Set(['summary', 'content', 'chunks', thought['finished'] === true ? 'finished' : '']))
+    const more = unmappedFields(
+      thought,
+      new Set(['summary', 'content', 'chunks', thought['finished'] === true ? 'finished' : '']),
+    )
     // Chunks usually duplicate the content. Keep them only if they differ.
     const differs = pieces.length > 0 && pieces.join('') !== body
     if (more || differs) chunks.push({ index, ...more, ...(differs ? { chunks: thought['chunks'] ?? null } : {}) })

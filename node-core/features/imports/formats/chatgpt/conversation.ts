@@ -2,8 +2,8 @@
 
 import type { Attachment, Conversation, Json, JsonObject } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
-import { arr, type Fields, isBlank, copyUnmapped, obj, nonEmptyObject, str, text, time } from '../fields.ts'
-import { emptyMessage, put, putMicros } from '../put.ts'
+import { arr, copyUnmapped, type Fields, isBlank, nonEmptyObject, obj, str, text, time } from '../fields.ts'
+import { emptyMessage, put, putMicros } from '../message-builders.ts'
 import { orderTree, type TreeNode } from '../tree.ts'
 import { readMessage } from './message.ts'
 

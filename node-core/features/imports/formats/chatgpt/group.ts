@@ -3,7 +3,7 @@
 import type { Attachment, Conversation, Json, JsonObject } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
 import { arr, ident, isBlank, obj, objects, str, text } from '../fields.ts'
-import { uniqueIds } from '../put.ts'
+import { uniqueIds } from '../message-builders.ts'
 import { orderTree, type TreeNode } from '../tree.ts'
 import { applyMetadata, readConversation, type UnresolvedConversation } from './conversation.ts'
 import { readMessage } from './message.ts'

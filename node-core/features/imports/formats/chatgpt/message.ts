@@ -1,8 +1,20 @@
 /** Parses a ChatGPT message from its tree node. */
 import type { Attachment, Json, JsonObject, Message, Part, Role } from '../../../../contract/content.ts'
-import { bool, type Fields, isBlank, copyUnmapped, lookUp, num, obj, unmappedFields, nonEmptyObject, text, time } from '../fields.ts'
+import {
+  bool,
+  copyUnmapped,
+  type Fields,
+  isBlank,
+  lookUp,
+  nonEmptyObject,
+  num,
+  obj,
+  text,
+  time,
+  unmappedFields,
+} from '../fields.ts'
 import { keepLeftover } from '../leftover.ts'
-import { put, putMicros } from '../put.ts'
+import { put, putMicros } from '../message-builders.ts'
 import { readContent } from './content.ts'
 import { attachmentRecords, joinAttachments } from './parts.ts'
 

@@ -1,6 +1,6 @@
 /** Parses ChatGPT's non-text content parts and attachment records. */
 import type { Attachment, Json, JsonObject, Part } from '../../../../contract/content.ts'
-import { arr, type Fields, num, obj, objects, unmappedFields, nonEmptyObject, text } from '../fields.ts'
+import { arr, type Fields, nonEmptyObject, num, obj, objects, text, unmappedFields } from '../fields.ts'
 import { kindOf, mimeOf, unknownMime } from '../mime.ts'
 import { idOfPointer } from './assets.ts'
 

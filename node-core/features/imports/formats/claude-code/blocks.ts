@@ -1,7 +1,7 @@
 /** The content blocks of Claude Code's messages as parts. */
 import type { Json, JsonObject, Part } from '../../../../contract/content.ts'
 import { attachment, embedded } from '../embedded.ts'
-import { arr, obj, unmappedFields, str, text } from '../fields.ts'
+import { arr, obj, str, text, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 
 /** Normalizes string or array content to blocks. Returns undefined for other values. */

@@ -5,13 +5,13 @@
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { baseName } from '../detect.ts'
 import { attachment } from '../embedded.ts'
-import { type Fields, obj, unmappedFields, nonEmptyObject, str, text, time } from '../fields.ts'
+import { type Fields, nonEmptyObject, obj, str, text, time, unmappedFields } from '../fields.ts'
 import type { ExportFile, FormatContext } from '../format.ts'
 import { keepLeftovers } from '../leftover.ts'
-import { projectAt, put } from '../put.ts'
+import { projectAt, put } from '../message-builders.ts'
+import { type AgentThread, createAgentThreads } from './agent-threads.ts'
 import { blocksOf, readBlock, readResult } from './blocks.ts'
-import { trackSessionMetadata, sessionTitles } from './facts.ts'
-import { type AgentThread, createAgentThreads } from './strands.ts'
+import { sessionTitles, trackSessionMetadata } from './metadata.ts'
 
 export interface ClaudeCodeSession {
   /** Adds a line from the session file or from the file of subagent `agent`. */

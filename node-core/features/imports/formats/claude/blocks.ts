@@ -1,8 +1,22 @@
 /** The content blocks of Claude's messages as parts. */
 import type { Json, JsonObject, Message, Part } from '../../../../contract/content.ts'
-import { arr, bool, type Fields, isBlank, copyUnmapped, lookUp, num, obj, objects, nonEmptyObject, str, text, time } from '../fields.ts'
+import {
+  arr,
+  bool,
+  copyUnmapped,
+  type Fields,
+  isBlank,
+  lookUp,
+  nonEmptyObject,
+  num,
+  obj,
+  objects,
+  str,
+  text,
+  time,
+} from '../fields.ts'
+import { put } from '../message-builders.ts'
 import { kindOf, mimeOf } from '../mime.ts'
-import { put } from '../put.ts'
 
 export interface Blocks {
   parts: Part[]

@@ -3,11 +3,11 @@
  * manifest, or a bare file.
  */
 import { jsonElements } from '../../reading/json.ts'
+import { createDuplicateFilter } from '../deduplicate.ts'
 import { baseName } from '../detect.ts'
 import { obj, refOf, str, text } from '../fields.ts'
 import type { ExportFile, ExportSource, Format, ImportItem } from '../format.ts'
 import { type ElementKeys, filesOf, someFile } from '../lists.ts'
-import { createDuplicateFilter } from '../once.ts'
 import { repaired } from '../tree.ts'
 import { readConversation } from './conversation.ts'
 import { readDesignChat } from './design.ts'

@@ -2,9 +2,9 @@
 
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
-import { arr, type Fields, ident, copyUnmapped, obj, objects, nonEmptyObject, str, text, time } from '../fields.ts'
+import { arr, copyUnmapped, type Fields, ident, nonEmptyObject, obj, objects, str, text, time } from '../fields.ts'
 import { keepLeftover } from '../leftover.ts'
-import { emptyMessage, put, putMicros, roleOf, uniqueIds } from '../put.ts'
+import { emptyMessage, put, putMicros, roleOf, uniqueIds } from '../message-builders.ts'
 import { ArtifactTexts, addBlocks, readBlocks } from './blocks.ts'
 import { projectOf } from './conversation.ts'
 import { readAttachment } from './files.ts'

@@ -5,9 +5,9 @@
 
 import type { Conversation, Json, Message } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
-import { type Fields, ident, copyUnmapped, obj, objects, unmappedFields, nonEmptyObject, str, text, time } from '../fields.ts'
+import { copyUnmapped, type Fields, ident, nonEmptyObject, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
+import { chain, put, uniqueIds } from '../message-builders.ts'
 import { mimeOf } from '../mime.ts'
-import { chain, put, uniqueIds } from '../put.ts'
 
 const projectFields = new Set(['uuid', 'name', 'description', 'prompt_template', 'docs', 'created_at', 'updated_at'])
 const documentFields = new Set(['uuid', 'filename', 'content', 'created_at'])

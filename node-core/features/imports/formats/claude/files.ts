@@ -1,8 +1,8 @@
 /** Parses file references in Claude messages. The export never includes the files. */
 import type { JsonObject, Part } from '../../../../contract/content.ts'
-import { type Fields, ident, num, obj, unmappedFields, text } from '../fields.ts'
+import { type Fields, ident, num, obj, text, unmappedFields } from '../fields.ts'
+import { put } from '../message-builders.ts'
 import { kindOf, mimeOf } from '../mime.ts'
-import { put } from '../put.ts'
 
 const attachmentFields = new Set(['id', 'file_name', 'file_size', 'file_type', 'extracted_content'])
 

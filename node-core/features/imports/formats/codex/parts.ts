@@ -1,9 +1,9 @@
 /** One item of a Codex session as parts of a message. */
 import type { Json, JsonObject, Part } from '../../../../contract/content.ts'
 import { attachmentAt } from '../embedded.ts'
-import { arr, ident, obj, objects, unmappedFields, str, text } from '../fields.ts'
+import { arr, ident, obj, objects, str, text, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
-import { parsedJson } from '../put.ts'
+import { parsedJson } from '../message-builders.ts'
 
 const noFiles = new Map<string, never>()
 

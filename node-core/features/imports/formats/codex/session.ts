@@ -3,10 +3,10 @@
  * message. Line numbers serve as message ids, which is stable because session files are append-only.
  */
 import type { Conversation, Json, JsonObject, Message, Role } from '../../../../contract/content.ts'
-import { obj, unmappedFields, nonEmptyObject, str, text, time } from '../fields.ts'
+import { nonEmptyObject, obj, str, text, time, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftovers } from '../leftover.ts'
-import { chain, emptyMessage, projectAt, put, roleOf } from '../put.ts'
+import { chain, emptyMessage, projectAt, put, roleOf } from '../message-builders.ts'
 import { codexParts, isPreamble } from './parts.ts'
 
 export interface CodexSession {

@@ -11,7 +11,7 @@ import { damaged } from '../documents.ts'
 import { time } from '../fields.ts'
 import type { ExportFile, ExportSource, Format, ImportItem } from '../format.ts'
 import { anyHead, candidates } from '../heads.ts'
-import { chain, emptyMessage, put, roleOf, uniqueIds } from '../put.ts'
+import { chain, emptyMessage, put, roleOf, uniqueIds } from '../message-builders.ts'
 
 type Field = 'title' | 'time' | 'author' | 'text'
 type Columns = Record<Field, number> & {

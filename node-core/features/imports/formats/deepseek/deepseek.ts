@@ -6,13 +6,27 @@
 import type { Conversation, Json, JsonObject, Message, Part } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
 import { jsonElements } from '../../reading/json.ts'
-import { arr, type Fields, ident, copyUnmapped, num, obj, objects, refOf, unmappedFields, nonEmptyObject, str, text, time } from '../fields.ts'
+import { createDuplicateFilter } from '../deduplicate.ts'
+import {
+  arr,
+  copyUnmapped,
+  type Fields,
+  ident,
+  nonEmptyObject,
+  num,
+  obj,
+  objects,
+  refOf,
+  str,
+  text,
+  time,
+  unmappedFields,
+} from '../fields.ts'
 import type { Format } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
 import { type ElementKeys, filesOf, someFile } from '../lists.ts'
+import { emptyMessage, put, putMicros, roleOf } from '../message-builders.ts'
 import { kindOf, mimeOf } from '../mime.ts'
-import { createDuplicateFilter } from '../once.ts'
-import { emptyMessage, put, putMicros, roleOf } from '../put.ts'
 import { orderTree, repaired, type TreeNode } from '../tree.ts'
 
 const named = /^conversations(?:[-_]\d+)?\.json$/i

@@ -5,7 +5,7 @@ import type { JsonObject } from '../../../../contract/content.ts'
 import type { ImportReason } from '../../../../contract/import-reasons.ts'
 import { htmlCells } from '../../reading/html.ts'
 import { jsonElements } from '../../reading/json.ts'
-import { arr, type Fields, copyUnmapped, obj, objects, unmappedFields, nonEmptyObject, str, text, time } from '../fields.ts'
+import { arr, copyUnmapped, type Fields, nonEmptyObject, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { ExportFile } from '../format.ts'
 import { readCell } from './cells.ts'
 import { readTitle } from './titles.ts'
@@ -115,7 +115,12 @@ function parseHtmlActivity(html: string): Activity | undefined {
   const prompt = readTitle(cell.title, answers.length > 0)
   if (prompt === undefined) return undefined
   const extra: Fields = { ...nonDefaultLabels(cell.header, cell.title, prompt), ...(cell.zone ? { zone: cell.zone } : {}) }
-  return finish(cell.time, prompt, answers, { attached: cell.attached, pictures: cell.pictures, sources: [], extra: nonEmptyObject(extra) })
+  return finish(cell.time, prompt, answers, {
+    attached: cell.attached,
+    pictures: cell.pictures,
+    sources: [],
+    extra: nonEmptyObject(extra),
+  })
 }
 
 /** Preserves the product name and title verb if they differ from the defaults. */

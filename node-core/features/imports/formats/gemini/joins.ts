@@ -5,7 +5,7 @@
  */
 import type { Conversation } from '../../../../contract/content.ts'
 import type { ExistingMessage, ExistingThread } from '../../../../ports/intake.ts'
-import { put } from '../put.ts'
+import { put } from '../message-builders.ts'
 import type { Activity } from './activities.ts'
 
 /** The ids of a turn's prompt and response. */

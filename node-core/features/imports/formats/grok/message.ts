@@ -1,10 +1,10 @@
 /** One of Grok's responses, `{response: {…}, share_link}`, as a message. */
 import type { Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { attachment } from '../embedded.ts'
-import { arr, ident, obj, objects, unmappedFields, str, text, time } from '../fields.ts'
+import { arr, ident, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { ExportFile, FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
-import { emptyMessage, put, putMicros, roleOf } from '../put.ts'
+import { emptyMessage, put, putMicros, roleOf } from '../message-builders.ts'
 
 const responseFields = new Set([
   '_id',

@@ -5,11 +5,11 @@ import { importReason } from '../../../../contract/import-reasons.ts'
 import { baseName, dirName, headText } from '../detect.ts'
 import { damaged, documents, jsonLines } from '../documents.ts'
 import { attachmentAt, type FilesByName, filesByName } from '../embedded.ts'
-import { arr, ident, num, obj, objects, unmappedFields, str, text, time } from '../fields.ts'
+import { arr, ident, num, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { anyHead, candidates, fileStem, lineShapes, shapeOf } from '../heads.ts'
 import { keepLeftover } from '../leftover.ts'
-import { answerParts, chain, emptyMessage, parsedJson, put, roleOf, uniqueIds } from '../put.ts'
+import { answerParts, chain, emptyMessage, parsedJson, put, roleOf, uniqueIds } from '../message-builders.ts'
 
 const isMessages = (head: string) => lineShapes(head, 3).some((shape) => shape.get('object') === 'thread.message')
 const isThread = (head: string) => {

@@ -11,7 +11,7 @@ import { damaged } from '../documents.ts'
 import { ident, obj, text } from '../fields.ts'
 import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { anyHead, candidates, fileStem, shapeOf } from '../heads.ts'
-import { chain, put, uniqueIds } from '../put.ts'
+import { chain, put, uniqueIds } from '../message-builders.ts'
 import { orderTree } from '../tree.ts'
 import { readMessage } from './message.ts'
 

@@ -1,10 +1,10 @@
 /** One message of Le Chat. */
 import type { Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { attachment } from '../embedded.ts'
-import { arr, ident, num, obj, objects, unmappedFields, str, text, time } from '../fields.ts'
+import { arr, ident, num, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { ExportFile, FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
-import { emptyMessage, parsedJson, put, putMicros, roleOf } from '../put.ts'
+import { emptyMessage, parsedJson, put, putMicros, roleOf } from '../message-builders.ts'
 
 const messageFields = new Set([
   'id',

@@ -7,10 +7,10 @@ import type { Conversation, JsonObject, Message } from '../../../../contract/con
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
 import { documents } from '../documents.ts'
 import { type FilesByName, filesByName } from '../embedded.ts'
-import { arr, ident, obj, objects, refOf, unmappedFields, text, time } from '../fields.ts'
+import { arr, ident, obj, objects, refOf, text, time, unmappedFields } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { anyHead, candidates, shapeOf } from '../heads.ts'
-import { chain, put, uniqueIds } from '../put.ts'
+import { chain, put, uniqueIds } from '../message-builders.ts'
 import { orderTree, repaired } from '../tree.ts'
 import { readMessage } from './message.ts'
 

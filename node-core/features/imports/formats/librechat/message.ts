@@ -1,10 +1,10 @@
 /** One message of LibreChat. */
 import type { Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { attachmentAt, type FilesByName } from '../embedded.ts'
-import { arr, ident, num, obj, objects, unmappedFields, str, text, time } from '../fields.ts'
+import { arr, ident, num, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
-import { answerParts, emptyMessage, parsedJson, put, putMicros } from '../put.ts'
+import { answerParts, emptyMessage, parsedJson, put, putMicros } from '../message-builders.ts'
 
 const messageFields = new Set([
   'messageId',

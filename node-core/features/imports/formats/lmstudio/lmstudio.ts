@@ -7,11 +7,11 @@ import type { Conversation, Json, JsonObject, Message } from '../../../../contra
 import { importReason } from '../../../../contract/import-reasons.ts'
 import { documents } from '../documents.ts'
 import { type FilesByName, filesByName } from '../embedded.ts'
-import { arr, bool, num, obj, objects, refOf, unmappedFields, text, time } from '../fields.ts'
+import { arr, bool, num, obj, objects, refOf, text, time, unmappedFields } from '../fields.ts'
 import type { ExportFile, Format, FormatContext } from '../format.ts'
 import { anyHead, candidates, fileStem, shapeOf } from '../heads.ts'
 import { keepLeftover } from '../leftover.ts'
-import { emptyMessage, put, roleOf } from '../put.ts'
+import { emptyMessage, put, roleOf } from '../message-builders.ts'
 import { versionParts } from './parts.ts'
 
 const isChat = (head: string) => {

@@ -1,9 +1,9 @@
 /** The contents of one version of an LM Studio message: plain content, or the steps of an answer. */
 import type { Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { attachmentAt, type FilesByName } from '../embedded.ts'
-import { arr, ident, num, obj, objects, unmappedFields, str, text } from '../fields.ts'
+import { arr, ident, num, obj, objects, str, text, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
-import { answerParts, parsedJson } from '../put.ts'
+import { answerParts, parsedJson } from '../message-builders.ts'
 
 /** Appends the parts of `raw` to `message`, puts unmapped fields in `extra`, and returns the model name. */
 export async function versionParts(

@@ -3,7 +3,7 @@
  * `<details type="reasoning" done="true" duration="3"><summary>…</summary> > quoted lines </details>`.
  */
 import type { JsonObject, Part } from '../../../../contract/content.ts'
-import { answerParts, parsedJson } from '../put.ts'
+import { answerParts, parsedJson } from '../message-builders.ts'
 
 const opening = '<details type="'
 const close = '</details>'

@@ -1,10 +1,10 @@
 /** One message of Open WebUI. */
 import type { Json, JsonObject, Message, Part } from '../../../../contract/content.ts'
 import { attachmentAt, type FilesByName } from '../embedded.ts'
-import { arr, type Fields, ident, num, obj, objects, unmappedFields, str, text, time } from '../fields.ts'
+import { arr, type Fields, ident, num, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
-import { emptyMessage, parsedJson, put, roleOf } from '../put.ts'
+import { emptyMessage, parsedJson, put, roleOf } from '../message-builders.ts'
 import { detailParts } from './details.ts'
 
 const messageFields = new Set([

@@ -14,8 +14,8 @@ import {
   manifestName,
 } from '../../../../contract/export.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
+import { importError } from '../../reading/errors.ts'
 import { notJson } from '../../reading/json.ts'
-import { importError } from '../../reading/refuse.ts'
 import { decode } from '../../reading/text.ts'
 import { firstNotUtf8, notUtf8 } from '../../reading/utf8.ts'
 import { baseName, dirName, headText } from '../detect.ts'

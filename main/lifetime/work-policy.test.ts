@@ -1,0 +1,125 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, expect, it } from 'vitest'
+import type { ToNode } from '../../node-core/contract/desktop.ts'
+import { createComputerSettings } from './settings.ts'
+import { createWorkPolicyController, type SystemMonitor, workPolicyFor } from './work-policy.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'vivim-pace-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+const settled = () => new Promise<void>((resolve) => setImmediate(resolve))
+
+describe('how much the node does by itself', () => {
+  const awake = { asleep: false, battery: false, metered: false }
+  const usual = { anyNetwork: false, paused: false }
+  it.each([
+    [awake, usual, 'normal', true],
+    [{ ...awake, battery: true }, usual, 'saving', true],
+    [{ ...awake, metered: true }, usual, 'saving', true],
+    [{ ...awake, battery: true, metered: true }, { ...usual, anyNetwork: true }, 'normal', true],
+    [{ ...awake, asleep: true }, { ...usual, anyNetwork: true }, 'paused', true],
+    [awake, { ...usual, paused: true }, 'normal', false],
+  ] as const)('%o with %o', (facts, wishes, level, sync) => {
+    expect(workPolicyFor(facts, wishes)).toEqual({ type: 'pace', level, sync })
+  })
+})
+
+function stage() {
+  const told: ToNode[] = []
+  const machine = { battery: false, network: 'home', metered: undefined as boolean | undefined }
+  let change: Parameters<SystemMonitor['on']>[0] = () => {}
+  const timers: (() => void)[] = []
+  const choices = createComputerSettings(join(folder, `${Math.random()}.json`))
+  const pacing = createWorkPolicyController(
+    { post: (message) => void told.push(message) },
+    choices,
+    {
+      on: (listener) => {
+        change = listener
+      },
+      onBattery: async () => machine.battery,
+      network: () => machine.network,
+      metered: async () => machine.metered,
+    },
+    (_, work) => {
+      timers.push(work)
+      return () => {}
+    },
+  )
+  return {
+    ...{ told, machine, choices, pacing },
+    change: (one: Parameters<typeof change>[0]) => change(one),
+    async tick() {
+      timers.shift()?.()
+      await settled()
+    },
+    /** What was told since the last time. */
+    said: () => told.splice(0),
+  }
+}
+const pace = (level: 'normal' | 'saving' | 'paused', sync = true) => ({ type: 'pace', level, sync })
+
+describe('the node is told', () => {
+  it('of sleep and of waking, and to look then', async () => {
+    const { change, said } = stage()
+    await settled()
+    said()
+    change('suspend')
+    expect(said()).toEqual([pace('paused')])
+    change('resume')
+    expect(said()).toEqual([pace('normal'), { type: 'look' }])
+  })
+
+  it('of waking also where the system said nothing of it', async () => {
+    const { change, said, tick } = stage()
+    await settled()
+    change('suspend')
+    said()
+    await tick()
+    expect(said()).toEqual([])
+    await tick()
+    expect(said()).toEqual([pace('normal'), { type: 'look' }])
+  })
+
+  it('of battery, of networks that cost, of another network, and of what a person chose', async () => {
+    const { change, said, tick, machine, choices, pacing } = stage()
+    await settled()
+    said()
+    machine.battery = true
+    change('power')
+    await settled()
+    expect(said()).toEqual([pace('saving')])
+    choices.change({ anyNetwork: true })
+    await settled()
+    expect(said()).toEqual([pace('normal')])
+    choices.change({ anyNetwork: false })
+    machine.battery = false
+    // not every system says so
+    await tick()
+    expect(said()).toEqual([pace('saving'), pace('normal')])
+
+    machine.metered = true
+    machine.network = 'phone'
+    await tick()
+    expect(said()).toEqual([{ type: 'look' }, pace('saving')])
+    expect(pacing.knowsMetered).toBe(true)
+    machine.metered = undefined
+    await tick()
+    expect(said()).toEqual([pace('normal')])
+    // where the system does not say, the person does
+    choices.change({ meteredHere: true })
+    await settled()
+    expect(said()).toEqual([pace('saving')])
+  })
+
+  it('of a pause', async () => {
+    const { said, pacing } = stage()
+    await settled()
+    said()
+    pacing.pause(true)
+    expect(said()).toEqual([pace('normal', false)])
+    pacing.pause(false)
+    expect(said()).toEqual([pace('normal')])
+  })
+})

@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest'
+import { collect, createIdleGcPolicy } from './idle-gc.ts'
+
+const mebibytes = (count: number): number => count * 2 ** 20
+
+it('collects at rest alone, and again only once the heap has grown', () => {
+  const resting = createIdleGcPolicy()
+  expect(resting.next({ busy: 0.2, held: mebibytes(60) })).toBe(false)
+  expect(resting.next({ busy: 0.001, held: mebibytes(60) })).toBe(true)
+  resting.collected(mebibytes(25))
+  expect(resting.next({ busy: 0.001, held: mebibytes(26) })).toBe(false)
+  expect(resting.next({ busy: 0.001, held: mebibytes(40) })).toBe(true)
+})
+
+it('makes the heap small again', () => {
+  let garbage: unknown[] | undefined = Array.from({ length: 1_000_000 }, (_, n) => ({ n }))
+  const before = process.memoryUsage().heapTotal
+  expect(garbage).toHaveLength(1_000_000)
+  garbage = undefined
+  expect(before - collect()).toBeGreaterThan(mebibytes(20))
+})

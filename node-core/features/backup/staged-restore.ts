@@ -1,0 +1,93 @@
+/**
+ * Replaces the store at startup with one staged by `app/restore/restore-in-place.ts`.
+ * Invariants: the current store is untouched until staging completes. The next start discards incomplete staging and resumes
+ * an interrupted swap. The previous store is kept.
+ */
+import { copyFile, readFile, rename, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { isMissing, makeFolder, syncFolder } from '../../adapters/durable-file.ts'
+import { pathExists, storeParts } from './members.ts'
+
+/** The staging folder's successive names. */
+export const restoreStages = (dataDirectory: string) => ({
+  /** The restored data directory is being written. */
+  arriving: join(dataDirectory, 'arriving'),
+  /** Staging is complete and the previous store is being moved out. */
+  arrived: join(dataDirectory, 'arrived'),
+  /** The restored store is being moved in. */
+  settling: join(dataDirectory, 'settling'),
+})
+/** Staging subfolder that holds the previous store. */
+const previousStoreFolder = 'before'
+/** File naming the previous store's final folder. Stays in the data directory until the user is notified. */
+export const restoreNoticeFile = 'restored.txt'
+/** Backup chain state is specific to a store, so it moves with it. */
+const storeFiles = [...storeParts, 'backup-chains']
+/** Key files needed to reopen the previous store. */
+const keyFiles = ['keychain.txt', 'keychain.json']
+
+/**
+ * Swaps in the staged store, if any. Call before opening the node. Returns the previous store's new folder, a data directory
+ * with the same keys. Error: `store-locked`.
+ * @param keepKeys called before that folder exists, to preserve any external secret that unlocks its keys
+ */
+export async function applyStagedRestore(
+  dataDirectory: string,
+  keepKeys: (folder: string) => Promise<void>,
+): Promise<string | undefined> {
+  const { arriving, arrived, settling } = restoreStages(dataDirectory)
+  const found = await Promise.all([arriving, arrived, settling].map(pathExists))
+  if (!found.includes(true)) return undefined
+  // Imported lazily: this function runs at every start, but restores are rare.
+  const { lockDirectory } = await import('../../adapters/storage-sqlite/lock.ts')
+  const lock = await lockDirectory(dataDirectory)
+  try {
+    await rm(arriving, { recursive: true, force: true })
+    if (await pathExists(arrived)) {
+      const aside = join(arrived, previousStoreFolder)
+      await makeFolder(aside)
+      for (const name of storeFiles) await move(join(dataDirectory, name), join(aside, name))
+      for (const name of keyFiles) await unlessMissing(copyFile(join(dataDirectory, name), join(aside, name)))
+      await syncFolder(aside)
+      await rename(arrived, settling)
+      await syncFolder(dataDirectory)
+    }
+    if (!(await pathExists(settling))) return undefined
+    for (const name of storeFiles) await move(join(settling, name), join(dataDirectory, name))
+    const kept = join(dataDirectory, await readFile(join(settling, restoreNoticeFile), 'utf8'))
+    await keepKeys(kept)
+    await move(join(settling, previousStoreFolder), kept)
+    await copyFile(join(settling, restoreNoticeFile), join(dataDirectory, restoreNoticeFile))
+    await syncFolder(dataDirectory)
+    // Rename first, so a partly deleted folder is not mistaken for a swap in progress.
+    await rename(settling, arriving)
+    await rm(arriving, { recursive: true, force: true })
+    return kept
+  } finally {
+    await lock.release(true)
+  }
+}
+
+/** The previous store's folder, if the user has not yet been notified of a restore. */
+export async function readRestoreNotice(dataDirectory: string): Promise<string | undefined> {
+  try {
+    return join(dataDirectory, await readFile(join(dataDirectory, restoreNoticeFile), 'utf8'))
+  } catch (error) {
+    if (isMissing(error)) return undefined
+    throw error
+  }
+}
+
+/** Marks the restore notice as shown. */
+export const clearRestoreNotice = (dataDirectory: string): Promise<void> =>
+  rm(join(dataDirectory, restoreNoticeFile), { force: true })
+
+const move = (from: string, to: string): Promise<void> => unlessMissing(rename(from, to))
+
+async function unlessMissing(work: Promise<void>): Promise<void> {
+  try {
+    await work
+  } catch (error) {
+    if (!isMissing(error)) throw error
+  }
+}

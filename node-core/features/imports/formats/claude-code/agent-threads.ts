@@ -1,0 +1,113 @@
+/** Builds a Claude Code session's message tree. Each subagent thread is collapsed under the call that started it. */
+import type { JsonObject, Message, Role } from '../../../../contract/content.ts'
+import { text, time } from '../fields.ts'
+import { emptyMessage, put, uniqueIds } from '../message-builders.ts'
+import { orderTree } from '../tree.ts'
+
+/** The main thread or a subagent's thread. */
+export interface AgentThread {
+  readonly agent: string | undefined
+  /** The most recently started message. */
+  last: Message | undefined
+  /** Assistant messages by API response id. */
+  readonly answers: Map<string, Message>
+}
+
+export interface AgentThreads {
+  /** Returns the thread of `agent`, or the main thread for undefined. */
+  of(agent: string | undefined): AgentThread
+  /** Maps a line id to the message containing that line. */
+  readonly byLine: Map<string, Message>
+  /** Messages that started subagents, by agent id (`starts`) and by prompt (`prompts`). */
+  readonly starts: Map<string, Message>
+  readonly prompts: Map<string, Message>
+  /** Creates a message for `line` under its parent. `number` is the line number. */
+  begin(number: number, line: JsonObject, role: Role, strand: AgentThread): Message
+  /** Returns all messages, parents first, and the main thread's last message id. */
+  settle(): { messages: Message[]; current: string | undefined }
+}
+
+/** A subagent's first message. Its parent is resolved after all lines are read. */
+interface SubagentRoot {
+  message: Message
+  agent: string
+  before: Message | undefined
+}
+
+export function createAgentThreads(): AgentThreads {
+  const messages: Message[] = []
+  /** Main-thread messages. */
+  const talk: Message[] = []
+  const unique = uniqueIds()
+  const byLine = new Map<string, Message>()
+  const starts = new Map<string, Message>()
+  const prompts = new Map<string, Message>()
+  const beginnings: SubagentRoot[] = []
+  const strands = new Map<string | undefined, AgentThread>()
+  let linked = false
+
+  const of = (agent: string | undefined): AgentThread => {
+    const strand = strands.get(agent) ?? { agent, last: undefined, answers: new Map() }
+    strands.set(agent, strand)
+    return strand
+  }
+  const main = of(undefined)
+
+  /** Finds the message that started a subagent: by agent id, then prompt, then timestamp. */
+  const placeOf = ({ message, agent, before }: SubagentRoot): Message | undefined => {
+    const prompt = message.parts.find((part) => part.type === 'text')
+    const told = starts.get(agent) ?? (prompt?.type === 'text' ? prompts.get(prompt.text) : undefined)
+    if (told) return told
+    const { time: at } = message
+    return talk.findLast((other) => other.time !== undefined && at !== undefined && other.time <= at) ?? before
+  }
+  const ordered = (current: string | undefined) =>
+    orderTree(
+      messages.map((message) => ({ id: message.id, parent: message.parent, message })),
+      current,
+    )
+
+  return {
+    of,
+    byLine,
+    starts,
+    prompts,
+
+    begin(number, line, role, strand) {
+      const written = text(line['parentUuid']) ?? text(line['logicalParentUuid'])
+      const known = written === undefined ? undefined : byLine.get(written)
+      linked ||= known !== undefined && strand === main
+      // Fall back to file order if the parent line is lost or in another session.
+      const parent = known ?? (written === undefined ? undefined : strand.last)
+      const message = emptyMessage(unique(text(line['uuid']) ?? `line-${number}`), parent?.id ?? null, role)
+      put(message, 'time', time(line['timestamp']))
+      if (line['isMeta'] === true) message.hidden = true
+      if (line['isCompactSummary'] === true) message.folded = true
+      if (strand.agent === undefined) talk.push(message)
+      else {
+        message.folded = true
+        if (role === 'assistant') message.author = strand.agent
+        if (!parent) beginnings.push({ message, agent: strand.agent, before: main.last })
+      }
+      messages.push(message)
+      strand.last = message
+      return message
+    },
+
+    settle() {
+      // The oldest files and some third-party copies have no parent links, so use file order.
+      if (!linked) for (const [index, message] of talk.entries()) message.parent = talk[index - 1]?.id ?? null
+      if (main.last) for (const beginning of beginnings) beginning.message.parent = placeOf(beginning)?.id ?? null
+      // A subagent file imported alone is a normal conversation, so expand its messages.
+      else for (const message of messages) if (message.role === 'user' || message.role === 'assistant') delete message.folded
+
+      const current = main.last?.id ?? messages.at(-1)?.id
+      let tree = ordered(current)
+      if ('reason' in tree) {
+        for (const { message } of beginnings) message.parent = null
+        tree = ordered(current)
+      }
+      return { messages: 'reason' in tree ? messages : tree.messages, current }
+    },
+  }
+}

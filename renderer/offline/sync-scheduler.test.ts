@@ -1,0 +1,101 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { createSyncScheduler, type SyncScheduler } from './sync-scheduler.ts'
+
+beforeEach(() => void vi.useFakeTimers())
+afterEach(() => void vi.useRealTimers())
+
+/** Attempts that end when the test says so, or fail at once; and the seconds at which they began. */
+function tried(fail = false) {
+  const started = Date.now()
+  const begun: number[] = []
+  const asked: AbortSignal[] = []
+  let end = (_: boolean) => {}
+  const attempts: SyncScheduler = createSyncScheduler((signal) => {
+    begun.push((Date.now() - started) / 1000)
+    asked.push(signal)
+    return new Promise((resolve) => {
+      end = resolve
+      if (fail) end(false)
+    })
+  })
+  const pass = async (seconds: number) => void (await vi.advanceTimersByTimeAsync(seconds * 1000))
+  const ends = async (done: boolean) => {
+    end(done)
+    await pass(0)
+  }
+  return { attempts, begun, asked, pass, ends }
+}
+
+it('pauses longer after each one that failed, until something says that the node may answer', async () => {
+  const { attempts, begun, pass } = tried(true)
+  attempts.soon()
+  await pass(100)
+  expect(begun).toEqual([2, 4, 8, 16, 32, 62, 92])
+  attempts.now()
+  await pass(5)
+  expect(begun.slice(7)).toEqual([100, 102])
+  attempts.close()
+})
+
+it('begins at the earliest moment that was asked for, whatever is asked for later', async () => {
+  const { attempts, begun, pass, ends } = tried()
+  attempts.now()
+  await pass(0)
+  await ends(true)
+  await pass(1)
+  attempts.soon()
+  // others write and write
+  for (let n = 0; n < 20; n++) {
+    attempts.whenQuiet()
+    attempts.soon()
+    await pass(0.1)
+  }
+  expect(begun).toEqual([0, 3])
+})
+
+it('begins another behind the one under way where that was asked for meanwhile, however it ended', async () => {
+  for (const done of [true, false]) {
+    const { attempts, begun, asked, pass, ends } = tried()
+    attempts.now()
+    await pass(1)
+    expect(asked[0]?.aborted).toBe(false)
+    attempts.now()
+    await pass(1)
+    expect(asked[0]?.aborted).toBe(true)
+    expect(begun).toEqual([0])
+    await ends(done)
+    expect(begun).toEqual([0, 2])
+    await ends(true)
+    await pass(100)
+    expect(begun).toHaveLength(2)
+  }
+})
+
+it('lets others finish what they write, and the attempt under way as well', async () => {
+  const { attempts, begun, asked, pass, ends } = tried()
+  for (let n = 0; n < 5; n++) {
+    attempts.whenQuiet()
+    await pass(0.5)
+  }
+  expect(begun).toEqual([])
+  await pass(0.5)
+  expect(begun).toEqual([3])
+  attempts.whenQuiet()
+  await pass(5)
+  expect(asked[0]?.aborted).toBe(false)
+  await ends(true)
+  await pass(1)
+  expect(begun).toEqual([3, 9])
+})
+
+it('begins none any more once it is closed', async () => {
+  const { attempts, begun, pass, ends } = tried()
+  attempts.now()
+  await pass(0)
+  attempts.whenQuiet()
+  attempts.close()
+  for (const ask of [attempts.now, attempts.soon, attempts.whenQuiet]) ask()
+  await ends(false)
+  await pass(100)
+  expect(begun).toEqual([0])
+})

@@ -1,0 +1,50 @@
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useHost } from '../../app/host-context.tsx'
+import { useText } from '../../app/language.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
+import { HelpText, PageSection } from '../../components/parts.tsx'
+import { Choice } from './choice.tsx'
+
+const key = ['app', 'notifications']
+const settingsOf = {
+  details: { quiet: false, details: true },
+  plain: { quiet: false, details: false },
+  none: { quiet: true, details: false },
+}
+
+/** System notification settings. Desktop only. */
+export function NotificationSettings() {
+  const host = useHost()
+  return host.offers('notifications.get') ? <NotificationForm /> : null
+}
+
+function NotificationForm() {
+  const text = useText()
+  const host = useHost()
+  const queries = useQueryClient()
+  const { data, error } = useQuery({ queryKey: key, queryFn: () => host.call('notifications.get', undefined) })
+  const set = useMutation({
+    mutationFn: (value: keyof typeof settingsOf) => host.call('notifications.set', settingsOf[value]),
+    onSettled: () => queries.invalidateQueries({ queryKey: key }),
+  })
+  const failed = set.error ?? error
+  return (
+    <PageSection title={text('settings.notices')}>
+      {data && (
+        <Choice
+          name={text('settings.notices')}
+          quiet
+          value={data.quiet ? 'none' : data.details ? 'details' : 'plain'}
+          change={(value) => set.mutate(value)}
+          options={[
+            { value: 'plain', label: text('settings.notices.plain'), more: text('settings.notices.plain.more') },
+            { value: 'details', label: text('settings.notices.details'), more: text('settings.notices.details.more') },
+            { value: 'none', label: text('settings.notices.none'), more: text('settings.notices.none.more') },
+          ]}
+        />
+      )}
+      {failed && <ErrorNotice error={failed} />}
+      <HelpText>{text('settings.notices.when')}</HelpText>
+    </PageSection>
+  )
+}
