@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os'
+import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
-import { compileCache } from './tests/kit/compile-cache.ts'
 import { testFiles } from './tests/kit/suites.ts'
 
 const { shared, isolated } = testFiles(process.env['VIVIM_SUITE'])
@@ -10,7 +10,8 @@ export default defineConfig({
     pool: 'forks',
     // The extra worker uses the CPU while another waits for a timer or the disk.
     maxWorkers: Math.min(6, availableParallelism() + 1),
-    env: compileCache,
+    // Node checks each cached entry against its source.
+    env: { NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/vivim/compiled') },
     // Timeouts detect hangs, not slow machines.
     testTimeout: 120_000,
     hookTimeout: 120_000,

@@ -13,9 +13,9 @@ import type { LaunchedApp } from '../electron/launched.ts'
 import { seededRandom } from '../kit/clock.ts'
 import { storeRuns } from '../kit/desktop-store.ts'
 import { requires } from '../kit/requires.ts'
+import { testSeed as seed, sized } from '../kit/soak.ts'
 
-const kills = Number(process.env['DESKTOP_KILLS'] ?? 4)
-const seed = Number(process.env['VIVIM_TEST_SEED'] ?? Date.now() % 1_000_000)
+const kills = Number(process.env['DESKTOP_KILLS'] ?? sized(4, 100))
 const random = seededRandom(seed)
 const chance = (): number => Buffer.from(random(4)).readUInt32LE() / 2 ** 32
 /** So often the app bears it before it asks a person: see `main/node/restarts.ts` and `main/windows/crashes.ts`. */

@@ -17,12 +17,12 @@ import { seededRandom } from '../kit/clock.ts'
 import { type Machine, newMachine } from '../kit/product.ts'
 import { requires } from '../kit/requires.ts'
 import { SessionBus } from '../kit/secret-service.ts'
+import { testSeed as seed } from '../kit/soak.ts'
 import { whereFound } from '../kit/where-found.ts'
 import { writeExport } from '../kit/written-exports.ts'
 
 const words = newPhrase(randomBytes)
 const conversations = 6
-const seed = Number(process.env['VIVIM_TEST_SEED'] ?? Date.now() % 1_000_000)
 /** The machine that was lost, and what is left of it. */
 let lost: Machine
 let backup: string

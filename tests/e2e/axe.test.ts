@@ -1,6 +1,6 @@
 /**
  * What axe has against the page in every state that the tests of the screens do not hold it to: in English in light and
- * dark, and everything again from right to left.
+ * dark, and a sample of all states from right to left (every state in soak runs).
  */
 import type { Browser, BrowserContext, Locator, Page } from 'playwright-core'
 import { createIntl, type IntlShape } from 'react-intl'
@@ -14,6 +14,7 @@ import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
 import { goInside } from '../kit/go-inside.ts'
 import { type Machine, newMachine, type Serving } from '../kit/product.ts'
 import { requires } from '../kit/requires.ts'
+import { sampled } from '../kit/soak.ts'
 
 const desktop = { width: 1280, height: 900 }
 const savings = 'How long until savings double?'
@@ -392,7 +393,7 @@ describe.each(['en', 'ar'] as const)('axe, in %s', (language) => {
     return page
   }
 
-  it.each(states.filter(({ covered }) => language !== 'en' || !covered))('$name', async (state) => {
+  it.each(language === 'en' ? states.filter(({ covered }) => !covered) : sampled(states, 6))('$name', async (state) => {
     const { size = desktop, stranger, show } = state
     const page = await (stranger ? contexts.stranger.newPage() : pageOfMember())
     let sound = false

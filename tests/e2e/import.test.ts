@@ -8,6 +8,7 @@ import { type Browsed, browseNode } from '../kit/browsed.ts'
 import { chromiumMissing } from '../kit/chromium.ts'
 import { ownExport } from '../kit/own-export.ts'
 import { requires } from '../kit/requires.ts'
+import { sized } from '../kit/soak.ts'
 import { writeExport } from '../kit/written-exports.ts'
 
 let here: Browsed
@@ -284,7 +285,7 @@ describe('an import', () => {
 
   it('can be cancelled while it runs, gone on with, and undone', async () => {
     const before = await stored()
-    const { path, truth } = writeExport(here.machine.folder, 'chatgpt', { seed: 5, conversations: 900 })
+    const { path, truth } = writeExport(here.machine.folder, 'chatgpt', { seed: 5, conversations: sized(500, 900) })
     await go('/import')
     // As soon as it can be: a busy machine might look for the button when the import is over.
     const cancelled = page.evaluate(

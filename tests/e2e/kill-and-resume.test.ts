@@ -1,5 +1,5 @@
 /**
- * Killed fifty times while it imports, the node goes on each time where it was: in the end everything is there, once.
+ * Killed repeatedly while it imports, the node goes on each time where it was: in the end everything is there, once.
  * Imports of a path and of an upload take turns; kills come while it starts, and at any moment after.
  */
 import { createReadStream } from 'node:fs'
@@ -10,16 +10,16 @@ import { seededRandom } from '../kit/clock.ts'
 import { lookInto } from '../kit/opened-store.ts'
 import { importEnds, type PlainHttp, signIn } from '../kit/plain-http.ts'
 import { type Machine, newMachine } from '../kit/product.ts'
+import { testSeed as seed, sized } from '../kit/soak.ts'
 import { phraseIn, type Written, writeExport } from '../kit/written-exports.ts'
 
-const kills = 50
+const kills = sized(8, 50)
 /** The longest that the node lives after it is ready, and the longest that it may take to be killed while it starts; milliseconds. */
 const lives = { ready: 600, starting: 450 }
 /** Formats in turn: with files, with branches, with documents. */
 const formats = ['chatgpt', 'claude', 'openwebui', 'chatgpt-nested'] as const
 const size = 150
 
-const seed = Number(process.env['VIVIM_TEST_SEED'] ?? Date.now() % 1_000_000)
 const random = seededRandom(seed)
 const chance = (): number => Buffer.from(random(4)).readUInt32LE() / 2 ** 32
 
@@ -49,7 +49,7 @@ it(`bears ${kills} kills (VIVIM_TEST_SEED=${seed})`, async () => {
   }
 
   for (let killed = 0; killed < kills; killed++) {
-    if (chance() < 0.25) {
+    if (killed % 4 === 1) {
       const child = machine.start(['serve', '--port', '0'])
       const over = new Promise((resolve) => child.once('exit', resolve))
       await after(chance() * lives.starting)

@@ -7,9 +7,10 @@ import { axeFindings } from '../kit/axe.ts'
 import { type Browsed, browseNode } from '../kit/browsed.ts'
 import { chromiumMissing } from '../kit/chromium.ts'
 import { requires } from '../kit/requires.ts'
+import { sized } from '../kit/soak.ts'
 import { writeExport } from '../kit/written-exports.ts'
 
-const many = 20_000
+const many = sized(2000, 20_000)
 const hour = 3_600_000
 const first = Date.UTC(2025, 5, 30)
 
@@ -62,7 +63,7 @@ const focused = (page: Page) =>
   page.evaluate(() => document.activeElement?.querySelector('[dir="auto"]')?.textContent ?? document.activeElement?.tagName)
 
 describe('the library', () => {
-  it('goes through 20,000 conversations by keys, and stays in its place while one is read', async () => {
+  it('goes through thousands of conversations by keys, and stays in its place while one is read', async () => {
     const page = await open()
     await page.keyboard.press('f')
     await page.keyboard.press('ArrowDown')
@@ -72,7 +73,7 @@ describe('the library', () => {
     await page.keyboard.press('k')
     await expect.poll(() => focused(page)).toBe('Talk 1')
     await page.keyboard.press('End')
-    await page.getByText(/End of list: 20,0\d\d conversations/).waitFor()
+    await page.getByText(new RegExp(`End of list: ${many / 1000},0\\d\\d conversations`)).waitFor()
     await expect.poll(() => focused(page)).toBe(`Talk ${many - 1}`)
     await page.keyboard.press('ArrowUp')
     const read = `Talk ${many - 2}`

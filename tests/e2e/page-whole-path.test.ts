@@ -12,6 +12,7 @@ import { choose, type Hand, keyboard, mouse, touch } from '../kit/hands.ts'
 import { signIn } from '../kit/plain-http.ts'
 import { type Machine, newMachine } from '../kit/product.ts'
 import { requires } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 import { writeExport } from '../kit/written-exports.ts'
 import { zipOf } from '../kit/zip.ts'
 
@@ -148,11 +149,10 @@ const byKeys: Ways = {
 }
 
 describe('from the link to the same library elsewhere', () => {
-  it.each([
-    [mouse, byMouse],
-    [keyboard, byKeys],
-    [touch, byTouch],
-  ])('by $name', async (hand, ways) => {
+  const inputs: [Hand, Ways][] = [[touch, byTouch]]
+  // The tests of each screen already use the mouse and the keyboard.
+  if (soak) inputs.push([mouse, byMouse], [keyboard, byKeys])
+  it.each(inputs)('by $name', async (hand, ways) => {
     const { chatgpt, claude, sessions, answers } = brought
     await using first = await newMachine()
     await using second = await newMachine()

@@ -9,6 +9,7 @@ import { openPath } from '../kit/exports.ts'
 import { importEnds, type PlainHttp, signIn } from '../kit/plain-http.ts'
 import { requires } from '../kit/requires.ts'
 import { type ServedNode, serveNode } from '../kit/served-node.ts'
+import { sampled } from '../kit/soak.ts'
 import { writeExport } from '../kit/written-exports.ts'
 
 let node: ServedNode
@@ -85,7 +86,7 @@ describe('a page', () => {
     }
   })
 
-  it.each(['claude-code', 'codex', 'chatgpt', 'claude', 'jan', 'gemini', 'lmstudio', 'lechat'] as const)(
+  it.each(sampled(['claude-code', 'codex', 'chatgpt', 'claude', 'jan', 'gemini', 'lmstudio', 'lechat'] as const, 3))(
     'imports a folder of %s as one import',
     async (format) => {
       const { path, truth } = writeExport(folder, format, { seed: 7, conversations: 12 })

@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import { chromiumProgram } from '../kit/chromium.ts'
 import { compileCache } from '../kit/compile-cache.ts'
+import { soak } from '../kit/soak.ts'
 import { pack, unpack } from './clone.ts'
 import { drivenBy, type Running, start, until } from './driven.ts'
 import { pagesAt } from './pages.ts'
@@ -25,7 +26,12 @@ export interface Start {
 }
 
 /** What makes Node the stand-in: its arguments before the app's entry, and its variables. */
-export async function standIn({ storage = 'unavailable', languages = ['en-US'], script = '', headless }: Partial<Start> = {}) {
+export async function standIn({
+  storage = 'unavailable',
+  languages = ['en-US'],
+  script = '',
+  headless = !soak,
+}: Partial<Start> = {}) {
   const setup: Setup = { program: await chromiumProgram(headless), storage, languages: [...languages], script }
   return {
     args: ['--disable-warning=ExperimentalWarning', '--import', register],

@@ -17,7 +17,7 @@ export interface LaunchOptions {
   readonly languages?: readonly string[]
   /** Runs first in every page, for what is measured there. */
   readonly script?: string
-  /** Without windows on a screen: Chromium's own, which Electron has not, take longer than the app. The stand-in's alone. */
+  /** Stand-in only. True by default except in soak runs: Chromium's own window frame costs more than the app. */
   readonly headless?: boolean
   /** Changes the command line that starts the app, to have it on another machine of a test's network. The stand-in's alone. */
   readonly place?: (line: readonly string[]) => string[]

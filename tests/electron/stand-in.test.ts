@@ -18,6 +18,7 @@ const start = (more: string[] = []) =>
     entry: join(import.meta.dirname, 'trial.child.ts'),
     args: [`--user-data-dir=${folder}`, ...more],
     environment: { PATH: process.env['PATH'] ?? '', HOME: folder },
+    headless: false,
     folder,
   })
 beforeAll(async () => {

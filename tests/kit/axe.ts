@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import type { AxeResults } from 'axe-core'
 import type { Page } from 'playwright-core'
+import { reducedMotion } from './chromium.ts'
 
 const source = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
 
@@ -40,6 +41,6 @@ export async function axeFindings(page: Page, schemes: readonly Scheme[] = ['lig
     )
     for (const { id, targets } of violations) for (const target of targets) findings.push(`${colorScheme}: ${id}: ${target}`)
   }
-  await page.emulateMedia({ colorScheme: 'light', reducedMotion: 'no-preference' })
+  await page.emulateMedia({ colorScheme: 'light', reducedMotion })
   return findings
 }

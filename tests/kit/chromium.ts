@@ -9,7 +9,8 @@ import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createBrotliDecompress } from 'node:zlib'
-import { type Browser, type BrowserContext, chromium, type LaunchOptions } from 'playwright-core'
+import type { Browser, BrowserContext, BrowserType, LaunchOptions } from 'playwright-core'
+import { soak } from './soak.ts'
 import { windowedBrowser } from './windowed.ts'
 
 const cache = join(import.meta.dirname, '../../node_modules/.cache/vivim')
@@ -28,6 +29,12 @@ const quiet = [
 /** What has not come by then does not come, in milliseconds; half of it is too little for a busy machine. */
 const patience = 60_000
 
+/** Animations are drawn in software here, so ordinary test runs turn them off. Soak runs and benchmarks keep them. */
+export const reducedMotion = process.env['VITEST'] && !soak ? 'reduce' : 'no-preference'
+
+/** Playwright is slow to load, and many tests that import this file start no browser. */
+const chromium = async (): Promise<BrowserType> => (await import('playwright-core')).chromium
+
 let found: Promise<LaunchOptions | string> | undefined
 /** How to launch a Chromium here, or the reason why there is none. */
 const locate = (): Promise<LaunchOptions | string> => {
@@ -43,12 +50,12 @@ export async function chromiumMissing(): Promise<string | undefined> {
 
 /** Launches a headless browser whose profile is deleted with it. */
 export async function launchChromium(): Promise<Browser> {
-  return patient(await chromium.launch(await launchOptions()))
+  return patient(await (await chromium()).launch(await launchOptions()))
 }
 
 /** Launches a headless browser on a profile folder that stays, for tests that look at what a browser keeps. */
 export async function launchChromiumWithProfile(folder: string): Promise<BrowserContext> {
-  const context = await chromium.launchPersistentContext(folder, await launchOptions())
+  const context = await (await chromium()).launchPersistentContext(folder, await launchOptions())
   context.setDefaultTimeout(patience)
   return context
 }
@@ -60,7 +67,7 @@ export async function launchChromiumAt(folder: string, place: (line: readonly st
   const script = join(folder, 'chromium.sh')
   const words = place([executablePath]).map((word) => `'${word.replaceAll("'", `'\\''`)}'`)
   await writeFile(script, `#!/bin/sh\nexec ${words.join(' ')} "$@"\n`, { mode: 0o755 })
-  return patient(await chromium.launch({ ...rest, executablePath: script, env: { ...process.env, HOME: folder } }))
+  return patient(await (await chromium()).launch({ ...rest, executablePath: script, env: { ...process.env, HOME: folder } }))
 }
 
 /**
@@ -75,7 +82,7 @@ export async function chromiumProgram(headless = false): Promise<{ path: string;
   const args = [...always, '--headless']
   const { executablePath, channel } = await launchOptions()
   if (executablePath !== undefined) return { path: executablePath, args, screen: false }
-  const server = await chromium.launchServer(channel === undefined ? {} : { channel })
+  const server = await (await chromium()).launchServer(channel === undefined ? {} : { channel })
   const path = server.process().spawnfile
   await server.close()
   return { path, args, screen: false }
@@ -85,7 +92,7 @@ export async function chromiumProgram(headless = false): Promise<{ path: string;
 function patient(browser: Browser): Browser {
   const newContext = browser.newContext.bind(browser)
   browser.newContext = async (options) => {
-    const context = await newContext(options)
+    const context = await newContext({ reducedMotion, ...options })
     context.setDefaultTimeout(patience)
     return context
   }
@@ -128,7 +135,7 @@ async function packaged(): Promise<LaunchOptions | string> {
 async function installed(): Promise<LaunchOptions | string> {
   for (const channel of ['chrome', 'msedge']) {
     try {
-      const browser = await chromium.launch({ channel, args: quiet })
+      const browser = await (await chromium()).launch({ channel, args: quiet })
       await browser.close()
       return { channel }
     } catch {

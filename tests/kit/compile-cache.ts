@@ -1,6 +1,4 @@
-import { join } from 'node:path'
+const { NODE_COMPILE_CACHE } = process.env
 
-/** Environment that lets the Node processes started by tests share compiled code. Node checks each entry against its source. */
-export const compileCache: Readonly<Record<string, string>> = {
-  NODE_COMPILE_CACHE: join(import.meta.dirname, '../../node_modules/.cache/vivim/compiled'),
-}
+/** Passes the compile cache of `vitest.config.ts` to a child process. Empty in benchmarks, which measure ordinary starts. */
+export const compileCache: Readonly<Record<string, string>> = NODE_COMPILE_CACHE ? { NODE_COMPILE_CACHE } : {}

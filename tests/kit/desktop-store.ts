@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Place } from '../electron/launched.ts'
+import { compileCache } from './compile-cache.ts'
 
 const program = join(import.meta.dirname, '../../out/node/vivim.js')
 
@@ -11,7 +12,7 @@ const program = join(import.meta.dirname, '../../out/node/vivim.js')
 export async function importInto({ data, passphraseFile, folder }: Place, path: string): Promise<void> {
   const { PATH = '' } = process.env
   const child = spawn(process.execPath, [program, 'import', path, '--data', data, '--passphrase-file', passphraseFile], {
-    env: { PATH, HOME: folder, XDG_RUNTIME_DIR: join(folder, 'run') },
+    env: { ...compileCache, PATH, HOME: folder, XDG_RUNTIME_DIR: join(folder, 'run') },
     stdio: ['ignore', 'pipe', 'pipe'],
   })
   let output = ''

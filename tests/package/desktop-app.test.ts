@@ -1,5 +1,5 @@
 /** What the desktop app's packages are made of, and that the check of them sees what is wrong. */
-import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -24,34 +24,34 @@ describe('the staged app', () => {
   })
 
   it('is seen to be wrong where something is missing, is there unasked, or leads outside', () => {
-    const put = (path: string, text: string): string[] => {
-      writeFileSync(join(app, path), text)
-      const findings = inspectStaged(app)
-      rmSync(join(app, path))
-      return findings
+    const broken = join(folder, 'broken')
+    cpSync(app, broken, { recursive: true })
+    const added = {
+      'out/main/extra.js': 'import "left-pad"',
+      'out/node/extra.js': `await import("./gone.js"); "import x from 'y'"; require("electron")`,
+      'out/main/main.js.map': '{}',
+      '.env': '',
+      'out/main/secrets.env': '',
+      'out/main/where.js': `'${join(import.meta.dirname, '../..')}'`,
+      'big.txt': 'x'.repeat(33 << 20),
     }
-    const without = (path: string): string[] => {
-      renameSync(join(app, path), join(folder, 'away'))
-      const findings = inspectStaged(app)
-      renameSync(join(folder, 'away'), join(app, path))
-      return findings
-    }
-    expect(without('out/node/child.js')).toContain('out/node/child.js is missing')
-    expect(without('node_modules/better-sqlite3').join()).toContain('imports better-sqlite3, which is not packed')
-    expect(put('out/main/extra.js', 'import "left-pad"')).toEqual(['out/main/extra.js imports left-pad, which is not packed'])
-    expect(put('out/node/extra.js', 'await import("./gone.js"); "import x from \'y\'"')).toEqual([
+    for (const [path, text] of Object.entries(added)) writeFileSync(join(broken, path), text)
+    for (const path of ['out/node/child.js', 'node_modules/better-sqlite3']) rmSync(join(broken, path), { recursive: true })
+    const findings = inspectStaged(broken).join('\n')
+    for (const expected of [
+      'out/node/child.js is missing',
+      'imports better-sqlite3, which is not packed',
+      'out/main/extra.js imports left-pad, which is not packed',
       'out/node/extra.js imports ./gone.js, which is not packed',
-    ])
-    expect(put('out/node/extra.js', 'require("electron")')).toEqual([
       'out/node/extra.js imports electron: the node runs without it',
-    ])
-    expect(put('out/main/main.js.map', '{}')).toEqual(['out/main/main.js.map must not be packed'])
-    expect(put('.env', '')).toEqual(['.env must not be packed'])
-    expect(put('out/main/secrets.env', '')).toEqual(['out/main/secrets.env must not be packed'])
-    expect(put('out/main/where.js', `'${join(import.meta.dirname, '../..')}'`).join()).toContain(
+      'out/main/main.js.map must not be packed',
+      '\n.env must not be packed',
+      'out/main/secrets.env must not be packed',
       'contains a path from the build machine',
-    )
-    expect(put('big.txt', 'x'.repeat(33 << 20)).join()).toContain('more than 32')
+      'more than 32',
+    ])
+      expect(findings).toContain(expected)
+    expect(findings).not.toContain('imports y,')
   })
 
   it('holds machine code for its own system alone, for each processor of it, and no way to compile any', () => {

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { sized, testSeed } from '../../../tests/kit/soak.ts'
 import { rowMigrations } from './rows.fixture.ts'
 import { openSqliteStorage } from './storage.ts'
 
@@ -32,10 +33,10 @@ describe('a killed writer', () => {
   })
   afterEach(() => rm(directory, { recursive: true }))
 
-  it('loses no acknowledged transaction and leaves none by half, over 20 kills; its lock goes with it', async () => {
-    const seed = Date.now() % 100_000
+  it('loses no acknowledged transaction and leaves none by half, over repeated kills; its lock goes with it', async () => {
+    const seed = testSeed
     let random = seed
-    for (let kill = 0; kill < 20; kill++) {
+    for (let kill = 0; kill < sized(5, 20); kill++) {
       random = (random * 48271 + 11) % 2147483647
       const said = await killAfter(directory, random % 60)
       expect(said[0], `seed ${seed}`).toBe('open')

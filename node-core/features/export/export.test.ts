@@ -12,6 +12,7 @@ import {
   sample,
   textOf,
 } from '../../../tests/kit/exported.ts'
+import { sized } from '../../../tests/kit/soak.ts'
 import type { Conversation } from '../../contract/content.ts'
 import { exportManifest } from '../../contract/export.ts'
 import type { ExportFile } from '../imports/formats/format.ts'
@@ -227,7 +228,7 @@ describe('an export', () => {
         const byKey = (a: Conversation, b: Conversation) => (a.key < b.key ? -1 : 1)
         expect(found.sort(byKey)).toEqual(all.sort(byKey))
       }),
-      { numRuns: 30, examples: [[[{ source: 'vivim', key: '', title: '\u0000', messages: [] }]]] },
+      { numRuns: sized(10, 120), examples: [[[{ source: 'vivim', key: '', title: '\u0000', messages: [] }]]] },
     )
   })
 })

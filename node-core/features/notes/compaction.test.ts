@@ -4,6 +4,7 @@ import { expect, it } from 'vitest'
 import { doorOf, outboundOf } from '../../../tests/kit/in-step.ts'
 import { dumpRows } from '../../../tests/kit/library-dump.ts'
 import { secondNode } from '../../../tests/kit/second-node.ts'
+import { sized } from '../../../tests/kit/soak.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store.ts'
 import { verifyLog } from '../../log/verify.ts'
 import { syncOnce, unknownPeer } from '../sync/outbound.ts'
@@ -68,6 +69,6 @@ it('end alike, keep what was written, and verify, whatever was compacted where',
       if (ended.listed.length === 0) expect(ended.said).toEqual([])
       await Promise.all(stores.map((store) => store[Symbol.asyncDispose]()))
     }),
-    { numRuns: 25 },
+    { numRuns: sized(8, 100) },
   )
 })

@@ -3,6 +3,7 @@ import { encode } from '@ipld/dag-cbor'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { makeExport, readAll } from '../../../../tests/kit/exports.ts'
+import { sized } from '../../../../tests/kit/soak.ts'
 import type { Conversation, Json } from '../../../contract/content.ts'
 import { memoryFile } from '../reading/export-file.ts'
 import type { ExportFile } from './format.ts'
@@ -85,7 +86,7 @@ describe.each(names)('%s', (name) => {
           for (const conversation of [...conversations, ...documents]) wellFormed(conversation)
         },
       ),
-      { numRuns: 60 },
+      { numRuns: sized(25, 240) },
     )
   })
 })

@@ -1,6 +1,7 @@
 /** Parsed exports match the generator's expected contents. */
 import { describe, expect, it } from 'vitest'
 import { countAll, makeExport, readAll } from '../../../../tests/kit/exports.ts'
+import { sampled } from '../../../../tests/kit/soak.ts'
 import { chatgpt } from './chatgpt/chatgpt.ts'
 import { claude } from './claude/claude.ts'
 import { deepseek } from './deepseek/deepseek.ts'
@@ -20,7 +21,7 @@ const cases: [string, Format][] = [
 ]
 
 describe.each(cases)('%s', (name, format) => {
-  it.each([1, 2, 3])('counts as the generator does, seed %i and its later export', async (seed) => {
+  it.each(sampled([1, 2, 3], 1))('counts as the generator does, seed %i and its later export', async (seed) => {
     const exports = [await makeExport(name, { seed }), await makeExport(name, { seed, revise: true })]
     const reads = []
     for (const { source, truth } of exports) {

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import { makeExport, readAll } from '../../../../tests/kit/exports.ts'
 import { dumpShown } from '../../../../tests/kit/library-dump.ts'
+import { sampled } from '../../../../tests/kit/soak.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
 import { verifyLog } from '../../../log/verify.ts'
 import { detectFormat } from '../formats/index.ts'
@@ -29,7 +30,7 @@ const formats = [
 const kept = async (store: TestStore) => (await store.events()).filter((type) => type.startsWith('library.'))
 
 describe.each(formats)('%s', (name) => {
-  it.each([1, 2, 3])('is reported as it is, again as unchanged, later as what changed; seed %i', async (seed) => {
+  it.each(sampled([1, 2, 3], 1))('is reported as it is, again as unchanged, later as what changed; seed %i', async (seed) => {
     const store = await testStore()
     const { source, truth } = await makeExport(name, { seed, conversations: 8 })
     const format = await detectFormat(source)

@@ -2,6 +2,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { otherDevice } from '../../../../tests/kit/other-device.ts'
+import { sized } from '../../../../tests/kit/soak.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
 import type { EventTarget } from '../../../contract/events.ts'
 import type { IncomingEvent } from '../../../log/accept-check.ts'
@@ -93,6 +94,6 @@ it('of whatever history (property)', async () => {
       expect(together.stray).toBe(0)
       for (const { store } of [one, all]) await store[Symbol.asyncDispose]()
     }),
-    { numRuns: 60 },
+    { numRuns: sized(20, 240) },
   )
 })
