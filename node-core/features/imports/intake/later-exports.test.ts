@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { makeExport } from '../../../../tests/kit/exports.ts'
 import { dumpShown } from '../../../../tests/kit/library-dump.ts'
+import { sampled } from '../../../../tests/kit/soak.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
 import { type ExportFormat, exportFormats } from '../../../../tests/kit/written-exports.ts'
 
@@ -21,7 +22,7 @@ async function shownIn(store: TestStore, name: ExportFormat): Promise<Map<string
 }
 
 describe.each(formats)('%s', (name) => {
-  it.each([11, 12])('keeps what the later export said when the earlier one comes after it, seed %i', async (seed) => {
+  it.each(sampled([11, 12], 1))('keeps what the later export said when the earlier one comes after it, seed %i', async (seed) => {
     const earlier = (await makeExport(name, { seed, conversations: 24 })).source
     const later = (await makeExport(name, { seed, conversations: 24, revise: true })).source
 
