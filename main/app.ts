@@ -1,4 +1,4 @@
-/** The desktop app put together: each part is made here, and knows of the others what it is given. */
+/** Composition root of the desktop app: creates each component and passes it its dependencies. */
 import { isAbsolute, join } from 'node:path'
 import { app, BrowserWindow, dialog, type IpcMainInvokeEvent, ipcMain, session, shell } from 'electron'
 import type { Start } from '../node-core/contract/desktop.ts'
@@ -49,21 +49,21 @@ import { createWindows } from './windows/windows.ts'
 
 const out = join(import.meta.dirname, '..')
 
-/** What comes from the machine itself, by the entry. */
+/** System services supplied by the entry point. */
 export interface SystemServices {
   /** Milliseconds since 1970. */
   now(): number
   random: RandomBytes
-  /** The variables that the app was started with. */
+  /** Environment variables at launch. */
   readonly environment: Readonly<Record<string, string | undefined>>
-  /** Has the app started again as soon as it has ended, with what came too late for this run. */
+  /** Relaunches the app after it exits, passing on launch requests that arrived during shutdown. */
   restart(late: readonly LaunchRequest[]): void
 }
 
 /**
- * Starts the node, and opens a window where what was handed over wants one.
- * @param options the node's
- * @param first what this start itself hands over; everything later comes by `handover`
+ * Starts the node, and opens a window if the launch request asks for one.
+ * @param options the node's options
+ * @param first this launch's request; later ones arrive through `handover`
  */
 export function createApp(
   options: Omit<Start, 'type'>,
@@ -76,7 +76,7 @@ export function createApp(
     version: app.getVersion(),
     system: `${process.platform} ${process.arch}`,
   })
-  // A monitor only looks on: what follows from the error stays as Electron has it.
+  // A monitor records the error without changing how Electron handles it.
   process.on('uncaughtExceptionMonitor', ({ stack = '' }) =>
     reports.write({ what: 'app', at: now(), code: 1, ran: null, ready: true, words: stack }),
   )
@@ -97,7 +97,7 @@ export function createApp(
       }),
   })
   const { node } = keyring
-  // A session in memory: nothing that the page shows is ever written to a profile.
+  // An in-memory session, so that no displayed content is written to a browser profile.
   const memory = session.fromPartition('window')
   guardSession(memory)
   const doors = { address: keyring.address, refused: node.refused }
@@ -120,10 +120,10 @@ export function createApp(
     updates.stayed()
   }
   const locked = () => keyring.locks.state.is !== 'open'
-  // A node that was given up may never have had its passphrase.
+  // Require a ready node: one that kept crashing may never have verified the passphrase.
   const drafts = createDrafts(() => !locked() && node.state.state === 'ready')
   const contextMenu = createContextMenus({ windows, words })
-  /** What every window of the app gets, whatever it shows. */
+  /** Attaches the handlers that every window needs. */
   const care = (window: BrowserWindow) => {
     recover(window, { words, now })
     guardUnsavedChanges(window, { words, locked, stayed, withheld: drafts.withheld, shuttingDown: () => lifetime.shuttingDown })
@@ -183,7 +183,7 @@ export function createApp(
         ? linuxLogin(environment, argumentsOf(options))
         : systemLogin(app, argumentsOf(options), environment['PORTABLE_EXECUTABLE_FILE']),
     knowsMetered: () => pacing.knowsMetered,
-    // What starts an AppImage says so where the system gives it none.
+    // The AppImage launcher passes this flag if the system cannot provide a sandbox.
     sandbox: !process.argv.includes('--no-sandbox'),
     openFolder: (path) => void shell.openPath(path),
   })
@@ -245,7 +245,7 @@ export function createApp(
   handover.take(take)
 }
 
-/** An AppImage is started by its own file: what it was unpacked to is gone after each run. */
+/** Linux autostart. Uses the AppImage's own path, since its mount point disappears after each run. */
 function linuxLogin({ APPIMAGE, XDG_CONFIG_HOME }: SystemServices['environment'], options: readonly string[]) {
   const program = APPIMAGE ? [APPIMAGE] : [app.getPath('exe'), ...(app.isPackaged ? [] : [app.getAppPath()])]
   const folder = XDG_CONFIG_HOME && isAbsolute(XDG_CONFIG_HOME) ? XDG_CONFIG_HOME : join(app.getPath('home'), '.config')

@@ -1,4 +1,4 @@
-/** The desktop app's entry: what has to happen before Electron is ready, and only one instance of the app. */
+/** Desktop entry point: setup before Electron is ready, and the single-instance lock. */
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { app, dialog, Menu, protocol } from 'electron'
@@ -26,21 +26,21 @@ app.enableSandbox()
 guardContents()
 disableDictionaryDownloads()
 if (process.platform === 'win32') {
-  // What Windows knows the app by: its windows in the task bar, and its notifications; and whom it calls when one is clicked.
+  // Windows uses these IDs for taskbar grouping, notifications and notification clicks.
   app.setAppUserModelId('app.vivim.node')
   app.setToastActivatorCLSID('{EAF56BAC-7767-491A-9C37-ECA8EBFCFF18}')
 }
 if (process.platform !== 'darwin') Menu.setApplicationMenu(null)
 
 const handover = createLaunchQueue()
-/** From the sources the first argument names the folder of the app. */
+/** When running from source, the first argument is the app folder. */
 const program = app.isPackaged ? 1 : 2
 const own = process.argv.slice(program)
-/** The app that runs hears of this start by these: Chromium hands the arguments over in an order of its own. */
+/** Sent to an existing instance explicitly, because Chromium reorders the arguments it forwards. */
 const started: SecondInstanceData = { args: own, folder: process.cwd() }
 
 if (app.requestSingleInstanceLock(started)) {
-  // A Mac hands files and links over by events, from before the app is ready on.
+  // macOS delivers files and links as events, which can fire before the app is ready.
   app.on('open-file', (event, path) => {
     event.preventDefault()
     handover.give({ files: [path], links: [], show: 'library' })
@@ -55,7 +55,7 @@ if (app.requestSingleInstanceLock(started)) {
 
 async function run(): Promise<void> {
   const { platform } = process
-  // What was left comes last: it ends with files.
+  // Saved restart arguments go last, because they end with positional arguments.
   const args = [
     ...own,
     ...takeRestartArguments(join(app.getPath('userData'), restartFile), { platform, args: own, now: Date.now() }),
@@ -72,14 +72,14 @@ async function run(): Promise<void> {
     restart(late) {
       const next = relaunchArguments(args, late)
       if (environment['APPIMAGE']) return launchAfterExit(environment['APPIMAGE'], next)
-      // What runs of a portable app is a copy that goes with this run.
+      // A portable app runs from a temporary copy, so relaunch the original.
       const file = environment['PORTABLE_EXECUTABLE_FILE']
       app.relaunch({ args: [...process.argv.slice(1, program), ...next], ...(file && { execPath: file }) })
     },
   })
 }
 
-/** The node's options from the command line; where they are wrong the app says so and ends. */
+/** Parses the node's options. Shows an error and exits if they are invalid. */
 function startOptions(args: readonly string[]): ReturnType<typeof optionsOf> | undefined {
   try {
     return optionsOf(args, process.cwd())

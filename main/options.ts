@@ -1,4 +1,4 @@
-/** The app's command line: what of it is the node's, and what somebody wants shown. */
+/** Parses the desktop app's command line into node options and a launch request. */
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
@@ -6,7 +6,7 @@ import { z } from 'zod'
 import type { ToNode } from '../node-core/contract/desktop.ts'
 import type { LaunchRequest } from './lifetime/launch-queue.ts'
 
-/** What the app takes itself; everything else that begins with “-” is Chromium's own. */
+/** The app's own flags. All others belong to Chromium. */
 const options = {
   'data': { type: 'string' },
   'port': { type: 'string' },
@@ -16,8 +16,8 @@ const options = {
 } as const
 
 /**
- * The node's options among the arguments; relative paths start at `folder`. Unknown arguments are Chromium's own.
- * @throws where a value cannot be used: a sentence for the person
+ * Parses the node's options, resolving paths against `folder`. Ignores unknown arguments.
+ * @throws a `RangeError` with a user-facing message for an invalid value
  */
 export function optionsOf(args: readonly string[], folder: string): Omit<ToNode & { type: 'start' }, 'type'> {
   const { values } = parseArgs({ args: [...args], strict: false, options })
@@ -33,20 +33,19 @@ export function optionsOf(args: readonly string[], folder: string): Omit<ToNode 
   return { ...(data && { data }), ...(passphraseFile && { passphraseFile }), ...(port !== undefined && { port }) }
 }
 
-/** The arguments that {@link optionsOf} reads these options from. */
+/** The inverse of {@link optionsOf}. */
 export const argumentsOf = ({ data, port, passphraseFile }: ReturnType<typeof optionsOf>): string[] => [
   ...(data === undefined ? [] : [`--data=${data}`]),
   ...(port === undefined ? [] : [`--port=${port}`]),
   ...(passphraseFile === undefined ? [] : [`--passphrase-file=${passphraseFile}`]),
 ]
 
-/** What is taken of one start: nobody means more, and a longer path or link is none. */
+/** Limits per launch: files, links, and characters per argument. */
 const limits = { files: 200, links: 20, signs: 4096 } as const
 
 /**
- * What a start of the app hands over: files and `vivim://` links, as a file manager or a browser puts them behind the
- * options, and whether there shall be a window. Nothing is said yet of whether they can be used.
- * @param folder where relative paths start: of a second start, its own
+ * Extracts the files, `vivim://` links and requested window from the arguments. Files and links are validated later.
+ * @param folder the launching process's working directory
  */
 export function parseLaunchRequest(args: readonly string[], folder: string): LaunchRequest {
   const { positionals, values } = parseArgs({ args: [...args], strict: false, options })
@@ -64,7 +63,7 @@ export function parseLaunchRequest(args: readonly string[], folder: string): Lau
   }
 }
 
-/** A path, which launchers may write as a URL (`%U`, Desktop Entry Specification); none of another scheme or another machine. */
+/** Accepts a path or a local file URL (`%U` in a desktop entry). Returns undefined for other schemes or hosts. */
 function pathOf(argument: string): string | undefined {
   if (!/^[a-z][a-z0-9+.-]+:/i.test(argument)) return argument
   try {
@@ -75,21 +74,21 @@ function pathOf(argument: string): string | undefined {
 }
 
 const started = z.object({ args: z.array(z.string()), folder: z.string() })
-/** What a start tells of itself to the app that runs already. */
+/** The data that a second instance sends to the running one. */
 export type SecondInstanceData = z.output<typeof started>
 
-/** What another start hands over, by what it said of itself; where that is not whole, it is a start and nothing more. */
+/** Parses a second instance's data. Invalid data counts as a launch without arguments. */
 export function parseSecondInstance(said: unknown): LaunchRequest {
   const { success, data } = started.safeParse(said)
   return success ? parseLaunchRequest(data.args, data.folder) : parseLaunchRequest([], '/')
 }
 
-/** Options that are about one start alone. */
+/** Options that are not carried over to a relaunch. */
 const shows = ['hidden', 'capture']
 
 /**
- * The arguments of a new run that takes over what came too late for this one.
- * @param args of this run: its options stay, what it was handed itself does not come again
+ * Builds the relaunch arguments for requests that arrived during shutdown.
+ * @param args this run's arguments; options are kept, files and links are dropped
  */
 export function relaunchArguments(args: readonly string[], late: readonly LaunchRequest[]): string[] {
   const { tokens } = parseArgs({ args: [...args], strict: false, options, tokens: true })
@@ -106,7 +105,7 @@ export function relaunchArguments(args: readonly string[], late: readonly Launch
   ]
 }
 
-/** What the app's own start hands over; a Mac, which gives no arguments at sign-in, says itself that it was one. */
+/** The initial launch request. macOS passes no arguments at login, so `atLogin` implies a hidden start. */
 export const initialLaunchRequest = (args: readonly string[], folder: string, atLogin: boolean): LaunchRequest => {
   const handed = parseLaunchRequest(args, folder)
   return { ...handed, show: atLogin ? 'nothing' : handed.show }

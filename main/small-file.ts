@@ -1,10 +1,7 @@
-/** Small files of the app's own state. */
+/** Writes the app's state files. */
 import { renameSync, writeFileSync } from 'node:fs'
 
-/**
- * Writes a file whole or not at all. Answers false where the disk is full or does not take it: for state that is not worth
- * more than to be known again at the next start.
- */
+/** Writes a file atomically. Returns false on failure instead of throwing, so use it only for non-critical state. */
 export function writeSmallFile(path: string, text: string): boolean {
   try {
     writeFileSync(`${path}.new`, text, { mode: 0o600 })

@@ -1,4 +1,4 @@
-/** Whether a backup is good: the person chooses it, and the node reads it to its end. */
+/** Backup verification: the user picks a file and the node reads all of it. */
 import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
 import { askNode, type NodeChannel } from '../node/ask.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
@@ -10,7 +10,7 @@ interface IpcCaller {
 export interface BackupCheckDeps {
   /** Its `address` rejects while the windows are locked. */
   readonly node: NodeChannel
-  /** Has the person choose a backup; undefined where they did not. */
+  /** Shows a backup picker. Resolves to undefined if cancelled. */
   readonly chooseBackup: (kind: 'file', asker: IpcCaller) => Promise<string | undefined>
 }
 

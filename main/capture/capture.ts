@@ -1,4 +1,4 @@
-/** Quick capture: a small window above all others, which a shortcut opens from anywhere. */
+/** Quick capture: a small always-on-top window opened by a global shortcut. */
 import { app, type BrowserWindow, globalShortcut } from 'electron'
 import { captureWindowPath } from '../../node-core/contract/shell-capture.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
@@ -6,12 +6,12 @@ import { defaultWindowState, type WindowState } from '../windows/window-state.ts
 import { createShortcut } from './shortcut.ts'
 
 export interface CaptureDeps {
-  /** Where the shortcut is kept. */
+  /** Path of the shortcut settings file. */
   readonly file: string
   readonly wayland: boolean
-  /** Makes a window that shows an address of the page; it shows itself once there is something to see. */
+  /** Creates a window that shows itself after its first paint. */
   readonly create: (state: WindowState) => BrowserWindow
-  /** Takes care of a page that fails, and asks before one goes that holds something. */
+  /** Attaches crash recovery and the unsaved-changes prompt. */
   readonly care: (window: BrowserWindow) => void
 }
 export interface Capture {
@@ -19,7 +19,7 @@ export interface Capture {
     ShellHandlers<{ sender: Electron.WebContents }>,
     'capture.close' | 'capture.shortcut' | 'capture.choose'
   >
-  /** Opens the small window, or brings it to the front with what is typed in it. */
+  /** Opens the capture window, or focuses the existing one with its text intact. */
   open(): void
 }
 
@@ -38,7 +38,7 @@ export function createCapture({ file, wayland, create, care }: CaptureDeps): Cap
     return made
   }
   const open = () => {
-    // One that was just made shows itself once there is something to see.
+    // A new window shows itself after its first paint.
     if (!window) window = make()
     else {
       if (window.isMinimized()) window.restore()

@@ -1,4 +1,4 @@
-/** The shortcut that opens the small window from anywhere: off until a person chooses one, and kept in a small file of the app. */
+/** The global quick-capture shortcut. It is off until the user chooses one. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { z } from 'zod'
 import { accelerator, type CaptureShortcut } from '../../node-core/contract/shell-capture.ts'
@@ -6,17 +6,17 @@ import { accelerator, type CaptureShortcut } from '../../node-core/contract/shel
 const settingsSchema = z.object({ keys: accelerator.nullable() })
 
 export interface ShortcutDeps {
-  /** Where the choice is kept. */
+  /** Path of the settings file. */
   readonly file: string
-  /** The system's shortcuts; `register` answers false, or throws, where it gives none. */
+  /** `register` returns false or throws if the shortcut is unavailable. */
   readonly system: Pick<Electron.GlobalShortcut, 'register' | 'unregister'>
-  /** Whether the desktop hands out shortcuts itself. */
+  /** True on Wayland, where the compositor controls global shortcuts. */
   readonly wayland: boolean
   readonly pressed: () => void
 }
 export interface Shortcut {
   state(): CaptureShortcut
-  /** Another one from now on, or none; one that cannot be had is kept, and tried again at the next start. */
+  /** Sets or clears the shortcut. An unavailable one is still saved and retried at the next start. */
   choose(keys: string | null): CaptureShortcut
 }
 
@@ -29,13 +29,13 @@ export function createShortcut({ file, system, wayland, pressed }: ShortcutDeps)
     try {
       works = system.register(keys, pressed)
     } catch {
-      // keys that this system does not know
+      // This platform does not support the accelerator.
     }
   }
   take()
   const state = (): CaptureShortcut => ({
     keys,
-    // There the system takes every key, and none arrives while another program has the focus, unless the desktop lets it.
+    // On Wayland, registration always succeeds, but the shortcut works globally only if the compositor allows it.
     is: keys === null ? 'off' : wayland ? 'wayland' : works ? 'on' : 'taken',
   })
   return {

@@ -1,4 +1,4 @@
-/** What pages may ask about keys and locks. */
+/** IPC handlers for keys and locks. */
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { isKeyFileCorrupt, type KeysState } from '../../node-core/contract/shell-keys.ts'
 import type { ShellMethodName } from '../../node-core/contract/shell-names.ts'
@@ -7,7 +7,7 @@ import { bytesOf, type Keys } from './keys.ts'
 import type { Locks } from './locks.ts'
 import type { LockSettingsStore } from './settings.ts'
 
-/** Who asked: a window's page. */
+/** The renderer that made the call. */
 export interface IpcCaller {
   readonly sender: Electron.WebContents
 }
@@ -19,17 +19,17 @@ export interface KeysHandlerDeps {
   readonly locks: Locks
   readonly settings: LockSettingsStore
   readonly state: () => KeysState
-  /** Starts the node where it does not run. */
+  /** Starts the node if it is not running. */
   readonly again: () => void
-  /** The system's own question who is there, and why that is asked. Rejects where it was not answered. */
+  /** Shows the OS authentication prompt (Touch ID) with a reason. Rejects unless it succeeds. */
   readonly touch: (why: 'locks.touch' | 'phrase.touch') => Promise<void>
-  /** Shows the 24 words in front of the asking page's window, until a person closes them or `closing` is aborted. */
+  /** Shows the recovery phrase in a dialog on the caller's window, until dismissed or `closing` aborts. */
   readonly showPhrase: (phrase: string, asker: IpcCaller, closing: AbortSignal) => Promise<void>
 }
 
 export function keysHandlers({ keys, locks, settings, state, again, touch, showPhrase }: KeysHandlerDeps): KeysHandlers {
   const given = (current: string | undefined) => (current === undefined ? {} : { current: bytesOf(current) })
-  /** What a screen offers is taken while that screen is shown, and at no other time. */
+  /** Rejects an action unless the screen that offers it is showing. */
   const while_ = (...shown: KeysState['is'][]) => {
     if (!shown.includes(state().is)) throw new VivimError('conflict')
   }
@@ -74,15 +74,15 @@ export function keysHandlers({ keys, locks, settings, state, again, touch, showP
     },
     async 'phrase.show'({ passphrase }, asker) {
       while_('open')
-      // Whoever is at an open window may read the library; the words are more than that. The system asks as well where there
-      // is a passphrase: keys from its keychain can be given one at an open window.
+      // The phrase is more sensitive than the library, so authenticate again. Require the OS prompt even with a passphrase,
+      // because anyone at an unlocked window can put keychain keys under a passphrase of their own.
       if (keys.typed) await checked(passphrase)
       await touch('phrase.touch')
       const { phrase } = await keys.task({ do: 'phrase' })
       if (!phrase) throw new VivimError('internal')
       const text = new TextDecoder().decode(phrase)
       phrase.fill(0)
-      // A lock may have closed meanwhile, and one that closes now takes them off the screen.
+      // The app may have locked while waiting. A later lock dismisses the dialog.
       while_('open')
       const closing = new AbortController()
       const end = locks.on(() => closing.abort())
@@ -101,12 +101,12 @@ export function keysHandlers({ keys, locks, settings, state, again, touch, showP
       await locks.lockEverything()
     },
     async 'locks.unlock'({ passphrase }) {
-      // By the lock itself: a node that failed is what windows show, and opens nothing.
+      // Use the lock state, not the UI state, which shows a node failure even while locked.
       const { is } = locks.state
-      // A typed passphrase is forgotten where everything is locked: there the node asks for it.
+      // A full lock discards the passphrase, so in that case the node asks for it at startup.
       if (is === 'windows' && keys.typed) await checked(passphrase)
       else if (is !== 'open') await touch('locks.touch')
-      // Another lock may have closed meanwhile, for which nothing was asked.
+      // Do not release a different lock that engaged during authentication.
       if (locks.state.is !== is) throw new VivimError('conflict')
       locks.unlock()
     },

@@ -1,22 +1,22 @@
-/** When windows lock by themselves: with the system's screen, or when nobody has touched the computer for so long. */
+/** Locks the windows automatically on screen lock or after inactivity. */
 import type { LockSettings } from '../../node-core/contract/shell-keys.ts'
 import type { Locks } from './locks.ts'
 
-/** What is told and asked of the system; Electron's `powerMonitor`. */
+/** The subset of Electron's `powerMonitor` used here. */
 export interface ScreenWatch {
   on(event: 'lock-screen' | 'unlock-screen', listener: () => void): unknown
-  /** Seconds without a key or a movement. */
+  /** Seconds since the last keyboard or mouse input. */
   getSystemIdleTime(): number
-  /** `locked` where the system says so: on Linux that is not told by an event, and some desktops do not say it at all. */
+  /** Returns `locked` if the screen is locked. Linux has no event for this, and some desktops never report it. */
   getSystemIdleState(seconds: number): string
 }
 
-/** How often it is looked how long nobody was there, in milliseconds. */
+/** Poll interval in milliseconds. */
 const pollIntervalMs = 15_000
 
 /**
- * Watches until the app ends. The system's own unlocking is answer enough where it was the system that locked.
- * @param repeat calls `work` every so many milliseconds
+ * Watches until the app exits. Unlocking the screen releases a lock that the screen lock caused.
+ * @param repeat calls `work` at the given interval
  */
 export function watchScreen(
   locks: Locks,

@@ -1,4 +1,4 @@
-/** Keys and locks put together: what main/app.ts makes of this folder. */
+/** Wires up key management and locking for main/app.ts. */
 import { join } from 'node:path'
 import { classifyKeychainError } from '../../node-core/adapters/keychain-os/classify-error.ts'
 import { openOsKeychain } from '../../node-core/adapters/keychain-os/keychain.ts'
@@ -19,18 +19,18 @@ import { classifyKeychainProblem, stateOf } from './state.ts'
 
 export type { RandomBytes }
 
-/** How long a person has to unlock the system's keychain when it asks, in milliseconds. */
+/** Timeout for the OS keychain's unlock prompt, in milliseconds. */
 const keychainTimeoutMs = 120_000
 
 export interface KeyringDeps {
-  /** The app's own folder. */
+  /** The app's user data folder. */
   readonly folder: string
-  /** Which store, by whatever the app tells stores apart by. */
+  /** Identifies the store. */
   readonly store: string
-  /** What Electron would seal with: its name for the system's keychain. */
+  /** Returns the name of Electron's `safeStorage` backend. */
   readonly sealedBy: () => string
   readonly screen: ScreenWatch
-  /** Undefined where the system has no question of its own. */
+  /** Undefined if the OS has no authentication prompt. */
   readonly touch: KeysHandlerDeps['touch'] | undefined
   readonly showPhrase: KeysHandlerDeps['showPhrase']
   readonly chooseBackup: RestoreDeps['chooseBackup']
@@ -38,22 +38,22 @@ export interface KeyringDeps {
   readonly mayGiveUp: RestoreDeps['mayGiveUp']
   /** Starts the node with these keys. */
   readonly start: (keys: Keys) => NodeProcess
-  /** Loads every window's page anew. */
+  /** Reloads all windows. */
   readonly clearWindows: () => void
-  /** Tells every window's page. */
+  /** Sends the state to all windows. */
   readonly tell: (state: KeysState) => void
   readonly random: RandomBytes
   readonly repeat: (milliseconds: number, work: () => void) => void
 }
 
 export interface Keyring {
-  /** The node; one that is stopped because everything is locked does not start before that lock opens. */
+  /** The node. `start` does nothing while the app is fully locked. */
   readonly node: NodeProcess
-  /** Where the node is, for windows: nowhere while they are locked. */
+  /** The node's address for windows. Rejects while they are locked. */
   readonly address: NodeProcess['address']
   readonly locks: Locks
   readonly state: () => KeysState
-  /** Whether the node's keys were opened with a passphrase that a person typed. */
+  /** Whether the keys were unlocked with a user-entered passphrase. */
   readonly typed: () => boolean
   /** See {@link Restore}. */
   readonly mayStop: Restore['mayStop']
@@ -79,7 +79,7 @@ export function createKeyring(parts: KeyringDeps): Keyring {
   const locks = createLocks({
     tellNode: (type) => {
       node?.post({ type })
-      // A person is there again, whom the node waited for.
+      // The user is back, so retry a node that crashed repeatedly.
       if (type === 'unlock' && node?.state.state === 'given-up') node.start()
     },
     mayStop: () => restore?.mayStop(),

@@ -1,8 +1,7 @@
 /**
- * The system's keychain for the node, over the port. The keychain is opened, and proved, once for each start of the node.
- *
- * Invariants: `set` is acknowledged once what was written has been read back; `open` fails where the keychain does, so that
- * nothing is ever taken for absent in a keychain that does not work.
+ * Proxies the OS keychain to the node over the message port. The keychain is opened and tested once per node start.
+ * Invariants: `set` succeeds only after reading the value back. `open` fails if the keychain does, so a broken keychain is
+ * never mistaken for missing keys.
  */
 import type { KeychainAnswer, KeychainRequest, StartKeys } from '../../node-core/contract/desktop-keys.ts'
 import { toProblem, VivimError } from '../../node-core/contract/errors.ts'
@@ -10,14 +9,14 @@ import type { Keychain } from '../../node-core/ports/keychain.ts'
 import type { EntryNames } from './names.ts'
 
 export interface KeychainProxy {
-  /** What the keychain holds of this store; nothing where it cannot be opened: the node asks for it, and hears why. */
+  /** Returns this store's secrets. Empty if the keychain cannot be opened; the node gets the error on its own request. */
   held(): Promise<StartKeys['held']>
   answer(question: KeychainRequest): Promise<Omit<KeychainAnswer, 'type' | 'ask'>>
-  /** Why the keychain could not be opened the last time; undefined where it could. */
+  /** The error from the last attempt to open the keychain, if any. */
   readonly trouble: unknown
 }
 
-/** @param open the system's keychain, proved; throws where there is none or it is locked */
+/** @param open opens and tests the OS keychain; throws if it is missing or locked */
 export function createKeychainProxy(open: () => Promise<Keychain>, names: EntryNames): KeychainProxy {
   let opened: Promise<Keychain> | undefined
   let trouble: unknown
@@ -53,7 +52,7 @@ export function createKeychainProxy(open: () => Promise<Keychain>, names: EntryN
     const kept = await os.get(entry)
     const same = kept !== undefined && Buffer.compare(kept, question.secret) === 0
     kept?.fill(0)
-    if (!same) throw new VivimError('keychain-unavailable', 'It does not keep what it is given.')
+    if (!same) throw new VivimError('keychain-unavailable', 'The keychain failed to store a key.')
     names.add(entry)
     return {}
   }
@@ -63,7 +62,7 @@ export function createKeychainProxy(open: () => Promise<Keychain>, names: EntryN
       return trouble
     },
     async held() {
-      // Each start looks anew: the keychain may have come, gone or been unlocked.
+      // Reopen at each start, because the keychain's availability may have changed.
       opened = undefined
       trouble = undefined
       if (names.all.length === 0) return []

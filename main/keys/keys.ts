@@ -1,6 +1,6 @@
 /**
- * The node's keys: taken out of the system's keychain at each start of the node and handed over in memory, or opened by a
- * passphrase that a person types. What the app itself holds is that passphrase, until everything is locked or the app ends.
+ * Supplies the node's keys at each start: secrets from the OS keychain, passed in memory, or the user's passphrase. The app
+ * retains only the passphrase, until a full lock or exit.
  */
 import { timingSafeEqual } from 'node:crypto'
 import type { FromNode, Start, ToNode } from '../../node-core/contract/desktop.ts'
@@ -10,55 +10,52 @@ import type { KeyStorageInfo } from '../../node-core/contract/shell-keys.ts'
 import type { KeychainProxy } from './keychain-proxy.ts'
 
 export interface Keys {
-  /** What the node starts with; gathered anew for each start, so that nothing has to be kept in between. Never rejects. */
+  /** Collects the secrets for one start, so none need to be cached. Never rejects. */
   gather(): Promise<Pick<Start, 'keys'>>
-  /** Hears what the node says; `answer` reaches the very process that said it. */
+  /** Handles a node message. `answer` replies to the process that sent it. */
   hear(message: FromNode, answer: (message: ToNode) => void): void
   readonly recovering: boolean
   readonly about: KeyStorageInfo | undefined
-  /** Whether the keys rest under a passphrase that a person typed, also while the node is on its way. */
+  /** Whether a user-entered passphrase protects the keys. Also valid while the node is starting. */
   readonly typed: boolean
-  /** For the next start: the passphrase of the key file, or of a new one. */
+  /** Sets the key file passphrase for the next start. */
   give(passphrase: string): void
-  /** For the next start of a new store: a passphrase is made, and kept in a file. */
+  /** Makes the next start generate and store a passphrase for a new store. */
   generate(): void
-  /** For the next start: the 24 words, and a passphrase where there is no keychain. */
+  /** Makes the next start recover the keys from the phrase. Needs a passphrase if there is no OS keychain. */
   recover(phrase: string, passphrase: string | undefined): void
-  /** For the next start: the 24 words of a library that takes the other's place, and the backup that it comes from. */
+  /** Makes the next start replace the library, using a recovery phrase and an optional backup. */
   restore(phrase: string, backup: string | undefined): void
-  /** Has the running node do something. Errors: as it says, `unavailable` where none runs. */
+  /** Runs a key operation on the node and rethrows its errors. Error: `unavailable` if it is not running. */
   task(task: KeysTask): Promise<KeysAnswer>
-  /**
-   * Resolves where `text` is the passphrase; without a node it is compared with the one that is held.
-   * Error: `keychain-wrong-passphrase`.
-   */
+  /** Verifies the passphrase, against the retained copy if the node is not running. Error: `keychain-wrong-passphrase`. */
   check(text: string): Promise<void>
-  /** The node does not run: nothing is answered any more. */
+  /** Fails all pending tasks after the node has stopped. */
   ended(): void
-  /** Fills what is held with zeros. */
+  /** Zeroes the retained secrets. */
   forget(): void
 }
 
 export interface KeysDeps {
   readonly door: KeychainProxy
-  /** Says something to the node that runs. */
+  /** Sends a message to the running node. */
   readonly say: (message: { type: 'keys'; ask: number; task: KeysTask }) => void
-  /** True while the windows are locked: a session that a new start of the node begins is ended again. */
+  /** True while the windows are locked. The session of a restarted node is then ended immediately. */
   readonly windowsLocked: () => boolean
-  /** Called whenever something that windows show may have changed. */
+  /** Called when the UI state may have changed. */
   readonly changed: () => void
 }
 
 export function createKeys({ door, say, windowsLocked, changed }: KeysDeps): Keys {
   let place: KeyLocation | undefined
-  /** Where the keys were when a node last said so. */
+  /** The backend last reported by the node. */
   let backend: KeyLocation['backend'] | undefined
   let passphrase: Buffer | undefined
   let phrase: Buffer | undefined
   let restore: { phrase: Buffer; backup?: string } | undefined
   let generate = false
   let recovering = false
-  /** Copies that the node was started with: the port has copied them again. */
+  /** Secrets sent at startup, zeroed once the port has copied them. */
   let handedOut: Uint8Array[] = []
   const wipe = () => {
     for (const bytes of handedOut) bytes.fill(0)
@@ -106,7 +103,7 @@ export function createKeys({ door, say, windowsLocked, changed }: KeysDeps): Key
     async gather() {
       wipe()
       place = undefined
-      endTasks('The node was started again.')
+      endTasks('The node was restarted.')
       const held = await door.held()
       const once = { ...(phrase && { phrase }), ...(restore && { restore }), ...(generate && { generate }) }
       recovering = phrase !== undefined
@@ -171,7 +168,7 @@ export function createKeys({ door, say, windowsLocked, changed }: KeysDeps): Key
     },
     ended() {
       place = undefined
-      endTasks('The node has ended.')
+      endTasks('The node has stopped.')
     },
     forget() {
       keep(undefined)
@@ -183,5 +180,5 @@ export function createKeys({ door, say, windowsLocked, changed }: KeysDeps): Key
   }
 }
 
-/** Text as bytes, which can be filled with zeros; the string itself stays where the engine put it until it is collected. */
+/** Encodes text into a buffer that can be zeroed. The original string stays in memory until garbage collection. */
 export const bytesOf = (text: string): Buffer => Buffer.from(text, 'utf8')

@@ -1,33 +1,33 @@
 /**
- * The two locks. The windows': their session ends, nothing of the library stays in a page, and the node goes on. Of everything:
- * the node is stopped too, and its keys are forgotten.
+ * The two lock levels. The window lock ends the UI session and clears the windows while the node keeps running. The full
+ * lock also stops the node and discards its keys.
  */
 import type { LockedBy } from './state.ts'
 
 export type LockState = { readonly is: 'open' | 'closed' } | { readonly is: 'windows'; readonly by: LockedBy }
 
-/** For whoever offers to lock: menus, the tray. */
+/** Lock controls, used by the menus and the tray. */
 export interface Locks {
   readonly state: LockState
-  /** Ends the windows' session; where everything is locked nothing happens. */
+  /** Ends the windows' session. Does nothing if already locked. */
   lockWindows(by?: LockedBy): void
-  /** Stops the node and forgets its keys; resolves once it has stopped, or once the person would rather not. */
+  /** Stops the node and discards its keys. Resolves when it has stopped or the user cancels. */
   lockEverything(): Promise<void>
-  /** Lets the windows in again, or starts the node again. Whoever calls has asked what there is to ask. */
+  /** Unlocks the windows or restarts the node. The caller must authenticate the user first. */
   unlock(): void
-  /** Calls `listener` whenever the state changes; answers how to end that. */
+  /** Subscribes to state changes and returns an unsubscribe function. */
   on(listener: (state: LockState) => void): () => void
 }
 
 export interface LockDeps {
   /** Tells the node to end the windows' session, or to begin one again. */
   tellNode(lock: 'lock' | 'unlock'): void
-  /** The person's answer whether the node may end; undefined where there is nothing to ask. */
+  /** Asks the user whether the node may stop. Returns undefined if no confirmation is needed. */
   mayStop(): Promise<boolean> | undefined
   stopNode(): Promise<void>
   startNode(): void
   forgetKeys(): void
-  /** Loads every window's page anew: what it held in memory is gone with it. */
+  /** Reloads all windows, clearing renderer memory. */
   clearWindows(): void
 }
 
@@ -64,7 +64,7 @@ export function createLocks({ tellNode, mayStop, stopNode, startNode, forgetKeys
       if (is === 'open') return
       become({ is: 'open' })
       if (is === 'windows') tellNode('unlock')
-      // It may be closing its store still.
+      // The node may still be closing its store.
       else void stopping?.then(startNode)
     },
     on(listener) {

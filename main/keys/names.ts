@@ -1,6 +1,6 @@
 /**
- * Which entries of the keychain belong to which store: names without secrets, in a small file of the app. What is missing
- * in it costs a question at the next start and nothing else, so that a damaged file is an empty one.
+ * Caches each store's keychain entry names (no secrets). A missing name only costs an extra lookup at the next start, so a
+ * corrupt file is treated as empty.
  */
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
@@ -14,16 +14,13 @@ export interface EntryNames {
   remove(entry: string): void
 }
 
-/**
- * @param path the file
- * @param store which store, by whatever the app tells stores apart by
- */
+/** Opens the cache at `path` for the store identified by `store`. */
 export function openEntryNames(path: string, store: string): EntryNames {
   const stores = read(path)
   const names = new Set(stores[store] ?? [])
   const write = () => {
     stores[store] = [...names]
-    // A key that the keychain has kept is no failure because its name was not written down.
+    // Ignore write failures: the key itself is safely in the keychain.
     writeSmallFile(path, JSON.stringify(stores))
   }
   return {

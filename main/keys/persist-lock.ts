@@ -1,6 +1,6 @@
 /**
- * Windows that were locked are locked at the next start too, where the system has a question of its own: else who quits the app
- * and starts it again is let in unasked. What the system's screen locked is opened by that, and is not kept.
+ * Persists the window lock on systems with OS authentication, so that relaunching the app cannot bypass it. A lock caused by
+ * the screen lock is not persisted.
  */
 import { existsSync, rmSync } from 'node:fs'
 import { writeSmallFile } from '../small-file.ts'

@@ -1,12 +1,12 @@
-/** What the dialogue with the 24 words says: no Electron. */
+/** Builds the text of the recovery phrase dialog. */
 import type { Words } from '../messages/index.ts'
 
-/** Few enough for the narrowest dialogue, which would break a longer line between a word and its number. */
+/** Fits the narrowest dialog, which would otherwise wrap between a number and its word. */
 const perLine = 2
-/** The words are English wherever the rest is read from. */
+/** Keeps the English words in order in right-to-left locales. */
 const leftToRight = '\u200e'
 
-/** Numbered, since what is read out has no lines; the only button closes. */
+/** Words are numbered because screen readers do not convey layout. */
 export function phraseDialog(say: Words, phrase: string): { message: string; detail: string; buttons: string[] } {
   const numbered = phrase.split(' ').map((word, index) => `${index + 1}. ${word}`)
   const lines = Array.from(

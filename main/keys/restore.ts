@@ -1,7 +1,6 @@
 /**
- * Getting everything back from another machine. The node ends, makes the library beside the one that is here, and then opens
- * what has taken its place. Meanwhile nothing reaches the old library: what is opened with the app or sent by other devices
- * waits for the new one. Whatever fails leaves all as it was.
+ * Restores a library. The node restarts, builds the new library next to the current one, then swaps it in. Imports and sync
+ * wait until then, so nothing is written to the old library. A failure leaves everything unchanged.
  */
 import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
 import { isDamaged, type KeysState } from '../../node-core/contract/shell-keys.ts'
@@ -14,20 +13,20 @@ import type { RestoreState } from './state.ts'
 export interface RestoreDeps {
   readonly keys: Pick<Keys, 'task' | 'restore'>
   readonly node: Pick<NodeProcess, 'hear' | 'on' | 'post' | 'restart'>
-  /** What windows show now. */
+  /** The current UI state. */
   readonly shown: () => KeysState
-  /** Has the person choose a backup; undefined where they did not. */
+  /** Shows a backup picker. Resolves to undefined if cancelled. */
   readonly chooseBackup: (kind: 'file' | 'folder', asker: IpcCaller) => Promise<string | undefined>
-  /** Whether the person has the library that is here put aside. */
+  /** Asks the user to confirm moving the current library aside. */
   readonly mayPutAside: (asker: IpcCaller) => Promise<boolean>
-  /** Whether the person gives up what is coming back. */
+  /** Asks the user to confirm abandoning the restore. */
   readonly mayGiveUp: () => Promise<boolean>
   readonly changed: () => void
 }
 
 export interface Restore {
   readonly state: RestoreState | undefined
-  /** The person's answer whether the node may end, where that would lose what has come back so far; undefined elsewhere. */
+  /** Asks for confirmation if stopping the node would lose restore progress. Otherwise returns undefined. */
   mayStop(): Promise<boolean> | undefined
   readonly handlers: Pick<ShellHandlers<IpcCaller>, 'restore.begin' | 'restore.cancel' | 'restore.seen'>
 }
@@ -35,9 +34,9 @@ export interface Restore {
 export function createRestore(parts: RestoreDeps): Restore {
   const { keys, node, shown, chooseBackup, mayPutAside, mayGiveUp, changed } = parts
   let state: RestoreState | undefined
-  /** The page that asked, until the words have opened the backup: there they can still be put right. */
+  /** The renderer's call. It stays pending until the phrase has opened the backup, so a mistake can be corrected in the form. */
   let asked: PromiseWithResolvers<void> | undefined
-  /** What the node had against that; the page hears it once the library that is here is open again, and it can ask anew. */
+  /** The node's error, reported once the current library has reopened and a retry is possible. */
   let refusal: VivimError | undefined
   let question: Promise<boolean> | undefined
   const become = (next: RestoreState | undefined) => {
@@ -60,8 +59,8 @@ export function createRestore(parts: RestoreDeps): Restore {
   })
   node.on(({ state: now }) => {
     if (now === 'starting') return
-    // Whoever made it would have said how that went.
-    const ended = { code: 'unavailable', text: 'The node ended meanwhile.' }
+    // A finished restore would have reported its result by now.
+    const ended = { code: 'unavailable', text: 'The node stopped during the restore.' }
     asked?.reject(refusal ?? errorOf(ended))
     asked = refusal = undefined
     if (state?.is === 'failed') become(undefined)
@@ -79,7 +78,7 @@ export function createRestore(parts: RestoreDeps): Restore {
       return state
     },
     mayStop() {
-      // Once all of it is there the next start goes on with it.
+      // Once all data is staged, the next start completes the restore.
       if (state?.is !== 'restoring' || state.total === 0) return undefined
       question ??= mayGiveUp().finally(() => {
         question = undefined
@@ -89,16 +88,16 @@ export function createRestore(parts: RestoreDeps): Restore {
     handlers: {
       async 'restore.begin'({ phrase, from }, asker) {
         const alone = from === 'words'
-        // Of a library that does not open nobody can say what it holds.
+        // A library that does not open cannot be checked for content.
         const { holds } =
           mayBegin().is === 'open' ? await keys.task({ do: 'check-phrase', phrase: bytesOf(phrase), alone }) : { holds: false }
         const backup = alone ? undefined : await chooseBackup(from, asker)
         if (!alone && backup === undefined) throw new VivimError('cancelled')
         if (holds && !(await mayPutAside(asker))) throw new VivimError('cancelled')
-        // A lock may have closed meanwhile, or another window have begun the same.
+        // Check again: the app may have locked, or another window may have started a restore.
         const now = mayBegin()
         asked = Promise.withResolvers()
-        // The page keeps what was typed for as long as it may have to be put right.
+        // Stay on this screen so that the form keeps its input.
         if (now.is === 'failed') become(now)
         keys.restore(phrase, backup)
         await Promise.all([asked.promise, node.restart()])

@@ -1,8 +1,8 @@
-/** When the windows lock by themselves, kept as a small file of the app. */
+/** Persists the auto-lock settings. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { type LockSettings, lockSettings } from '../../node-core/contract/shell-keys.ts'
 
-/** Locking with the system's screen costs nobody anything: its unlocking opens the windows again. */
+/** Locking with the screen is on by default, since unlocking the screen also unlocks the windows. */
 const defaultSettings: LockSettings = { idleMinutes: 0, withSystem: true }
 
 export interface LockSettingsStore {

@@ -1,11 +1,11 @@
-/** What a window shows of keys and locks, decided from what is known: no Electron, no keychain. */
+/** Pure functions that derive the key and lock state shown in the UI. */
 import type { VivimError } from '../../node-core/contract/errors.ts'
 import type { KeychainProblem, KeysState } from '../../node-core/contract/shell-keys.ts'
 import type { NodeState } from '../node/node-state.ts'
 
-/** Who locked the windows. */
+/** The cause of the window lock. */
 export type LockedBy = Extract<KeysState, { is: 'locked' }>['by']
-/** What unlocks the windows again. */
+/** The method needed to unlock the windows. */
 export type UnlockMethod = Extract<KeysState, { is: 'locked' }>['how']
 
 export interface KeysFacts {
@@ -13,23 +13,23 @@ export interface KeysFacts {
   readonly how: UnlockMethod
   readonly node: NodeState
   readonly trouble: KeychainProblem
-  /** A recovery with the phrase was under way at this start. */
+  /** Whether this start is recovering keys from the phrase. */
   readonly recovering: boolean
-  /** What there is to say of a library that is brought back. */
+  /** The state of the current restore, if any. */
   readonly restore: RestoreState | undefined
 }
-/** `failed`: what kept the library that is here from opening, while the words for another one are looked at. */
+/** `failed` keeps the current library's error on screen while the recovery phrase is checked. */
 export type RestoreState = Extract<KeysState, { is: 'restoring' | 'restored' | 'not-restored' | 'failed' }>
 
-/** What every window shows. */
+/** Computes the state shown by all windows. */
 export function stateOf({ lock, how, node, trouble, recovering, restore }: KeysFacts): KeysState {
   if (lock.is === 'closed') return { is: 'closed' }
-  // Why nothing came back is read first: the library that is here may not open either.
+  // A restore failure takes priority, since the current library may also fail to open.
   if (lock.is === 'open' && restore?.is === 'not-restored') return restore
   if (node.state === 'failed') return failedState(node.error, trouble, recovering)
   if (lock.is === 'windows') return { is: 'locked', by: lock.by, how }
   if (restore) return restore
-  // What else there is to say of the node (that it was given up) is said where it is shown.
+  // The UI reports repeated node crashes separately.
   return node.state === 'ready' || node.state === 'given-up' ? { is: 'open' } : { is: 'opening' }
 }
 
@@ -52,9 +52,9 @@ function failedState({ code, message }: VivimError, trouble: KeychainProblem, re
 }
 
 /**
- * What is the matter with the keychain, in the page's terms.
- * @param found as the keychain's library said it
- * @param backend what Electron would seal with on Linux: a wallet that is there although no Secret Service is
+ * Maps a keychain problem to its UI category.
+ * @param found the problem reported by the keychain adapter
+ * @param backend Electron's `safeStorage` backend, which reveals KWallet running without a Secret Service
  */
 export const classifyKeychainProblem = (found: 'none' | 'locked' | 'silent', backend: string): KeychainProblem =>
   found === 'none' && backend.startsWith('kwallet') ? 'wallet' : found

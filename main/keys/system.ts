@@ -1,4 +1,4 @@
-/** What keys and locks need of Electron: the only file of this folder that knows it. */
+/** Electron bindings for keys and locks. No other file in this folder imports Electron. */
 import { BrowserWindow, dialog, powerMonitor, safeStorage, systemPreferences } from 'electron'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { KeysState } from '../../node-core/contract/shell-keys.ts'
@@ -80,7 +80,7 @@ export function electronKeyringDeps(
     tell(state: KeysState) {
       for (const { webContents } of BrowserWindow.getAllWindows()) webContents.send(shellChannels.event, { type: 'keys', state })
     },
-    // Electron's own loop keeps the app alive; this does not have to.
+    // Electron keeps the process alive, so this timer need not.
     repeat: (milliseconds, work) => void setInterval(work, milliseconds).unref(),
   }
 }

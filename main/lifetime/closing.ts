@@ -1,33 +1,33 @@
-/** What becomes of the app when its last window was closed, and what is asked before it quits. */
+/** Behaviour after the last window closes, and confirmation before quitting. */
 import type { ComputerChoices } from '../../node-core/contract/computer.ts'
 
 export interface LastWindowContext {
   readonly platform: NodeJS.Platform
-  /** Whether there is a tray that shows the app's picture. */
+  /** Whether a system tray is available. */
   readonly tray: boolean
-  /** Whether the app was in sight by more than the small window for quick capture, which comes and goes over one that is not. */
+  /** False if the only window shown was quick capture, over an app running in the background. */
   readonly ordinary: boolean
   readonly whenClosed: ComputerChoices['whenClosed']
 }
 
-/** `ask`: the app would be out of sight, and nobody said yet whether that is wanted. */
+/** Returns `ask` if the app would keep running invisibly and the user has set no preference. */
 export function afterLastWindow({ platform, tray, ordinary, whenClosed }: LastWindowContext): 'stay' | 'quit' | 'ask' {
   if (!ordinary) return 'stay'
   if (whenClosed !== 'auto') return whenClosed
-  // On a Mac an app without windows is what people know; it stands in the dock.
+  // On macOS, apps normally stay in the Dock without windows.
   return tray || platform === 'darwin' ? 'stay' : 'ask'
 }
 
-/** As much of Electron's app as is needed here. */
+/** The subset of Electron's `app` used here. */
 export interface QuittableApp {
   on(event: 'before-quit', listener: (event: { preventDefault(): void }) => void): unknown
   quit(): void
 }
 
 /**
- * Has the person decide before the app quits where that would lose something.
- * @param mayStop their answer, or undefined where there is nothing to ask
- * @param stayed told where they would rather not quit
+ * Asks for confirmation if quitting would lose work.
+ * @param mayStop returns the user's decision, or undefined if none is needed
+ * @param stayed called if the user cancels
  */
 export function askBeforeQuit(
   app: QuittableApp,

@@ -1,4 +1,4 @@
-/** What pages ask of the app's life on this computer, and of its node. */
+/** IPC handlers for computer settings, crash reports and node control. */
 import type { ComputerChoices, CrashReport, NodeProcessState } from '../../node-core/contract/computer.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { CrashReports } from '../node/crash-reports.ts'
@@ -17,7 +17,7 @@ export interface ComputerDeps {
   knowsMetered(): boolean
   readonly sandbox: boolean
   quit(): void
-  /** Opens a folder in the system's own program. */
+  /** Opens a folder in the file manager. */
   openFolder(path: string): void
 }
 export type ComputerHandlers = Pick<
@@ -51,7 +51,7 @@ export function createComputerHandlers(parts: ComputerDeps): ComputerHandlers {
       if (startAtLogin !== undefined && startAtLogin !== login.on) login.set(startAtLogin)
       const given = Object.entries(others).filter(([, value]) => value !== undefined)
       if (given.length > 0 && !choices.change(Object.fromEntries(given)))
-        throw new VivimError('internal', 'It could not be written down, and holds until the app ends.')
+        throw new VivimError('internal', 'The setting could not be saved. It applies until you quit.')
       return await get()
     },
     'reports.list': (): CrashReport[] => reports.list(),
@@ -67,7 +67,7 @@ export function createComputerHandlers(parts: ComputerDeps): ComputerHandlers {
   }
 }
 
-/** How the node stands, as pages are told. */
+/** Converts the node's state to the form sent to renderers. */
 export function toNodeStatus(state: NodeState): NodeProcessState {
   if (state.state !== 'failed') return state
   const { error, again } = state

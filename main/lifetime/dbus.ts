@@ -1,4 +1,4 @@
-/** One question to a D-Bus daemon: enough to learn what the desktop has, without a native module. */
+/** A minimal D-Bus client for querying desktop features without a native module. */
 import { connect, type Socket } from 'node:net'
 
 export interface BusCall {
@@ -9,7 +9,7 @@ export interface BusCall {
   readonly arguments: readonly string[]
 }
 
-/** The first Unix socket of a list of addresses, as `DBUS_SESSION_BUS_ADDRESS` has it: a path, or an abstract name. */
+/** Returns the first Unix socket (path or abstract name) in a D-Bus address list. */
 export function busSocket(addresses: string | undefined): string | undefined {
   for (const address of addresses?.split(';') ?? []) {
     const found = /^unix:(?:.*,)?(path|abstract)=([^,]+)/.exec(address)
@@ -19,8 +19,8 @@ export function busSocket(addresses: string | undefined): string | undefined {
 }
 
 /**
- * Asks once over a connection of its own; answers the first value of the reply where that is a number or a truth value
- * (also within a variant), undefined for anything else: no daemon, an error, too late.
+ * Makes one call on a new connection. Returns the reply's first value if it is a number or boolean, possibly in a variant.
+ * Returns undefined otherwise, including on error or timeout.
  */
 export function callBus(socketPath: string, call: BusCall, milliseconds: number): Promise<number | boolean | undefined> {
   return new Promise((resolve) => {
@@ -69,7 +69,7 @@ function talk(socket: Socket, call: BusCall, end: (value?: number | boolean) => 
         if (message.replyTo === 2) return end(message.value)
       }
     } catch {
-      // not what a daemon says
+      // Malformed message.
       end()
     }
   })
@@ -77,7 +77,7 @@ function talk(socket: Socket, call: BusCall, end: (value?: number | boolean) => 
 
 const pad = (length: number, to: number): number => (to - (length % to)) % to
 
-/** A call as little-endian bytes; all of its arguments are strings. */
+/** Encodes a method call in little-endian format. Only string arguments are supported. */
 export function encodeCall({ destination, path, interface: of, member, arguments: given }: BusCall, serial: number): Buffer {
   const body = new Writer()
   for (const argument of given) body.string(argument)
@@ -91,7 +91,7 @@ export function encodeCall({ destination, path, interface: of, member, arguments
   field(6, 's', destination)
   if (given.length > 0) fields.align(8).byte(8).signature('g').signature('s'.repeat(given.length))
   const head = new Writer().byte(0x6c).byte(1).byte(0).byte(1).number(body.length).number(serial).number(fields.length)
-  // fields begin behind the 16 bytes of the head, where every alignment holds
+  // Fields start after the 16-byte fixed header, an offset that satisfies every alignment.
   return Buffer.concat([head.bytes, fields.bytes, Buffer.alloc(pad(fields.length, 8)), body.bytes])
 }
 
@@ -131,7 +131,7 @@ interface Message {
   readonly value: number | boolean | undefined
 }
 
-/** The first whole message; undefined while it is not all there. Throws where the bytes are no message. */
+/** Decodes the first message. Returns undefined if it is incomplete and throws if it is malformed. */
 export function decodeMessage(bytes: Buffer): Message | undefined {
   if (bytes.length < 16) return undefined
   const little = bytes[0] === 0x6c

@@ -1,4 +1,4 @@
-/** An entry by which Linux desktops start the app at sign-in (freedesktop.org, Desktop Entry and Autostart). */
+/** Linux autostart entries, following the freedesktop.org Desktop Entry and Autostart specifications. */
 
 /** The entry for a program and its arguments. */
 export const desktopEntry = (command: readonly string[]): string =>
@@ -14,12 +14,12 @@ export const desktopEntry = (command: readonly string[]): string =>
     '',
   ].join('\n')
 
-/** Whether an entry is in force: desktops switch it off by a line of their own. */
+/** Whether an entry is enabled. Desktops disable it by setting one of two keys. */
 export const startsAtLogin = (entry: string): boolean =>
   /^\[Desktop Entry\]/m.test(entry) && !/^(?:Hidden\s*=\s*true|X-GNOME-Autostart-enabled\s*=\s*false)\s*$/m.test(entry)
 
-/** One argument of `Exec`: always between quotation marks, with what means something in there escaped, and `%` doubled. */
+/** Quotes one `Exec` argument, escaping reserved characters and doubling `%`. */
 const quoted = (argument: string): string => `"${argument.replaceAll(/[\\"`$]/g, '\\$&').replaceAll('%', '%%')}"`
 
-/** A value of the type string: its own escapes stand around those of the argument. */
+/** Applies the escaping for string values, on top of argument quoting. */
 const asString = (text: string): string => text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r')

@@ -1,24 +1,24 @@
-/** What starts of the app, the file manager, the dock and the browser hand over to the one app that runs. */
+/** Launch requests: files and links sent to the running app by another launch, the file manager, the Dock or a browser. */
 
 export interface LaunchRequest {
   /** Absolute paths. */
   readonly files: readonly string[]
-  /** Addresses that begin with `vivim:`. */
+  /** `vivim:` URLs. */
   readonly links: readonly string[]
-  /** The data directory that a start asks for, where it names one. */
+  /** The requested data directory, if any. */
   readonly data?: string
-  /** What shall be seen: the windows of the library, the small one for quick capture, or nothing. */
+  /** Which window to show. */
   readonly show: 'library' | 'capture' | 'nothing'
 }
 
 export interface LaunchQueue {
-  /** Hands something over; it waits where nobody takes yet. */
+  /** Delivers a request, or queues it if there is no handler yet. */
   give(handed: LaunchRequest): void
-  /** Calls `taker` with what waits and with what comes; who took before gets nothing more. */
+  /** Replaces the handler and delivers the queued requests to it. */
   take(taker: (handed: LaunchRequest) => void): void
 }
 
-/** So much waits at most before the app is ready. */
+/** Maximum number of requests queued before the app is ready. */
 const maxQueued = 50
 
 export function createLaunchQueue(): LaunchQueue {

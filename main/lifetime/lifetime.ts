@@ -1,4 +1,4 @@
-/** From the last window to the app's end: it stays where it can be seen, and whatever ends it, the store is closed first. */
+/** Handles the last window closing and app shutdown. The store is always closed before the app exits. */
 import { app, BrowserWindow, dialog, Notification, powerMonitor } from 'electron'
 import type { Words } from '../messages/index.ts'
 import type { NodeProcess } from '../node/node-process.ts'
@@ -7,41 +7,41 @@ import type { LaunchQueue, LaunchRequest } from './launch-queue.ts'
 import type { ComputerSettingsStore } from './settings.ts'
 
 export interface LifetimeDeps {
-  /** Whether the app was started to go on without a window. */
+  /** Whether the app was launched hidden. */
   readonly unseen: boolean
   readonly node: Pick<NodeProcess, 'stop'>
   readonly choices: ComputerSettingsStore
   readonly words: () => Words
-  /** Whether something shows the tray's picture. */
+  /** Whether a system tray is available. */
   tray(): Promise<boolean>
-  /** Whether the person wants no notifications. */
+  /** Whether notifications are turned off. */
   quiet(): boolean
-  /** Calls `listener` with each window of the library that is shown from now on. */
+  /** Calls `listener` when a library window is first shown. */
   onShown(listener: () => void): void
   /** Brings a window to the front, or opens one. */
   show(): unknown
-  /** The person's answer whether the node may end; undefined where there is nothing to ask. */
+  /** Asks the user whether the node may stop. Returns undefined if no confirmation is needed. */
   mayStop(): Promise<boolean> | undefined
-  /** Told when a person who wanted to quit does not. */
+  /** Called when the user cancels quitting. */
   stayed(): void
-  /** Told when the app goes on after its last window. */
+  /** Called when the app keeps running after its last window closes. */
   stays(): void
   readonly handover: LaunchQueue
-  /** Has the app started again once it has ended, with what came too late for this run. */
+  /** Relaunches the app after it exits, passing on launch requests that arrived during shutdown. */
   restart(late: readonly LaunchRequest[]): void
-  /** Has the app quit once more, now that its store is closed. */
+  /** Finishes quitting once the store is closed. */
   end(): void
 }
 
 export interface Lifetime {
-  /** The system ends, and waits for nobody's answer. */
+  /** True during OS shutdown, when prompts must be skipped. */
   readonly shuttingDown: boolean
 }
 
 export function createLifetime(parts: LifetimeDeps): Lifetime {
   const { unseen, node, choices, words, tray, quiet, onShown, show, stays, handover, restart, end, mayStop, stayed } = parts
   app.on('activate', () => handover.give({ files: [], links: [], show: 'library' }))
-  /** Whether there was one since the last time that none was left; who starts the app by quick capture had nothing running. */
+  /** Whether a library window was shown since all windows last closed. A launch for quick capture also counts. */
   let ordinary = !unseen
   onShown(() => {
     ordinary = true
@@ -83,7 +83,7 @@ export function createLifetime(parts: LifetimeDeps): Lifetime {
     else stays()
   }
 
-  /** That the app goes on without a window is said one time. */
+  /** Notifies the user, once only, that the app is still running in the tray. */
   function tellOnce(): void {
     if (choices.now.toldOfTray || quiet() || !Notification.isSupported()) return
     choices.change({ toldOfTray: true })
@@ -101,24 +101,24 @@ export function createLifetime(parts: LifetimeDeps): Lifetime {
     event.preventDefault()
     if (ending) return
     ending = 'closes'
-    // Who starts the app while its store closes finds it running still, and on its way out.
+    // A launch during shutdown reaches this exiting instance, so collect its request for a relaunch.
     const late: LaunchRequest[] = []
     handover.take((handed) => void late.push(handed))
     void node.stop().then(() => {
       ending = 'closed'
       if (late.length > 0 && !shuttingDown) restart(late)
-      // Without a node that runs this is still inside the event, where Electron takes no second quit (electron/electron#33643).
+      // With no running node this is still inside the event, where Electron ignores a second quit (electron/electron#33643).
       setImmediate(end)
     })
   })
-  // The system waits a while for those who ask it to.
+  // Ask the OS to delay shutdown while the store closes.
   powerMonitor.on('shutdown', (...[event]: unknown[]) => {
     shuttingDown = true
-    // Electron gives an event to say so by, which its types leave out.
+    // Electron passes an event that its type definitions omit.
     if (event instanceof Object && 'preventDefault' in event && typeof event.preventDefault === 'function') event.preventDefault()
     app.quit()
   })
-  // Windows ends a session without asking any more: the store gets what time there is.
+  // On Windows, the end of a session cannot be delayed. Close the store in the time left.
   app.on('browser-window-created', (_, window) => {
     window.on('session-end', () => void node.stop())
   })

@@ -1,13 +1,13 @@
-/** What is Linux's own: how the app was started there and is started again, and what a desktop says of itself over D-Bus. */
+/** Linux specifics: AppImage handling and D-Bus queries. */
 import { spawn } from 'node:child_process'
 import { basename, dirname } from 'node:path'
 import { busSocket, callBus } from './dbus.ts'
 
-/** So long an answer is waited for, in milliseconds: nobody sees the question. */
+/** D-Bus timeout in milliseconds. These calls never prompt the user. */
 const busTimeoutMs = 1500
 const systemBus = 'unix:path=/run/dbus/system_bus_socket'
 
-/** Whether something in the session shows trays' pictures; without that an app in the tray is out of sight. */
+/** Whether the desktop session displays tray icons. */
 export async function hasTrayHost(sessionBus: string | undefined): Promise<boolean> {
   const socket = busSocket(sessionBus)
   if (socket === undefined) return false
@@ -22,8 +22,8 @@ export async function hasTrayHost(sessionBus: string | undefined): Promise<boole
 }
 
 /**
- * Whether the network costs, as NetworkManager says or guesses; undefined where it does not say.
- * @param address of the system's bus, where it is another than the usual
+ * Whether NetworkManager reports or guesses a metered connection. Undefined if unknown.
+ * @param address overrides the system bus address
  */
 export async function isMetered(address: string = systemBus): Promise<boolean | undefined> {
   // NMMetered: 1 yes, 2 no, 3 yes by guess, 4 no by guess, 0 unknown
@@ -32,13 +32,13 @@ export async function isMetered(address: string = systemBus): Promise<boolean | 
 }
 
 /**
- * Whether the machine runs on battery, as UPower says; false where it does not say.
- * @param address as of {@link isMetered}
+ * Whether UPower reports battery power. False if unknown.
+ * @param address overrides the system bus address
  */
 export const isOnBattery = async (address: string = systemBus): Promise<boolean> =>
   (await propertyOf('UPower', 'OnBattery', address)) === true
 
-/** A property of a service of the system's that is named as its one object is. */
+/** Reads a property of a freedesktop.org service whose object path matches its name. */
 async function propertyOf(service: string, name: string, address: string): Promise<number | boolean | undefined> {
   const socket = busSocket(address)
   if (socket === undefined) return undefined
@@ -53,9 +53,9 @@ async function propertyOf(service: string, name: string, address: string): Promi
 }
 
 /**
- * The variables that the app was started with, without those of another program's AppImage: a terminal that is one hands
- * them on, and its file would be started at sign-in, or replaced by an update.
- * @param program the app's own file, which lies at the top of what its AppImage holds
+ * Drops an APPIMAGE variable inherited from another AppImage, such as a terminal. Otherwise that program would be
+ * autostarted or overwritten by an update.
+ * @param program this app's executable, which is at the root of its AppImage
  */
 export function withoutForeignAppImage(variables: NodeJS.ProcessEnv, program: string): NodeJS.ProcessEnv {
   const { APPIMAGE: _, ...others } = variables
@@ -63,8 +63,8 @@ export function withoutForeignAppImage(variables: NodeJS.ProcessEnv, program: st
 }
 
 /**
- * Starts an AppImage as soon as this process has ended. Electron's `relaunch` cannot: its helper runs from what is mounted for
- * this process alone, and may gain no privileges, which mounting the AppImage anew takes.
+ * Launches an AppImage after this process exits. Electron's `relaunch` does not work: its helper runs from this process's
+ * temporary mount and cannot gain the privileges needed to mount the AppImage again.
  */
 export function launchAfterExit(appImage: string, args: readonly string[]): void {
   // The pipe is open for as long as this process runs.

@@ -1,15 +1,15 @@
-/** Starting at sign-in: by the system where it has a way of its own, by a file of the desktop's on Linux. */
+/** Start at login: login items on macOS and Windows, an autostart entry on Linux. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { desktopEntry, startsAtLogin } from './desktop-entry.ts'
 
 export interface Login {
   readonly on: boolean
-  /** @throws where the system does not take it */
+  /** @throws if the setting cannot be applied */
   set(on: boolean): void
 }
 
-/** The part of Electron's app that macOS and Windows are told by; a Mac knows neither paths nor arguments. */
+/** Electron's login item API. macOS ignores `path` and `args`. */
 export interface LoginItems {
   getLoginItemSettings(options: { path?: string; args: string[] }): { openAtLogin: boolean }
   setLoginItemSettings(settings: { openAtLogin: boolean; path?: string; args: string[] }): void
@@ -18,8 +18,8 @@ export interface LoginItems {
 const hidden = '--hidden'
 
 /**
- * @param options arguments that this run was given: without them another library would open at sign-in
- * @param portable the file of an app that is one (Windows): what runs is a copy that is gone after each run
+ * @param options this run's arguments, so that the same library opens at login
+ * @param portable the portable Windows executable, since the running copy is temporary
  */
 export function systemLogin(items: LoginItems, options: readonly string[], portable?: string): Login {
   const started = { ...(portable && { path: portable }), args: [...options, hidden] }
@@ -32,8 +32,8 @@ export function systemLogin(items: LoginItems, options: readonly string[], porta
 }
 
 /**
- * @param path of the entry: `<configuration>/autostart/vivim.desktop`
- * @param command program and arguments by which the app is started; where the app is one file (AppImage), that file
+ * @param path the entry file, `<configuration>/autostart/vivim.desktop`
+ * @param command the executable (or AppImage) and its arguments
  */
 export const entryLogin = (path: string, command: readonly string[]): Login => ({
   get on() {

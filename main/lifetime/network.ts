@@ -1,4 +1,4 @@
-/** Whether the person's other devices reach the node over the network: no page opens it, a person does whom main itself asks. */
+/** Toggles LAN access. Enabling it requires a native confirmation dialog, so a renderer cannot do it alone. */
 import { BrowserWindow, dialog } from 'electron'
 import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
 import type { Words } from '../messages/index.ts'
@@ -7,7 +7,7 @@ import type { NodeProcess } from '../node/node-process.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
 
 export interface NetworkDeps {
-  /** Its `address` rejects while the windows are locked: whoever sits there then opens nothing. */
+  /** `address` rejects while the windows are locked, which blocks the change. */
   readonly node: NodeChannel & Pick<NodeProcess, 'restart'>
   readonly words: () => Words
 }

@@ -1,30 +1,30 @@
-/** What a person chose about the app on this computer, in a small file of the app. */
+/** Persists the app settings specific to this computer. */
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
 import { computerChoices } from '../../node-core/contract/computer.ts'
 import { writeSmallFile } from '../small-file.ts'
 
 const { whenClosed, trayTitles, anyNetwork, meteredHere } = computerChoices.shape
-/** Each by itself: one that is damaged, or of another version, takes the others along no more. */
+/** Each field has its own fallback, so one invalid value does not reset the others. */
 const shape = z.object({
   whenClosed: whenClosed.catch('auto'),
   trayTitles: trayTitles.catch(true),
   anyNetwork: anyNetwork.catch(false),
   meteredHere: meteredHere.catch(false),
-  /** Whether it was said that the app stays in the tray. */
+  /** Whether the “still running in the tray” notification has been shown. */
   toldOfTray: z.boolean().catch(false),
 })
 export type StoredSettings = z.output<typeof shape>
 
 export interface ComputerSettingsStore {
   readonly now: StoredSettings
-  /** Takes them for this run in any case; answers whether they are kept for the next. */
+  /** Applies the changes and returns whether they were also saved. */
   change(next: Partial<StoredSettings>): boolean
   /** Calls `listener` after each change. */
   on(listener: () => void): void
 }
 
-/** @param path where they are kept; a file that cannot be read is as none */
+/** @param path the settings file; defaults apply if it is unreadable */
 export function createComputerSettings(path: string): ComputerSettingsStore {
   const listeners: (() => void)[] = []
   let now = read(path)

@@ -1,16 +1,16 @@
-/** How much the node does by itself: decided here by what the machine is at, and told to the node. */
+/** Derives the node's background-work policy from the power and network state. */
 import type { ToNode } from '../../node-core/contract/desktop.ts'
 import type { NodeProcess, ScheduleTimeout } from '../node/node-process.ts'
 import type { ComputerSettingsStore } from './settings.ts'
 
 export interface MachineFacts {
-  /** It is about to sleep. */
+  /** The machine is suspending. */
   readonly asleep: boolean
   readonly battery: boolean
   readonly metered: boolean
 }
 
-/** @param paused a person paused the exchange with other nodes */
+/** @param paused whether the user paused sync */
 export function workPolicyFor(
   { asleep, battery, metered }: MachineFacts,
   { anyNetwork, paused }: { readonly anyNetwork: boolean; readonly paused: boolean },
@@ -19,28 +19,28 @@ export function workPolicyFor(
   return { type: 'pace', level, sync: !paused }
 }
 
-/** The machine, as Electron and the system have it. */
+/** Source of power and network state. */
 export interface SystemMonitor {
-  /** Calls with each change that the system tells; not every system tells of its power. */
+  /** Subscribes to system events. Not every platform emits `power`. */
   on(listener: (change: 'suspend' | 'resume' | 'power') => void): void
   onBattery(): Promise<boolean>
-  /** The machine's own addresses and whether it is online: another value is another network. */
+  /** A snapshot of local addresses and online state, compared to detect network changes. */
   network(): string
-  /** Whether the network costs; undefined where the system does not say. */
+  /** Whether the connection is metered. Undefined if unknown. */
   metered(): Promise<boolean | undefined>
 }
 
 export interface WorkPolicyController {
   readonly paused: boolean
-  /** Pauses the exchange with other nodes, or goes on with it, until the app ends. */
+  /** Pauses or resumes sync. Not persisted across restarts. */
   pause(paused: boolean): void
-  /** Whether the system says if a network costs, as it was asked last. */
+  /** Whether the OS reported a metered status at the last check. */
   readonly knowsMetered: boolean
   /** Calls `listener` after each change. */
   on(listener: () => void): void
 }
 
-/** Between two looks at what the system does not tell of, in milliseconds. */
+/** Poll interval for state that has no change events, in milliseconds. */
 const pollIntervalMs = 15_000
 
 export function createWorkPolicyController(
@@ -80,7 +80,7 @@ export function createWorkPolicyController(
   let looksAsleep = 0
   const watch = () => {
     later(pollIntervalMs, () => {
-      // A machine that sleeps looks at nothing: it woke, or never slept, and did not say so.
+      // Timers do not fire during sleep, so the machine is awake and the resume event was missed.
       if (facts.asleep && ++looksAsleep > 1) wake()
       void lookAround()
       watch()

@@ -1,7 +1,6 @@
 /**
- * Exports that a person dropped, chose or opened with the app. The node opens them by their paths, so that a big one goes
- * through no window and not through main. A page cannot name a path: the preload looks them up of files that the person
- * gave the page, and dialogues and the system give them to main.
+ * Imports files that the user dropped, selected or opened with the app. The node reads them by path, so large files bypass
+ * the renderer and the main process. Paths come only from the preload script, dialogs or the OS, never from page scripts.
  */
 import { BrowserWindow, dialog } from 'electron'
 import { VivimError } from '../../node-core/contract/errors.ts'
@@ -13,7 +12,7 @@ import { groupPaths } from './paths.ts'
 
 export interface Files {
   readonly handlers: Pick<ShellHandlers<{ sender: Electron.WebContents }>, 'files.open' | 'files.choose' | 'folders.choose'>
-  /** Imports what the system handed over, once the node is there; answers the errors of those that could not be begun. */
+  /** Imports the files once the node is ready. Returns the errors of imports that could not start. */
   open(paths: readonly string[]): Promise<VivimError[]>
 }
 

@@ -1,17 +1,16 @@
 /**
- * Addresses of the app's own scheme, `vivim://…`, as other programs hand them over. Anybody can write one, so a link only
- * says what to show or to fill in; a person agrees before anything is done, and whatever is not known is refused.
- *
+ * Parses `vivim://` deep links. Links are untrusted: they only navigate or prefill a form, and need user confirmation.
+ * Anything but these forms is rejected:
  * - `vivim://open/CONVERSATION` and `vivim://open/CONVERSATION/UNIT`
  * - `vivim://search?q=WORDS`
  * - `vivim://settings/SECTION`
- * - `vivim://pair?node=ADDRESS&code=CODE`: begin to pair with another node of the person's
+ * - `vivim://pair?node=ADDRESS&code=CODE`
  */
 import { z } from 'zod'
 import { entityPattern, unitPattern } from '../../node-core/contract/ids.ts'
 import { readCode } from '../../node-core/contract/pairing.ts'
 
-/** A link is no letter: longer ones are not read at all. */
+/** Maximum link length in characters. */
 const maxLinkLength = 2000
 
 const id = z.string().regex(entityPattern)
@@ -37,7 +36,7 @@ const link = z.discriminatedUnion('kind', [
 ])
 export type Link = z.output<typeof link>
 
-/** What a link asks for; undefined where it is none of the app's, or is not whole. */
+/** Parses a deep link. Returns undefined if it is invalid. */
 export function parseDeepLink(text: string): Link | undefined {
   if (text.length > maxLinkLength || !URL.canParse(text)) return undefined
   const url = new URL(text)
@@ -52,7 +51,7 @@ export function parseDeepLink(text: string): Link | undefined {
   return data
 }
 
-/** Where the page shows what a link asks for; its words travel apart from the address. */
+/** Returns the UI route for a link. Search terms are sent separately. */
 export function pathOf(found: Link): string {
   switch (found.kind) {
     case 'open':
@@ -76,7 +75,7 @@ function fieldsOf(kind: string, path: readonly string[], query: Readonly<Record<
   return undefined
 }
 
-/** Without signs that cannot be seen: what a person agrees to is what is then done. */
+/** Removes invisible characters, so the confirmation dialog shows exactly the text that is used. */
 const stripInvisible = (text: string): string =>
   text
     .replaceAll(/[\p{Cc}\p{Cf}\p{Co}\p{Cn}\p{Zl}\p{Zp}]/gu, ' ')

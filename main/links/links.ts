@@ -1,4 +1,4 @@
-/** What the system hands over: links, which a person agrees to before anything is done, and files, which are imported. */
+/** Handles launch requests: opens deep links after confirmation and imports files. */
 import { dialog, type MessageBoxOptions } from 'electron'
 import { toProblem } from '../../node-core/contract/errors.ts'
 import type { LaunchRequest } from '../lifetime/launch-queue.ts'
@@ -7,7 +7,7 @@ import type { Windows } from '../windows/windows.ts'
 import type { Files } from './files.ts'
 import { type Link, parseDeepLink, pathOf } from './link.ts'
 
-/** More questions than these at once are no person's wish. */
+/** Maximum number of pending link confirmations. Further links are dropped. */
 const maxPendingLinks = 3
 
 export function createLinks({

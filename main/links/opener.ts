@@ -1,10 +1,10 @@
-/** Has the node open files of this machine; knows no Electron. */
+/** Asks the node to import local files. */
 import { errorOf } from '../../node-core/contract/errors.ts'
 import type { ImportId } from '../../node-core/contract/ids.ts'
 import { askNode, type NodeChannel } from '../node/ask.ts'
 import type { NodeProcess } from '../node/node-process.ts'
 
-/** Asks the node, once it is ready, and waits for its answer or its end; whatever became of it then, the list of imports shows it. */
+/** Starts imports once the node is ready. Rejects if it exits first; the import list then shows the outcome. */
 export function createOpener(node: NodeChannel): (paths: readonly string[]) => Promise<ImportId> {
   let last = 0
   return async (paths) => {
@@ -18,10 +18,7 @@ export function createOpener(node: NodeChannel): (paths: readonly string[]) => P
   }
 }
 
-/**
- * Resolves once the node is there, however long that takes: a person may have to type a passphrase first, to unlock a keychain
- * or to have it tried again, and windows say what.
- */
+/** Waits for the node with no timeout, because the user may first need to enter a passphrase, unlock a keychain or retry. */
 export async function waitForNode(node: Pick<NodeProcess, 'address' | 'on'>): Promise<void> {
   for (;;) {
     try {

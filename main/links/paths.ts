@@ -1,9 +1,9 @@
-/** Which of the files that came together are one import. Pure. */
+/** Groups files opened together into imports. */
 import { basename } from 'node:path'
 
-/** Says that several archives are one export in parts. */
+/** Matches the manifest of a multi-part export. */
 const partsManifest = /^manifest-.*\.json$/i
 
-/** Each alone, unless one of them says that together they are one export. */
+/** Returns one group per file, or a single group if a multi-part manifest is present. */
 export const groupPaths = (paths: readonly string[]): string[][] =>
   paths.length > 1 && paths.some((path) => partsManifest.test(basename(path))) ? [[...paths]] : paths.map((path) => [path])

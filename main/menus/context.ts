@@ -1,4 +1,4 @@
-/** What a right click offers, from what is under it. Pure. */
+/** Builds the context menu template for a click target. */
 import type { ContextMenuParams, MenuItemConstructorOptions } from 'electron'
 import type { Words } from '../messages/index.ts'
 import { mayNavigate, mayOpenOutside } from '../windows/policy.ts'
@@ -16,11 +16,11 @@ export type ClickTarget = Pick<
   | 'misspelledWord'
   | 'dictionarySuggestions'
 > & {
-  /** Whether there is a dictionary that can learn a word. */
+  /** Whether words can be added to the dictionary. */
   readonly learns: boolean
 }
 
-/** What is chosen, and not how it is done. */
+/** The action of a context menu item. */
 export type ContextAction =
   | { readonly do: 'replace' | 'learn'; readonly word: string }
   | { readonly do: 'search'; readonly words: string }
@@ -29,11 +29,11 @@ export type ContextAction =
 
 type Item = MenuItemConstructorOptions
 const maxSuggestions = 5
-/** So much of a selection is shown, and so much of it is searched for. */
+/** Maximum characters of the selection shown in the label, and used in the search. */
 const shown = 30
 const searched = 200
 
-/** Empty where there is nothing to offer: then no menu opens. */
+/** Returns an empty list if no menu should open. */
 export function contextTemplate(words: Words, under: ClickTarget, act: (chosen: ContextAction) => void): Item[] {
   const groups = [
     spelling(words, under, act),
@@ -70,7 +70,7 @@ function spelling(
 }
 
 function link(words: Words, { linkURL: url }: ClickTarget, act: (chosen: ContextAction) => void): Item[] {
-  // The page's own addresses mean nothing elsewhere, so they are not copied.
+  // Internal URLs are useless outside the app, so they have no copy item.
   if (mayNavigate(url))
     return [{ id: 'open-window', label: words('context.new-window'), click: () => act({ do: 'open-window', url }) }]
   if (!mayOpenOutside(url)) return []

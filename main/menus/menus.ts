@@ -1,4 +1,4 @@
-/** The application menu, kept true to what the window that has the focus can do. */
+/** The application menu, kept in sync with the focused window's commands. */
 import { BrowserWindow, Menu } from 'electron'
 import {
   appCommandIds,
@@ -19,7 +19,7 @@ type State = ShellInput<'commands.state'>
 
 export interface Menus {
   readonly handlers: Pick<ShellHandlers<{ sender: Electron.WebContents }>, 'commands.state' | 'commands.do'>
-  /** Makes the menu anew, as when the language or a lock has changed, or another of the app's windows has the focus. */
+  /** Rebuilds the menu, for example after a language, lock or focus change. */
   refresh(): void
 }
 
@@ -28,7 +28,7 @@ export interface MenuDeps {
   readonly words: () => Words
   readonly mac: boolean
   readonly locks: Pick<Locks, 'state' | 'lockWindows' | 'lockEverything'>
-  /** Looks for updates, and shows what was found. */
+  /** Checks for updates and shows the result. */
   readonly lookForUpdates: () => void
 }
 
@@ -37,7 +37,7 @@ export function createMenus({ windows, words, mac, locks, lookForUpdates }: Menu
   let sections: State['sections'] = []
   let shown = ''
 
-  /** The window that the menu is about; the small one for quick capture has no back, no zoom and no commands. */
+  /** The window that menu commands target. Undefined while quick capture has the focus. */
   const front = (): BrowserWindow | undefined => {
     const window = windows.latest()
     return [null, window].includes(BrowserWindow.getFocusedWindow()) ? window : undefined
@@ -45,13 +45,13 @@ export function createMenus({ windows, words, mac, locks, lookForUpdates }: Menu
   const enabledNow = (): Set<string> => {
     const window = front()
     const locked = locks.state.is !== 'open'
-    // With no window in front, what can be done anywhere opens one.
+    // Without a target window, global commands open one.
     const page = window ? (states.get(window)?.enabled ?? []) : [...globalCommandIds, ...sections.map(({ id }) => id)]
-    // A locked page would do it once it is open again.
+    // Disable renderer commands while locked, or they would run after unlocking.
     const enabled = new Set<string>([...appCommandIds, ...(locked ? [] : page)])
     if (!window?.webContents.navigationHistory.canGoBack()) enabled.delete('back')
     if (!window?.webContents.navigationHistory.canGoForward()) enabled.delete('forward')
-    // What was found of updates is shown on a screen of the settings.
+    // Update results appear in Settings, which is unavailable while locked.
     if (locked) for (const id of ['lock', 'updates']) enabled.delete(id)
     if (locks.state.is === 'closed') enabled.delete('lock-everything')
     if (!window) for (const id of ['reload', 'zoom-in', 'zoom-out', 'zoom-reset']) enabled.delete(id)
@@ -87,7 +87,7 @@ export function createMenus({ windows, words, mac, locks, lookForUpdates }: Menu
   const make = () => {
     const enabled = enabledNow()
     const say = words()
-    // A menu that is being looked at is not to be replaced for nothing.
+    // Do not replace an unchanged menu, since it may be open.
     const next = JSON.stringify([say('menu.file'), [...enabled].sort(), sections])
     if (next === shown) return
     shown = next
@@ -99,7 +99,7 @@ export function createMenus({ windows, words, mac, locks, lookForUpdates }: Menu
     window.on('closed', make)
     window.webContents.on('did-navigate-in-page', make)
     window.webContents.on('did-navigate', () => {
-      // A page that was loaded anew has no conversation yet; what it can do anywhere is kept for it until it listens.
+      // A reloaded renderer has no open conversation. Keep only global commands until it reports its state.
       const state = states.get(window)
       if (state) states.set(window, { ...state, enabled: state.enabled.filter(isGlobalCommand) })
       make()

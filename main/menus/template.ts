@@ -1,4 +1,4 @@
-/** The application menu as a template, made from the table of commands. Pure. */
+/** Builds the application menu template from the command table. */
 import type { MenuItemConstructorOptions } from 'electron'
 import {
   type CommandId,
@@ -12,16 +12,16 @@ import type { MessageId, Words } from '../messages/index.ts'
 
 export interface MenuState {
   readonly mac: boolean
-  /** Commands that can be done now, in the window that has the focus or by the app itself. */
+  /** IDs of the currently available commands. */
   readonly enabled: ReadonlySet<string>
-  /** The screens of the settings, with names, as the page says them. */
+  /** Settings sections, as reported by the renderer. */
   readonly sections: readonly { readonly id: SectionCommandId; readonly name: string }[]
 }
 
 type Item = MenuItemConstructorOptions
 const separator: Item = { type: 'separator' }
 
-/** @param act does a command; the template says what was chosen, never how it is done */
+/** @param act runs the selected command */
 export function menuTemplate(words: Words, state: MenuState, act: (id: CommandId | SectionCommandId) => void): Item[] {
   const { mac, enabled } = state
   const role = (name: NonNullable<Item['role']>, word: MessageId): Item => ({ role: name, label: words(word) })
@@ -45,7 +45,7 @@ export function menuTemplate(words: Words, state: MenuState, act: (id: CommandId
       click: () => act(id),
     })),
   }
-  /** The table's rows for a menu, with separators, and what shares an entry gathered under it. */
+  /** Builds one menu's items, with separators and submenus. */
   const from = (menu: MenuName): Item[] => {
     const items: Item[] = []
     let group: number | undefined
@@ -111,11 +111,11 @@ function appMenu(words: Words, role: (name: NonNullable<Item['role']>, word: Mes
   }
 }
 
-/** As Electron writes it; undefined where the command has no keys. */
+/** Returns the command's Electron accelerator, if it has one. */
 export const acceleratorOf = (id: CommandId, mac: boolean): string | undefined =>
   keysOf(id, mac)
     ?.map((key) => (key === 'Mod' ? 'CommandOrControl' : key))
     .join('+')
 
-/** A menu takes “&” for the letter behind it to be a key. */
+/** Escapes “&”, which menus treat as a mnemonic marker. */
 export const escapeMenuLabel = (label: string): string => label.replaceAll('&', '&&')

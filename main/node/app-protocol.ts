@@ -1,4 +1,4 @@
-/** What the window loads over the app's own scheme: files of the page, and the node's answers. */
+/** Handler for the `app://` protocol: serves UI files and proxies API requests. */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { toProblem, VivimError } from '../../node-core/contract/errors.ts'
@@ -7,8 +7,8 @@ import { forward, problem } from './forward.ts'
 import type { NodeProcess } from './node-process.ts'
 
 /**
- * Answers one request of the window.
- * @param folder where the built page is
+ * Handles one renderer request.
+ * @param folder the built UI's folder
  */
 export async function handleAppRequest(
   request: Request,
@@ -20,7 +20,7 @@ export async function handleAppRequest(
   if (route.to === 'node') return await forward(request, route.target, node, send)
   const mediaType = route.to === 'page' ? mediaTypeOf(route.path) : undefined
   if (route.to === 'page' && mediaType && request.method === 'GET') {
-    // The folder is the app's own and read-only once installed, so a name that the policy let through stays inside.
+    // The installed folder is read-only, so a path accepted by `routeOf` cannot escape it.
     const file = await readFile(join(folder, route.path)).catch(() => undefined)
     if (file) return new Response(new Uint8Array(file), { headers: { ...headersOf(route.path), 'content-type': mediaType } })
   }

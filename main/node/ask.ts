@@ -1,4 +1,4 @@
-/** Questions to the node over its port; knows no Electron. */
+/** Request and response over the node's message port. */
 import type { FromNode, ToNode } from '../../node-core/contract/desktop.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { NodeProcess } from './node-process.ts'
@@ -6,9 +6,9 @@ import type { NodeProcess } from './node-process.ts'
 export type NodeChannel = Pick<NodeProcess, 'address' | 'hear' | 'on' | 'post'>
 
 /**
- * Asks the node, once it is ready, and waits for its answer or its end.
- * @param answerIn what a message of the node answers; undefined where it answers something else
- * @throws `VivimError`: why there is no node, `unavailable` where it ended before it answered
+ * Waits until the node is ready, sends a request and returns the reply.
+ * @param answerIn extracts the reply, or returns undefined for an unrelated message
+ * @throws `VivimError`: the startup error, or `unavailable` if the node exits before replying
  */
 export async function askNode<T>(
   node: NodeChannel,
@@ -19,7 +19,7 @@ export async function askNode<T>(
   return await askRunningNode(node, question, answerIn)
 }
 
-/** The same of a node that is known to be ready, whether its windows are locked or not. */
+/** Like {@link askNode}, for a node known to be ready. Works while the windows are locked. */
 export function askRunningNode<T>(
   node: Omit<NodeChannel, 'address'>,
   question: ToNode,

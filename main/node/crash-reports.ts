@@ -1,25 +1,22 @@
-/**
- * What is kept of crashes: on this machine, for the person, never sent. A report says when, what, how it ended and where
- * in the program, and nothing of what the person has.
- */
+/** Local crash reports, never uploaded. Each has the time, process, exit code and stack frames, but no user data. */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type CrashReport, crashReport } from '../../node-core/contract/computer.ts'
 import { scrub } from './scrub.ts'
 
-/** Reports that are kept: the newest. */
+/** Number of most recent reports to keep. */
 const maxReports = 20
 
 export interface CrashReports {
   readonly folder: string
-  /** Keeps a report of what `what` wrote last, without what is the person's; never throws: the disk may be full. */
+  /** Saves a report with scrubbed stderr output (`words`). Never throws, even on a full disk. */
   write(crash: { what: CrashReport['what']; at: number; code: number; ran: number | null; ready: boolean; words: string }): void
   /** The newest first. */
   list(): CrashReport[]
   clear(): void
 }
 
-/** @param folder where they are kept; made when the first one is written */
+/** @param folder the report folder, created on the first write */
 export function createCrashReports(folder: string, about: Pick<CrashReport, 'version' | 'system'>): CrashReports {
   const names = (): string[] => {
     try {
@@ -28,7 +25,7 @@ export function createCrashReports(folder: string, about: Pick<CrashReport, 'ver
         .sort()
         .reverse()
     } catch {
-      // no crash so far
+      // The folder does not exist before the first crash.
       return []
     }
   }
@@ -45,7 +42,7 @@ export function createCrashReports(folder: string, about: Pick<CrashReport, 'ver
         renameSync(`${path}.new`, path)
         for (const name of names().slice(maxReports)) rmSync(join(folder, name), { force: true })
       } catch {
-        // A report that cannot be kept is worth less than what the app goes on with.
+        // Failing to save a report must not disrupt the app.
       }
     },
     list: () =>
@@ -53,7 +50,7 @@ export function createCrashReports(folder: string, about: Pick<CrashReport, 'ver
         try {
           return [crashReport.parse(JSON.parse(readFileSync(join(folder, name), 'utf8')))]
         } catch {
-          // another's file, or a damaged one
+          // Skip unrelated or corrupt files.
           return []
         }
       }),

@@ -1,22 +1,21 @@
-/** The node's process as Electron starts it. */
+/** Starts the node in an Electron utility process. */
 import { utilityProcess } from 'electron'
 import type { Child } from './node-process.ts'
 import { createSafeWriter } from './safe-writer.ts'
 
-/** The app's own standard error, for every node that is started. */
+/** Writes to the app's stderr. Shared across node restarts. */
 let outlet: ((text: string) => void) | undefined
 
-/** @param entry the node's built entry */
+/** @param entry path of the node's built entry point */
 export function forkNode(entry: string): Child {
-  // The node ends with the process whose number it is given.
-  // What it writes to its standard error is passed on, and its end is kept for a report where it crashes.
+  // The node exits when the given PID does. Its stderr is piped for forwarding and for crash reports.
   const child = utilityProcess.fork(entry, [String(process.pid)], {
     serviceName: 'VIVIM node',
     stdio: ['ignore', 'inherit', 'pipe'],
   })
   outlet ??= createSafeWriter(process.stderr)
   child.stderr?.setEncoding('utf8').on('data', outlet)
-  // A fatal error of V8's, thrown in the app where nobody listens. The exit follows; its report holds the environment.
+  // An unhandled fatal V8 error would throw in the app. Drop it: `exit` follows, and its report contains the environment.
   child.on('error', () => undefined)
   return {
     post: (message) => child.postMessage(message),

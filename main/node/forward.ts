@@ -1,11 +1,11 @@
-/** Requests of the window's page, handed to the node with nothing added but the session, which the page never sees. */
+/** Proxies renderer requests to the node and adds the session token, which the renderer never sees. */
 import type { Problem } from '../../node-core/contract/errors.ts'
 import { toProblem, VivimError } from '../../node-core/contract/errors.ts'
 import type { NodeProcess } from './node-process.ts'
 
-/** What a page may send along; cookies, origins and credentials of its own are not among it. */
+/** Allowed request headers. Cookies, origins and credentials are dropped. */
 const requestHeaders = ['accept', 'content-type', 'if-none-match', 'last-event-id', 'range']
-/** What the node may answer with; nothing of its connection. */
+/** Allowed response headers. Connection headers are dropped. */
 const responseHeaders = [
   'accept-ranges',
   'cache-control',
@@ -18,9 +18,9 @@ const responseHeaders = [
 ]
 
 /**
- * Forwards one request. Answers a problem document where the node cannot be reached: it is starting or was restarted.
- * @param target path and query, beginning with `/api/`
- * @param node `address` resolves once the node is ready; it is told of a session that the node refuses
+ * Forwards one request. Returns a problem document if the node is unreachable.
+ * @param target path and query, starting with `/api/`
+ * @param node `address` waits for the node; `refused` reports a rejected token
  */
 export async function forward(
   request: Request,
@@ -30,13 +30,13 @@ export async function forward(
 ): Promise<Response> {
   try {
     let answer = await ask(request, target, node, send)
-    // A session that was ended from elsewhere is followed by another; what was sent with the request is gone by then.
+    // Retry with a new session, unless the request had a body, which is already consumed.
     if (answer.status === 401 && !request.body) answer = await ask(request, target, node, send)
-    else if (answer.status === 401) throw new VivimError('unavailable', 'The session has ended, and another begins.')
+    else if (answer.status === 401) throw new VivimError('unavailable', 'The session ended and is being renewed. Try again.')
     return new Response(answer.body, { status: answer.status, headers: pick(answer.headers, responseHeaders) })
   } catch (cause) {
     return problem(
-      toProblem(cause instanceof VivimError ? cause : new VivimError('unavailable', 'The node does not answer.', { cause })),
+      toProblem(cause instanceof VivimError ? cause : new VivimError('unavailable', 'The node is not responding.', { cause })),
     )
   }
 }
@@ -60,7 +60,7 @@ async function ask(
   return answer
 }
 
-/** A problem document as the node itself would answer it. */
+/** Builds a problem response in the node's format. */
 export const problem = (document: Problem): Response =>
   new Response(JSON.stringify(document), { status: document.status, headers: { 'content-type': 'application/problem+json' } })
 

@@ -1,6 +1,6 @@
 /**
- * The node's life: started in a process of its own, started again when it ends unasked, given up where that does not
- * help, stopped last. Knows no Electron: the process, the timer and the time come in, so that tests own them.
+ * Supervises the node process: starts it, restarts it after a crash, gives up after repeated crashes and stops it. The
+ * process, timer and clock are injected for testing.
  */
 
 import { type FromNode, fromNode, type Start, type ToNode } from '../../node-core/contract/desktop.ts'
@@ -9,52 +9,52 @@ import type { Crash, NodeAddress, NodeState } from './node-state.ts'
 import { createRestartPolicy } from './restarts.ts'
 import { createTail } from './tail.ts'
 
-/** The node's process, as much of it as is needed here. */
+/** A handle to the node's process. */
 export interface Child {
   post(message: ToNode): void
   onMessage(listener: (message: unknown) => void): void
-  /** What it writes to its standard error, piece by piece. */
+  /** Subscribes to stderr chunks. */
   onErrors(listener: (text: string) => void): void
   onExit(listener: (code: number) => void): void
   kill(): void
 }
 
-/** Calls `work` after `milliseconds`; answers how to prevent that. */
+/** Calls `work` after `milliseconds`. Returns a cancel function. */
 export type ScheduleTimeout = (milliseconds: number, work: () => void) => () => void
 
 export interface NodeProcess {
-  /** Where the node is, once it is ready; throws `VivimError` where it cannot start. */
+  /** Resolves with the address once the node is ready. Throws `VivimError` if it cannot start. */
   address(signal: AbortSignal): Promise<NodeAddress>
-  /** The node refuses a session's token: until there is another one, `address` waits. */
+  /** Reports a rejected token. `address` then waits for a new one. */
   refused(token: string): void
   readonly state: NodeState
-  /** Calls `listener` with each new state; answers how to end that. */
+  /** Subscribes to state changes and returns an unsubscribe function. */
   on(listener: (state: NodeState) => void): () => void
-  /** Calls `listener` with each message of the node; answers how to end that. */
+  /** Subscribes to node messages and returns an unsubscribe function. */
   hear(listener: (message: FromNode) => void): () => void
-  /** Tells the node something, if it runs. */
+  /** Sends a message if the node is running. */
   post(message: ToNode): void
-  /** Starts it at once, where it was stopped, failed, was given up or waits to be started again. */
+  /** Starts the node now if it is not running, skipping any backoff. */
   start(): void
-  /** Has the node close its store and starts it again; whoever asks for it meanwhile waits. */
+  /** Restarts the node gracefully. Calls to `address` wait until it is ready. */
   restart(): Promise<void>
-  /** Has the node close its store and waits for its end; it is killed when that takes longer than ten seconds. */
+  /** Stops the node gracefully, or kills it after ten seconds. */
   stop(): Promise<void>
 }
 export interface NodeProcessDeps {
   fork(): Child
-  /** How to start it, asked at each start; an error of the catalogue is why it cannot be started. */
+  /** Returns the options for each start. A rejection becomes the startup error. */
   options(): Promise<Omit<Start, 'type'>>
   later: ScheduleTimeout
   now(): number
-  /** Hears everything that the node says; `answer` reaches the very process that said it. */
+  /** Receives every node message. `answer` replies to the process that sent it. */
   hear(message: FromNode, answer: (message: ToNode) => void): void
-  /** Told of each end that nobody asked for. */
+  /** Called on each unexpected exit. */
   onCrash(crash: Crash): void
 }
 
 const stopTimeoutMs = 10_000
-/** Where only a person can help: trying by itself would ask them again and again. */
+/** Errors that need user action. Automatic retries would prompt the user repeatedly. */
 const needsUserAction: readonly ErrorCode[] = ['keychain-unavailable']
 const shouldRetry = ({ code, retryable }: VivimError): boolean => retryable && !needsUserAction.includes(code)
 
@@ -64,11 +64,11 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
   let address: NodeAddress | undefined
   let failure: VivimError | undefined
   let askedAgain = false
-  /** The pace that was told last: each node hears it before it begins anything. */
+  /** The latest background-work policy, sent to each new process before it starts. */
   let pace: ToNode | undefined
   let cancelRestart: (() => void) | undefined
   let stopping: Promise<void> | undefined
-  /** A node that was told to end, until it has. */
+  /** Pending while a requested shutdown is in progress. */
   let closing: Promise<void> | undefined
   let ended: (() => void) | undefined
   let current: NodeState = { state: 'starting' }
@@ -121,7 +121,7 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
     become({ state: 'starting' })
   }
 
-  /** Ends the node that runs, or prevents that one is started. */
+  /** Stops the running node and cancels any scheduled restart. */
   const close = async (): Promise<void> => {
     cancelRestart?.()
     const last = child
@@ -177,12 +177,13 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
         if (stopping) throw new VivimError('unavailable', 'The app is closing.')
         if (address) return address
         if (failure) throw failure
-        if (current.state === 'given-up') throw new VivimError('unavailable', 'The node ended too often and was given up.')
+        if (current.state === 'given-up')
+          throw new VivimError('unavailable', 'The node crashed repeatedly and was not restarted.')
         await next(signal, listeners)
       }
     },
     refused(token) {
-      // One that was replaced meanwhile says nothing.
+      // Ignore a token that has already been replaced.
       if (address?.token !== token) return
       address = undefined
       child?.post({ type: 'refused' })
@@ -199,14 +200,14 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
       return () => void hearers.delete(listener)
     },
     post(message) {
-      // From here on nobody is let in by the session that is being ended.
+      // Stop using the session immediately, before the node has ended it.
       if (message.type === 'lock') address = undefined
       if (message.type === 'pace') pace = message
       child?.post(message)
     },
     start() {
       if (child && !stopping) {
-        // One that said why it cannot start is on its way out: the next follows it.
+        // A node that failed to start is about to exit. Start the next one then.
         askedAgain = failure !== undefined
         return
       }
@@ -223,11 +224,11 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
     },
     async restart() {
       if (stopping) return
-      // The session that the old one gives until its end is nobody's any more.
+      // Ignore any further session tokens from the old process.
       origin = address = undefined
       become({ state: 'starting' })
       await close()
-      // The app ends, or another who asked for the same was first.
+      // The app is quitting, or a concurrent call already restarted the node.
       if (stopping || child) return
       restarts.forget()
       begin()

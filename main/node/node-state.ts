@@ -1,7 +1,7 @@
-/** How the node of the app stands, for windows, the tray and the lifetime. */
+/** State types for the node process. */
 import type { VivimError } from '../../node-core/contract/errors.ts'
 
-/** Where the node is and the session that opens it. */
+/** The node's origin and a session token for it. */
 export interface NodeAddress {
   /** `http://127.0.0.1:<port>` */
   origin: string
@@ -9,17 +9,17 @@ export interface NodeAddress {
 }
 
 export type NodeState =
-  /** On its way, for the first time or again. */
+  /** Starting or restarting. */
   | { readonly state: 'starting' }
   | { readonly state: 'ready' }
-  /** It said why it cannot start. It is tried again by itself only where that can help: `again`. */
+  /** Startup failed. `again` is true if it will be retried automatically. */
   | { readonly state: 'failed'; readonly error: VivimError; readonly again: boolean }
-  /** It ended unasked too often: nothing is tried until a person says so. */
+  /** Crashed too often. Restarts only at the user's request. */
   | { readonly state: 'given-up'; readonly ends: number }
-  /** It was stopped, and stays so until it is started. */
+  /** Stopped on request. */
   | { readonly state: 'stopped' }
 
-/** One end of the node that nobody asked for. Times are milliseconds since 1970. */
+/** An unexpected exit of the node. `at` is in epoch milliseconds. */
 export interface Crash {
   readonly at: number
   /** The process's exit code: negative or above 128 where a signal or the system ended it. */
@@ -28,6 +28,6 @@ export interface Crash {
   readonly ready: boolean
   /** How long it ran, in milliseconds. */
   readonly ran: number
-  /** The last that it wrote to its standard error. */
+  /** The tail of its stderr. */
   readonly words: string
 }

@@ -1,20 +1,20 @@
-/** When a node that ended unasked is started again: ever later, and not for ever. */
+/** Restart policy for the node: exponential backoff with a crash limit. */
 
-/** Milliseconds before the first new start, doubled each time up to the longest. */
+/** Initial and maximum restart delay in milliseconds. The delay doubles each time. */
 const pauses = { first: 500, longest: 30_000 } as const
-/** So many ends within so many milliseconds are too many. */
+/** Give up after `ends` crashes in `within` milliseconds. */
 export const crashLimit = { ends: 5, within: 3 * 60_000 } as const
 
 export interface RestartPolicy {
-  /** Notes an end; answers the pause before the next start, in milliseconds, or undefined where it is given up. */
+  /** Records a crash. Returns the restart delay in milliseconds, or undefined to give up. */
   ended(now: number): number | undefined
-  /** The pause before it is tried again what did not work, and which nobody broke. */
+  /** Records a retryable startup failure and returns the retry delay. */
   failed(): number
-  /** It runs. Its ends count on until they are old: it may end again at once. */
+  /** Resets the startup backoff. Recent crashes still count, since the node may crash again immediately. */
   ready(): void
-  /** A person has it tried again: what was is forgotten. */
+  /** Clears the history for a manual retry. */
   forget(): void
-  /** Ends that count at present. */
+  /** Number of recent crashes. */
   readonly ends: number
 }
 

@@ -1,9 +1,9 @@
-/** Passing on what the node writes: where nobody reads it any more, as the terminal was closed, it goes nowhere. */
+/** Forwards the node's output, discarding it if the terminal has closed. */
 import type { Writable } from 'node:stream'
 
-/** A writer to `to` whose end ends nothing else: no pipe, which would stop reading its source at the first error. */
+/** Creates a writer that ignores errors. `pipe` would stop draining the source after the first error. */
 export function createSafeWriter(to: Writable): (text: string) => void {
-  // Without a listener the error of a closed terminal would end in a box of Electron's.
+  // Without a listener, Electron would show an error dialog when the terminal closes.
   to.on('error', () => undefined)
   return (text) => void to.write(text)
 }

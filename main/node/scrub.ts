@@ -1,25 +1,25 @@
 /**
- * What a program wrote before it ended, without what belongs to the person: no paths but the program's own files, no
- * texts between quotation marks, no addresses, names, ids or keys. What is no known kind of line goes as a whole.
+ * Removes user data from crash output: paths outside the app, quoted text, addresses, names, IDs and keys. Unrecognized
+ * lines are dropped.
  */
 
 import { z } from 'zod'
 
-/** Lines that are kept of one report, and signs of one line. */
+/** Maximum lines per report and characters per line. */
 const limits = { lines: 40, signs: 200 } as const
 
-/** A frame of a stack: the function, and where it stands in the program's own files. */
+/** Matches a stack frame: function, file, line and column. */
 const frame = /^\s*at (?:(?:async )?([\w$.<># [\]]{1,80}) \()?(?:file:\/\/)?([^()]*?)(?::(\d+)(?::(\d+))?)?\)?$/
-/** An error's own name and code; what it says may quote what a person wrote. */
+/** Matches an error's name and code, but not its message, which may quote user content. */
 const error = /^(?:Uncaught )?((?:[A-Z]\w{0,40})?(?:Error|Exception|Warning))\b(?: \[([A-Z][A-Z0-9_]{1,60})\])?/
-/** Codes of the system, of Node and of SQLite: words of programs. */
+/** Matches OS, Node.js and SQLite error codes. */
 const code = /\b(?:E[A-Z]{2,15}|ERR_[A-Z0-9_]{2,60}|SQLITE_[A-Z_]{2,40}|SIG[A-Z]{2,8})\b/g
-/** What the runtime itself says when it ends. */
+/** Matches the runtime's fatal error messages. */
 const fatal =
   /^(?:#\s*)?(?:FATAL ERROR: [A-Za-z:, .-]{1,120}|Fatal (?:error|JavaScript)[A-Za-z:, .-]{0,120}|Aborted|Segmentation fault|Node\.js v[\d.]{1,20})/
-/** What the node's log says of itself: words of the program. */
+/** Matches the node's fixed log messages. */
 const logMessagePattern = /^[A-Za-z’', -]{1,100}$/
-/** The program's own files: everything else is a place on the person's disk. */
+/** Matches the app's own files. All other paths are private. */
 const appPathPattern = /(?:^|[/\\])((?:out|node_modules|node-core|app\.asar)[/\\][\w@.+\-/\\]{1,120})$/
 
 const logged = z.object({
@@ -27,7 +27,7 @@ const logged = z.object({
   err: z.object({ type: z.string().optional(), code: z.string().optional(), stack: z.string().optional() }).optional(),
 })
 
-/** The lines of `words` that say something about the program and nothing about the person. */
+/** Returns the diagnostic lines of `words`, with user data removed. */
 export function scrub(words: string): string[] {
   const lines = words.split(/\r?\n/).flatMap((line) => (line.startsWith('{') ? ofLog(line) : [line]))
   const kept = lines.flatMap((line) => {
@@ -37,7 +37,7 @@ export function scrub(words: string): string[] {
   return kept.slice(-limits.lines)
 }
 
-/** A line of the node's log: its own words, and the error's name, code and places. */
+/** Extracts the message, error name, code and stack frames from a JSON log line. */
 function ofLog(line: string): string[] {
   const entry = logged.safeParse(jsonOf(line)).data
   if (!entry) return []

@@ -1,6 +1,6 @@
-/** The end of what a process writes: the last lines say why it ended. */
+/** Keeps the tail of a process's output for crash reports. */
 
-/** Signs that are kept. */
+/** Number of characters to keep. */
 const maxLength = 16 * 1024
 
 export interface Tail {

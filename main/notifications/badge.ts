@@ -1,4 +1,4 @@
-/** The mark on the app's picture when something waits for the person: a number, or on Windows a dot on the windows' buttons. */
+/** The app icon badge: a count, or a taskbar overlay dot on Windows. */
 import type { App, BrowserWindow, NativeImage } from 'electron'
 
 export interface BadgeDeps {
@@ -6,17 +6,17 @@ export interface BadgeDeps {
   readonly app: Pick<App, 'setBadgeCount' | 'on'>
   readonly windows: () => readonly Pick<BrowserWindow, 'setOverlayIcon'>[]
   readonly dot: () => NativeImage
-  /** What a screen reader says for the dot. */
+  /** Screen reader label for the dot. */
   readonly words: () => string
 }
 
-/** Answers a function that shows how much waits. */
+/** Returns a function that sets the badge count. */
 export function createBadge({ platform, app, windows, dot, words }: BadgeDeps): (count: number) => void {
   if (platform !== 'win32') return (count) => void app.setBadgeCount(count)
   let waits = false
   const mark = (window: Pick<BrowserWindow, 'setOverlayIcon'>) =>
     window.setOverlayIcon(waits ? dot() : null, waits ? words() : '')
-  // A window has a button only while it is to be seen.
+  // A window has a taskbar button only while visible.
   app.on('browser-window-created', (_, window) => window.on('show', () => mark(window)))
   return (count) => {
     if (waits === count > 0) return
@@ -25,13 +25,13 @@ export function createBadge({ platform, app, windows, dot, words }: BadgeDeps): 
   }
 }
 
-/** A round dot as Electron takes bitmaps: blue, green, red and opacity of each pixel. */
+/** Draws a dot as a BGRA bitmap. */
 export function dotBitmap(size: number): Buffer {
   const middle = (size - 1) / 2
   return Buffer.concat(
     Array.from({ length: size * size }, (_, at) => {
       const away = Math.hypot((at % size) - middle, Math.floor(at / size) - middle)
-      // The edge is as soft as one pixel. Colours are multiplied by the opacity.
+      // Antialias over one pixel, with premultiplied alpha.
       const opacity = Math.min(1, Math.max(0, size / 2 - away))
       return Buffer.from([0x1d, 0x30, 0xc9, 0xff].map((value) => Math.round(value * opacity)))
     }),

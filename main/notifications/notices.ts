@@ -1,7 +1,7 @@
-/** What of the node's is worth a word to a person who looks elsewhere. Pure: two looks are compared. */
+/** Derives notifications by comparing two snapshots of the node's state. */
 import { isWatchedSessionImport } from '../../node-core/contract/import-notifications.ts'
 
-/** As much of what the node answers as is compared. */
+/** A snapshot of the state that can trigger notifications. */
 export interface NodeSnapshot {
   readonly imports: readonly {
     readonly id: string
@@ -16,25 +16,25 @@ export interface NodeSnapshot {
   /** Whether a pairing is open at all. */
   readonly pairing: boolean
   readonly nodes: readonly { readonly id: string; readonly url: string; readonly trouble: boolean }[]
-  /** When a backup of the node's own failed; null where the last one did not. In milliseconds since 1970. */
+  /** When the last scheduled backup failed, in epoch milliseconds. Null if it did not fail. */
   readonly backupFailed: number | null
 }
 
 export interface Notice {
   readonly kind: 'import-done' | 'import-failed' | 'pairing' | 'sync' | 'backup'
-  /** How many things it is about. */
+  /** Number of items covered. */
   readonly count: number
-  /** What they are called; said only where the person allows it. */
+  /** Item names, shown only if the user enabled details. */
   readonly names: readonly string[]
-  /** Conversations that imports brought. */
+  /** Number of imported conversations. */
   readonly conversations: number
-  /** Where the page shows it. */
+  /** The UI route to open on click. */
   readonly path: string
 }
 
 const activeStates: readonly string[] = ['receiving', 'waiting', 'checking', 'importing']
 
-/** News since `before`; of a first look only what waits for the person. Things of a kind come as one. */
+/** Returns one notification per kind of change since `before`. The first snapshot reports only pending pairings. */
 export function noticesOf(before: NodeSnapshot | undefined, now: NodeSnapshot): Notice[] {
   const known = new Map(before?.imports.map(({ id, state }) => [id, state]))
   const ended = (wanted: string) =>
@@ -78,10 +78,10 @@ export function noticesOf(before: NodeSnapshot | undefined, now: NodeSnapshot): 
   ]
 }
 
-/** How many things wait for the person: what a badge says. */
+/** Counts the items that need attention, for the badge. */
 export const badgeCount = ({ waiting, nodes, backupFailed }: NodeSnapshot): number =>
   waiting.length + nodes.filter(({ trouble }) => trouble).length + (backupFailed === null ? 0 : 1)
 
-/** Whether something is on its way that a person waits for. */
+/** Whether a pairing or an import is in progress. */
 export const isBusy = ({ imports, pairing }: NodeSnapshot): boolean =>
   pairing || imports.some(({ state }) => activeStates.includes(state))

@@ -1,4 +1,4 @@
-/** Native notifications and the badge, whether a window is open or not; nothing is said while one has the focus. */
+/** Native notifications and the badge. Notifications are suppressed while a window has the focus. */
 import { app, BrowserWindow, Notification, nativeImage } from 'electron'
 import type { MessageId, Words } from '../messages/index.ts'
 import type { NodeProcess, ScheduleTimeout } from '../node/node-process.ts'
@@ -19,12 +19,12 @@ export interface NotificationDeps {
   readonly send: typeof fetch
 }
 
-/** In pixels: the task bar makes it smaller. */
+/** In pixels. The taskbar scales it down. */
 const dotSize = 32
 
 export function createNotifications(parts: NotificationDeps): Pick<ShellHandlers, 'notifications.get' | 'notifications.set'> {
   const { settings, windows, words } = parts
-  /** One of a kind at a time: a newer one takes its place. */
+  /** The current notification of each kind. A new one replaces it. */
   const shown = new Map<Notice['kind'], Notification>()
   let waiting = 0
 
@@ -57,7 +57,7 @@ export function createNotifications(parts: NotificationDeps): Pick<ShellHandlers
     notification.show()
   }
 
-  // One that went into the list at the side is no longer the app's, and may be from an earlier run: it opens a window.
+  // Notifications in the Action Center outlive their objects and may come from an earlier run. Clicking one opens a window.
   if (process.platform === 'win32') Notification.handleActivation(() => void windows.show())
 
   const ending = new AbortController()
@@ -68,7 +68,7 @@ export function createNotifications(parts: NotificationDeps): Pick<ShellHandlers
     (before, now) => {
       waiting = badgeCount(now)
       badge()
-      // The page itself says it to a person who looks at it.
+      // A focused window shows these events itself.
       if (settings.current.quiet || BrowserWindow.getFocusedWindow() !== null || !Notification.isSupported()) return
       for (const notice of noticesOf(before, now)) show(notice)
     },

@@ -1,12 +1,12 @@
-/** Looks at the node when it says that something changed, and now and then for what is no event of its store. */
+/** Fetches the node's state after each change event, and periodically for changes that emit none. */
 import type { ScheduleTimeout } from '../node/node-process.ts'
 import { isBusy, type NodeSnapshot } from './notices.ts'
 import type { SnapshotSource } from './snapshot.ts'
 
-/** In milliseconds: after a change; while something is on its way; else; after a connection broke. */
+/** Delays in milliseconds: after a change, while busy, while idle, and before reconnecting. */
 const pauses = { changed: 1000, busy: 3000, calm: 60_000, broken: 5000 }
 
-/** Calls `looked` with each look and the one before it, until `signal` is aborted. */
+/** Calls `looked` with the previous and current snapshots until `signal` aborts. */
 export function pollNode(
   eyes: SnapshotSource,
   later: ScheduleTimeout,
@@ -30,7 +30,7 @@ export function pollNode(
       looked(before, now)
       before = now
     } catch {
-      // It is starting, or was stopped: what it then has to say is compared with what it said last.
+      // The node is starting or stopped. Keep the last snapshot for the next comparison.
     }
     looking = false
     lookIn(soon ? pauses.changed : before && isBusy(before) ? pauses.busy : pauses.calm)
@@ -44,7 +44,7 @@ export function pollNode(
     try {
       await eyes.watch(changed, signal)
     } catch {
-      // As above.
+      // The node is starting or stopped. Reconnect below.
     }
     if (!signal.aborted) later(pauses.broken, () => void watch())
   }

@@ -1,11 +1,11 @@
-/** Whether the app may speak up, and how much it says; kept as a small file. */
+/** Persists the notification settings. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { shellMethods } from '../../node-core/contract/shell.ts'
 
 const shape = shellMethods['notifications.set'].input
 export type NoticeSettings = ReturnType<typeof shape.parse>
 
-/** Without contents until the person allows it. */
+/** Details are hidden by default. */
 const defaultSettings: NoticeSettings = { quiet: false, details: false }
 
 export interface NoticeSettingsStore {

@@ -1,4 +1,4 @@
-/** Asks the node what there is to tell, as the window's session may. */
+/** Fetches the node state needed for notifications, using the windows' session. */
 import { backups } from '../../node-core/contract/api/backups.ts'
 import { imports } from '../../node-core/contract/api/imports.ts'
 import { nodes } from '../../node-core/contract/api/nodes.ts'
@@ -10,12 +10,12 @@ import { readEvents, toRequest } from '../../node-core/contract/request.ts'
 import type { NodeProcess } from '../node/node-process.ts'
 import type { NodeSnapshot } from './notices.ts'
 
-/** So many of the newest imports are looked at. */
+/** Number of recent imports to fetch. */
 const newest = 20
 
 export interface SnapshotSource {
   look(signal: AbortSignal): Promise<NodeSnapshot>
-  /** Calls `changed` whenever the node's store has changed, until the connection ends; throws where it breaks. */
+  /** Calls `changed` on each store event until the stream ends. Throws if the connection fails. */
   watch(changed: () => void, signal: AbortSignal): Promise<void>
 }
 

@@ -1,4 +1,4 @@
-/** Says that the node does not run, where no window shows it: after a start without one, or when it was given up behind closed ones. */
+/** Notifies the user if the node stops or cannot start while no window is visible. */
 import { BrowserWindow, Notification } from 'electron'
 import type { Words } from '../messages/index.ts'
 import type { NodeProcess } from '../node/node-process.ts'
@@ -6,9 +6,9 @@ import type { NodeProcess } from '../node/node-process.ts'
 export interface StopDeps {
   readonly node: Pick<NodeProcess, 'on'>
   readonly words: () => Words
-  /** Whether the person wants no notifications: the tray's picture says it then. */
+  /** Whether notifications are turned off. The tray icon still shows the state. */
   quiet(): boolean
-  /** Opens a window, which says what can be done. */
+  /** Opens a window, which shows the recovery options. */
   show(): unknown
 }
 

@@ -1,4 +1,4 @@
-/** The page's preferences as a small file of the app: the window's own storage is in memory and ends with it. */
+/** Persists UI preferences to a file, because the renderer's own storage is in memory only. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { z } from 'zod'
 import { shellMethods } from '../../node-core/contract/shell.ts'
@@ -8,17 +8,16 @@ const chosen = z.object({ language: z.string() })
 const text = shellMethods['preferences.save'].input
 
 export interface Preferences {
-  /** The methods of the page that keep its preferences. */
   readonly handlers: Pick<ShellHandlers, 'preferences.load' | 'preferences.save'>
-  /** The language that the person chose for the page; undefined where it is the system's. */
+  /** The chosen UI language. Undefined means the system language. */
   readonly language: string | undefined
   /** Calls `changed` whenever another language was chosen. */
   onLanguage(changed: () => void): void
 }
 
 /**
- * Keeps the page's preferences at `path`.
- * @param tell hears all of them after each change, for every window
+ * Stores UI preferences at `path`.
+ * @param tell receives all preferences after each change, to broadcast to the windows
  */
 export function createPreferences(path: string, tell: (kept: string) => void): Preferences {
   const listeners = new Set<() => void>()
@@ -26,7 +25,7 @@ export function createPreferences(path: string, tell: (kept: string) => void): P
     try {
       return text.parse(readFileSync(path, 'utf8'))
     } catch {
-      // The first run, or a damaged file: the window looks as it does without preferences.
+      // First run or corrupt file: use the defaults.
       return null
     }
   }
@@ -35,7 +34,7 @@ export function createPreferences(path: string, tell: (kept: string) => void): P
     handlers: {
       'preferences.load': load,
       'preferences.save': (changed) => {
-        // A window knows what it changed; what others have changed since it last heard of them is here alone.
+        // Merge the changed keys, so that changes from other windows are not overwritten.
         const kept = text.parse(JSON.stringify({ ...JSON.parse(load() ?? '{}'), ...JSON.parse(changed) }))
         writeFileSync(`${path}.new`, kept)
         renameSync(`${path}.new`, path)

@@ -1,10 +1,10 @@
-/** A name that every system takes for a file. Pure. */
+/** Converts a title to a file name that is valid on every platform. */
 
-/** Windows keeps these for devices, whatever ending they have. */
+/** Device names reserved on Windows, regardless of extension. */
 const devices = /^(con|prn|aux|nul|com\d|lpt\d)$/i
 const longest = 80
 
-/** Without what separates folders, cannot be seen or stands for something else; `VIVIM` where nothing is left. */
+/** Removes separators, invisible characters and reserved characters. Falls back to `VIVIM`. */
 export function fileNameOf(title: string): string {
   const plain = title
     .normalize('NFC')

@@ -1,4 +1,4 @@
-/** A window's page as a PDF, where the person wants it. What is printed is laid out by the page before it asks. */
+/** Saves a window's content as a PDF. The renderer prepares the print layout first. */
 import { rename, rm, writeFile } from 'node:fs/promises'
 import { BrowserWindow, dialog } from 'electron'
 import { VivimError } from '../../node-core/contract/errors.ts'
@@ -15,7 +15,7 @@ export function createPrinting({
     'page.pdf': async ({ name }, { sender }) => {
       const window = BrowserWindow.fromWebContents(sender)
       if (!window) throw new VivimError('forbidden')
-      // A lock loads the page anew, and what was laid out goes with it.
+      // Locking reloads the window and discards the print layout.
       let gone = false
       const left = () => {
         gone = true
@@ -34,7 +34,7 @@ export function createPrinting({
   }
 }
 
-/** Nothing is there under the name until all of it is written. */
+/** Writes the file atomically. */
 async function put(path: string, bytes: Uint8Array): Promise<void> {
   const beside = `${path}.part`
   try {

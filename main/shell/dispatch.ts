@@ -1,18 +1,15 @@
-/** The one door between pages and the app: who asks is looked at, what is asked is parsed, what is answered is an answer. */
+/** The single IPC entry point for renderers. It checks the sender and validates the input. */
 import { toProblem, VivimError } from '../../node-core/contract/errors.ts'
 import { type ShellAnswer, type ShellInput, type ShellOutput, shellMethods } from '../../node-core/contract/shell.ts'
 import { type ShellMethodName, shellMethodNames } from '../../node-core/contract/shell-names.ts'
 import { isTrustedSender, type Sender } from './sender.ts'
 
-/** One function per method; `From` is what a caller is known by, such as Electron's event. */
+/** One handler per method. `From` identifies the caller, for example Electron's IPC event. */
 export type ShellHandlers<From = Sender> = {
   readonly [N in ShellMethodName]: (input: ShellInput<N>, from: From) => ShellOutput<N> | Promise<ShellOutput<N>>
 }
 
-/**
- * Answers one message. Never throws: whatever goes wrong is an error of the catalogue, and what is not meant for
- * people (an address, a path, a stack) stays here.
- */
+/** Handles one call and never throws. Failures become catalogue errors without internal addresses, paths or stacks. */
 export async function dispatchShellCall<From extends Sender>(
   handlers: ShellHandlers<From>,
   from: From,
@@ -37,7 +34,7 @@ async function run<From, N extends ShellMethodName>(
 ): Promise<unknown> {
   const parsed = shellMethods[name].input.safeParse(input)
   if (!parsed.success) throw new VivimError('bad-request')
-  // The schema and the handler of one name fit each other by `ShellHandlers`, which the compiler cannot follow here.
+  // Safe cast: `ShellHandlers` matches each handler to its schema, but the compiler cannot infer that here.
   return await handlers[name](parsed.data as ShellInput<N>, from)
 }
 

@@ -1,11 +1,11 @@
-/** Who may speak to the app. */
+/** Validates IPC senders. */
 import { mayNavigate } from '../windows/policy.ts'
 
-/** Who sent a message: the frame's address, absent where the frame is gone. */
+/** The sender of a message. `senderFrame` is null if the frame is gone. */
 export interface Sender {
   readonly senderFrame: { readonly url: string; readonly parent: unknown } | null
 }
 
-/** Only the app's own page, as a window's outermost frame, may ask. */
+/** Accepts only the app's own UI in a top-level frame. */
 export const isTrustedSender = ({ senderFrame }: Sender): boolean =>
   senderFrame !== null && senderFrame.parent === null && mayNavigate(senderFrame.url)

@@ -1,16 +1,16 @@
-/** Languages that what is written is checked in. Their words come from outside, so that there is none before a person chose it. */
+/** Spell check languages. Dictionaries are downloaded, so none is enabled until the user chooses it. */
 import { readFileSync } from 'node:fs'
 import { app, type Session } from 'electron'
 import { shellMethods } from '../../node-core/contract/shell.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
 import { writeSmallFile } from '../small-file.ts'
 
-/** Electron loads the words of the system's language for every session, also where no page is checked: here it does not. */
+/** Stops Electron from downloading the system language's dictionary for every session. */
 export function disableDictionaryDownloads(): void {
   app.on('session-created', (session) => session.setSpellCheckerLanguages([]))
 }
 
-/** Checks in `session` what a person chose, which is kept in `file`. A Mac's system does all of it by itself. */
+/** Applies the languages saved in `file` to `session`. macOS manages spell checking itself. */
 export function createSpelling(file: string, session: Session): Pick<ShellHandlers, 'spelling.get' | 'spelling.set'> {
   const available = process.platform === 'darwin' ? [] : session.availableSpellCheckerLanguages
   let languages: string[] = []
@@ -21,7 +21,7 @@ export function createSpelling(file: string, session: Session): Pick<ShellHandle
   try {
     check(shellMethods['spelling.set'].input.parse(JSON.parse(readFileSync(file, 'utf8'))).languages)
   } catch {
-    // The first run, or a damaged file: nothing is checked, and nothing loaded.
+    // First run or corrupt file: leave spell checking off.
   }
   const state = () => ({ languages, available })
   return {

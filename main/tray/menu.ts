@@ -1,4 +1,4 @@
-/** The tray's menu as data: what is in it, in a person's words, and what each entry does. */
+/** Builds the tray menu as localized data. */
 import type { Words } from '../messages/index.ts'
 import type { TrayState } from './state.ts'
 
@@ -9,19 +9,19 @@ export type TrayAction =
 export interface TrayItem {
   readonly id?: string
   readonly label?: string
-  /** A line to read, or what to do; neither: a line between. */
+  /** An item without an action is plain text. Without a label too, it is a separator. */
   readonly action?: TrayAction
 }
 
 export interface TrayMenuDeps {
   readonly paused: boolean
-  /** Whether there are other nodes to sync with: nothing is offered that changes nothing. */
+  /** Whether sync is set up. If not, pause and resume are hidden. */
   readonly syncs: boolean
-  /** Whether the node runs with its keys, behind windows that are open or locked. */
+  /** Whether the node is running with its keys loaded. */
   readonly lockable: boolean
 }
 
-/** Signs of a title that fit into a menu. */
+/** Maximum title length in characters. */
 const longest = 48
 
 export function trayMenu(say: Words, { line, recent }: TrayState, { paused, syncs, lockable }: TrayMenuDeps): TrayItem[] {
@@ -60,7 +60,7 @@ export function trayMenu(say: Words, { line, recent }: TrayState, { paused, sync
   ]
 }
 
-/** One line, without signs that a menu would take for its own. */
+/** Truncates a title to one line and escapes it for a menu. */
 function shortened(title: string): string {
   const plain = title.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\s]+/gu, ' ').trim()
   const signs = [...plain]

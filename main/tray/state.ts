@@ -1,23 +1,23 @@
-/** What the tray shows, decided from what is known of the node: pure, and in nobody's language yet. */
+/** Derives the tray's icon and status from the node's state. */
 import type { NodeState } from '../node/node-state.ts'
 import type { NodeView } from './watch.ts'
 
-/** The pictures that there are. */
+/** The available icons. */
 export const trayIcons = ['on', 'syncing', 'trouble', 'locked', 'paused'] as const
 export type TrayIcon = (typeof trayIcons)[number]
 
 export interface TrayFacts {
   readonly node: NodeState
-  /** Everything, or the windows. */
+  /** True for either lock level. */
   readonly locked: boolean
   readonly paused: boolean
-  /** What the node says; undefined while it says nothing. */
+  /** The node's latest status, if available. */
   readonly view: NodeView | undefined
-  /** Whether titles may be seen. */
+  /** Whether to show conversation titles. */
   readonly titles: boolean
 }
 
-/** The line at a glance; each is a message `tray.<line>`. */
+/** The status line. Each value has a message `tray.line.<line>`. */
 export type TrayLine =
   | 'starting'
   | 'failed'

@@ -1,4 +1,4 @@
-/** The tray: a picture and a line at a glance, and what is reached by its menu. */
+/** The system tray icon, tooltip and menu. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Menu, type MenuItemConstructorOptions, nativeImage, Tray } from 'electron'
@@ -16,26 +16,29 @@ export interface TrayDeps {
   readonly words: () => Words
   readonly send: typeof fetch
   readonly later: ScheduleTimeout
-  /** The folder of the pictures. */
+  /** The icon folder. */
   readonly pictures: string
-  /** Whether a person wants titles in the menu. */
+  /** Whether to show conversation titles in the menu. */
   titles(): boolean
   readonly locks: Pick<Locks, 'state' | 'lockWindows' | 'lockEverything'>
-  /** Brings a window to the front, or opens one, and goes to a screen there. */
+  /** Focuses or opens a window and navigates to `path`. */
   show(path?: string): void
-  /** The same, where words are looked for. */
+  /** Focuses or opens a window and starts a search. */
   search(): void
-  /** Told when somebody points at the picture, where the system says so: a click may follow. */
+  /** Called on hover, if the platform reports it, to prepare for a click. */
   approached(): void
   quit(): void
 }
 
 export interface AppTray {
-  /** Makes it anew, as when the language or a choice has changed. */
+  /** Updates the tray, for example after a language or settings change. */
   refresh(): void
 }
 
-/** A Mac colours the picture itself. Elsewhere nobody tells the panel's colour: GNOME's is black above light windows. */
+/**
+ * macOS tints template icons. Elsewhere the panel colour is unknown (GNOME's is black even in light mode), so use an
+ * outline.
+ */
 const variant = process.platform === 'darwin' ? 'template' : 'outlined'
 
 export function createTray(parts: TrayDeps): AppTray {
@@ -81,7 +84,7 @@ export function createTray(parts: TrayDeps): AppTray {
     })
     const picture = `${state.picture}-${variant}`
     const line = `VIVIM · ${say(`tray.line.${state.line}`)}`
-    // A menu that is being looked at is not to be replaced for nothing.
+    // Do not replace an unchanged menu, since it may be open.
     const next = JSON.stringify([picture, line, items])
     if (next === shown) return
     shown = next
@@ -93,7 +96,7 @@ export function createTray(parts: TrayDeps): AppTray {
   }
   function create(image: Electron.NativeImage): Tray {
     const made = new Tray(image)
-    // A Mac opens the menu by a click; elsewhere the window is what a click means, and the menu is the other button's.
+    // On macOS a click opens the menu. Elsewhere it opens the window, and a right click opens the menu.
     if (process.platform !== 'darwin') made.on('click', () => show())
     made.on('mouse-enter', () => {
       watch.look()
@@ -110,7 +113,7 @@ export function createTray(parts: TrayDeps): AppTray {
 
 function pictureAt(path: string): Electron.NativeImage {
   if (process.platform !== 'darwin') return nativeImage.createFromPath(path)
-  // 36 pixels are 18 points of a screen of today.
+  // The 36-pixel icon is 18 points on a Retina display.
   const image = nativeImage.createFromBuffer(readFileSync(path), { scaleFactor: 2 })
   image.setTemplateImage(true)
   return image

@@ -1,38 +1,35 @@
-/**
- * What the tray shows of the node: asked for over the app's own session when something changed there, at most every few
- * seconds, and every half minute for what changes without an event.
- */
+/** Fetches node status for the tray: after change events (throttled), and every 30 seconds otherwise. */
 import { z } from 'zod'
 import { entityPattern } from '../../node-core/contract/ids.ts'
 import type { NodeProcess, ScheduleTimeout } from '../node/node-process.ts'
 import type { NodeAddress } from '../node/node-state.ts'
 
 export interface NodeView {
-  /** Whether others than this machine may reach it. */
+  /** Whether other machines can reach the node. */
   readonly network: boolean
   readonly importing: boolean
-  /** Whether there is something that a person should do something about. */
+  /** Whether a problem needs the user's attention. */
   readonly trouble: boolean
   readonly nodes: readonly { readonly behind: boolean; readonly trouble: boolean }[]
-  /** The conversations that changed last; none where titles are not wanted. */
+  /** Recently updated conversations. Empty if titles are turned off. */
   readonly recent: readonly { readonly id: string; readonly title: string | null }[]
 }
 
 export interface Watch {
   readonly view: NodeView | undefined
-  /** Asks now: what is shown may be looked at. */
+  /** Refreshes immediately. */
   look(): void
 }
 export interface WatchDeps {
   readonly node: Pick<NodeProcess, 'address' | 'on' | 'state'>
   readonly send: typeof fetch
   readonly later: ScheduleTimeout
-  /** Whether titles are to be asked for. */
+  /** Whether to fetch conversation titles. */
   titles(): boolean
   onChange(): void
 }
 
-/** Milliseconds: between two questions, until the next one without an event, until a stream that broke is opened again. */
+/** In milliseconds: minimum refresh interval, maximum refresh interval, and reconnect delay. */
 const intervalsMs = { least: 3000, most: 30_000, again: 10_000 } as const
 const maxRecent = 7
 
@@ -84,14 +81,14 @@ export function createWatch({ node, send, later, titles, onChange }: WatchDeps):
       const { items } = titles() ? recentShape.parse(await json(send, address, path, signal)) : { items: [] }
       if (!signal.aborted) become(viewOf(status, items))
     } catch {
-      // It was stopped, or is busy: what is shown stays until it answers, or its state says more.
+      // The node is stopped or busy. Keep the last status.
     } finally {
       asking = false
       if (!signal.aborted) schedule(again ? intervalsMs.least : intervalsMs.most)
       again = false
     }
   }
-  /** Hears that something changed; opened again where it breaks off. */
+  /** Listens for change events and reconnects if the stream ends. */
   async function listen(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
@@ -153,7 +150,7 @@ const viewOf = (
 ): NodeView => ({
   network: reach === 'network',
   importing: imports.running + imports.waiting > 0,
-  // That the 24 words were not asked back yet is said in the window, again and again: it is no trouble of the node's.
+  // The UI has its own reminder for an unconfirmed recovery phrase, so the tray ignores it.
   trouble: integrity.state === 'damaged' || warnings.some(({ code }) => code !== 'phrase-unconfirmed'),
   nodes: nodes.map(({ behind, trouble }) => ({
     behind: (behind?.here ?? 0) + (behind?.there ?? 0) > 0,

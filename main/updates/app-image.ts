@@ -5,15 +5,15 @@ import { AppImageUpdater } from 'electron-updater'
 type Adapter = ConstructorParameters<typeof AppImageUpdater>[1]
 
 /**
- * electron-updater takes the old file away before it has put the new one, and then runs it. Here the new one takes the
- * old one's place in one step: whatever happens meanwhile, there is an app.
+ * Replaces the AppImage atomically, so an interrupted update leaves a working app. electron-updater's default deletes the
+ * old file first and then runs the new one.
  */
 export class AppImage extends AppImageUpdater {
   readonly #path: string
 
   /**
-   * @param path of the AppImage that runs
-   * @param adapter stands in for Electron's app, where there is none
+   * @param path the running AppImage
+   * @param adapter replaces Electron's `app` in tests
    */
   constructor(path: string, adapter?: Adapter) {
     super(null, adapter)
@@ -22,7 +22,7 @@ export class AppImage extends AppImageUpdater {
 
   protected override doInstall(): boolean {
     if (!this.installerPath) return false
-    // The cache may be on another disk: the step is within one folder.
+    // Copy first: the cache may be on another file system, where a rename cannot reach.
     const beside = `${this.#path}.new`
     copyFileSync(this.installerPath, beside)
     chmodSync(beside, 0o755)

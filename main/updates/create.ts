@@ -1,4 +1,4 @@
-/** The app's updates over Electron: who brings this installation up to date, and when a restart would not be noticed. */
+/** Connects the update logic to Electron. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { app, net, powerMonitor } from 'electron'
@@ -15,21 +15,21 @@ import type { SystemEngineDeps } from './systems.ts'
 import { createUpdates, type Engine, type Updates } from './updates.ts'
 
 export interface AppUpdateDeps extends Pick<IdleDeps, 'node' | 'windowOpen'> {
-  /** Where the choices are kept. */
+  /** Path of the update settings file. */
   readonly file: string
-  /** Where the next start finds its arguments. */
+  /** Path of the file that passes arguments to the next launch. */
   readonly restart: string
   readonly environment: Readonly<Record<string, string | undefined>>
-  /** What the node was started with, for the next start of the app. */
+  /** The node's options, reused after a restart. */
   readonly options: Omit<Start, 'type'>
-  /** Whether the node would open its store again without a person. */
+  /** Whether the app can restart without user input. */
   unattended(): boolean
   readonly later: ScheduleTimeout
   now(): number
   tell(state: UpdatesState): void
 }
 
-/** What has not come by then does not come, in milliseconds. */
+/** Timeout for fetching a release manifest, in milliseconds. */
 const fetchTimeoutMs = 30_000
 
 export function createAppUpdates(needs: AppUpdateDeps): Updates {
@@ -67,7 +67,7 @@ export function createAppUpdates(needs: AppUpdateDeps): Updates {
   return updates
 }
 
-/** The system's engine from the first look on: most starts of the app need nothing of it. */
+/** Loads the platform's engine on the first check, since most runs never need it. */
 function lazyEngine({ url, key }: UpdateFeed, needs: Pick<SystemEngineDeps, 'installation' | 'appImage'>): Engine {
   let loaded: Engine | undefined
   const engine = async () => {
@@ -84,7 +84,7 @@ function lazyEngine({ url, key }: UpdateFeed, needs: Pick<SystemEngineDeps, 'ins
   }
 }
 
-/** A release's text, by the system's proxies; nothing that says who asks goes along. */
+/** Fetches a release manifest through the system proxy, without credentials or identifiers. */
 async function read(url: URL): Promise<string> {
   const answer = await net.fetch(url.href, {
     credentials: 'omit',

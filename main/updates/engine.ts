@@ -1,7 +1,6 @@
 /**
- * Loads and installs with electron-updater. It is told of a release only after its signature was checked here, gets the
- * one file that the release names, and compares it with the signed hash; on macOS and Windows the system checks its own
- * signature too, where the app has one.
+ * Downloads and installs with electron-updater, which sees a release only after its signature is verified. The download is
+ * checked against the signed hash. macOS and Windows also check the code signature, if present.
  */
 import type { KeyObject } from 'node:crypto'
 import { type AppUpdater, Provider, type ResolvedUpdateFileInfo, type UpdateInfo } from 'electron-updater'
@@ -10,11 +9,11 @@ import { type Installation, type Offer, offerOf, releaseName, UpdateRefused } fr
 import type { Engine } from './updates.ts'
 
 export interface EngineDeps {
-  /** Where releases are; ends with a slash. */
+  /** Base URL of the releases, with a trailing slash. */
   readonly url: URL
   readonly key: KeyObject
   readonly installation: Omit<Installation, 'channel'>
-  /** Reads a small text over the network; throws where there is none. */
+  /** Fetches a small text file. Throws on failure. */
   readonly read: (url: URL) => Promise<string>
   readonly updater: AppUpdater
   readonly install: Engine['install']
@@ -22,9 +21,9 @@ export interface EngineDeps {
 }
 
 export function createEngine({ url, key, installation, read, updater, install, restart }: EngineDeps): Engine {
-  // Nothing happens by itself, nothing older is taken, and every byte of a file is loaded and compared.
+  // No automatic downloads, downgrades or differential downloads.
   updater.autoDownload = false
-  // On macOS the system installs, once it has what was loaded.
+  // On macOS, Squirrel installs the update once it has the download.
   updater.autoInstallOnAppQuit = installation.system === 'darwin'
   updater.allowDowngrade = false
   updater.allowPrerelease = true
@@ -32,18 +31,19 @@ export function createEngine({ url, key, installation, read, updater, install, r
   updater.disableWebInstaller = true
   updater.isUserWithinRollout = () => true
   updater.logger = null
-  /** electron-updater loads one file at a time: asked for another meanwhile, it answers with the first. */
+  /** Serializes downloads, because electron-updater answers a concurrent request with the download in progress. */
   let loaded: Promise<unknown> = Promise.resolve()
   const load: Engine['load'] = async (offer, told, signal) => {
     signal.throwIfAborted()
     updater.setFeedURL({ provider: 'custom', updateProvider: providerOf(offer, url) })
     const found = await updater.checkForUpdates()
-    if (!found?.isUpdateAvailable || !found.cancellationToken) throw new UpdateRefused('refused', 'the updater does not take it')
+    if (!found?.isUpdateAvailable || !found.cancellationToken)
+      throw new UpdateRefused('refused', 'the updater rejected the release')
     const { cancellationToken } = found
     const cancel = () => cancellationToken.cancel()
     let tooLong = false
     const progress = ({ transferred }: { transferred: number }) => {
-      // A server that sends on and on would fill the disk before a hash could be compared.
+      // Cancel an oversized download, which could fill the disk before the hash is checked.
       tooLong ||= transferred > offer.file.size
       if (tooLong) cancel()
       else told(transferred / offer.file.size)
@@ -54,7 +54,7 @@ export function createEngine({ url, key, installation, read, updater, install, r
     try {
       await updater.downloadUpdate(cancellationToken)
     } catch (cause) {
-      throw new UpdateRefused(tooLong ? 'damaged' : failureReason(cause), 'the update was not loaded', { cause })
+      throw new UpdateRefused(tooLong ? 'damaged' : failureReason(cause), 'the download failed', { cause })
     } finally {
       signal.removeEventListener('abort', cancel)
       updater.off('download-progress', progress)
@@ -83,9 +83,9 @@ interface Executor {
   createRequest(options: unknown, respond: Respond): unknown
 }
 
-/** electron-updater tells of progress only where the server says how long a file is; here the signed release does. */
+/** Supplies the signed size as a fallback Content-Length, which electron-updater needs to report progress. */
 function supplyContentLength(updater: AppUpdater, size: number): void {
-  // Not among its types, as all that is inside it.
+  // `httpExecutor` is internal and untyped.
   const executor: Executor = Reflect.get(updater, 'httpExecutor')
   const { createRequest } = Object.getPrototypeOf(executor) as Executor
   executor.createRequest = (options, respond) =>
@@ -95,7 +95,7 @@ function supplyContentLength(updater: AppUpdater, size: number): void {
     })
 }
 
-/** Tells electron-updater of the one file that was found to be signed; asks nobody. */
+/** Creates a provider that returns the verified release without a network request. */
 function providerOf({ version, file }: Offer, base: URL) {
   const info: UpdateInfo = {
     version,
@@ -105,11 +105,11 @@ function providerOf({ version, file }: Offer, base: URL) {
     releaseDate: '',
   }
   return class SignedRelease extends Provider<UpdateInfo> {
-    // electron-builder calls it with what its own providers take.
+    // electron-updater passes these arguments to every custom provider.
     constructor(_options: unknown, _updater: unknown, runtime: ProviderRuntimeOptions) {
       super(runtime)
     }
-    // It would send a number that stands for this installation.
+    // The default headers include an ID that identifies this installation.
     override setRequestHeaders(): void {}
     override getLatestVersion(): Promise<UpdateInfo> {
       return Promise.resolve(info)

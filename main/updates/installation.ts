@@ -1,33 +1,33 @@
-/** How this copy of the app came onto the machine, and so who brings it up to date. */
+/** Detects how the app was installed, which determines how it is updated. */
 import { z } from 'zod'
 import type { UpdatedBy } from '../../node-core/contract/updates.ts'
 
-/** What the packed app's manifest says of updates; see resources/package/updates.mjs. */
+/** The update configuration in the packaged manifest. See resources/package/updates.mjs. */
 const manifest = z.object({ updates: z.object({ url: z.url({ protocol: /^https$/ }), key: z.string() }).exactOptional() })
 export type UpdateFeed = NonNullable<z.output<typeof manifest>['updates']>
 
-/** Where updates are and whose signature counts; undefined where the app was packed without. */
+/** Returns the update URL and public key, or undefined if the package has none. */
 export function parseUpdateFeed(text: string): UpdateFeed | undefined {
   try {
     return manifest.parse(JSON.parse(text)).updates
   } catch {
-    // Updates that cannot be checked are none.
+    // An invalid configuration disables updates.
     return undefined
   }
 }
 
-/** What can be seen of an installation. */
+/** Facts that identify the installation type. */
 export interface InstallationFacts {
   readonly packaged: boolean
   readonly platform: NodeJS.Platform
   readonly environment: Readonly<Record<string, string | undefined>>
-  /** A shop's own build. */
+  /** Whether this is an app store build. */
   readonly store: boolean
-  /** Whether the app was packed with a place to look and a key to believe. */
+  /** Whether the package has an update URL and public key. */
   readonly keyed: boolean
 }
 
-/** Who brings it up to date: on Linux only an AppImage can replace itself, everything else is the packages' business. */
+/** Determines the update mechanism. On Linux only an AppImage updates itself; other formats use the package manager. */
 export function updatedByOf({ packaged, platform, environment, store, keyed }: InstallationFacts): UpdatedBy {
   if (!packaged) return 'source'
   if (store || environment['SNAP'] || environment['FLATPAK_ID']) return 'system'

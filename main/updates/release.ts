@@ -1,12 +1,9 @@
-/**
- * A release as its makers sign it: what it is, for whom, and the hashes of its files. Nothing of it counts before the
- * signature was checked, and nothing that is not newer counts at all.
- */
+/** Signed release manifests: version, target and file hashes. Only a newer release with a valid signature is accepted. */
 import { createPublicKey, type KeyObject, verify } from 'node:crypto'
 import { z } from 'zod'
 import { type UpdateChannel, type UpdateFailure, updateChannels } from '../../node-core/contract/updates.ts'
 
-/** Why an update is not taken. Its message is for logs; people read words for `why`. */
+/** A failed or rejected update. `message` is for logs; the UI shows a translation of `why`. */
 export class UpdateRefused extends Error {
   override readonly name = 'UpdateRefused'
   readonly why: UpdateFailure
@@ -20,16 +17,16 @@ export class UpdateRefused extends Error {
 export const updateSystems = ['linux', 'darwin', 'win32'] as const
 export type UpdateSystem = (typeof updateSystems)[number]
 
-/** As semantic versioning writes it, without build metadata. */
+/** A semantic version without build metadata. */
 export const versionPattern =
   /^(0|[1-9]\d{0,8})\.(0|[1-9]\d{0,8})\.(0|[1-9]\d{0,8})(?:-([0-9a-z-]{1,20}(?:\.[0-9a-z-]{1,20}){0,4}))?$/
-/** Signed along, so that a signature for something else of the same key is none for a release. */
+/** Domain separation prefix, so that other signatures by the same key are not valid for a release. */
 export const signedPrefix = 'vivim-release-1\n'
 const longestEnvelope = 200_000
 const biggestFile = 2 ** 30
 
 const file = z.strictObject({
-  /** A plain name beside the release's own file: it cannot lead elsewhere. */
+  /** A bare file name next to the manifest, so it cannot point elsewhere. */
   name: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,120}$/),
   arch: z.enum(['x64', 'arm64', 'universal']),
   /** Base64 of 64 bytes. */
@@ -46,10 +43,10 @@ const release = z.strictObject({
 })
 export type Release = z.output<typeof release>
 export type ReleaseFile = z.output<typeof file>
-/** `release` is the signed text itself: what was signed and what is read cannot differ. */
+/** `release` is the exact signed text, so the verified and parsed bytes cannot differ. */
 const envelope = z.strictObject({ release: z.string().max(longestEnvelope), signature: z.base64().max(100) })
 
-/** What this installation is. */
+/** Describes the installed app. */
 export interface Installation {
   readonly version: string
   readonly system: UpdateSystem
@@ -62,21 +59,21 @@ export interface Offer {
   readonly file: ReleaseFile
 }
 
-/** The release's file beside the others: one name per channel and system. */
+/** The manifest's file name for a channel and platform. */
 export const releaseName = (channel: UpdateChannel, system: UpdateSystem): string => `${channel}-${system}.json`
 
-/** A public key as it is built in: 32 bytes as base64. */
+/** Decodes a 32-byte Ed25519 public key from base64. */
 export const releaseKey = (base64: string): KeyObject =>
   createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x: Buffer.from(base64, 'base64').toString('base64url') }, format: 'jwk' })
 
 /**
- * What a release offers to this installation; undefined where it is not newer.
- * @param text as it came over the network
- * @throws `UpdateRefused` `untrusted`: unsigned, wrongly signed, for another channel or system, or of another shape
+ * Verifies a manifest and returns the update for this installation, or undefined if there is none.
+ * @param text the untrusted response body
+ * @throws `UpdateRefused` (`untrusted`) if it is malformed, not validly signed, or for another channel or platform
  */
 export function offerOf(text: string, key: KeyObject, installation: Installation): Offer | undefined {
   const { version, notes, channel, system, files } = readRelease(text, key)
-  // Another channel's release is truly signed as well: it must not come by this one's name.
+  // Another channel's manifest also has a valid signature, so check for substitution.
   if (channel !== installation.channel || system !== installation.system)
     throw new UpdateRefused('untrusted', `a release of ${channel} for ${system}`)
   if (channel === 'stable' && version.includes('-')) throw new UpdateRefused('untrusted', `${version} is not stable`)
@@ -85,7 +82,7 @@ export function offerOf(text: string, key: KeyObject, installation: Installation
   return fitting && { version, notes, file: fitting }
 }
 
-/** The text of an answer that may be a release: one that is longer is left, whether or not it says how long it is. */
+/** Reads a manifest response, enforcing the size limit regardless of Content-Length. */
 export async function releaseText(answer: Response): Promise<string> {
   const parts: Uint8Array[] = []
   let length = 0
@@ -105,11 +102,11 @@ function readRelease(text: string, key: KeyObject): Release {
   if (!verify(null, bytes, key, Buffer.from(signed.data.signature, 'base64')))
     throw new UpdateRefused('untrusted', 'signed by somebody else')
   const parsed = release.safeParse(jsonOf(signed.data.release))
-  if (!parsed.success) throw new UpdateRefused('untrusted', 'a release of another shape')
+  if (!parsed.success) throw new UpdateRefused('untrusted', 'invalid release manifest')
   return parsed.data
 }
 
-/** Negative where `a` is older than `b`, positive where it is newer, by semantic versioning. Both are versions. */
+/** Compares two valid semantic versions. Negative if `a` is older, positive if it is newer. */
 export function compareVersions(a: string, b: string): number {
   const [one, other] = [partsOf(a), partsOf(b)]
   for (const [index, number] of one.numbers.entries()) {
@@ -127,7 +124,7 @@ export function compareVersions(a: string, b: string): number {
 
 function partsOf(version: string): { numbers: number[]; pre: string[] } {
   const [, major, minor, patch, pre] = versionPattern.exec(version) ?? []
-  if (major === undefined) throw new RangeError(`${version} is no version`)
+  if (major === undefined) throw new RangeError(`${version} is not a valid version`)
   return { numbers: [Number(major), Number(minor), Number(patch)], pre: pre?.split('.') ?? [] }
 }
 

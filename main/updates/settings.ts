@@ -1,4 +1,4 @@
-/** What a person chose about updates, when the app last looked and what it installed, as a small file. */
+/** Persists update settings, the time of the last check and the last installed update. */
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
 import { updateChannels } from '../../node-core/contract/updates.ts'
@@ -9,7 +9,7 @@ const shape = z.object({
   on: z.boolean(),
   channel: z.enum(updateChannels),
   looked: z.number().nullable(),
-  /** The update that was installed last, perhaps while nobody looked. */
+  /** The last installed update, which may have been installed unattended. */
   installed: z.object({ version: z.string().regex(versionPattern), notes: z.string() }).optional(),
 })
 type StoredSettings = z.output<typeof shape>
@@ -19,13 +19,13 @@ export interface UpdateSettingsStore {
   keep(change: Partial<StoredSettings>): void
 }
 
-/** Keeps them at `path`. Nothing is looked for until a person switches it on. */
+/** Stores the settings at `path`. Automatic checks are off by default. */
 export function createUpdateSettings(path: string): UpdateSettingsStore {
   let kept: StoredSettings = { on: false, channel: 'stable', looked: null }
   try {
     kept = shape.parse(JSON.parse(readFileSync(path, 'utf8')))
   } catch {
-    // The first run, or a damaged file: off, until somebody says otherwise.
+    // First run or corrupt file: leave automatic checks off.
   }
   return {
     kept: () => kept,

@@ -1,4 +1,4 @@
-/** The engine of the system that the app runs on. Loaded when somebody first looks for an update. */
+/** Platform-specific update engines, loaded on the first update check. */
 import { type AppUpdater, MacUpdater, NsisUpdater } from 'electron-updater'
 import { launchAfterExit } from '../lifetime/linux.ts'
 import { AppImage } from './app-image.ts'
@@ -7,7 +7,7 @@ import { afterUpdate } from './restart.ts'
 import type { Engine } from './updates.ts'
 
 export interface SystemEngineDeps extends Pick<EngineDeps, 'url' | 'key' | 'installation' | 'read'> {
-  /** The AppImage that runs; on Linux only. */
+  /** Path of the running AppImage. Linux only. */
   readonly appImage: string | undefined
 }
 
@@ -17,7 +17,7 @@ export function createSystemEngine({ appImage, ...common }: SystemEngineDeps): E
   switch (common.installation.system) {
     case 'darwin': {
       const updater = new MacUpdater()
-      // Squirrel has the update from the moment that it is loaded, installs it when the app quits, and starts it again.
+      // Squirrel takes over after the download, installs on quit and relaunches the app.
       return engine(updater, { install: () => undefined, restart: () => updater.quitAndInstall() })
     }
     case 'win32': {
@@ -29,7 +29,7 @@ export function createSystemEngine({ appImage, ...common }: SystemEngineDeps): E
       return engine(updater, {
         install: ({ start }) => {
           updater.install(true, false)
-          // Where it could not be installed, the old one comes back.
+          // If the installation failed, this relaunches the old version.
           if (start && appImage) launchAfterExit(appImage, [afterUpdate])
         },
       })

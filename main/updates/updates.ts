@@ -1,7 +1,4 @@
-/**
- * Updates, as a person wants them: looked for at most daily and only where that is switched on, loaded quietly, and
- * installed when the app quits. Knows no Electron: what loads and installs comes in.
- */
+/** The update state machine: checks daily if enabled, downloads in the background and installs on quit. */
 import type { UpdateFailure, UpdatesState } from '../../node-core/contract/updates.ts'
 import type { LaunchRequest } from '../lifetime/launch-queue.ts'
 import type { ScheduleTimeout } from '../node/node-process.ts'
@@ -9,17 +6,17 @@ import type { ShellHandlers } from '../shell/dispatch.ts'
 import { compareVersions, type Offer, UpdateRefused } from './release.ts'
 import type { UpdateSettingsStore } from './settings.ts'
 
-/** What loads and installs an update. */
+/** Downloads and installs updates. */
 export interface Engine {
-  /** What there is for this installation on the channel; throws `UpdateRefused`. */
+  /** Returns the channel's available update, if any. Throws `UpdateRefused`. */
   find(channel: UpdatesState['channel']): Promise<Offer | undefined>
-  /** Loads the offer's file and checks it; throws `UpdateRefused`. `told` hears the share that is here, 0 to 1. */
+  /** Downloads and verifies the update, reporting progress from 0 to 1 to `told`. Throws `UpdateRefused`. */
   load(offer: Offer, told: (share: number) => void, signal: AbortSignal): Promise<void>
-  /** Installs what was loaded last, as the app ends, and starts it again where that is wanted. */
+  /** Installs the last download as the app exits, and relaunches if `start` is set. */
   install(options: { start: boolean }): void
-  /** Whether the system has what was loaded, and installs it whatever a person decides afterwards. */
+  /** True if a downloaded update can no longer be cancelled. */
   readonly final: boolean
-  /** Quits, installs and starts the app, where the system does all of it; elsewhere the app quits. */
+  /** Quits, installs and relaunches. Present only if the platform's updater does all three. */
   readonly restart?: (() => void) | undefined
 }
 
@@ -32,54 +29,54 @@ export interface UpdateDeps {
   readonly later: ScheduleTimeout
   /** Milliseconds since 1970. */
   now(): number
-  /** Whether the app comes back from a restart as it is, without a person. */
+  /** Whether a restart restores the current state without user input. */
   unattended(): boolean
-  /** Whether nobody would notice a restart: no window, no import, nobody at the machine. */
+  /** Whether the user is away, with no open window or running import. */
   idle(): Promise<boolean>
   quit(): void
-  /** Told as the app ends to be started again: with the same options, and with what that start is handed. */
+  /** Called before an update restart, with the launch requests to pass on. */
   restarting(handed: readonly LaunchRequest[]): void
   tell(state: UpdatesState): void
 }
 
 export interface Updates {
   readonly handlers: Pick<ShellHandlers, 'updates.state' | 'updates.look' | 'updates.choose' | 'updates.restart'>
-  /** Looks for a newer version now. */
+  /** Checks for updates now. */
   look(): void
   state(): UpdatesState
-  /** A person kept the app from quitting: a later end is one, and no restart. */
+  /** Cancels a pending restart after the user declined to quit. */
   stayed(): void
   /**
-   * Somebody started the app as it ended: answers whether it is started again with that once an update is installed. An
-   * installer ends what runs before.
+   * Defers launches received during shutdown until the update is installed, since the installer would kill an earlier
+   * instance. Returns false if the caller must relaunch instead.
    */
   startLate(handed: readonly LaunchRequest[]): boolean
-  /** Ends the app, whose windows and store are closed: by the system's updater, where that is to start it again. */
+  /** Exits once the windows and store are closed, through the platform's updater if it handles the relaunch. */
   end(): void
-  /** As the app ends: installs what is ready. */
+  /** Installs a downloaded update. Called on exit. */
   ending(): void
 }
 
 const day = 24 * 60 * 60_000
-/** How often it is seen whether a day is over. */
+/** How often to test whether the daily check is due. */
 const dueCheckIntervalMs = 60 * 60_000
-/** The first look waits until the app has started. */
+/** Delay before the first check, to let the app start. */
 const firstCheckDelayMs = 60_000
-/** How often it is seen whether a restart would be noticed. */
+/** How often to test whether an idle restart is possible. */
 const idleCheckIntervalMs = 10 * 60_000
-/** A system's updater that has not ended the app by then has failed. */
+/** Quit anyway if the platform's updater has not exited the app within this time. */
 const updaterTimeoutMs = 30_000
 
 export function createUpdates(parts: UpdateDeps): Updates {
   const { by, version, engine, choices, later, now, unattended, idle, quit, restarting, tell } = parts
-  // An installer runs when the app has ended: that it failed shows only by the version that runs next.
+  // The installer runs after exit, so a failure shows only as an unchanged version at the next start.
   const tried = choices.kept().installed?.version
   const refused = engine && tried !== undefined && compareVersions(tried, version) > 0 ? tried : undefined
   if (refused) choices.keep({ installed: undefined })
   let phase: UpdatesState['phase'] = refused ? { is: 'failed', why: 'refused' } : { is: 'idle' }
-  /** What the app is handed when it is started again after its end, if it is. */
+  /** Launch requests for a pending restart. Undefined if none is pending. */
   let start: readonly LaunchRequest[] | undefined
-  /** Aborted when the person decides anew: what an older look brings counts no more. */
+  /** Aborted when the settings change, to discard the check in progress. */
   let current = new AbortController()
   const state = (): UpdatesState => {
     const { installed, ...chosen } = choices.kept()
@@ -113,7 +110,7 @@ export function createUpdates(parts: UpdateDeps): Updates {
     }
   }
 
-  /** Tries until nobody would notice, or the update is no longer wanted. */
+  /** Waits for an idle moment to restart, unless the update is cancelled. */
   function restartUnnoticed(signal: AbortSignal): void {
     later(idleCheckIntervalMs, async () => {
       if (signal.aborted) return
@@ -143,7 +140,7 @@ export function createUpdates(parts: UpdateDeps): Updates {
       'updates.choose': (choice) => {
         choices.keep(choice)
         current.abort()
-        // What was loaded for another channel, or is no longer wanted, is not installed, where that can be helped.
+        // Discard a download made under the old settings, if the platform allows it.
         become(phase.is === 'ready' && engine?.final ? phase : { is: 'idle' })
         if (choices.kept().on) void look()
         return state()
@@ -158,7 +155,7 @@ export function createUpdates(parts: UpdateDeps): Updates {
       start = undefined
     },
     startLate(handed) {
-      // What the system installs by itself it does not start.
+      // An automatic install by the platform does not relaunch the app.
       if (phase.is !== 'ready' || engine?.final) return false
       start = [...(start ?? []), ...handed]
       return true

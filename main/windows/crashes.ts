@@ -1,13 +1,13 @@
-/** What to do when a window's page ended by itself. Pure. */
+/** Decides whether to reload a crashed renderer or show an error. */
 
-/** So many ends within so long a time are no accident, in milliseconds. */
+/** Stop reloading after `most` crashes within `span` milliseconds. */
 const most = 3
 const span = 5 * 60_000
 
 export interface Crashes {
-  /** To be asked once for each end. */
+  /** Records a crash and returns the action to take. */
   next(): 'reload' | 'explain'
-  /** The person wants it tried again. */
+  /** Clears the history for a manual retry. */
   forget(): void
 }
 

@@ -1,29 +1,26 @@
-/**
- * What a person is writing in a window and has not kept yet. A lock loads every page anew, so that nothing of the library stays
- * in it; this outlives that here, in memory alone, and goes back to the same window once it is open.
- */
+/** Holds unsaved drafts in memory across the reload caused by locking, and returns them to the same window after unlocking. */
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
 
-/** Of one window; the one that was written in longest ago is forgotten first. */
+/** Maximum drafts per window. The least recently edited one is evicted. */
 const maxDrafts = 50
 
 export interface Drafts {
   readonly handlers: Pick<ShellHandlers<{ sender: object }>, 'drafts.load' | 'drafts.keep'>
-  /** Whether text waits here that a window's page cannot have now, and so cannot ask about as it is closed. */
+  /** Whether a locked window has drafts, which its renderer cannot warn about on close. */
   withheld(contents: object): boolean
 }
 
-/** @param open whether windows show the library */
+/** @param open whether the windows are unlocked */
 export function createDrafts(open: () => boolean): Drafts {
-  // By each window's contents, which outlive its pages and end with it.
+  // Keyed by `WebContents`, which survives reloads and is released with the window.
   const windows = new WeakMap<object, Map<string, string>>()
   const handlers: Drafts['handlers'] = {
     'drafts.load': (_, { sender }) => {
       if (!open()) throw new VivimError('locked')
       return Object.fromEntries(windows.get(sender) ?? [])
     },
-    // Also while they lock: the last letters may be on their way.
+    // Accepted while locked, because the last keystrokes may still be in flight.
     'drafts.keep': ({ place, text }, { sender }) => {
       const drafts = windows.get(sender) ?? new Map<string, string>()
       windows.set(sender, drafts)

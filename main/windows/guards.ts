@@ -1,8 +1,8 @@
-/** What holds for every page that any part of the app could ever show. */
+/** Security restrictions for all web contents. */
 import { app, type Session, shell } from 'electron'
 import { isPermissionAllowed, mayNavigate, mayOpenOutside } from './policy.ts'
 
-/** Pages stay where they are, open no windows, and hold no other pages; web and mail addresses go to the system. */
+/** Blocks external navigation, popups and webviews. Web and mail links open in the default app. */
 export function guardContents(): void {
   app.on('web-contents-created', (_, contents) => {
     contents.on('will-navigate', (event) => {
@@ -19,17 +19,17 @@ export function guardContents(): void {
   })
 }
 
-/** The one way out: nothing else in the app hands an address to the system. */
+/** Opens an allowed URL externally. This is the only caller of `shell.openExternal`. */
 export function openOutside(url: string): void {
   if (mayOpenOutside(url)) void shell.openExternal(url)
 }
 
-/** A page gets what `isPermissionAllowed` lists; the camera, the position and anything else that asks, no page gets. */
+/** Denies every permission that `isPermissionAllowed` does not allow, including camera and location. */
 export function guardSession(session: Session): void {
   session.setPermissionRequestHandler((_, permission, answer, { requestingUrl, isMainFrame }) =>
     answer(isPermissionAllowed(permission, requestingUrl, isMainFrame)),
   )
-  // The origin comes as an address: `app://vivim/`.
+  // The origin is passed as a URL: `app://vivim/`.
   session.setPermissionCheckHandler((_, permission, origin, { isMainFrame }) =>
     isPermissionAllowed(permission, origin, isMainFrame),
   )

@@ -1,4 +1,4 @@
-/** What the window's page may do and where it may go: pure decisions, deny by default. */
+/** Navigation, permission and routing rules for the renderer. Deny by default. */
 import { pageHeadersOf } from '../../node-core/contract/page-policy.ts'
 
 export const scheme = 'app'
@@ -9,30 +9,30 @@ const isOwn = (url: string): boolean => {
   return target?.protocol === `${scheme}:` && target.host === 'vivim'
 }
 
-/** Only the screens of the app's own page are ever shown in the window: neither answers of the node nor files. */
+/** Allows navigation to UI routes only, never to API responses or files. */
 export const mayNavigate = (url: string): boolean => {
   const route = routeOf(url)
   return route.to === 'page' && route.path === 'index.html'
 }
 
-/** What may be handed to the system's browser or mail program. */
+/** Whether a URL may be opened in the default browser or mail app. */
 export const mayOpenOutside = (url: string): boolean => {
   const target = parse(url)
   if (!target || target.username || target.password) return false
   return target.protocol === 'https:' || target.protocol === 'http:' || target.protocol === 'mailto:'
 }
 
-/** What a page may be allowed at all: to put things on the clipboard, and to show a film on the whole screen. */
+/** Allowed permissions: writing to the clipboard and full-screen video. */
 const allowedPermissions: readonly string[] = ['clipboard-sanitized-write', 'fullscreen']
 
-/** Deny by default: only the app's own page, as a window's outermost frame, gets what is listed. */
+/** Grants allowed permissions only to the app's own UI in a top-level frame. */
 export const isPermissionAllowed = (permission: string, url: string, isMainFrame: boolean): boolean =>
   allowedPermissions.includes(permission) && isMainFrame && mayNavigate(url)
 
-/** Where a request over the app's scheme goes. */
+/** The destination of an `app://` request. */
 export type Route = { to: 'node'; target: string } | { to: 'page'; path: string } | { to: 'nowhere' }
 
-/** `app://vivim/api/…` is the node's; everything else is a file of the page. */
+/** Routes `app://vivim/api/…` to the node and other paths to UI files. */
 export function routeOf(url: string): Route {
   const target = isOwn(url) ? parse(url) : undefined
   if (!target) return { to: 'nowhere' }
@@ -42,8 +42,8 @@ export function routeOf(url: string): Route {
 }
 
 /**
- * The page's file, relative to its folder; undefined for any name that could lead out of it. A name without an ending
- * is a screen's address, which the page itself finds its way by.
+ * Maps a URL path to a file in the UI folder. Returns undefined if it could escape the folder. Paths without an extension
+ * are client-side routes and map to index.html.
  */
 function fileOf(pathname: string): string | undefined {
   if (pathname === '/') return 'index.html'
@@ -52,7 +52,7 @@ function fileOf(pathname: string): string | undefined {
   return pathname.includes('.') ? parts.join('/') : 'index.html'
 }
 
-/** Headers of a file of the page; `path` is relative to its folder. */
+/** Response headers for a UI file. `path` is relative to the UI folder. */
 export const headersOf = (path: string): Readonly<Record<string, string>> => ({
   'x-content-type-options': 'nosniff',
   'referrer-policy': 'no-referrer',
@@ -70,7 +70,7 @@ const mediaTypes: Readonly<Record<string, string>> = {
   woff2: 'font/woff2',
   webmanifest: 'application/manifest+json',
 }
-/** The media type of a file of the page, or undefined where the page has no such files. */
+/** Returns a UI file's media type, or undefined for an unsupported extension. */
 export const mediaTypeOf = (path: string): string | undefined => mediaTypes[path.slice(path.lastIndexOf('.') + 1)]
 
 const parse = (url: string): URL | undefined => (URL.canParse(url) ? new URL(url) : undefined)

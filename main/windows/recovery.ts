@@ -1,4 +1,4 @@
-/** When a window's page ends or hangs. */
+/** Handles renderer crashes and hangs. */
 import { type BrowserWindow, dialog } from 'electron'
 import type { Words } from '../messages/index.ts'
 import { createCrashes } from './crashes.ts'
@@ -10,7 +10,7 @@ export interface RecoveryDeps {
   readonly now: () => number
 }
 
-/** Loads the page again where it ended; after the third time it explains, and the person decides. */
+/** Reloads a crashed renderer. After the third crash, asks the user whether to retry or close. */
 export function recover(window: BrowserWindow, { words, now }: RecoveryDeps): void {
   const { webContents: contents } = window
   const crashes = createCrashes(now)
@@ -31,7 +31,7 @@ export function recover(window: BrowserWindow, { words, now }: RecoveryDeps): vo
   contents.on('render-process-gone', (_, { reason }) => {
     if (reason === 'clean-exit') return
     if (crashes.next() === 'explain') void explain()
-    // Electron has not yet put the old page away.
+    // Deferred until Electron has cleaned up the old renderer.
     else setImmediate(() => window.isDestroyed() || contents.reload())
   })
 
@@ -47,7 +47,7 @@ export function recover(window: BrowserWindow, { words, now }: RecoveryDeps): vo
       signal,
     })
     hanging = undefined
-    // A page that does not answer cannot be asked to leave.
+    // An unresponsive renderer cannot unload, so kill it.
     if (response === 1 && !signal.aborted && !window.isDestroyed()) contents.forcefullyCrashRenderer()
   }
   window.on('unresponsive', () => {

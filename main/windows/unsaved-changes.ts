@@ -1,4 +1,4 @@
-/** A window goes with something unfinished in it only where a person says so. */
+/** Asks for confirmation before closing a window with unsaved changes. */
 import { type BrowserWindow, dialog } from 'electron'
 import type { Words } from '../messages/index.ts'
 import type { Drafts } from './drafts.ts'
@@ -7,13 +7,13 @@ export interface UnsavedChangesDeps {
   readonly words: () => Words
   readonly withheld: Drafts['withheld']
   readonly locked: () => boolean
-  /** Whether the system ends, which waits for nobody's answer. */
+  /** True during OS shutdown, when prompts must be skipped. */
   readonly shuttingDown: () => boolean
-  /** Told when a person stays with what is unfinished: who wanted to quit does not. */
+  /** Called when the user keeps the window open, which also cancels quitting. */
   readonly stayed: () => void
 }
 
-/** Asks where the page objects to going, and where the app holds text for a page that is locked. */
+/** Prompts if the renderer blocks unloading, or if a locked window has drafts. */
 export function guardUnsavedChanges(
   window: BrowserWindow,
   { words, withheld, locked, shuttingDown, stayed }: UnsavedChangesDeps,
@@ -40,7 +40,7 @@ export function guardUnsavedChanges(
     if (!agreed) event.preventDefault()
   })
   contents.on('will-prevent-unload', (event) => {
-    // A lock asks nobody, or the library would stay on the screen. To prevent the page's prevention is to let it go.
+    // Locking never prompts, or the library would stay visible. Here `preventDefault` allows the unload.
     if (agreed || locked() || mayGo()) event.preventDefault()
   })
 }

@@ -1,12 +1,12 @@
-/** One window: sandboxed, without Node, and nowhere to go but the app's own page. */
+/** Creates a sandboxed window without Node.js integration. */
 import { join } from 'node:path'
 import { app, BrowserWindow, type Session } from 'electron'
 import { pageOrigin } from './policy.ts'
 import type { WindowState } from './window-state.ts'
 
 /**
- * Makes a window on `session`, as `state` says; it shows itself once there is something to see.
- * @param unseen it does not: somebody calls `present` when it is wanted
+ * Creates a window that shows itself after its first paint.
+ * @param unseen keep it hidden until `present` is called
  */
 export function createWindow(session: Session, { mode, path, ...place }: WindowState, unseen = false): BrowserWindow {
   const window = new BrowserWindow({
@@ -15,7 +15,7 @@ export function createWindow(session: Session, { mode, path, ...place }: WindowS
     minHeight: 320,
     show: false,
     fullscreen: mode === 'full-screen' && !unseen,
-    // A Mac takes `fullscreen: false` to mean never.
+    // Otherwise macOS treats `fullscreen: false` as disabling full screen.
     fullscreenable: true,
     title: 'VIVIM',
     autoHideMenuBar: true,
@@ -28,7 +28,7 @@ export function createWindow(session: Session, { mode, path, ...place }: WindowS
       nodeIntegration: false,
       webviewTag: false,
       navigateOnDragDrop: false,
-      // In the languages that the session says: see `main/spelling`.
+      // Languages are set on the session. See `main/spelling`.
       spellcheck: true,
     },
   })

@@ -1,4 +1,4 @@
-/** All windows: opened, brought to the front, spoken to, and restored as they were at the last time. */
+/** Opens, focuses and restores the library windows, and sends them events. */
 import { app, type BrowserWindow, screen } from 'electron'
 import type { ShellEvent } from '../../node-core/contract/shell.ts'
 import { shellChannels } from '../../node-core/contract/shell-names.ts'
@@ -15,23 +15,23 @@ import {
 } from './window-state.ts'
 
 export interface Windows {
-  /** A new window on an address of the page, beside the one that has the focus. */
+  /** Opens a new window at a route, offset from the focused window. */
   open(path?: string): BrowserWindow
-  /** Brings the window that was used last to the front, or, where none is open, those of the last time; goes to `path` there. */
+  /** Focuses the last used window, or restores the saved windows if none is open, then navigates to `path`. */
   show(path?: string): BrowserWindow
   /** The window that was used last. */
   latest(): BrowserWindow | undefined
-  /** Every window whose page is there, seen or not. */
+  /** All windows, including a hidden preloaded one. */
   all(): readonly BrowserWindow[]
-  /** Has a window load unseen, for a while: the next that is wanted is there at once. */
+  /** Preloads a hidden window for a limited time, so the next one opens instantly. */
   prepare(): void
-  /** Whether it is the one that was prepared, which nobody has seen. */
+  /** Whether this is the hidden preloaded window. */
   isSpare(window: BrowserWindow): boolean
-  /** Tells a window's page, as soon as it listens. */
+  /** Sends an event to a window, queuing it until the renderer is listening. */
   tell(window: BrowserWindow, event: ShellEvent): void
-  /** The page of a window listens from now on, until it is loaded anew. */
+  /** Marks a renderer as listening until its next reload. */
   listening(window: BrowserWindow): void
-  /** A person stays with what is unfinished in a window: the app does not quit. */
+  /** Records that the user cancelled quitting. */
   stayed(): void
   zoom(step: 1 | 0 | -1): void
   /** Calls `listener` with each window that is opened from now on. */
@@ -39,26 +39,26 @@ export interface Windows {
 }
 
 export interface WindowDeps {
-  /** Where the windows' places are kept. */
+  /** Path of the window state file. */
   readonly file: string
-  /** Makes a window that shows an address of the page; the window shows itself once there is something to see. */
+  /** Creates a window that shows itself after its first paint, unless `unseen`. */
   create(state: WindowState, unseen: boolean): BrowserWindow
-  /** Calls `work` after `milliseconds`; answers how to prevent that. */
+  /** Calls `work` after `milliseconds`. Returns a cancel function. */
   later(milliseconds: number, work: () => void): () => void
 }
 
-/** So long after a change the windows' places are written down, in milliseconds. */
+/** Delay before saving window state, in milliseconds. */
 const saveDelayMs = 1000
-/** So long an unseen window waits, in milliseconds: who wants it later waits for it, and the memory is free. */
+/** Milliseconds until an unused preloaded window is destroyed to free memory. */
 const spareLifetimeMs = 10 * 60_000
 
 export function createWindows({ file, create, later }: WindowDeps): Windows {
   let kept = readWindows(file)
   let quitting = false
   let cancelWrite: (() => void) | undefined
-  /** Windows, the one used last at the end. */
+  /** Open windows, most recently used last. */
   let open: BrowserWindow[] = []
-  /** Loaded and unseen. */
+  /** The hidden preloaded window. */
   let spare: { window: BrowserWindow; mode: WindowState['mode'] } | undefined
   const drawn = new WeakSet<BrowserWindow>()
   const waiting = new Map<BrowserWindow, ShellEvent[] | 'listens'>()
@@ -67,7 +67,7 @@ export function createWindows({ file, create, later }: WindowDeps): Windows {
   const write = () => {
     cancelWrite?.()
     cancelWrite = undefined
-    // Without a window there is nothing newer to know than what was kept as the last one closed.
+    // With no window open, keep the state saved when the last one closed.
     if (open.length > 0) kept = { ...kept, windows: open.map(stateOf) }
     writeWindows(file, kept)
   }
@@ -92,7 +92,7 @@ export function createWindows({ file, create, later }: WindowDeps): Windows {
     window.on('resize', writeSoon)
     window.on('move', writeSoon)
     window.on('close', (event) => {
-      // The last one is what the next start shows; of several, one that a person closes is not wanted again.
+      // Save the last window for the next launch. Windows closed earlier are not restored.
       if (!quitting && !event.defaultPrevented && open.length === 1) write()
     })
     window.on('closed', () => {
@@ -138,7 +138,7 @@ export function createWindows({ file, create, later }: WindowDeps): Windows {
     show(path) {
       const window = open.at(-1) ?? takeSpare() ?? restore()
       if (window.isMinimized()) window.restore()
-      // A window that was just made shows itself once there is something to see.
+      // A new window shows itself after its first paint.
       if (drawn.has(window)) window.show()
       if (path !== undefined) tell(window, { type: 'go', path })
       return window
@@ -146,7 +146,7 @@ export function createWindows({ file, create, later }: WindowDeps): Windows {
     latest: () => open.at(-1),
     all: () => (spare ? [...open, spare.window] : open),
     prepare() {
-      // Several are restored together: one of them alone would be all that is kept of them.
+      // Skip if several windows are saved: preloading one would drop the others from the saved state.
       if (spare || open.length > 0 || quitting || kept.windows.length > 1) return
       const window = add(onScreen(kept.windows.at(-1) ?? defaultWindowState, areas()), true)
       later(spareLifetimeMs, () => spare?.window === window && window.destroy())

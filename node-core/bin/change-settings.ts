@@ -1,11 +1,11 @@
-/** Writes the settings in the data directory's config.json; a running node takes them at its next start. */
+/** Writes settings to config.json in the data directory. They take effect at the node's next start. */
 import { makeFolder, replaceFile } from '../adapters/durable-file.ts'
 import { readSettings, type Settings, settings, settingsFile, validateSetting } from '../config.ts'
 import { VivimError } from '../contract/errors.ts'
 
 /**
- * Changes these together and leaves the others as they are, be they good or not: that is how a bad one is put right.
- * What is undefined goes back to its usual value. Error: `bad-request` that names the setting and what it takes.
+ * Applies `changes` atomically. Other settings are not validated, so an invalid one can still be fixed. An undefined value
+ * resets a setting to its default. Error: `bad-request`, naming the setting and the expected value.
  */
 export async function changeSettings(
   dataDirectory: string,

@@ -1,21 +1,21 @@
 /**
- * The desktop app's node: runs in a utility process and speaks with the app over its port. It says where it listens
- * and keeps a session for the window fresh; it ends when it is told to, and with the app.
+ * Entry point of the desktop app's node, which runs in a utility process and talks to the app over a message port. It
+ * reports its address, keeps the windows' session renewed, and exits on request or when the app exits.
  */
 import { createDesktop, type Port } from './desktop/desktop.ts'
 
-/** The port that a utility process has to its parent, as Electron's own types describe it. */
+/** The utility process's message port to its parent. */
 const port: unknown = Reflect.get(process, 'parentPort')
 if (!isPort(port)) {
-  process.stderr.write('This is the desktop app’s part; people start “vivim serve”.\n')
+  process.stderr.write('This entry point is for the desktop app. Run “vivim serve” instead.\n')
   process.exit(2)
 }
 const app = Number(process.argv[2])
 if (!Number.isInteger(app) || app <= 0) {
-  process.stderr.write('The app has to say which process it is.\n')
+  process.stderr.write('The app’s process ID is required.\n')
   process.exit(2)
 }
-// Node ends at these, a utility process only warns: the node would go on with a part of it dead, and nobody start it again.
+// A utility process only warns on unhandled rejections. Crash as Node.js does, so the app restarts the broken node.
 process.on('unhandledRejection', (error) => {
   throw error
 })

@@ -1,27 +1,27 @@
 /**
- * Gives the system its memory back while the node has nothing to do. V8 keeps what its heap has once grown to: without this a
- * node that has served one window goes on holding 35 MiB more than one that has not, for as long as it runs.
+ * Returns memory to the OS while the node is idle. V8 keeps its grown heap, so without this a node that has served one
+ * window retains an extra 35 MiB until it exits.
  */
 import { performance } from 'node:perf_hooks'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
-/** A look every so many milliseconds. */
+/** Sampling interval in milliseconds. */
 const SAMPLE_INTERVAL_MS = 5000
-/** The part of that time for which a node at rest works at most. A collection takes it a tenth of a second: nobody may wait for it. */
+/** Maximum event loop utilization that counts as idle. A collection blocks for about 100 ms and must not delay requests. */
 const IDLE_UTILIZATION = 0.01
-/** Less is not worth a collection, in bytes. */
+/** Minimum heap growth that triggers a collection, in bytes. */
 const MIN_GROWTH_BYTES = 8 * 2 ** 20
 
-/** What one look sees. */
+/** One sample of load and memory. */
 export interface LoadSample {
-  /** The part of the time since the last look in which the main thread worked, from 0 to 1. */
+  /** Event loop utilization since the last sample, from 0 to 1. */
   readonly busy: number
-  /** Bytes that the heap holds. */
+  /** Heap size in bytes. */
   readonly held: number
 }
 
-/** Decides whether to collect, look by look: at rest, and where the heap has grown since it was last collected. */
+/** Decides per sample whether to collect: only when idle and the heap has grown since the last collection. */
 export function createIdleGcPolicy(): { next(look: LoadSample): boolean; collected(held: number): void } {
   let least = 0
   return {
@@ -32,17 +32,17 @@ export function createIdleGcPolicy(): { next(look: LoadSample): boolean; collect
   }
 }
 
-/** Collects all that nobody uses, and answers the bytes that the heap still holds. */
+/** Runs a full garbage collection and returns the heap size in bytes. */
 export function collect(): number {
   setFlagsFromString('--expose-gc')
   const gc: unknown = runInNewContext('globalThis.gc')
   setFlagsFromString('--no-expose-gc')
-  // V8's word for a collection after which free pages are given back at once.
+  // `last-resort` makes V8 release free pages immediately.
   if (typeof gc === 'function') gc({ type: 'major', flavor: 'last-resort' })
   return process.memoryUsage().heapTotal
 }
 
-/** Looks from now on until it is disposed of. */
+/** Collects garbage during idle periods until disposed. */
 export function collectWhileIdle(): Disposable {
   const resting = createIdleGcPolicy()
   let last = performance.eventLoopUtilization()

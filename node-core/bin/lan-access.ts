@@ -1,21 +1,18 @@
-/**
- * Whether the devices in the person's own network reach the node, encrypted by an authority of its own. A running node takes it
- * at its next start.
- */
+/** Enables or disables LAN access over TLS with a local CA. Changes take effect at the node's next start. */
 import type { Config, Settings } from '../config.ts'
 import { VivimError } from '../contract/errors.ts'
 import { isEveryAddress } from '../http/hosts.ts'
 import { changeSettings } from './change-settings.ts'
 
-/** Error: `bad-request` where phones come by another certificate already. */
+/** Throws `bad-request` if a custom certificate is configured. */
 export function refuseCustomCertificate({ tlsCert }: Pick<Config, 'tlsCert'>): void {
   if (tlsCert !== undefined)
     throw new VivimError('bad-request', 'A certificate is set already (tlsCert): its addresses are what phones use.')
 }
 
 /**
- * Has the node listen to every network that this machine is in; the machine itself goes on by its loopback address.
- * @param port where the node is to be found from now on; absent: as it is set
+ * Configures the node to listen on all interfaces. Local clients keep using loopback.
+ * @param port the port to save; omit to keep the configured one
  */
 export async function openToNetwork(
   config: Pick<Config, 'dataDirectory' | 'host' | 'tlsCert'>,
@@ -30,6 +27,6 @@ export async function openToNetwork(
   })
 }
 
-/** Has it listen to this machine alone. */
+/** Configures the node to listen on loopback only. */
 export const closeToNetwork = (dataDirectory: string): Promise<void> =>
   changeSettings(dataDirectory, { localTls: undefined, host: undefined })

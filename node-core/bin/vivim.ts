@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The command line's entry: parse, run, exit code. */
+/** CLI entry point. */
 import { setMaxListeners } from 'node:events'
 import { type ExitCode, parseLine } from './cli/arguments.ts'
 import { createContext } from './cli/context.ts'
@@ -15,13 +15,13 @@ setMaxListeners(0, stopping.signal)
 let asked: number | undefined
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
   process.on(signal, () => {
-    // Asked again after a while means at once, and the store bears it; what comes together is one wish by two ways.
+    // A repeated signal forces an exit, which is safe for the store. Signals within one second count as one request.
     if (asked !== undefined && performance.now() - asked > 1000) process.exit(130)
     asked ??= performance.now()
     stopping.abort()
   })
 }
-// Whoever reads our answer may stop reading: `vivim list | head`.
+// The reader may close the pipe early, as in `vivim list | head`.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.code === 'EPIPE' ? 0 : 1))
 
 process.exitCode = await main(process.argv.slice(2))
@@ -48,7 +48,7 @@ async function main(args: readonly string[]): Promise<ExitCode> {
   } catch (error) {
     return fail(error, terminal)
   } finally {
-    // A terminal's input that is listened to would keep the process.
+    // An open stdin would keep the process alive.
     process.stdin.unref?.()
   }
 }

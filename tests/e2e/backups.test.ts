@@ -41,7 +41,7 @@ describe('backups into a folder', () => {
 
     const verified = await machine.done(['backup', folder, '--verify', '--phrase-file', words, '--json'])
     expect(verified.json()).toMatchObject({ files: 2, created: next.created })
-    expect((await machine.done(['backup', '--verify', whole.path, '--phrase-file', words])).stderr).toMatch(/Good: .*1 file,/)
+    expect((await machine.done(['backup', '--verify', whole.path, '--phrase-file', words])).stderr).toMatch(/Verified: .*1 file,/)
 
     await using empty = await newMachine({ bare: true })
     await empty.done(['restore', folder, '--phrase-file', words])

@@ -199,7 +199,7 @@ describe('a store that no node runs on', () => {
     expect((await run('doctor', '--verify', '--json')).json()).toMatchObject({ problems: 0 })
     expect(await run('doctor', '--rebuild')).toMatchObject({ code: 0, out: expect.stringMatching(/^Rebuilt from /) })
     expect((await run('doctor', '--redate', '--json')).json()).toEqual({ events: 0 })
-    expect(await run('doctor', '--verify')).toMatchObject({ code: 0, out: expect.stringMatching(/^Everything is sound: /) })
+    expect(await run('doctor', '--verify')).toMatchObject({ code: 0, out: expect.stringMatching(/^No problems found: /) })
     expect(await run('config', 'set', 'port', '70000')).toMatchObject({ code: 2 })
     expect(await run('config', 'set', 'deviceName', 'shelf')).toMatchObject({ code: 0 })
     expect((await run('config', 'get', 'deviceName')).out).toBe('shelf\n')
@@ -292,7 +292,7 @@ describe('a node that runs', () => {
   it('is the only one on its data', async () => {
     const second = await run('serve', '--port', '0')
     expect(second).toMatchObject({ code: 1 })
-    expect(second.err).toContain(`already, at ${new URL(link).origin}`)
+    expect(second.err).toContain(`, at ${new URL(link).origin}`)
   })
 
   it('hides its keys from pipes', async () => {

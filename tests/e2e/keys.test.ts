@@ -62,11 +62,11 @@ describe('the phrase', () => {
     phrase = words.join(' ')
     expect((await atScreen(['account', 'phrase'])).screen).toBe(first.screen)
 
-    const wrong = await atScreen(['account', 'confirm'], [['24 words', [...words.slice(1), words[0]].join(' ')]])
+    const wrong = await atScreen(['account', 'confirm'], [['Recovery phrase', [...words.slice(1), words[0]].join(' ')]])
     expect(wrong.code).toBe(1)
     expect(wrong.screen).not.toContain(words[0])
     expect((await machine.done(['status', '--json'])).json().status.warnings).toMatchObject([{ code: 'phrase-unconfirmed' }])
-    const right = await atScreen(['account', 'confirm'], [['24 words', phrase.toUpperCase()]])
+    const right = await atScreen(['account', 'confirm'], [['Recovery phrase', phrase.toUpperCase()]])
     expect(right.code).toBe(0)
     expect(right.screen).not.toContain(phrase)
     const after = await atScreen(['account', 'phrase'])
@@ -89,7 +89,7 @@ describe('a key file that is gone', () => {
     ]) {
       const ran = await machine.vivim(args)
       expect(ran.code, args.join(' ')).toBe(1)
-      expect(ran.stderr).toMatch(/keys of this store are not in the keychain|keychain\.json is gone/)
+      expect(ran.stderr).toMatch(/keys of this store are not in the keychain|keychain\.json is missing/)
       expect(ran.stderr).toMatch(/account recover/)
     }
     await expect(stat(keyFile())).rejects.toMatchObject({ code: 'ENOENT' })
@@ -103,13 +103,13 @@ describe('a key file that is gone', () => {
     await requires(test, 'terminal')
     const [first] = await devices(machine)
     await rm(keyFile())
-    const other = await atScreen(['account', 'recover'], [['24 words', strangers]])
+    const other = await atScreen(['account', 'recover'], [['Recovery phrase', strangers]])
     expect(other.code).toBe(1)
     expect(other.screen).toMatch(/another account|no account/i)
-    expect((await atScreen(['account', 'recover'], [['24 words', 'these are no words of any list']])).screen).toMatch(
+    expect((await atScreen(['account', 'recover'], [['Recovery phrase', 'these are no words of any list']])).screen).toMatch(
       /not a recovery phrase/,
     )
-    const recovered = await atScreen(['account', 'recover'], [['24 words', phrase]])
+    const recovered = await atScreen(['account', 'recover'], [['Recovery phrase', phrase]])
     expect(recovered.screen).toMatch(/new device/)
     expect(recovered.code).toBe(0)
     expect(await held(machine)).toEqual(content)
@@ -131,9 +131,9 @@ describe('the passphrase', () => {
     const bad = await atScreen(
       ['account', 'passphrase'],
       [
-        ['Passphrase now', 'not this one'],
+        ['Current passphrase', 'not this one'],
         ['New passphrase', 'a new passphrase'],
-        ['The same again', 'a new passphrase'],
+        ['Repeat passphrase', 'a new passphrase'],
       ],
     )
     expect(bad.code).toBe(1)
@@ -141,11 +141,11 @@ describe('the passphrase', () => {
     const changed = await atScreen(
       ['account', 'passphrase'],
       [
-        ['Passphrase now', 'correct horse battery staple'],
+        ['Current passphrase', 'correct horse battery staple'],
         ['New passphrase', 'a new passphrase'],
-        ['The same again', 'another one'],
+        ['Repeat passphrase', 'another one'],
         ['New passphrase', 'a new passphrase'],
-        ['The same again', 'a new passphrase'],
+        ['Repeat passphrase', 'a new passphrase'],
       ],
     )
     expect(changed.code).toBe(0)
@@ -170,14 +170,14 @@ describe('the passphrase', () => {
     const once = await atScreen(
       ['account', 'passphrase'],
       [
-        ['Passphrase now', 'a new passphrase'],
+        ['Current passphrase', 'a new passphrase'],
         ['New passphrase', 'a new passphrase'],
-        ['The same again', 'a new passphrase'],
+        ['Repeat passphrase', 'a new passphrase'],
       ],
       { passphraseFile: null },
     )
     expect(once.code).toBe(0)
-    expect(once.screen.match(/^.*: *$/gm)).toEqual(['Passphrase now: ', 'New passphrase: ', 'The same again: '])
+    expect(once.screen.match(/^.*: *$/gm)).toEqual(['Current passphrase: ', 'New passphrase: ', 'Repeat passphrase: '])
 
     await writeFile(machine.passphraseFile, 'a new passphrase\n')
     expect(await held(machine)).toEqual(content)
@@ -196,12 +196,12 @@ describe('one data directory', () => {
     await using node = await machine.serve()
     const again = await machine.vivim(['serve', '--port', '0'])
     expect(again.code).toBe(1)
-    expect(again.stderr).toMatch(/runs on .* already/)
+    expect(again.stderr).toMatch(/already running on /)
     // one that does not find the socket meets the lock
     await rm(join(machine.data, 'run'), { recursive: true, force: true })
     const blind = await machine.vivim(['serve', '--port', '0'])
     expect(blind.code).toBe(1)
-    expect(blind.stderr).toMatch(new RegExp(`${node.child.pid}|node runs|Another process`))
+    expect(blind.stderr).toMatch(new RegExp(`${node.child.pid}|node is running|Another process`))
   })
 
   it('is checked in the background after an end without a goodbye', async () => {
@@ -246,7 +246,7 @@ describe('the doctor', () => {
     expect(await told('store.db', (path) => rm(path))).toMatch(/is missing/)
     // and what is left of it does not become a new store
     const served = await machine.vivim(['serve', '--port', '0'], { data })
-    expect([served.code, served.stderr]).toEqual([1, expect.stringMatching(/store\.db is gone.*no new one/)])
+    expect([served.code, served.stderr]).toEqual([1, expect.stringMatching(/store\.db is missing.*No new database/)])
     expect(await readdir(data)).not.toContain('store.db')
     const none = await machine.vivim(['doctor'], { data: join(machine.folder, 'nowhere') })
     expect([none.code, none.stderr]).toEqual([1, expect.stringMatching(/no store in .* yet/)])
@@ -285,10 +285,10 @@ describe('a backup', () => {
     await machine.done(['backup', path])
     await using other = await newMachine({ bare: true })
     const line = other.line(['restore', path])
-    const wrong = await atTerminal(line, other.environment, [['24 words', strangers]])
+    const wrong = await atTerminal(line, other.environment, [['Recovery phrase', strangers]])
     expect(wrong.code).toBe(1)
     expect(await readdir(other.data).catch(() => [])).not.toContain('store.db')
-    const restored = await atTerminal(line, other.environment, [['24 words', phrase]])
+    const restored = await atTerminal(line, other.environment, [['Recovery phrase', phrase]])
     expect(restored.screen).toMatch(/Restored/)
     expect(restored.code).toBe(0)
     expect(await held(other)).toEqual(content)

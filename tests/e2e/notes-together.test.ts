@@ -174,7 +174,7 @@ describe('a person’s version of a unit', () => {
     await unit.getByText('Slowly?').waitFor()
 
     const shown = await machine.done(['show', conversation])
-    expect(shown.stdout).toContain('How do I bake **rye**? Slowly?\n(Your version; --original shows what it was.)')
+    expect(shown.stdout).toContain('How do I bake **rye**? Slowly?\n(Your version; --original shows the original.)')
     expect(shown.stdout).not.toContain('How do I bake?')
     expect((await machine.done(['show', conversation, '--original'])).stdout).toContain('How do I bake?')
 

@@ -217,7 +217,7 @@ describe('a second node', () => {
     const before = (await b.json('account.get')).device.did
     const { link, confirm } = await pairing()
     const [, asked] = await Promise.all([confirm(), second.vivim(['device', 'add-node', link])])
-    expect([asked.code, asked.stderr]).toEqual([2, expect.stringMatching(/revoked, and 1 change made here.*--changes bring/)])
+    expect([asked.code, asked.stderr]).toEqual([2, expect.stringMatching(/revoked.*reject 1 change made here.*--changes bring/)])
     expect((await b.json('account.get')).device.did).toBe(before)
     await second.done(['device', 'add-node', link, '--changes', 'bring'])
     await same()

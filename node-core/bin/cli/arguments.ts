@@ -1,26 +1,26 @@
-/** The command line as data: commands with their options and examples, from which parsing and `--help` are made. */
+/** Declarative command definitions, used for both argument parsing and `--help`. */
 import { parseArgs } from 'node:util'
 import { VivimError } from '../../contract/errors.ts'
 import type { Context } from './context.ts'
 import { type Globals, globals, type Options, type Values } from './options.ts'
 import { validateArgument } from './validators.ts'
 
-/** 0 done, 1 failed, 2 wrong use, 3 partly done. */
+/** 0 success, 1 failure, 2 usage error, 3 partial success. */
 export type ExitCode = 0 | 1 | 2 | 3
 
 interface Definition<O extends Options> {
   /** One or two words: `import`, `account new`. */
   readonly name: string
   readonly summary: string
-  /** What stands behind the name: `FILE…`. */
+  /** Positional arguments as shown in the help, such as `FILE…`. */
   readonly words?: string
-  /** How many words at least and at most; none by default. */
+  /** Minimum and maximum number of positional arguments. Default: none. */
   readonly least?: number
   readonly most?: number
   readonly options?: O
-  /** Command lines without `vivim`, and what they do. */
+  /** Example command lines (without `vivim`) and their descriptions. */
   readonly examples: readonly (readonly [line: string, does: string])[]
-  /** More to know, as paragraphs. */
+  /** Extra help paragraphs. */
   readonly more?: string
   run(call: { values: Values<O>; words: readonly string[]; context: Context }): Promise<ExitCode>
 }
@@ -29,13 +29,13 @@ export type Command = Omit<Required<Definition<Options>>, 'run' | 'more'> & {
   run(given: RawArguments, context: Context): Promise<ExitCode>
 }
 
-/** What was given for options and words, as the parser left it. */
+/** Raw option values and positional arguments from the parser. */
 export interface RawArguments {
   readonly values: Readonly<Record<string, unknown>>
   readonly words: readonly string[]
 }
 
-/** A command; its options' types reach its `run`. */
+/** Defines a command, inferring the option types that `run` receives. */
 export function command<const O extends Options = Record<never, never>>(definition: Definition<O>): Command {
   const { options, words = '', least = 0, most = least, more, run, ...rest } = definition
   return {
@@ -59,11 +59,11 @@ const complete = (options: Options, values: RawArguments['values']): Record<stri
 
 export type Parsed =
   | { readonly kind: 'run'; readonly command: Command; readonly given: RawArguments; readonly globals: Globals }
-  /** `topic` is a command, the first word of several, or absent for the overview. */
+  /** `topic` is one command, a command group, or undefined for the overview. */
   | { readonly kind: 'help'; readonly topic: readonly Command[] | undefined }
   | { readonly kind: 'version' }
 
-/** Reads a command line without the program's own name. Error: `bad-request`, with words on what is wrong. */
+/** Parses the arguments after the program name. Error: `bad-request` with a usage message. */
 export function parseLine(args: readonly string[], commands: readonly Command[]): Parsed {
   const { tokens } = parseArgs({ args: [...args], options: plain(globals), strict: false, allowPositionals: true, tokens: true })
   const named = tokens.filter((token) => token.kind === 'positional')
@@ -96,10 +96,10 @@ export function parseLine(args: readonly string[], commands: readonly Command[])
   return { kind: 'run', command: found, given: { values, words: positionals }, globals: complete(globals, values) as Globals }
 }
 
-/** For words that are no command by themselves. */
+/** Throws the usage error for an unknown command or a missing subcommand. */
 function throwUnknownCommand(first: string, commands: readonly Command[]): never {
   const group = commands.filter(({ name }) => name.startsWith(`${first} `)).map(({ name }) => name.slice(first.length + 1))
-  if (group.length > 0) throw new VivimError('bad-request', `“vivim ${first}” goes on with one of: ${group.join(', ')}.`)
+  if (group.length > 0) throw new VivimError('bad-request', `“vivim ${first}” needs a subcommand: ${group.join(', ')}.`)
   throw new VivimError('bad-request', `There is no command “${first}”. “vivim help” lists them.`)
 }
 
@@ -111,7 +111,7 @@ function topicOf(words: readonly string[], commands: readonly Command[]): readon
   return topic.length > 0 ? topic : throwUnknownCommand(words[0] ?? '', commands)
 }
 
-/** Options and words, every value looked at. Error: `bad-request`. */
+/** Parses the arguments and validates every option value. Error: `bad-request`. */
 function parseStrict(args: readonly string[], options: Options, of = 'vivim') {
   let parsed: ReturnType<typeof parseArgs>
   try {
@@ -129,7 +129,7 @@ function parseStrict(args: readonly string[], options: Options, of = 'vivim') {
   return parsed
 }
 
-/** The parser's complaint in our words. */
+/** Converts a `parseArgs` error to a usage message. */
 function usageMessage(cause: unknown, options: Options, of: string): string {
   const said = cause instanceof Error ? cause.message : ''
   const given = /'(-[^\s'=,]*)/.exec(said)?.[1] ?? ''
@@ -137,7 +137,7 @@ function usageMessage(cause: unknown, options: Options, of: string): string {
   const option = name === undefined ? undefined : options[name]
   if (option?.type === 'string') return `--${name} takes ${option.takes.what}; nothing was given.`
   if (option) return `--${name} takes no value.`
-  return `There is no option “${given}”; “${of} --help” shows those there are. What begins with “-” and is no option stands behind “--”.`
+  return `There is no option “${given}”; “${of} --help” lists the options. Put arguments that start with “-” after “--”.`
 }
 
 const plain = (options: Options) =>
@@ -150,6 +150,6 @@ const plain = (options: Options) =>
 
 function checkPositionals({ name, words, least, most }: Command, given: readonly string[]): void {
   if (given.length >= least && given.length <= most) return
-  const wanted = words === '' ? 'nothing behind it' : words
+  const wanted = words === '' ? 'no arguments' : words
   throw new VivimError('bad-request', `“vivim ${name}” takes ${wanted}. “vivim ${name} --help” shows examples.`)
 }

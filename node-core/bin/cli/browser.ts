@@ -1,6 +1,6 @@
 /**
- * Opening the sign-in link in the person's browser. Everybody on a machine can read what programs were started with,
- * so the link goes into a file that only its user can read, and the browser is pointed at that.
+ * Opens the sign-in link in the browser. Process arguments are visible to all local users, so the browser is given an
+ * owner-only file that redirects to the link.
  */
 import { spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
@@ -13,11 +13,11 @@ import type { Terminal } from './terminal.ts'
 /** Milliseconds that a browser may take to start and read the file. */
 const redirectFileLifetimeMs = 30_000
 
-/** Opens `link`; where there is no screen it says nothing, as the link was printed. Waits for nothing. */
+/** Opens `link` without waiting for the browser. Does nothing without a display, since the link was already printed. */
 export async function openInBrowser(link: string, { say }: Pick<Terminal, 'say'>, signal: AbortSignal): Promise<void> {
   const program = opener(process.platform, process.env)
   if (!program) return
-  // Browsers in a sandbox of their own (snap, flatpak) see neither hidden folders nor /tmp.
+  // Sandboxed browsers (Snap, Flatpak) cannot read hidden folders or /tmp.
   const folder = process.platform === 'linux' ? homedir() : tmpdir()
   const path = join(folder, `vivim-sign-in-${randomBytes(6).toString('hex')}.html`)
   try {
@@ -37,7 +37,7 @@ export async function openInBrowser(link: string, { say }: Pick<Terminal, 'say'>
 const page = (link: string): string =>
   `<!doctype html><meta charset="utf-8"><meta name="referrer" content="no-referrer"><meta http-equiv="refresh" content="0;url=${link}"><title>VIVIM</title>\n`
 
-/** The program that opens files, or undefined where there is no screen. */
+/** Returns the platform's command for opening files, or undefined without a display. */
 export function opener(
   platform: NodeJS.Platform,
   environment: Readonly<Record<string, string | undefined>>,

@@ -1,4 +1,4 @@
-/** What a command works with. */
+/** The context passed to every command. */
 
 import type { VivimNode } from '../../app/node.ts'
 import { type Config, dataDirectoryOf, type Environment, readConfig, type Settings } from '../../config.ts'
@@ -14,15 +14,15 @@ import type { Terminal } from './terminal.ts'
 
 export type SettingOverrides = Partial<Record<keyof Settings, unknown>>
 export interface OpenKeychainOptions {
-  /** Make a passphrase where there is no keychain and nobody to ask. */
+  /** Generate a passphrase if there is no OS keychain and no interactive terminal. */
   readonly generate?: boolean
-  /** The keys come back with the phrase: a keychain that is gone does not matter. */
+  /** Keys are being recovered from the recovery phrase, so a missing keychain is not an error. */
   readonly anew?: boolean
-  /** The passphrase, where a person was asked for it already. */
+  /** The passphrase, if the user already entered it. */
   readonly typed?: Uint8Array
 }
 
-/** A store's keychain, and what writes down which one it is once a node has opened with it. */
+/** A store's keychain. Call `remember` after the node has opened, to record the backend. */
 export interface OpenStoreKeychain {
   readonly keychain: StoreKeychain
   remember(): Promise<void>
@@ -30,19 +30,19 @@ export interface OpenStoreKeychain {
 
 export interface Context {
   readonly terminal: Terminal
-  /** Aborted at Ctrl-C and when the system asks the process to end. */
+  /** Aborted on Ctrl-C or a termination signal. */
   readonly signal: AbortSignal
   readonly account: Did | undefined
   readonly dataDirectory: string
-  /** The configuration; options given win over the file. Error: `bad-request`. */
+  /** Reads the configuration. `given` overrides the file. Error: `bad-request`. */
   config(given?: SettingOverrides): Config
-  /** The running node, else one opened in this process. */
+  /** Connects to the running node, or opens one in this process. */
   connect(wishes?: OpenKeychainOptions): Promise<NodeClient>
   /** The keychain of the data directory. */
   keychain(config: Config, wishes?: OpenKeychainOptions): Promise<OpenStoreKeychain>
   /** Opens the node in this process. */
   open(config: Config, wishes?: OpenKeychainOptions): Promise<VivimNode>
-  /** The same, with the keychain that it opened with. */
+  /** Like `open`, but also returns the keychain. */
   openWith(config: Config, wishes?: OpenKeychainOptions): Promise<{ node: VivimNode; keychain: StoreKeychain }>
 }
 
@@ -51,9 +51,9 @@ export function createContext(needs: {
   globals: Globals
   environment: Environment
   signal: AbortSignal
-  /** The program's own folder. */
+  /** The directory containing the entry point. */
   folder: string
-  /** In the desktop app: the system's keychain, as the app hands it over, and who is told when the keys have moved. */
+  /** Desktop app only: the OS keychain proxied by the app, and a callback for when keys move to another backend. */
   desktop?: { openOs: () => Promise<Keychain>; onMoved: (keychain: MovableKeychain) => void }
 }): Context {
   const { terminal, globals, environment, signal, folder, desktop } = needs
@@ -78,7 +78,7 @@ export function createContext(needs: {
       return connect(config, account, () => context.open(config, wishes))
     },
     async keychain({ dataDirectory, configDirectory, credentialsDirectory }, { generate = false, anew = false, typed } = {}) {
-      // Only what opens a store loads what that takes; a command to a running node starts at once.
+      // Imported lazily so that commands sent to a running node start quickly.
       const { openKeychain, openKeychainForRecovery } = await import('../secrets/keychain.ts')
       const { finishMove } = await import('../secrets/move.ts')
       const { StoreKeychain } = await import('../secrets/store-keychain.ts')
@@ -115,8 +115,7 @@ export function createContext(needs: {
       const { copyGenerated } = await import('../secrets/generated.ts')
       const { dataDirectory, configDirectory } = config
       const aside = await applyStagedRestore(dataDirectory, (kept) => copyGenerated(configDirectory, dataDirectory, kept))
-      if (aside !== undefined)
-        terminal.say(`The library that was brought back is in its place; the one before it is in ${aside}.`)
+      if (aside !== undefined) terminal.say(`The restored library is now active. The previous one is in ${aside}.`)
       await refuseLostStore(dataDirectory)
       const { keychain, remember } = await context.keychain(config, wishes)
       const page = findPage(folder)

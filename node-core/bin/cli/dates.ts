@@ -1,4 +1,4 @@
-/** Days, months and years as people give them to filters. */
+/** Parses the dates used in filter options. */
 
 const pattern = /^(\d{4})(?:-(\d{2})(?:-(\d{2}))?)?$/
 
@@ -9,7 +9,7 @@ interface GivenDate {
   readonly day?: number
 }
 
-/** `2024`, `2024-03`, `2024-03-01`, from 1970 on; undefined for what is none. */
+/** Parses `2024`, `2024-03` or `2024-03-01`. Returns undefined if invalid or before 1970. */
 export function dateOf(text: string): GivenDate | undefined {
   const [, year, month, day] = pattern.exec(text) ?? []
   if (year === undefined || Number(year) < 1970) return undefined
@@ -20,7 +20,7 @@ export function dateOf(text: string): GivenDate | undefined {
   return there ? { year: Number(year), month: Number(month), day: Number(day) } : undefined
 }
 
-/** Where it begins in this machine's time zone, or the next one does; in milliseconds since 1970. */
+/** Returns the start or exclusive end of the period in local time, in epoch milliseconds. */
 export function edgeOf({ year, month, day }: GivenDate, edge: 'start' | 'end'): number {
   const next = edge === 'end' ? 1 : 0
   if (day !== undefined) return new Date(year, (month ?? 1) - 1, day + next).getTime()

@@ -1,4 +1,4 @@
-/** Numbers, times and foreign text as people read them in a terminal. */
+/** Formats numbers, times and untrusted text for the terminal. */
 
 /** `12,345` */
 export const number = (value: number): string => value.toLocaleString('en-US')
@@ -19,7 +19,7 @@ export function bytes(value: number): string {
   return `${unit > 0 && left < 9.95 ? left.toFixed(1) : number(Math.round(left))} ${units[unit]}`
 }
 
-/** `8 s`, `2 min 5 s`, `3 h 12 min`; of seconds. */
+/** Formats seconds as `8 s`, `2 min 5 s` or `3 h 12 min`. */
 export function duration(seconds: number): string {
   if (seconds < 10) return `${seconds.toFixed(1).replace(/\.0$/, '')} s`
   const whole = Math.round(seconds)
@@ -29,12 +29,12 @@ export function duration(seconds: number): string {
   return `${Math.floor(minutes / 60)} h${minutes % 60 ? ` ${minutes % 60} min` : ''}`
 }
 
-/** `2024-03-01 17:05` of this machine's time zone; of milliseconds since 1970. */
+/** Formats epoch milliseconds as `2024-03-01 17:05` in local time. */
 export function formatDateTime(time: number): string {
   const date = new Date(time)
   return `${day(time)} ${two(date.getHours())}:${two(date.getMinutes())}`
 }
-/** `2024-03-01` of this machine's time zone; of milliseconds since 1970. */
+/** Formats epoch milliseconds as `2024-03-01` in local time. */
 export function day(time: number): string {
   const date = new Date(time)
   return `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())}`
@@ -42,8 +42,8 @@ export function day(time: number): string {
 const two = (value: number): string => String(value).padStart(2, '0')
 
 /**
- * Text from outside, harmless to a terminal: control characters, which could move the cursor, hide words or answer
- * in the person's name, are shown as symbols. Line ends and tabs stay.
+ * Replaces control characters with visible symbols, so untrusted text cannot move the cursor, hide output or inject input.
+ * Keeps newlines and tabs.
  */
 export const escapeControls = (text: string): string =>
   text
@@ -52,10 +52,10 @@ export const escapeControls = (text: string): string =>
       c === '\n' || c === '\t' ? c : c < ' ' ? String.fromCharCode(0x2400 + c.charCodeAt(0)) : '\ufffd',
     )
 
-/** The same on one line: a title, a name. */
+/** Like {@link escapeControls}, but collapses the text to one line. */
 export const oneLine = (text: string): string => escapeControls(text.replaceAll(/\s+/g, ' ').trim())
 
-/** At most `length` characters, an ellipsis for the rest. */
+/** Truncates to `length` characters, including the ellipsis. */
 export function truncate(text: string, length: number): string {
   const characters = [...text]
   return characters.length <= length

@@ -1,8 +1,8 @@
-/** The help, made from the commands themselves. */
+/** Generates help text from the command definitions. */
 import type { Command } from './arguments.ts'
 import { globals, type Options } from './options.ts'
 
-/** The overview: every command in a line. */
+/** Top-level help, with one line per command. */
 export function overview(commands: readonly Command[]): string {
   const lines = commands.map(({ name, words, summary }) => [`${name} ${words}`.trim(), summary] as const)
   return [
@@ -12,15 +12,15 @@ export function overview(commands: readonly Command[]): string {
     '',
     ...columns(lines),
     '',
-    'Options of every command:',
+    'Global options:',
     ...optionLines(globals),
     '',
-    'Exit codes: 0 done, 1 failed, 2 wrong use, 3 partly done.',
+    'Exit codes: 0 success, 1 failure, 2 usage error, 3 partial success.',
     '“vivim COMMAND --help” shows more, with examples.',
   ].join('\n')
 }
 
-/** What one command takes, or the commands that begin with one word. */
+/** Help for one command or a command group. */
 export function helpOf(topic: readonly Command[]): string {
   const [only] = topic
   if (topic.length !== 1 || !only) {
@@ -39,7 +39,7 @@ export function helpOf(topic: readonly Command[]): string {
     `Usage: vivim ${name} ${words}`.trimEnd() + (own.length > 0 ? ' [OPTIONS]' : ''),
     ...(own.length > 0 ? ['', ...own] : []),
     '',
-    'Options of every command:',
+    'Global options:',
     ...optionLines(globals),
     '',
     'Examples:',
@@ -54,11 +54,11 @@ const optionLines = (options: Options): string[] =>
   columns(
     Object.entries(options).map(([name, { short, value, multiple, summary }]) => {
       const names = `${short ? `-${short}, ` : ''}--${name}${value ? ` ${value}` : ''}`
-      return [names, multiple ? `${summary} (may be given several times)` : summary] as const
+      return [names, multiple ? `${summary} (repeatable)` : summary] as const
     }),
   )
 
-/** Two columns; where the left one is long, the right one stands below it. */
+/** Lays out two columns. A long left cell pushes the right cell to the next line. */
 function columns(rows: readonly (readonly [string, string])[]): string[] {
   const width = Math.min(34, Math.max(0, ...rows.map(([left]) => left.length)))
   return rows.flatMap(([left, right]) =>

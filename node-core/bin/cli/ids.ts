@@ -1,4 +1,4 @@
-/** Ids as people paste them. */
+/** Parses IDs given on the command line. */
 import type { z } from 'zod'
 import { conversationId, importId, messageId, noteId, targetId, unitId } from '../../contract/api/fields.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -15,7 +15,7 @@ export const parseImport = (text: string) => parse(importId, text, 'the id of an
 export const parseNote = (text: string) => parse(noteId, text, 'the id of a note; “vivim note list” shows them')
 export const parseTarget = (text: string) => parse(targetId, text, 'the id of a conversation, message or unit')
 
-/** What an id names. Error: `bad-request`. */
+/** Parses a unit, message or conversation ID. Error: `bad-request`. */
 export function parseAny(text: string) {
   const unit = unitId.safeParse(text)
   if (unit.success) return { kind: 'unit', id: unit.data } as const

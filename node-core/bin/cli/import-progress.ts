@@ -1,4 +1,4 @@
-/** Following an import to its end, and telling how it went. */
+/** Displays an import's progress and final report. */
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { ImportId } from '../../contract/ids.ts'
 import type { NodeClient, OutputOf } from '../client/client.ts'
@@ -13,13 +13,13 @@ type Progressed = Extract<OutputOf<'imports.events'>, { event: 'progress' }>['da
 
 const running = new Set(['receiving', 'waiting', 'checking', 'importing'])
 
-/** Shows an import's progress, then its report. Ctrl-C cancels the import, whose end is waited for. Answers the exit code. */
+/** Shows progress, then the report, and returns the exit code. Ctrl-C cancels the import and waits for it to stop. */
 export async function trackImport({ terminal, signal }: Context, node: NodeClient, id: ImportId): Promise<ExitCode> {
   const progress = terminal.progress()
   const cancel = () => {
     progress.end()
     terminal.say('Cancelling …')
-    // Where that fails the import has just ended, and the stream says how.
+    // A failure means the import just finished. The stream reports the result.
     node.call('imports.cancel', { import: id }).catch(() => undefined)
   }
   if (signal.aborted) cancel()
@@ -36,7 +36,7 @@ export async function trackImport({ terminal, signal }: Context, node: NodeClien
   }
   ended ??= await node.call('imports.get', { import: id })
   if (running.has(ended.state))
-    throw new VivimError('unavailable', `The node stopped before the import ended. “vivim imports resume ${id}” goes on with it.`)
+    throw new VivimError('unavailable', `The node stopped before the import ended. “vivim imports resume ${id}” resumes it.`)
   return await printResult({ terminal }, node, ended)
 }
 
@@ -54,10 +54,10 @@ async function printResult({ terminal }: Pick<Context, 'terminal'>, node: NodeCl
 }
 
 function nextStep(id: ImportId, state: Run['state']): string | undefined {
-  if (state === 'done') return `“vivim search WORDS” finds them; “vivim imports undo ${id}” takes this import back.`
-  if (state === 'failed') return 'Nothing of it was kept.'
+  if (state === 'done') return `“vivim search WORDS” finds them; “vivim imports undo ${id}” undoes this import.`
+  if (state === 'failed') return 'Nothing was imported.'
   if (state === 'cancelled' || state === 'interrupted') {
-    return `What was read so far is kept. “vivim imports resume ${id}” goes on, “vivim imports undo ${id}” takes it back.`
+    return `Conversations imported so far are kept. “vivim imports resume ${id}” resumes the import, “vivim imports undo ${id}” undoes it.`
   }
   return undefined
 }
@@ -76,7 +76,7 @@ function stepOf({ phase, bytes: done, totalBytes, conversations, messages, rate,
   return { stage: stages[phase] ?? phase, done, total: totalBytes, detail: [...counts, ...speed, ...left].join(' · ') }
 }
 
-/** The report of any import, for looking it up later. Error: `not-found`. */
+/** Prints the report of an earlier import. Error: `not-found`. */
 export async function showReport(context: Context, node: NodeClient, id: ImportId): Promise<ExitCode> {
   try {
     const report = await node.call('imports.report', { import: id }, context.signal)
@@ -85,7 +85,7 @@ export async function showReport(context: Context, node: NodeClient, id: ImportI
     return 0
   } catch (error) {
     if (isVivimError(error, 'not-found'))
-      throw new VivimError('not-found', 'There is no import of that id; “vivim imports” lists them.', { cause: error })
+      throw new VivimError('not-found', 'There is no import with that ID; “vivim imports” lists them.', { cause: error })
     throw error
   }
 }

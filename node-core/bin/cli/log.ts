@@ -1,4 +1,4 @@
-/** The node's log: lines of JSON on stderr, without a word of what people wrote. */
+/** The node's logger: JSON lines on stderr, with no user content. */
 import { type Logger, pino } from 'pino'
 import type { Settings } from '../../config.ts'
 import type { Logger as NodeLogger } from '../../http/problems.ts'
@@ -11,7 +11,7 @@ export function openLog({ logRequests }: Pick<Settings, 'logRequests'>): NodeLog
   return { info: (facts, message) => logger.info(facts, message), error: (facts, message) => logger.error(facts, message) }
 }
 
-/** An error's kinds and places, down its causes; messages may quote what a person wrote. */
+/** Serializes the name, code and stack frames of an error and its causes. Omits messages, which may quote user content. */
 function serializeError(error: unknown): object[] {
   const chain: object[] = []
   for (let at = error; at instanceof Error && chain.length < 5; at = at.cause) {

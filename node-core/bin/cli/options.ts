@@ -1,4 +1,4 @@
-/** Options of commands as data, and those that every command takes. */
+/** Option definitions and the global options. */
 import { type Validator, validators } from './validators.ts'
 
 interface Common {
@@ -13,11 +13,11 @@ export interface Switch extends Common {
 }
 export interface ValueOption extends Common {
   readonly type: 'string'
-  /** What stands for its value in the help: FILE, DATE. */
+  /** Placeholder shown in the help, such as FILE or DATE. */
   readonly value: string
-  /** What the value must be: looked at before the command runs. */
+  /** Validates the value before the command runs. */
   readonly takes: Validator
-  /** How often it may be given, where it may be several times. */
+  /** Maximum number of occurrences of a repeatable option. */
   readonly most?: number
 }
 export type Option = Switch | ValueOption
@@ -28,25 +28,30 @@ type Value<O extends Option> = O['type'] extends 'boolean'
   : O extends { multiple: true }
     ? readonly string[]
     : string | undefined
-/** What options come to: false, an empty list or undefined where one was not given. */
+/** Parsed option values. An omitted option is false, an empty list or undefined. */
 export type Values<O extends Options> = { readonly [Name in keyof O]: Value<O[Name]> }
 
-/** Options of every command. */
+/** Options accepted by every command. */
 export const globals = {
   'data': {
     type: 'string',
     value: 'DIR',
     takes: validators.directory,
-    summary: 'the data directory (else VIVIM_DATA, else the system’s usual place)',
+    summary: 'the data directory (default: VIVIM_DATA or the system’s data folder)',
   },
-  'account': { type: 'string', value: 'DID', takes: validators.account, summary: 'which account, where the node hosts several' },
+  'account': {
+    type: 'string',
+    value: 'DID',
+    takes: validators.account,
+    summary: 'the account to use, if the node hosts several',
+  },
   'passphrase-file': {
     type: 'string',
     value: 'FILE',
     takes: validators.file,
-    summary: 'holds the passphrase of the key file, where there is no keychain',
+    summary: 'reads the key file’s passphrase from FILE',
   },
-  'json': { type: 'boolean', summary: 'answers as JSON, for programs' },
-  'help': { type: 'boolean', short: 'h', summary: 'shows what a command takes' },
+  'json': { type: 'boolean', summary: 'prints JSON' },
+  'help': { type: 'boolean', short: 'h', summary: 'shows help' },
 } as const satisfies Options
 export type Globals = Values<typeof globals>

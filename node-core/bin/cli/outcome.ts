@@ -1,22 +1,22 @@
-/** How a command that failed ends: what is said, and the exit code. */
+/** Error output and exit codes for failed commands. */
 import { catalogue, type ErrorCode, toProblem, VivimError } from '../../contract/errors.ts'
 import type { ExitCode } from './arguments.ts'
 import { escapeControls } from './format.ts'
 import type { Terminal } from './terminal.ts'
 
-/** Says what went wrong, for a person in a line or two, for a program as the problem document; answers the exit code. */
+/** Prints the error as text, or as a problem document with `--json`, and returns the exit code. */
 export function fail(error: unknown, terminal: Pick<Terminal, 'say' | 'json'>): ExitCode {
   if (terminal.json) terminal.say(JSON.stringify(toProblem(error)))
   else for (const line of linesOf(error)) terminal.say(escapeControls(line))
   return error instanceof VivimError && error.code === 'bad-request' ? 2 : 1
 }
 
-/** What a terminal offers besides: the catalogue's words are also shown where there is no command line. */
+/** CLI-only hints. They are kept out of the error catalogue because the UI also shows it. */
 const cliHints: Partial<Record<ErrorCode, string>> = { 'storage-corrupt': '“vivim doctor” says which file is damaged, and how.' }
 
 function linesOf(error: unknown): string[] {
   if (!(error instanceof VivimError)) {
-    // The message is for whoever repairs it; the person's own terminal may show it.
+    // The raw message helps debugging and is safe to show in the user's own terminal.
     return [`vivim: ${catalogue.internal.title}`, String(error)]
   }
   const { title } = catalogue[error.code]

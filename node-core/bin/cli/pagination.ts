@@ -1,4 +1,4 @@
-/** Listings, page by page. */
+/** Pagination for list commands. */
 import type { Cursor } from '../../contract/ids.ts'
 
 interface Page<T> {
@@ -6,7 +6,7 @@ interface Page<T> {
   readonly next: Cursor | null
 }
 
-/** So many entries of a listing in pages of at most 200, and where it goes on. */
+/** Collects up to `limit` items in pages of at most 200, and returns them with the next cursor. */
 export async function collectPages<T>(
   limit: number,
   ask: (page: { limit: number; cursor: Cursor | undefined }) => Promise<Page<T>>,

@@ -1,4 +1,4 @@
-/** Taking the 24 words from a person: typed, or from a file; never from the command line. */
+/** Reads the recovery phrase from a prompt or a file, never from process arguments. */
 import { readFile } from 'node:fs/promises'
 import { VivimError } from '../../contract/errors.ts'
 import type { Options } from './options.ts'
@@ -10,11 +10,11 @@ export const phraseOption = {
     type: 'string',
     value: 'FILE',
     takes: validators.file,
-    summary: 'holds the 24 words, where nobody can type them',
+    summary: 'reads the recovery phrase from FILE',
   },
 } as const satisfies Options
 
-/** The words as they were given. Errors: `bad-request` where there is neither a terminal nor a file. */
+/** Returns the phrase with case and whitespace normalized. Error: `bad-request` without a terminal or a readable file. */
 export async function readRecoveryPhrase(terminal: Terminal, file: string | undefined, signal: AbortSignal): Promise<string> {
   if (file !== undefined) {
     try {
@@ -24,8 +24,8 @@ export async function readRecoveryPhrase(terminal: Terminal, file: string | unde
     }
   }
   if (!terminal.interactive)
-    throw new VivimError('bad-request', 'Nobody can be asked for the 24 words here; give --phrase-file FILE.')
-  return tidy(await terminal.askHidden('The 24 words (they are not shown): ', signal))
+    throw new VivimError('bad-request', 'Cannot prompt for the recovery phrase without a terminal; use --phrase-file FILE.')
+  return tidy(await terminal.askHidden('Recovery phrase (hidden): ', signal))
 }
 
 const tidy = (text: string): string => text.trim().toLowerCase().split(/\s+/).join(' ')

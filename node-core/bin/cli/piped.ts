@@ -1,10 +1,10 @@
-/** Text that comes from a pipe. */
+/** Reads text from standard input. */
 import { VivimError } from '../../contract/errors.ts'
 
-/** Bytes of a text that is written by hand. */
+/** Maximum input size in bytes. */
 const MAX_BYTES = 1 << 20
 
-/** All of it. Error: `bad-request` with `fault` where it is longer than any text that is taken. */
+/** Reads the whole stream. Throws `bad-request` with the message `fault` if it exceeds the limit. */
 export async function pipedText(input: NodeJS.ReadableStream, fault: string): Promise<string> {
   const chunks: Buffer[] = []
   let size = 0

@@ -1,11 +1,11 @@
-/** How far something is: a bar that moves on a terminal, a plain line now and then in a pipe. */
+/** Progress output: an animated bar on a terminal, occasional plain lines in a pipe. */
 import type { Writable } from 'node:stream'
 
 export interface Step {
-  /** What it is at: `Importing`. */
+  /** Label of the current stage, such as `Importing`. */
   readonly stage: string
   readonly done: number
-  /** Null where nobody knows. */
+  /** Null if unknown. */
   readonly total: number | null
   /** Figures beside the bar. */
   readonly detail?: string
@@ -13,12 +13,12 @@ export interface Step {
 
 export interface Progress {
   show(step: Step): void
-  /** Takes the bar away; what follows begins on a line of its own. */
+  /** Clears the bar so that later output starts on an empty line. */
   end(): void
 }
 
 const barWidth = 24
-/** Milliseconds between two states that are shown. */
+/** Minimum milliseconds between updates. */
 const throttleMs = { animated: 100, plain: 5000 }
 
 export function createProgress(

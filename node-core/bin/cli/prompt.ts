@@ -1,4 +1,4 @@
-/** Asking a person in the terminal, seen or unseen. */
+/** Terminal prompts, with or without echo. */
 import type { Readable, Writable } from 'node:stream'
 import { VivimError } from '../../contract/errors.ts'
 
@@ -18,7 +18,7 @@ export const askLine = (asked: PromptStreams, question: string, signal?: AbortSi
 export const askHidden = (asked: PromptStreams, question: string, signal?: AbortSignal): Promise<string> =>
   ask(asked, question, false, signal)
 
-/** Raw mode throughout, so that no key is ever echoed by the system. */
+/** Uses raw mode so that the terminal never echoes input itself. */
 function ask({ input, errors }: PromptStreams, question: string, echo: boolean, signal?: AbortSignal): Promise<string> {
   return new Promise((resolve, reject) => {
     const line: string[] = []
@@ -39,7 +39,7 @@ function ask({ input, errors }: PromptStreams, question: string, echo: boolean, 
       for (const key of text) {
         if (key === '\r' || key === '\n')
           return finish(() => {
-            // What was pasted behind the line belongs to the next question.
+            // Keep pasted input after the newline for the next prompt.
             const behind = text.slice(text.indexOf(key) + 1).replace(/^\n/, '')
             if (behind) input.unshift(typeof chunk === 'string' ? behind : Buffer.from(behind))
             resolve(line.join(''))
@@ -50,7 +50,7 @@ function ask({ input, errors }: PromptStreams, question: string, echo: boolean, 
       if (echo) errors.write(rest)
     }
     if (signal?.aborted) return reject(new VivimError('cancelled'))
-    // Before the question: what is typed at once must not be shown either.
+    // Disable echo before printing the prompt, so input typed immediately stays hidden.
     input.setRawMode?.(true)
     errors.write(question)
     signal?.addEventListener('abort', cancel, { once: true })
@@ -60,11 +60,11 @@ function ask({ input, errors }: PromptStreams, question: string, echo: boolean, 
   })
 }
 
-/** What arrow keys and the like send: it must not get into a passphrase. */
+/** Matches escape sequences such as arrow keys, which must not end up in a passphrase. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is looked for.
 const escapes = /\x1b(?:\[[0-9;?]*[@-~]|O.|)/g
 
-/** Changes the line by one key; answers what a screen would show of it. */
+/** Applies one keystroke to the line and returns the text to echo. */
 function edit(line: string[], key: string): string {
   if (key === '\x7f' || key === '\b') return line.pop() === undefined ? '' : '\b \b'
   if (key === '\x15') return '\b \b'.repeat(line.splice(0).length)

@@ -45,8 +45,8 @@ describe('a path as text', () => {
     ]
     const folded = read(units)
     expect(folded).not.toContain('You are')
-    expect(folded).toContain('(A message that is not part of the talk as read; --all shows it.)')
-    expect(folded).toContain('[reasoning] Let me think about this\n[call of python] {"code":"1+1"}\nTwo.\n')
+    expect(folded).toContain('(1 message hidden; --all shows it.)')
+    expect(folded).toContain('[reasoning] Let me think about this\n[tool call python] {"code":"1+1"}\nTwo.\n')
     expect(read(units, { all: true })).toContain('system · folded\n')
     expect(read(units, { all: true })).toContain('You are a system prompt')
   })
@@ -54,7 +54,7 @@ describe('a path as text', () => {
     const asEdited = (one: UnitView) =>
       one.text.startsWith('Hello') ? { unit: { ...one, text: 'Good day\n\n' }, edited: true } : { unit: one, edited: false }
     const text = read([unit('b', 0, { text: 'Hello\n\n' }), unit('b', 1, { text: 'end' })], { all: false, asEdited })
-    expect(text).toContain('Good day\n(Your version; --original shows what it was.)\n\nend\n')
+    expect(text).toContain('Good day\n(Your version; --original shows the original.)\n\nend\n')
     expect(text).not.toContain('Hello')
   })
   it('points at the message that was asked for', () => {

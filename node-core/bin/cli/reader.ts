@@ -1,25 +1,25 @@
-/** Units as text: the Markdown as it was written, what surrounds the talk folded into a line each. */
+/** Renders units as text. Markdown is printed as is; reasoning and tool use collapse to one line each. */
 import type { OutputOf } from '../client/client.ts'
 import { bytes, escapeControls, formatDateTime, oneLine, truncate } from './format.ts'
 import type { Terminal } from './terminal.ts'
 
 export type UnitView = OutputOf<'units.get'>
-/** Puts the person's version in the place of a unit's text; `edited` says so. */
+/** Replaces a unit's text with the user's edited version, if any, and sets `edited`. */
 export type ApplyEdits = (unit: UnitView) => { unit: UnitView; edited: boolean }
 type TextStyle = Pick<Terminal, 'bold' | 'dim'>
 
 export interface Reader {
-  /** Lines to print for one more unit. */
+  /** Returns the output for the next unit. */
   add(unit: UnitView): string
-  /** What is left at the end. */
+  /** Returns any remaining output. */
   end(): string
 }
 
 /**
- * Turns the units of a path into text, one after the other.
- * @param all shows hidden and folded messages, reasoning and what tools were told and said, in full
- * @param mark the message to point at
- * @param asEdited puts the person's own versions in place of the texts
+ * Renders the units of a branch in order.
+ * @param all show hidden and folded messages, reasoning, tool calls and tool results in full
+ * @param mark the message to highlight
+ * @param asEdited applies the user's edits
  */
 export function createReader(
   look: TextStyle,
@@ -33,7 +33,7 @@ export function createReader(
   const passed = (): string => {
     if (passedOver === 0) return ''
     const line = look.dim(
-      `(${passedOver === 1 ? 'A message that is' : `${passedOver} messages that are`} not part of the talk as read; --all shows ${passedOver === 1 ? 'it' : 'them'}.)`,
+      `(${passedOver === 1 ? '1 message' : `${passedOver} messages`} hidden; --all shows ${passedOver === 1 ? 'it' : 'them'}.)`,
     )
     passedOver = 0
     return `${line}\n`
@@ -51,7 +51,7 @@ export function createReader(
         text = skipping ? closing : `${closing}${passed()}${headOf(unit, look, unit.message === mark)}\n`
       }
       if (skipping) return text
-      // The pieces of one part are slices of one text; parts begin on lines of their own.
+      // Units of the same part are contiguous text. Each new part starts on a new line.
       if (open && open.part !== unit.part && !open.ended) text += '\n'
       const body = edited ? marked(bodyOf(unit, look, all), look) : bodyOf(unit, look, all)
       open = { part: unit.part, ended: body.endsWith('\n') }
@@ -88,10 +88,10 @@ function headOf(
   ].join('\n')
 }
 
-/** A text with a word below it that it is the person's own. */
+/** Appends a note saying that the user edited the text. */
 function marked(body: string, look: TextStyle): string {
   const end = body.trimEnd().length
-  return `${body.slice(0, end)}\n${look.dim('(Your version; --original shows what it was.)')}\n${body.slice(end).replace('\n', '')}`
+  return `${body.slice(0, end)}\n${look.dim('(Your version; --original shows the original.)')}\n${body.slice(end).replace('\n', '')}`
 }
 
 /** One unit's text. */
@@ -107,9 +107,9 @@ export function bodyOf(unit: UnitView, look: TextStyle, all: boolean): string {
     case 'reasoning':
       return folded('reasoning', text)
     case 'tool-call':
-      return folded('call of', data === undefined ? text : JSON.stringify(data, null, all ? 2 : undefined))
+      return folded('tool call', data === undefined ? text : JSON.stringify(data, null, all ? 2 : undefined))
     case 'tool-result':
-      return folded(error ? 'error of' : 'answer of', text)
+      return folded(error ? 'tool error' : 'tool result', text)
     case 'unknown':
       return folded('of unknown type', data === undefined ? text : JSON.stringify(data))
     case 'artifact':

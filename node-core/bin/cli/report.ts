@@ -3,7 +3,7 @@ import type { ImportReport } from '../../contract/api/imports.ts'
 import { duration, escapeControls, number, oneLine, pluralize } from './format.ts'
 import type { Terminal } from './terminal.ts'
 
-/** Unreadable conversations that are listed; the JSON has more. */
+/** Maximum number of unreadable conversations listed. The JSON report lists more. */
 const shownUnreadable = 20
 
 export function reportLines(report: ImportReport, look: Pick<Terminal, 'bold'>): string[] {
@@ -24,14 +24,14 @@ export function reportLines(report: ImportReport, look: Pick<Terminal, 'bold'>):
       some(messages.alreadyHad, 'already here'),
       some(messages.branches, 'on other branches'),
       some(messages.hidden, 'hidden by the provider'),
-      some(messages.unknownTypes, 'parts of unknown type (kept as they came)'),
+      some(messages.unknownTypes, 'parts of unknown type (kept unchanged)'),
     ])}`,
-    // of one that was stopped they are not counted
+    // Attachments are not counted for an incomplete import.
     ...(complete
       ? [`  Attachments    ${listed([`${number(attachments.stored)} stored`, some(attachments.missing, 'not in the export')])}`]
       : []),
     ...(documents > 0
-      ? [`  Documents      ${pluralize(documents, 'project, memory or the like', 'projects, memories and the like')}`]
+      ? [`  Documents      ${pluralize(documents, 'project, memory or similar item', 'projects, memories and similar items')}`]
       : []),
     ...warnings.map(({ ref, reason }) => `  Note: ${oneLine(ref === '' ? reason : `${ref}: ${reason}`)}`),
     ...(unreadableTotal > 0 ? ['  Could not be read:'] : []),

@@ -1,4 +1,4 @@
-/** Asking what becomes of changes that were made on a machine after its device had been revoked. */
+/** Asks whether to keep changes made on this machine after its device was revoked. */
 import { type RevokedChanges, revokedChanges } from '../../contract/api/nodes.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { pluralize } from './format.ts'
@@ -9,14 +9,13 @@ import { validators } from './validators.ts'
 export const changesOption = {
   changes: {
     type: 'string',
-    value: 'FATE',
+    value: 'ACTION',
     takes: validators.revokedChanges,
-    summary:
-      'what was changed here after this device was revoked: “bring” it along as yours, or “leave” it out; else it is asked',
+    summary: '“bring” keeps and “leave” discards changes made after this device was revoked (default: ask)',
   },
 } as const satisfies Options
 
-/** Errors: `bad-request` where nobody can be asked, `cancelled` where neither is answered: nothing is lost by then. */
+/** Errors: `bad-request` if not interactive, `cancelled` if the reply is neither yes nor no. Neither loses data. */
 export async function askAboutRevokedChanges(
   terminal: Terminal,
   count: number,
@@ -24,12 +23,12 @@ export async function askAboutRevokedChanges(
   signal: AbortSignal,
 ): Promise<RevokedChanges> {
   if (said !== undefined) return revokedChanges.parse(said)
-  const what = `This machine’s device was revoked, and ${pluralize(count, 'change')} made here that your other devices do not take.`
+  const what = `This machine’s device was revoked. Your other devices reject ${pluralize(count, 'change')} made here.`
   if (!terminal.interactive)
-    throw new VivimError('bad-request', `${what} Say --changes bring, if you made them, or --changes leave.`)
-  terminal.say(`${what} If you made them, they can come along as yours; if the machine was in other hands, leave them out.`)
-  const answer = (await terminal.ask('Bring them along? [yes/no] ', signal)).trim()
+    throw new VivimError('bad-request', `${what} Use --changes bring to keep them or --changes leave to discard them.`)
+  terminal.say(`${what} Keep them if you made them. Discard them if someone else had this machine.`)
+  const answer = (await terminal.ask('Keep these changes? [yes/no] ', signal)).trim()
   if (/^y(es)?$/i.test(answer)) return 'bring'
   if (/^no?$/i.test(answer)) return 'leave'
-  throw new VivimError('cancelled', 'Nothing was decided: the same command asks again.')
+  throw new VivimError('cancelled', 'Nothing was decided. Run the command again to choose.')
 }

@@ -1,4 +1,4 @@
-/** Amounts of bytes as people write them. */
+/** Parses human-readable byte sizes. */
 import { VivimError } from '../../contract/errors.ts'
 import { truncate } from './format.ts'
 

@@ -1,9 +1,9 @@
-/** Where a command's words go: answers to stdout, everything about them to stderr. */
+/** Terminal I/O for commands. Results go to stdout; status messages and prompts go to stderr. */
 import type { Readable, Writable } from 'node:stream'
 import { createProgress, type Progress } from './progress.ts'
 import { askHidden, askLine, type Keyboard } from './prompt.ts'
 
-/** The process's own streams, or a test's. */
+/** The standard streams, replaceable in tests. */
 export interface Streams {
   readonly input: Readable & Partial<Keyboard>
   readonly output: Writable & { readonly isTTY?: boolean; readonly columns?: number }
@@ -12,38 +12,38 @@ export interface Streams {
 
 export interface Terminal {
   readonly streams: Streams
-  /** True where answers are for programs. */
+  /** True with `--json`. */
   readonly json: boolean
-  /** A person can be asked. */
+  /** Whether the user can be prompted. */
   readonly interactive: boolean
-  /** Answers are seen by a person at once, not piped or kept. */
+  /** Whether stdout is a TTY. */
   readonly shown: boolean
   /** Columns of the screen; 100 in a pipe. */
   readonly width: number
-  /** A line of the answer. */
+  /** Writes a line to stdout. */
   print(line: string): void
-  /** The whole answer, as JSON. */
+  /** Writes JSON to stdout. */
   printJson(value: unknown): void
-  /** A line beside the answer. */
+  /** Writes a line to stderr. */
   say(line: string): void
   bold(text: string): string
   dim(text: string): string
-  /** How far something is; silent in a pipe where answers are JSON. */
+  /** Creates a progress indicator, which is silent when piped with `--json`. */
   progress(): Progress
-  /** An answer of one line. Error: `cancelled`. */
+  /** Prompts for one line. Error: `cancelled`. */
   ask(question: string, signal?: AbortSignal): Promise<string>
-  /** The same, unseen. */
+  /** Like `ask`, without echo. */
   askHidden(question: string, signal?: AbortSignal): Promise<string>
 }
 
-/** Error of asking where nobody is: never reached by commands, which look at `interactive` first. */
+/** Creates a terminal. Callers must check `interactive` before prompting. */
 export function createTerminal(
   streams: Streams,
   options: {
     json: boolean
     /** The variables NO_COLOR and TERM. */
     environment: Readonly<Record<string, string | undefined>>
-    /** Milliseconds, for how often progress is shown. */
+    /** Monotonic clock in milliseconds, used to throttle progress. */
     monotonic: () => number
   },
 ): Terminal {

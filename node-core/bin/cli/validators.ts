@@ -1,4 +1,4 @@
-/** What options take: each in words for people, and as a check that is made before a command runs. */
+/** Validators for option values, each with a description for error messages. */
 import type { z } from 'zod'
 import { settingExpectations, settings } from '../../config.ts'
 import { conversationId, cursor, did, label, messageId, role, source } from '../../contract/api/fields.ts'
@@ -10,9 +10,9 @@ import { dateOf } from './dates.ts'
 import { truncate } from './format.ts'
 
 export interface Validator {
-  /** Goes on from “takes”: a whole number from 1. */
+  /** Describes a valid value. Completes the sentence “--option takes …”. */
   readonly what: string
-  /** Where to find one. */
+  /** Tells the user where to find a valid value. */
   readonly hint?: string
   accepts(text: string): boolean
 }
@@ -33,24 +33,24 @@ export const validators = {
   conversation: fromSchema('the id of a conversation', conversationId, '“vivim list” shows them'),
   message: fromSchema('the id of a message', messageId, '“vivim show” shows them'),
   account: fromSchema('an account’s DID, did:key:z6Mk…', did, '“vivim account list” shows them'),
-  cursor: fromSchema('the “next” of an earlier answer', cursor),
+  cursor: fromSchema('the “next” value of an earlier result', cursor),
   host: fromSchema(settingExpectations.host, settings.shape.host),
   port: fromSchema(settingExpectations.port, settings.shape.port),
   hostName: fromSchema('a host name, like vivim.example.org or 192.168.1.5:4747', settings.shape.names.unwrap().element),
   fingerprint: fromSchema(
     'a SHA-256 in pairs of hexadecimal digits, like 0A:1B:…',
     authorityFingerprint,
-    '“vivim tls status” shows it there',
+    '“vivim tls status” on the other node shows it',
   ),
   revokedChanges: fromSchema('“bring” or “leave”', revokedChanges),
-  code: { what: 'the code of a pairing, like ABCD-EFGH', accepts: (text) => readCode(text) !== undefined },
+  code: { what: 'a pairing code, like ABCD-EFGH', accepts: (text) => readCode(text) !== undefined },
   publicUrl: fromSchema(settingExpectations.publicUrl, settings.shape.publicUrl),
   proxy: fromSchema('an address or a range, like 10.0.0.1 or 10.0.0.0/8', settings.shape.trustedProxies.unwrap().element),
   file: { what: 'the name of a file', accepts: (text) => text !== '' },
   directory: { what: 'the name of a directory', accepts: (text) => text !== '' },
 } as const satisfies Record<string, Validator>
 
-/** Error: `bad-request`, a sentence that names what was to be given, what was, and what is expected. */
+/** Throws `bad-request` for an invalid value, naming the option, the expected value and the actual one. */
 export function validateArgument(name: string, { what, hint, accepts }: Validator, text: string): void {
   if (!accepts(text))
     throw new VivimError('bad-request', `${name} takes ${what}, not “${truncate(text, 60)}”${hint ? `; ${hint}` : ''}.`)

@@ -1,4 +1,4 @@
-/** A person's own versions of units, for those who read the talk. */
+/** Applies the user's edits to units for display. */
 import type { ConversationId, MessageId, UnitId } from '../../contract/ids.ts'
 import { versionOf, withTrailingSpaceOf } from '../../contract/unit-version.ts'
 import type { NodeClient, OutputOf } from '../client/client.ts'
@@ -9,7 +9,7 @@ type Note = OutputOf<'notes.list'>['items'][number]
 
 export const withoutEdits: ApplyEdits = (unit) => ({ unit, edited: false })
 
-/** Asks for the versions of everything in `target`. */
+/** Fetches the edits of all units in `target`. */
 export async function loadEdits(
   node: NodeClient,
   target: ConversationId | MessageId | UnitId,

@@ -1,6 +1,6 @@
 /**
- * Where the running node is reached by browsers: it writes its address beside its socket, so that the command line can
- * make whole links. Only meaningful while the socket answers.
+ * The running node writes its URL to a file next to its socket, so the CLI can build absolute links. The file is valid only
+ * while the socket responds.
  */
 import { readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -13,7 +13,7 @@ export async function writeAddress(dataDirectory: string, url: string): Promise<
   await replaceFile(fileIn(dataDirectory), Buffer.from(`${url}\n`))
 }
 
-/** `http://127.0.0.1:4747`, or undefined where none is written. */
+/** Returns a URL such as `http://127.0.0.1:4747`, or undefined if none is recorded. */
 export async function readAddress(dataDirectory: string): Promise<string | undefined> {
   const text = await readFile(fileIn(dataDirectory), 'utf8').catch(() => '')
   return /^https?:\/\/[\w.:[\]-]+$/.test(text.trim()) ? text.trim() : undefined

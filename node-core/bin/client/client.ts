@@ -1,4 +1,4 @@
-/** A node as commands see it, whether it runs elsewhere or in this very process. */
+/** The node client used by commands, for both remote and in-process nodes. */
 import type { z } from 'zod'
 import { type Api, api } from '../../contract/api/index.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -10,14 +10,14 @@ export type InputOf<Name extends keyof Api> = z.input<Api[Name]['input']>
 export type OutputOf<Name extends keyof Api> = z.output<Api[Name]['output']>
 
 export interface Downloaded {
-  /** Bytes, where known. */
+  /** Size in bytes, if known. */
   readonly size: number | undefined
   readonly bytes: AsyncIterable<Uint8Array>
 }
 
-/** Every method throws `VivimError`; answers are parsed as the contract promises them. */
+/** All methods throw `VivimError` and validate responses against the contract. */
 export interface NodeClient extends AsyncDisposable {
-  /** True where the node runs in a process of its own. */
+  /** True if the node runs in another process. */
   readonly remote: boolean
   call<Name extends Named<'json'>>(name: Name, input: InputOf<Name>, signal?: AbortSignal): Promise<OutputOf<Name>>
   upload<Name extends Named<'upload'>>(
@@ -30,15 +30,15 @@ export interface NodeClient extends AsyncDisposable {
   events<Name extends Named<'events'>>(name: Name, input: InputOf<Name>, signal?: AbortSignal): AsyncIterable<OutputOf<Name>>
 }
 
-/** An answer in its method's shape. Error: `internal` where a node of another version answers otherwise. */
+/** Validates a response against the method's schema. Error: `internal`, typically when the node runs another version. */
 export function parseOutput<Name extends keyof Api>(name: Name, answer: unknown): OutputOf<Name> {
   const method: Method = api[name]
   const result = method.output.safeParse(answer)
   if (!result.success) {
-    throw new VivimError('internal', 'The node answers in a form that this version does not know. Restart it.', {
+    throw new VivimError('internal', 'Unexpected response: the node may be running another version. Restart it.', {
       cause: result.error,
     })
   }
-  // The schema is the method's own; its type is lost only in the look-up by name.
+  // Safe cast: this is the method's schema, but the lookup by name loses its type.
   return result.data as OutputOf<Name>
 }

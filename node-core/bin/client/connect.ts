@@ -1,4 +1,4 @@
-/** The node of a data directory: the one that runs, else one that is opened here. The store's lock decides between two. */
+/** Connects to a data directory's running node, or opens one in this process. The store lock resolves races. */
 import { setTimeout as wait } from 'node:timers/promises'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -7,13 +7,13 @@ import type { NodeClient } from './client.ts'
 import { type InProcessNode, inProcessClient } from './in-process.ts'
 import { isResponding, socketClient } from './socket.ts'
 
-/** Where a node's socket may be; the configuration has all of it. */
+/** The configuration fields that determine the socket path. */
 export type SocketConfig = Parameters<typeof localAddress>[0]
 
-/** A node that has the store open but no socket yet is starting; it is waited for so long, in steps of so long, in milliseconds. */
+/** Timeout and poll interval, in milliseconds, for a starting node that holds the lock but has no socket yet. */
 const startupWaitMs = { whole: 10_000, step: 200 }
 
-/** The running node, or undefined where none answers. Error: `forbidden` where the socket may be another user's. */
+/** Returns a client, or undefined if no node responds. Error: `forbidden` if the socket may belong to another user. */
 export async function runningNode(place: SocketConfig, account?: Did): Promise<NodeClient | undefined> {
   const address = localAddress(place)
   try {
@@ -25,7 +25,7 @@ export async function runningNode(place: SocketConfig, account?: Did): Promise<N
   return (await isResponding(address)) ? socketClient(address, account) : undefined
 }
 
-/** The running node, else one that `open` opens here. Errors: `store-locked`, what `open` throws. */
+/** Connects to the running node, falling back to `open`. Errors: `store-locked`, and any from `open`. */
 export async function connect(
   place: SocketConfig,
   account: Did | undefined,

@@ -1,4 +1,4 @@
-/** A node that this very process has opened. */
+/** Client for a node opened in this process. */
 import { type Api, api } from '../../contract/api/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -6,7 +6,7 @@ import { type Download, Encoded, type Method, type UploadBody } from '../../cont
 import type { Caller, Dispatch } from '../../dispatch.ts'
 import { type NodeClient, parseOutput } from './client.ts'
 
-/** What a client needs of a node: its methods, and an end. */
+/** The part of a node that the client uses. */
 export interface InProcessNode {
   readonly dispatch: Dispatch
   close(): Promise<void>
@@ -14,7 +14,7 @@ export interface InProcessNode {
 
 const never = new AbortController().signal
 
-/** A client that closes the node when it is disposed of; `account` names one where it hosts several. */
+/** Creates a client that closes the node on disposal. `account` selects one of several hosted accounts. */
 export function inProcessClient(node: InProcessNode, account: Did | undefined): NodeClient {
   const ask = async (name: keyof Api, input: object, signal: AbortSignal = never, body?: UploadBody) => {
     const caller = await callerOf(node.dispatch, name, account)
@@ -28,7 +28,7 @@ export function inProcessClient(node: InProcessNode, account: Did | undefined): 
     upload: async (name, input, bytes, signal) =>
       parseOutput(name, plain(await ask(name, input, signal, { bytes, size: undefined, mediaType: undefined }))),
     async download(name, input, signal = never) {
-      // `createDispatch` pairs download methods with handlers that answer a Download, and event methods with those that answer events.
+      // Safe casts: `createDispatch` ensures that download methods return a Download and event methods return events.
       const download = (await ask(name, input, signal)) as Download
       return { size: download.size, bytes: download.open(undefined, signal) }
     },
@@ -39,7 +39,7 @@ export function inProcessClient(node: InProcessNode, account: Did | undefined): 
   }
 }
 
-/** The same choice of account as at the socket: the one that is named, else the only one. */
+/** Selects the account as the socket transport does: the named one, otherwise the only one. */
 async function callerOf(dispatch: Dispatch, name: keyof Api, account: Did | undefined): Promise<Caller> {
   const method: Method = api[name]
   if (method.scope === 'node') return { kind: 'local' }

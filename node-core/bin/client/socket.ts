@@ -1,4 +1,4 @@
-/** A node that runs in another process, over the socket that only its user can open. */
+/** Client for a node in another process, over its owner-only local socket. */
 import { type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
@@ -11,10 +11,10 @@ import { type PlainRequest, readEvents, toRequest } from '../../contract/request
 import { type NodeClient, parseOutput } from './client.ts'
 
 const problem = z.object({ code: z.string(), title: z.string(), detail: z.string().optional() })
-/** Longer answers are no method's of this contract. */
+/** Maximum response size in bytes. No API method returns more. */
 const maxResponseBytes = 1 << 28
 
-/** A client of the node behind `address`; `account` names one where it hosts several. */
+/** Creates a client for the socket at `address`. `account` selects one of several hosted accounts. */
 export function socketClient(address: string, account: Did | undefined): NodeClient {
   const ask = (
     method: Method,
@@ -65,7 +65,7 @@ export function socketClient(address: string, account: Did | undefined): NodeCli
   }
 }
 
-/** True where a node answers at `address`. */
+/** Checks whether a node responds at `address`. */
 export const isResponding = (address: string): Promise<boolean> =>
   new Promise((resolve) => {
     const request = httpRequest(
@@ -79,7 +79,7 @@ export const isResponding = (address: string): Promise<boolean> =>
     request.end()
   })
 
-/** The head of a good answer; anything else is thrown as the error that it says. */
+/** Resolves when the headers of a successful response arrive. Throws an error response as a `VivimError`. */
 async function awaitResponse(
   request: ClientRequest,
   signal: AbortSignal | undefined,
@@ -88,7 +88,7 @@ async function awaitResponse(
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>()
   request.once('response', resolve)
   request.on('error', (cause) => reject(connectionError(cause, signal)))
-  // A node that refuses an upload answers before it has taken all of it.
+  // Not awaited: the node may reject an upload before reading all of it.
   send()?.catch((cause: unknown) => reject(connectionError(cause, signal)))
   const response = await promise
   if (response.statusCode !== undefined && response.statusCode < 300) return response
@@ -100,7 +100,7 @@ async function json(response: IncomingMessage, signal: AbortSignal | undefined):
   let size = 0
   for await (const chunk of readBody(response, signal)) {
     size += chunk.length
-    if (size > maxResponseBytes) throw new VivimError('internal', 'The node’s answer is too long.')
+    if (size > maxResponseBytes) throw new VivimError('internal', 'The node’s response is too large.')
     chunks.push(chunk)
   }
   return JSON.parse(Buffer.concat(chunks).toString())
@@ -120,11 +120,11 @@ async function* readBody(
 const connectionError = (cause: unknown, signal: AbortSignal | undefined): VivimError =>
   signal?.aborted
     ? new VivimError('cancelled', undefined, { cause })
-    : new VivimError('unavailable', 'The connection to the node broke off.', { cause })
+    : new VivimError('unavailable', 'The connection to the node was lost.', { cause })
 
 function problemOf(answer: unknown): VivimError {
   const parsed = problem.safeParse(answer)
-  if (!parsed.success) return new VivimError('internal', 'The node refused without saying why.')
+  if (!parsed.success) return new VivimError('internal', 'The node rejected the request without a reason.')
   const { code, title, detail } = parsed.data
   const known = (name: string): name is ErrorCode => Object.hasOwn(catalogue, name)
   return known(code) ? new VivimError(code, detail) : new VivimError('internal', [title, detail].filter(Boolean).join(' '))

@@ -1,4 +1,4 @@
-/** `vivim account`: the accounts of this node, their 24 words, the passphrase of the key file. */
+/** `vivim account`: manages accounts, recovery phrases and the key file's passphrase. */
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
 import { bytes, day, oneLine } from '../cli/format.ts'
@@ -11,7 +11,7 @@ import { runningNode } from '../client/connect.ts'
 const list = command({
   name: 'account list',
   summary: 'lists the accounts of this node',
-  examples: [['account list', 'their DIDs are what --account takes']],
+  examples: [['account list', 'shows the DIDs to use with --account']],
   async run({ context: { terminal, signal, connect } }) {
     await using node = await connect()
     const { items } = await node.call('accounts.list', {}, signal)
@@ -23,14 +23,14 @@ const list = command({
 
 const create = command({
   name: 'account new',
-  summary: 'makes a further account, strictly apart from the others',
+  summary: 'creates another, fully separate account',
   options: {
-    'name': { type: 'string', value: 'NAME', takes: validators.name, summary: 'what it is called' },
-    'from-phrase': { type: 'boolean', summary: 'grows it from the 24 words of an account that you have elsewhere' },
+    'name': { type: 'string', value: 'NAME', takes: validators.name, summary: 'the account name' },
+    'from-phrase': { type: 'boolean', summary: 'uses the recovery phrase of an existing account' },
     ...phraseOption,
   },
   examples: [
-    ['account new --name Work', 'with words of its own'],
+    ['account new --name Work', 'with a new recovery phrase'],
     ['account new --from-phrase', 'the same identity on another node'],
   ],
   async run({ values, context: { terminal, signal, connect } }) {
@@ -41,7 +41,7 @@ const create = command({
     if (terminal.json) terminal.printJson(made)
     else {
       terminal.print(made.did)
-      if (!again) terminal.say(`Write its 24 words down: vivim account phrase --account ${made.did}`)
+      if (!again) terminal.say(`Write down its recovery phrase: vivim account phrase --account ${made.did}`)
     }
     return 0
   },
@@ -49,17 +49,17 @@ const create = command({
 
 const phrase = command({
   name: 'account phrase',
-  summary: 'shows the 24 words that bring everything back, until they were confirmed',
-  examples: [['account phrase', 'in a terminal, with nobody looking on']],
+  summary: 'shows the recovery phrase, until you confirm it',
+  examples: [['account phrase', 'make sure nobody can see your screen']],
   async run({ context: { terminal, signal, connect } }) {
-    // A pipe or a file would keep them.
+    // Never write the phrase to a pipe or a file, where it could persist.
     if (!terminal.shown || !terminal.interactive || terminal.json)
-      throw new VivimError('bad-request', 'The 24 words are shown in a terminal only.')
+      throw new VivimError('bad-request', 'The recovery phrase is shown in a terminal only.')
     await using node = await connect()
     const { phrase: text } = await node.call('account.phrase', {}, signal)
     const words = text.split(' ')
     terminal.say(
-      'Write these words down on paper, in this order. Whoever has them has everything; without them a lost keychain means lost data.\n',
+      'Write these words down on paper, in this order. Anyone who has them controls your account. Without them, losing your keychain means losing your data.\n',
     )
     for (let row = 0; row < words.length; row += 4) {
       terminal.print(
@@ -69,39 +69,40 @@ const phrase = command({
           .join(' '),
       )
     }
-    terminal.say('\n“vivim account confirm” asks them back; then the node forgets them.')
+    terminal.say('\nRun “vivim account confirm” to check your copy. The node then deletes the phrase.')
     return 0
   },
 })
 
 const confirm = command({
   name: 'account confirm',
-  summary: 'asks the 24 words back; then the node forgets them',
+  summary: 'confirms the recovery phrase and deletes it from the node',
   options: phraseOption,
-  examples: [['account confirm', 'once they are on paper']],
+  examples: [['account confirm', 'after writing it down']],
   async run({ values, context: { terminal, signal, connect } }) {
     const text = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     await using node = await connect()
     await node.call('account.confirm-phrase', { phrase: text }, signal)
     if (terminal.json) terminal.printJson({})
-    else terminal.say('They are right. From now on they are on your paper only.')
+    else terminal.say('Recovery phrase confirmed. The node no longer stores it.')
     return 0
   },
 })
 
 const recover = command({
   name: 'account recover',
-  summary: 'brings lost keys back with the 24 words, or the account onto an empty machine',
+  summary: 'recovers lost keys, or the account on a new machine, from the recovery phrase',
   options: { ...changesOption, ...phraseOption },
   examples: [
     ['account recover', 'when the keychain lost the keys, or the passphrase is forgotten'],
-    ['account recover --data ~/again', 'on a machine that holds nothing yet; the data then comes by sync'],
-    ['account recover --passphrase-file FILE', 'and keeps them in a key file from now on'],
+    ['account recover --data ~/again', 'on a new machine; sync then restores the data'],
+    ['account recover --passphrase-file FILE', 'stores the recovered keys in a key file'],
   ],
   async run({ values, context }) {
     const { terminal, signal } = context
     const config = context.config()
-    if (await runningNode(config)) throw new VivimError('store-locked', 'A node runs, so its keys are there. Stop it to recover.')
+    if (await runningNode(config))
+      throw new VivimError('store-locked', 'A node is running and has its keys. Stop it before recovering.')
     const text = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     const { recoverKeys } = await import('../secrets/recover.ts')
     const { did, anew, keychain } = await recoverKeys(context, text, {
@@ -110,20 +111,20 @@ const recover = command({
     if (terminal.json) terminal.printJson({ did, keychain, anew })
     else if (anew)
       terminal.say(
-        `${did} is on this machine again, as a new device and with nothing in it yet (keys in: ${keychain}). What it holds comes back by sync from another node of yours. From a backup it comes into an empty data directory: vivim restore FILE --data DIR`,
+        `${did} was recovered on this machine as a new device with an empty library (keys in: ${keychain}). To get your data, sync with another of your nodes, or restore a backup into an empty data directory: vivim restore FILE --data DIR`,
       )
-    else terminal.say(`The keys of ${did} are back, in: ${keychain}. This node is a new device of the account.`)
+    else terminal.say(`The keys of ${did} were recovered to: ${keychain}. This node is a new device of the account.`)
     return 0
   },
 })
 
 const passphrase = command({
   name: 'account passphrase',
-  summary: 'changes the passphrase of the key file, where there is no keychain',
-  examples: [['account passphrase', 'asks for the old one, and twice for the new one']],
+  summary: 'changes the key file’s passphrase',
+  examples: [['account passphrase', 'prompts for the current and new passphrases']],
   async run({ context }) {
     const { terminal, signal } = context
-    if (!terminal.interactive) throw new VivimError('bad-request', 'A passphrase is asked for in a terminal only.')
+    if (!terminal.interactive) throw new VivimError('bad-request', 'The passphrase can be changed in a terminal only.')
     const { askNewPassphrase } = await import('../secrets/passphrase.ts')
     const { generatedPath, readGenerated, removeGenerated } = await import('../secrets/generated.ts')
     const { passphraseBytes } = await import('../../crypto/passphrase.ts')
@@ -132,17 +133,17 @@ const passphrase = command({
     if (!(await hasFileKeychain(config.dataDirectory)))
       throw new VivimError(
         'keychain-unavailable',
-        'The keys of this store are in no key file, so there is no passphrase to change.',
+        'The keys of this store are not in a key file, so there is no passphrase to change.',
       )
     const path = generatedPath(config.configDirectory, config.dataDirectory)
     const generated = await readGenerated(path)
-    if (generated !== undefined) terminal.say('The passphrase that was made for this store is taken as the old one.')
-    const current = generated?.trim() ?? (await terminal.askHidden('Passphrase now: ', signal)).normalize('NFKC')
-    // it opens the store as well where no node runs: nobody is asked twice
+    if (generated !== undefined) terminal.say('Using the generated passphrase as the current one.')
+    const current = generated?.trim() ?? (await terminal.askHidden('Current passphrase: ', signal)).normalize('NFKC')
+    // Reuse the passphrase to open the store if no node is running, avoiding a second prompt.
     await using node = await context.connect(generated === undefined ? { typed: passphraseBytes(current) } : {})
     const next = ((await askNewPassphrase(terminal, false, signal)) ?? '').normalize('NFKC')
     await node.call('keychain.change-passphrase', { current, next }, signal)
-    // Only now: until here it was the one that opens the store.
+    // Remove the generated passphrase last, because the store needs it until the change succeeds.
     await removeGenerated(path)
     terminal.say('Changed. The node asks for the new one at its next start.')
     return 0
@@ -151,11 +152,11 @@ const passphrase = command({
 
 const quota = command({
   name: 'account quota',
-  summary: 'limits how much an account may keep',
+  summary: 'sets an account’s storage quota',
   words: 'SIZE',
   least: 1,
   examples: [
-    ['account quota 20GB', 'no more than this'],
+    ['account quota 20GB', 'limits storage to 20 GB'],
     ['account quota none', 'no limit'],
   ],
   async run({ words: [text = ''], context: { terminal, signal, connect } }) {
@@ -170,35 +171,35 @@ const quota = command({
 
 const signOut = command({
   name: 'account sign-out',
-  summary: 'ends everything that is signed in, and open sign-in links',
+  summary: 'ends all sessions and invalidates unused sign-in links',
   examples: [['account sign-out', 'a browser was left open somewhere, or a link went to the wrong person']],
   more:
-    'At once, open pages and their streams too. Browsers need a new link (“vivim link”); paired devices sign in again by ' +
-    'themselves, until you revoke them (“vivim device revoke”).',
+    'Takes effect immediately, including for open tabs and streams. Browsers need a new link (“vivim link”); paired devices sign in again ' +
+    'automatically until you revoke them (“vivim device revoke”).',
   async run({ context: { terminal, signal, connect } }) {
     await using node = await connect()
     await node.call('sessions.end-all', {}, signal)
     if (terminal.json) terminal.printJson({})
-    else terminal.say('Nobody is signed in any more. “vivim link” makes a new link.')
+    else terminal.say('All sessions were signed out. “vivim link” makes a new link.')
     return 0
   },
 })
 
 const publish = command({
   name: 'account publish',
-  summary: 'lets others who know its DID ask the node for the account’s keys and name',
+  summary: 'publishes the account’s public keys and name to anyone who knows its DID',
   options: {
-    name: { type: 'string', value: 'NAME', takes: validators.name, summary: 'how you want to be called; else nothing is said' },
-    off: { type: 'boolean', summary: 'publishes nothing any more' },
+    name: { type: 'string', value: 'NAME', takes: validators.name, summary: 'your display name (default: none)' },
+    off: { type: 'boolean', summary: 'stops publishing' },
   },
   examples: [['account publish --name Hanna', 'at /.well-known/vivim?did=…']],
-  more: 'The signed record holds the public keys of your devices, and of this node’s device its name too (“vivim device list”).',
+  more: 'The signed record contains your devices’ public keys and this node’s device name (“vivim device list”).',
   async run({ values, context: { terminal, signal, connect } }) {
     await using node = await connect()
     const on = !values.off
     await node.call('account.publish', { on, ...(on && values.name !== undefined ? { name: values.name } : {}) }, signal)
     if (terminal.json) terminal.printJson({ on })
-    else terminal.say(on ? 'Published, to those who can reach this node and know the account’s DID.' : 'Published no more.')
+    else terminal.say(on ? 'Published, to those who can reach this node and know the account’s DID.' : 'Unpublished.')
     return 0
   },
 })

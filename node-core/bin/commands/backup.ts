@@ -1,4 +1,4 @@
-/** `vivim backup`: a sealed copy of the whole store, and whether one is good. `vivim backups`: those that the node makes by itself. */
+/** `vivim backup` creates or verifies an encrypted backup. `vivim backups` manages scheduled backups. */
 import { resolve } from 'node:path'
 import type { backups } from '../../contract/api/backups.ts'
 import { catalogue } from '../../contract/errors.ts'
@@ -12,19 +12,19 @@ import { validators } from '../cli/validators.ts'
 
 const backup = command({
   name: 'backup',
-  summary: 'writes a sealed copy of the whole store, as of one moment',
+  summary: 'writes an encrypted snapshot of the whole store',
   words: 'FILE|FOLDER',
   least: 1,
   options: {
-    verify: { type: 'boolean', summary: 'reads one instead, and all that it builds on, and says whether they are good' },
+    verify: { type: 'boolean', summary: 'verifies a backup and the earlier backups it depends on' },
     ...phraseOption,
   },
   examples: [
-    ['backup /media/usb/vivim-2024-03-01.backup', 'while the node runs or not'],
-    ['backup /media/usb', 'into a folder: after the first one only what is new'],
-    ['backup --verify /media/usb', 'checks the newest there, to the last byte'],
+    ['backup /media/usb/vivim-2024-03-01.backup', 'works whether or not the node is running'],
+    ['backup /media/usb', 'into a folder: incremental after the first backup'],
+    ['backup --verify /media/usb', 'verifies the newest backup in the folder'],
   ],
-  more: 'Nobody can read it without your 24 words, which “vivim restore” asks for, and --verify too.',
+  more: 'Restoring or verifying a backup requires your recovery phrase.',
   async run({ values, words: [file = ''], context }) {
     const { terminal, signal, connect } = context
     const path = resolve(file)
@@ -35,16 +35,16 @@ const backup = command({
     const written = await node.call('backups.create', { path }, signal)
     if (terminal.json) terminal.printJson(written)
     else {
-      const what = written.kind === 'increment' ? ', what is new since the one before it' : ''
+      const what = written.kind === 'increment' ? ', incremental' : ''
       terminal.say(
-        `Written: ${written.path} (${bytes(written.bytes)}${what}) in ${duration(written.seconds)}. It opens with your 24 words.`,
+        `Written: ${written.path} (${bytes(written.bytes)}${what}) in ${duration(written.seconds)}. Restoring it requires your recovery phrase.`,
       )
     }
     return 0
   },
 })
 
-/** Needs no node: the words open a backup. */
+/** Needs no node, because the recovery phrase alone decrypts a backup. */
 async function verify(path: string, phraseFile: string | undefined, { terminal, signal }: Context): Promise<ExitCode> {
   const phrase = await readRecoveryPhrase(terminal, phraseFile, signal)
   const { verifyBackup } = await import('../../features/backup/chain.ts')
@@ -57,7 +57,7 @@ async function verify(path: string, phraseFile: string | undefined, { terminal, 
     if (terminal.json) terminal.printJson({ created, accounts, files, bytes: size })
     else
       terminal.say(
-        `Good: everything as of ${formatDateTime(created)} can be brought back (${files === 1 ? '1 file' : `${files} files`}, ${bytes(size)}).`,
+        `Verified: everything as of ${formatDateTime(created)} can be restored (${files === 1 ? '1 file' : `${files} files`}, ${bytes(size)}).`,
       )
     return 0
   } finally {
@@ -73,19 +73,19 @@ function printSchedule({ terminal }: Context, schedule: Schedule): void {
     terminal.printJson(schedule)
     return
   }
-  if (folder === null) terminal.print('The node makes no backups by itself. “vivim backups set FOLDER” changes that.')
+  if (folder === null) terminal.print('Automatic backups are off. Turn them on with “vivim backups set FOLDER”.')
   else {
-    terminal.print(`Every ${every} h into ${folder}; ${keep} whole ones stay, each with what was new after it.`)
+    terminal.print(`Every ${every} h into ${folder}; keeping ${keep} full backups and their increments.`)
     if (next !== null) terminal.print(`Next: ${formatDateTime(next)}, while the node runs.`)
   }
   if (last) terminal.print(`Last: ${formatDateTime(last.created)}, ${last.path} (${bytes(last.bytes)})`)
-  if (trouble) terminal.print(`The last try failed, ${formatDateTime(trouble.at)}: ${catalogue[trouble.code].title}`)
+  if (trouble) terminal.print(`The last attempt failed, ${formatDateTime(trouble.at)}: ${catalogue[trouble.code].title}`)
 }
 
 const show = command({
   name: 'backups show',
-  summary: 'shows where to and when the node backs itself up',
-  examples: [['backups show', 'and how the last one went']],
+  summary: 'shows the automatic backup schedule',
+  examples: [['backups show', 'includes the last result']],
   async run({ context }) {
     await using node = await context.connect()
     printSchedule(context, await node.call('backups.schedule', {}, context.signal))
@@ -95,20 +95,25 @@ const show = command({
 
 const set = command({
   name: 'backups set',
-  summary: 'makes the node back itself up into a folder',
+  summary: 'schedules automatic backups to a folder',
   words: 'FOLDER',
   least: 1,
   options: {
-    every: { type: 'string', value: 'HOURS', takes: validators.amount, summary: 'how often (24); at most every 720 hours' },
+    every: {
+      type: 'string',
+      value: 'HOURS',
+      takes: validators.amount,
+      summary: 'hours between backups (default: 24, maximum: 720)',
+    },
     keep: {
       type: 'string',
       value: 'N',
       takes: validators.amount,
-      summary: 'how many whole backups stay, each with its increments (3)',
+      summary: 'full backups to keep, with their increments (default: 3)',
     },
   },
   examples: [['backups set /media/usb/vivim --every 12', 'twice a day, while the node runs']],
-  more: 'Choose a folder on another disk. Backups that a person put there stay.',
+  more: 'Choose a folder on another disk. Manual backups in it are never deleted.',
   async run({ values, words: [folder = ''], context }) {
     await using node = await context.connect()
     const { every, keep } = await node.call('backups.schedule', {}, context.signal)
@@ -124,8 +129,8 @@ const set = command({
 
 const off = command({
   name: 'backups off',
-  summary: 'stops the node’s own backups; those that are there stay',
-  examples: [['backups off', 'until they are set again']],
+  summary: 'turns off automatic backups; existing backups are kept',
+  examples: [['backups off', '“vivim backups set” turns them back on']],
   async run({ context }) {
     await using node = await context.connect()
     const { every, keep } = await node.call('backups.schedule', {}, context.signal)

@@ -1,4 +1,4 @@
-/** `vivim capture`: a text of one's own into the library. */
+/** `vivim capture`: saves a text snippet to the library. */
 import { MAX_SNIPPET_LENGTH, MAX_SNIPPET_TAGS } from '../../contract/api/snippets.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
@@ -9,13 +9,13 @@ const badText = `“vivim capture” takes a text of 1 to ${MAX_SNIPPET_LENGTH.t
 
 export const captureCommand = command({
   name: 'capture',
-  summary: 'keeps a text of your own in the library',
+  summary: 'saves a text snippet to the library',
   words: 'TEXT…',
   least: 1,
   most: 10_000,
   options: {
-    title: { type: 'string', value: 'TITLE', takes: validators.name, summary: 'what it is called; else its first words' },
-    tag: { type: 'string', multiple: true, most: MAX_SNIPPET_TAGS, value: 'TAG', takes: validators.tag, summary: 'tags it' },
+    title: { type: 'string', value: 'TITLE', takes: validators.name, summary: 'the title (default: the first words)' },
+    tag: { type: 'string', multiple: true, most: MAX_SNIPPET_TAGS, value: 'TAG', takes: validators.tag, summary: 'adds a tag' },
   },
   examples: [
     ['capture "rye needs more water" --tag bread', 'found by “vivim search” at once'],

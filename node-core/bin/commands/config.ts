@@ -14,8 +14,8 @@ const get = command({
   words: '[KEY]',
   most: 1,
   examples: [
-    ['config get', 'all, with their meaning'],
-    ['config get port', 'one'],
+    ['config get', 'all settings, with descriptions'],
+    ['config get port', 'one setting'],
   ],
   async run({ words: [name], context }) {
     const { terminal } = context
@@ -39,21 +39,21 @@ const get = command({
 
 const set = command({
   name: 'config set',
-  summary: 'changes a setting; a running node takes it at its next start',
+  summary: 'changes a setting; takes effect at the next start',
   words: 'KEY [VALUE]',
   least: 1,
   most: 2,
   examples: [
     ['config set port 4800', ''],
-    ['config set names vivim.example.org,192.168.1.5:4747', 'several, with commas'],
-    ['config set metricsToken', 'asks for it, or reads the pipe'],
+    ['config set names vivim.example.org,192.168.1.5:4747', 'a comma-separated list'],
+    ['config set metricsToken', 'prompts for the secret or reads standard input'],
   ],
   async run({ words: [name = '', text], context }) {
     const key = keyOf(name)
     if (secretSettings.has(key) && text !== undefined)
       throw new VivimError(
         'bad-request',
-        `${key} is a secret and does not belong on a command line; leave it out and it is asked for.`,
+        `${key} is a secret and does not belong on a command line; omit the value to be prompted.`,
       )
     if (!secretSettings.has(key) && text === undefined)
       throw new VivimError('bad-request', `“vivim config set ${key}” takes ${settingExpectations[key]}; nothing was given.`)
@@ -61,7 +61,7 @@ const set = command({
     const given =
       text ?? (terminal.interactive ? await terminal.askHidden(`${key}: `, context.signal) : await piped(terminal.streams.input))
     await changeSettings(context.dataDirectory, { [key]: settingOf(key, given) })
-    if (!terminal.json) terminal.say('Set. A running node takes it at its next start.')
+    if (!terminal.json) terminal.say('Saved. The change takes effect at the node’s next start.')
     else terminal.printJson({})
     return 0
   },
@@ -69,10 +69,10 @@ const set = command({
 
 const unset = command({
   name: 'config unset',
-  summary: 'goes back to a setting’s usual value',
+  summary: 'resets a setting to its default',
   words: 'KEY',
   least: 1,
-  examples: [['config unset port', '4747 again']],
+  examples: [['config unset port', 'resets the port to 4747']],
   async run({ words: [name = ''], context }) {
     await changeSettings(context.dataDirectory, { [keyOf(name)]: undefined })
     if (context.terminal.json) context.terminal.printJson({})
@@ -86,7 +86,7 @@ function keyOf(name: string): Key {
   return key
 }
 
-/** Text as the setting's own kind of value; what it must be is checked when it is written. */
+/** Converts text to the setting's type. The value is validated when written. */
 function settingOf(key: Key, text: string): unknown {
   if (key === 'names' || key === 'trustedProxies')
     return text

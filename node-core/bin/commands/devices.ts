@@ -1,4 +1,4 @@
-/** `vivim device`: the devices of the account, and throwing one out. */
+/** `vivim device`: lists, revokes and renames devices. */
 import type { devices } from '../../contract/api/devices.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Output } from '../../contract/method.ts'
@@ -9,7 +9,7 @@ import { validators } from '../cli/validators.ts'
 
 type Device = Output<(typeof devices)['devices.list']>['items'][number]
 
-/** The one device that a person means by its DID or its name. Errors: `not-found`, `bad-request` where several have that name. */
+/** Finds a device by DID or name. Errors: `not-found`, `bad-request` if the name is ambiguous. */
 export function findDevice(items: readonly Device[], text: string): Device {
   const found = items.filter(({ did, name }) => did === text || name === text)
   const [device, ...others] = found
@@ -18,7 +18,7 @@ export function findDevice(items: readonly Device[], text: string): Device {
   return device
 }
 
-/** The same to be thrown out: a machine that was set up again has the name of the lost one. */
+/** Finds the device to revoke. Prefers another unrevoked device, because a replacement often has the lost machine's name. */
 function findDeviceToRevoke(items: readonly Device[], text: string): Device {
   const others = items.filter(({ name, state, current }) => name === text && !current && state !== 'revoked')
   return others.length === 1 && others[0] ? others[0] : findDevice(items, text)
@@ -27,7 +27,7 @@ function findDeviceToRevoke(items: readonly Device[], text: string): Device {
 const list = command({
   name: 'device list',
   summary: 'lists the devices of the account, revoked ones too',
-  examples: [['device list', 'with the time at which each was last seen']],
+  examples: [['device list', 'shows when each was last seen']],
   async run({ context: { terminal, signal, connect } }) {
     await using node = await connect()
     const { items } = await node.call('devices.list', {}, signal)
@@ -35,7 +35,7 @@ const list = command({
     else
       for (const { did, name, state, lastSeen, lastSynced, current } of items) {
         const seen = lastSeen === null ? 'never seen' : `seen ${formatDateTime(lastSeen)}`
-        const synced = lastSynced === null ? '' : `  held everything ${formatDateTime(lastSynced)}`
+        const synced = lastSynced === null ? '' : `  synced ${formatDateTime(lastSynced)}`
         terminal.print(`${did}  ${state.padEnd(8)}  ${seen}${synced}  ${oneLine(name)}${current ? '  (this node)' : ''}`)
       }
     return 0
@@ -44,23 +44,23 @@ const list = command({
 
 const revoke = command({
   name: 'device revoke',
-  summary: 'throws a device out for good: a lost phone, a sold laptop',
+  summary: 'permanently revokes a device, such as a lost phone',
   words: 'DEVICE',
   least: 1,
-  options: { yes: { type: 'boolean', summary: 'does not ask' }, ...phraseOption },
+  options: { yes: { type: 'boolean', summary: 'skips the confirmation prompt' }, ...phraseOption },
   examples: [
-    ['device revoke "Old phone"', 'by its name, after a question'],
+    ['device revoke "Old phone"', 'by name, with confirmation'],
     ['device revoke did:key:z6Mk… --yes', 'by its DID, for scripts'],
   ],
-  more: 'A device that this node did not let in is thrown out by the account’s root: where that is not in the keychain the 24 words are asked for.',
+  more: 'Revoking a device that this node did not authorize needs the root key. If it is not in the keychain, you are asked for the recovery phrase.',
   async run({ values, words: [text = ''], context: { terminal, signal, connect } }) {
     if (!values.yes && !terminal.interactive)
-      throw new VivimError('bad-request', 'This cannot be taken back; say --yes where nobody can be asked.')
+      throw new VivimError('bad-request', 'This cannot be undone; use --yes to confirm without a terminal.')
     await using node = await connect()
     const { items } = await node.call('devices.list', {}, signal)
     const { did, name } = findDeviceToRevoke(items, text)
     if (!values.yes) {
-      const answer = await terminal.ask(`Revoke “${oneLine(name)}” (${did}) for good? [y/N] `, signal)
+      const answer = await terminal.ask(`Revoke “${oneLine(name)}” (${did}) permanently? [y/N] `, signal)
       if (!/^y(es)?$/i.test(answer.trim())) throw new VivimError('cancelled', 'Nothing was revoked.')
     }
     try {
@@ -72,21 +72,21 @@ const revoke = command({
       await node.call('account.revoke-device', { device: did, phrase }, signal)
     }
     if (terminal.json) terminal.printJson({ did })
-    else terminal.say('Revoked. Its sessions have ended; what it signs from now on counts nowhere.')
+    else terminal.say('Revoked. Its sessions have ended; anything it signs from now on is rejected.')
     return 0
   },
 })
 
 const rename = command({
   name: 'device rename',
-  summary: 'gives a device another name',
+  summary: 'renames a device',
   words: 'DEVICE',
   least: 1,
   options: { to: { type: 'string', value: 'NAME', takes: validators.name, summary: 'the new name' } },
   examples: [['device rename test --to "Laptop"', 'by its name or its DID']],
   async run({ values, words: [text = ''], context: { terminal, signal, connect } }) {
     const name = values.to
-    if (name === undefined) throw new VivimError('bad-request', 'Say the new name with --to.')
+    if (name === undefined) throw new VivimError('bad-request', 'Specify the new name with --to.')
     await using node = await connect()
     const { items } = await node.call('devices.list', {}, signal)
     const { did } = findDevice(items, text)

@@ -1,4 +1,4 @@
-/** What the doctor says of a store that does not open: which file, what kind of damage, and what to do. */
+/** Diagnoses a store that fails to open: the damaged file, the problem and the fix. */
 import { join } from 'node:path'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { ExitCode } from '../cli/arguments.ts'
@@ -16,15 +16,15 @@ export interface Damage {
 const restoring =
   'Copy the data directory aside, then restore a backup into another one: vivim restore FILE --data DIR. ' +
   'Without a backup, import your exports again into another one.'
-const recovering = '“vivim account recover” makes the keys anew from the 24 words; nothing of the data is lost.'
+const recovering = '“vivim account recover” recreates the keys from the recovery phrase; no data is lost.'
 
-/** The node, running or opened, or why it does not open. Errors: `not-found` where there is no store yet, and what is no damage. */
+/** Returns a client, or the damage that prevents opening. Throws `not-found` if there is no store; rethrows unrelated errors. */
 export async function openOrDiagnose(context: Context): Promise<NodeClient | readonly Damage[]> {
   const { dataDirectory } = context
   const running = await runningNode(context.config(), context.account)
   if (running) return running
   if ((await storeState(dataDirectory)) === 'new')
-    throw new VivimError('not-found', `There is no store in ${dataDirectory} yet; “vivim serve” begins one.`)
+    throw new VivimError('not-found', `There is no store in ${dataDirectory} yet; “vivim serve” creates one.`)
   try {
     return await context.connect()
   } catch (error) {
@@ -47,12 +47,12 @@ async function diagnose(error: unknown, directory: string): Promise<Damage[]> {
   const { examineStore } = await import('../../adapters/storage-sqlite/examine.ts')
   const { file, damages } = await examineStore(directory)
   if (damages.length > 0) return damages.map((damage) => ({ what: `${file} ${damage}`, remedy: restoring }))
-  // its pages are sound, so it is what stands on them
+  // The database pages are intact, so the problem is in their content.
   const { code, message } = error
   return code === 'internal' ? [] : [{ what: `${file} does not open: ${message}`, remedy: restoring }]
 }
 
-/** Exit code 1. */
+/** Prints the findings and returns exit code 1. */
 export function printDamage({ terminal }: Context, damages: readonly Damage[]): ExitCode {
   if (terminal.json) terminal.printJson({ findings: damages.map((damage) => ({ ok: false, ...damage })) })
   else {

@@ -1,4 +1,4 @@
-/** `vivim doctor`: what is wrong, in words, and the remedy. */
+/** `vivim doctor`: diagnoses problems and suggests fixes. */
 import { stat } from 'node:fs/promises'
 import { createGuardedWeb, systemResolver } from '../../adapters/web/guarded.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -13,31 +13,31 @@ import { openOrDiagnose, printDamage } from './doctor-damages.ts'
 
 export const doctorCommand = command({
   name: 'doctor',
-  summary: 'checks the node; verifies everything, rebuilds what is derived, mends dates',
+  summary: 'diagnoses problems, verifies data, rebuilds indexes and repairs timestamps',
   words: '[NAME…]',
   most: 20,
   options: {
     'verify': { type: 'boolean', summary: 'checks every page, signature, hash and file' },
-    'rebuild': { type: 'boolean', summary: 'makes the projections anew from the log: all, or those named' },
-    'redate': { type: 'boolean', summary: 'dates anew what a clock had dated in the future; the clock has to be right now' },
+    'rebuild': { type: 'boolean', summary: 'rebuilds all or the named projections from the log' },
+    'redate': { type: 'boolean', summary: 'repairs events dated in the future; correct the system clock first' },
   },
   examples: [
-    ['doctor', 'a quick look; whether its public address leads to the node, too'],
-    ['doctor --verify', 'everything, with how far it is and what it has checked'],
+    ['doctor', 'a quick check, including the public address'],
+    ['doctor --verify', 'a full check, with progress'],
     ['doctor --rebuild library', 'the library and its search index, from the log'],
     ['doctor --redate', 'after the clock was ahead for a while'],
   ],
-  more: 'Where the store does not open it says which file is damaged, how, and what to do. Exit code 1: something is wrong.',
+  more: 'If the store does not open, reports the damaged file and how to fix it. Exit code 1: something is wrong.',
   async run({ values, words, context }) {
     for (const name of words) validateArgument('--rebuild', validators.name, name)
-    if (words.length > 0 && !values.rebuild) throw new VivimError('bad-request', 'Names of projections go with --rebuild.')
+    if (words.length > 0 && !values.rebuild) throw new VivimError('bad-request', 'Projection names require --rebuild.')
     const opened = await openOrDiagnose(context)
     if (!('call' in opened)) return printDamage(context, opened)
     await using node = opened
     if (values.redate) {
       const answer = await node.call('doctor.redate', {}, context.signal)
       if (context.terminal.json) context.terminal.printJson(answer)
-      else context.terminal.print(`Dated anew: ${pluralize(answer.events, 'event')}.`)
+      else context.terminal.print(`Redated: ${pluralize(answer.events, 'event')}.`)
       return 0
     }
     if (values.rebuild) await rebuild(context, node, words)
@@ -51,7 +51,7 @@ interface Finding {
   readonly what: string
   readonly remedy?: string
 }
-/** So much free disk is enough for big work, in bytes. */
+/** Free disk space, in bytes, considered enough for a large import. */
 const minFreeBytes = 1_000_000_000
 
 async function quickCheck(context: Context, node: NodeClient): Promise<ExitCode> {
@@ -64,17 +64,17 @@ async function quickCheck(context: Context, node: NodeClient): Promise<ExitCode>
     {
       ok: status.integrity.state !== 'damaged',
       what: `The store is ${status.integrity.state}.`,
-      remedy: 'Restore a backup, or look closer: vivim doctor --verify',
+      remedy: 'Restore a backup, or run a full check: vivim doctor --verify',
     },
     ...status.integrity.problems.map((problem) => ({ ok: false, what: oneLine(problem) })),
     {
       ok: (mode & 0o077) === 0,
-      what: `The data directory is ${config.dataDirectory}${mode & 0o077 ? ', and other users can look into it' : ''}.`,
+      what: `The data directory is ${config.dataDirectory}${mode & 0o077 ? ', and other users can read it' : ''}.`,
       remedy: `chmod 700 ${config.dataDirectory}`,
     },
-    { ok: free > minFreeBytes, what: `${bytes(free)} are free on its disk.`, remedy: 'Make room before the next import.' },
-    { ok: true, what: `The keys rest in: ${status.keychain}.` },
-    { ok: true, what: node.remote ? 'The node runs.' : 'The node does not run; “vivim serve” starts it.' },
+    { ok: free > minFreeBytes, what: `${bytes(free)} are free on its disk.`, remedy: 'Free up space before the next import.' },
+    { ok: true, what: `The keys are stored in: ${status.keychain}.` },
+    { ok: true, what: node.remote ? 'The node is running.' : 'The node is not running; “vivim serve” starts it.' },
     ...(node.remote ? await checkReachability(node, status.instance, signal) : []),
     ...status.warnings.map(({ text }) => ({ ok: false, what: oneLine(text) })),
   ]
@@ -85,16 +85,15 @@ async function quickCheck(context: Context, node: NodeClient): Promise<ExitCode>
   return status.integrity.state === 'damaged' ? 1 : 0
 }
 
-/** Whether others get to this node by the address that it gives them first. */
+/** Checks that the node is reachable at its first advertised address. */
 async function checkReachability(node: NodeClient, instance: Did, signal: AbortSignal): Promise<Finding[]> {
   const [url] = (await node.call('pairings.list', {}, signal)).addresses
   const led =
     url === undefined ? 'unknown' : await probePublicUrl(createGuardedWeb({ names: systemResolver }), url, instance, signal)
   if (led === 'unknown') return []
   if (led === 'here') return [{ ok: true, what: `Others reach this node at ${url}.` }]
-  const what =
-    led === 'other' ? `Another node than this one answers at ${url}.` : `No node answers at ${url} when asked from here.`
-  return [{ ok: false, what, remedy: 'Look at its proxy or tunnel, and try from outside: some routers do not lead back in.' }]
+  const what = led === 'other' ? `A different node answers at ${url}.` : `No node answers at ${url} when asked from here.`
+  return [{ ok: false, what, remedy: 'Check the proxy or tunnel, and try from outside: some routers lack NAT loopback.' }]
 }
 
 const checkedOf = ({ events, chunks, files, seconds }: { events: number; chunks: number; files: number; seconds: number }) =>
@@ -117,7 +116,7 @@ async function verify({ terminal, signal }: Context, node: NodeClient): Promise<
         else
           terminal.print(
             data.problems === 0
-              ? `Everything is sound: ${checkedOf(data)}.`
+              ? `No problems found: ${checkedOf(data)}.`
               : `${pluralize(data.problems, 'problem')} in ${checkedOf(data)}. Restore a backup, or try “vivim doctor --rebuild”.`,
           )
         return data.problems === 0 ? 0 : 1
@@ -149,5 +148,5 @@ async function rebuild({ terminal, signal }: Context, node: NodeClient, projecti
   } finally {
     progress.end()
   }
-  throw new VivimError('unavailable', 'The node stopped before all was rebuilt; it goes on at the next start.')
+  throw new VivimError('unavailable', 'The node stopped during the rebuild; it resumes at the next start.')
 }

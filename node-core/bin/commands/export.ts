@@ -1,4 +1,4 @@
-/** `vivim export`: everything, or what filters choose, as one readable ZIP. */
+/** `vivim export`: writes all or filtered conversations to an unencrypted ZIP. */
 import { once } from 'node:events'
 import { open, rename, rm } from 'node:fs/promises'
 import { resolve } from 'node:path'
@@ -15,7 +15,7 @@ import { validators } from '../cli/validators.ts'
 
 export const exportCommand = command({
   name: 'export',
-  summary: 'writes a ZIP of readable Markdown, JSON and files; importing it gives the same again',
+  summary: 'exports Markdown, JSON and attachments as a ZIP that can be imported again',
   words: 'FILE',
   least: 1,
   options: {
@@ -30,11 +30,11 @@ export const exportCommand = command({
     },
   },
   examples: [
-    ['export everything.zip', 'all that you have'],
-    ['export work.zip --project Work', 'what filters choose'],
+    ['export everything.zip', 'the whole library'],
+    ['export work.zip --project Work', 'only matching conversations'],
     ['export - | ssh server "cat > everything.zip"', 'into a pipe'],
   ],
-  more: 'The file is not encrypted: whoever has it can read it. For a sealed copy there is “vivim backup”.',
+  more: 'The file is not encrypted: anyone who has it can read it. For an encrypted copy, use “vivim backup”.',
   async run({ values, words: [file = ''], context: { terminal, signal, connect } }) {
     const input = parseInput(api['export.get'].input, {
       ...filtersOf(values),
@@ -42,7 +42,7 @@ export const exportCommand = command({
     })
     const piped = file === '-'
     const path = resolve(file)
-    if (piped && terminal.shown) throw new VivimError('bad-request', 'A ZIP is nothing for a terminal; name a file.')
+    if (piped && terminal.shown) throw new VivimError('bad-request', 'Cannot write a ZIP to a terminal; name a file.')
     if (!piped) await refuseExisting(path)
     await using node = await connect()
     const download = await node.download('export.get', input, signal)
@@ -70,7 +70,7 @@ async function* counting(chunks: AsyncIterable<Uint8Array>, total: number | unde
   }
 }
 
-/** The file appears under its name only when it is whole. Answers its bytes. */
+/** Writes the file atomically and returns its size in bytes. */
 async function toFile(chunks: AsyncIterable<Uint8Array>, path: string): Promise<number> {
   const part = `${path}.part`
   let size = 0

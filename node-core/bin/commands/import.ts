@@ -1,4 +1,4 @@
-/** `vivim import`: files or a folder are one export; `-` reads one from the pipe. */
+/** `vivim import`: imports files or a folder as one export. `-` reads standard input. */
 import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { VivimError } from '../../contract/errors.ts'
@@ -13,7 +13,7 @@ export const importCommand = command({
   least: 1,
   most: 1000,
   options: {
-    'name': { type: 'string', value: 'NAME', takes: validators.name, summary: 'the file’s name, where it comes from a pipe' },
+    'name': { type: 'string', value: 'NAME', takes: validators.name, summary: 'the file name, when reading standard input' },
   },
   examples: [
     ['import ~/Downloads/export.zip', 'an export as it was downloaded'],
@@ -23,13 +23,13 @@ export const importCommand = command({
     ['import - --name conversations.json < conversations.json', 'from a pipe'],
   ],
   more:
-    'The same or a newer export again adds only what is new. Ctrl-C cancels; “vivim imports resume ID” goes on.\n' +
+    'Reimporting adds only new content. Ctrl-C cancels; “vivim imports resume ID” resumes.\n' +
     'Exit code 3: done, but some conversations could not be read; the report names them.',
   async run({ values, words, context }) {
     const { terminal, signal } = context
     const piped = words[0] === '-'
     if (words.includes('-') && words.length > 1)
-      throw new VivimError('bad-request', '“-” stands alone: one export from the pipe.')
+      throw new VivimError('bad-request', '“-” (standard input) cannot be combined with other files.')
     const paths = words.map((path) => resolve(path))
     if (!piped) await Promise.all(paths.map(assertExists))
     await using node = await context.connect()

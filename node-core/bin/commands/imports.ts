@@ -11,7 +11,7 @@ import { validators } from '../cli/validators.ts'
 const list = command({
   name: 'imports',
   summary: 'lists imports, newest first',
-  options: { limit: { type: 'string', value: 'N', takes: validators.amount, summary: 'how many (50)' } },
+  options: { limit: { type: 'string', value: 'N', takes: validators.amount, summary: 'maximum results (default: 50)' } },
   examples: [['imports', 'what was imported, and when']],
   async run({ values, context }) {
     const { terminal, signal } = context
@@ -26,7 +26,7 @@ const list = command({
           `${terminal.dim(id)}  ${formatDateTime(started)}  ${state.padEnd(11)}  ${terminal.bold(oneLine(name))} (${format ?? 'unknown format'}, ${pluralize(conversations, 'conversation')})`,
         )
       }
-      if (page.items.length === 0) terminal.say('Nothing was imported yet. “vivim import FILE” begins.')
+      if (page.items.length === 0) terminal.say('No imports yet. Start one with “vivim import FILE”.')
     }
     return 0
   },
@@ -38,8 +38,8 @@ const report = command({
   words: 'ID',
   least: 1,
   examples: [
-    ['imports report ID', 'as it was shown at the end'],
-    ['imports report ID --json', 'with everything that was unreadable'],
+    ['imports report ID', 'the summary'],
+    ['imports report ID --json', 'includes the unreadable conversations'],
   ],
   async run({ words: [id = ''], context }) {
     const parsed = parseImport(id)
@@ -50,10 +50,10 @@ const report = command({
 
 const resume = command({
   name: 'imports resume',
-  summary: 'goes on with an import that was cancelled or interrupted',
+  summary: 'resumes a cancelled or interrupted import',
   words: 'ID',
   least: 1,
-  examples: [['imports resume ID', 'from where it stopped; nothing is doubled']],
+  examples: [['imports resume ID', 'from where it stopped; creates no duplicates']],
   async run({ words: [id = ''], context }) {
     const parsed = parseImport(id)
     await using node = await context.connect()
@@ -64,22 +64,21 @@ const resume = command({
 
 const cancel = command({
   name: 'imports cancel',
-  summary: 'stops a running import; what is in stays',
+  summary: 'stops a running import; imported conversations are kept',
   words: 'ID',
   least: 1,
   examples: [['imports cancel ID', 'it can be resumed or undone']],
-  run: ({ words: [id = ''], context }) =>
-    change(id, 'imports.cancel', 'Cancelled. “vivim imports resume” goes on with it.', context),
+  run: ({ words: [id = ''], context }) => change(id, 'imports.cancel', 'Cancelled. “vivim imports resume” resumes it.', context),
 })
 
 const undo = command({
   name: 'imports undo',
-  summary: 'hides exactly what an import brought, and erases it after 30 days',
+  summary: 'hides everything an import added, and erases it after 30 days',
   words: 'ID',
   least: 1,
-  examples: [['imports undo ID', 'importing the same again brings it back']],
+  examples: [['imports undo ID', 'reimporting restores it']],
   run: ({ words: [id = ''], context }) =>
-    change(id, 'imports.undo', 'Undone: what it brought is hidden now and will be erased after 30 days.', context),
+    change(id, 'imports.undo', 'Undone: the imported content is hidden and will be erased after 30 days.', context),
 })
 
 async function change(

@@ -1,4 +1,4 @@
-/** `vivim link`: another sign-in link of the running node. */
+/** `vivim link`: creates a sign-in link for the running node. */
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
 import { openInBrowser } from '../cli/browser.ts'
@@ -21,7 +21,7 @@ export const linkCommand = command({
     if (!node)
       throw new VivimError(
         'unavailable',
-        `No node runs on ${config.dataDirectory}. “vivim serve” starts one and prints its link.`,
+        `No node is running on ${config.dataDirectory}. “vivim serve” starts one and prints its link.`,
       )
     const { link: behind, expiresAt } = await node.call('links.create', {}, signal)
     const url = await readAddress(config.dataDirectory)
@@ -29,7 +29,7 @@ export const linkCommand = command({
     if (terminal.json) terminal.printJson({ link, expiresAt })
     else {
       terminal.print(link)
-      terminal.say(`Works once, until ${formatDateTime(expiresAt)}.${url ? '' : ' Put it behind the node’s address.'}`)
+      terminal.say(`Works once, until ${formatDateTime(expiresAt)}.${url ? '' : ' Append it to the node’s URL.'}`)
     }
     if (values.open && url) await openInBrowser(link, terminal, signal)
     return 0

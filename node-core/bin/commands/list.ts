@@ -1,4 +1,4 @@
-/** `vivim list`: conversations by filters. */
+/** `vivim list`: lists conversations that match the filters. */
 import { api } from '../../contract/api/index.ts'
 import { parseInput } from '../../dispatch.ts'
 import { command } from '../cli/arguments.ts'
@@ -14,14 +14,19 @@ export const listCommand = command({
     ...filterOptions,
     'starred': { type: 'boolean', summary: 'only starred ones' },
     'archived': { type: 'boolean', summary: 'only archived ones' },
-    'created': { type: 'boolean', summary: 'by when they began, not by their last change' },
-    'limit': { type: 'string', value: 'N', takes: validators.amount, summary: 'how many (50)' },
-    'cursor': { type: 'string', value: 'CURSOR', takes: validators.cursor, summary: 'go on behind an earlier answer’s “next”' },
+    'created': { type: 'boolean', summary: 'sorts by creation time instead of last update' },
+    'limit': { type: 'string', value: 'N', takes: validators.amount, summary: 'maximum results (default: 50)' },
+    'cursor': {
+      type: 'string',
+      value: 'CURSOR',
+      takes: validators.cursor,
+      summary: 'continues from the “next” value of an earlier result',
+    },
   },
   examples: [
     ['list', 'the newest 50'],
     ['list --source claude --from 2024-03 --to 2024-05', 'by service and time'],
-    ['list --limit 1000 --json', 'for programs'],
+    ['list --limit 1000 --json', 'for scripts'],
   ],
   async run({ values, context }) {
     const { terminal, signal } = context
@@ -49,14 +54,14 @@ export const listCommand = command({
     }
     for (const { id, source, title, created, updated, messages, tags } of page.items) {
       const time = (values.created ? created : updated) ?? created
-      const name = oneLine(title ?? 'Without a title')
+      const name = oneLine(title ?? 'Untitled')
       const facts = [pluralize(messages, 'message'), ...tags.map((tag) => `#${oneLine(tag)}`)].join(' ')
       const room = Math.max(20, terminal.width - 56)
       terminal.print(
         `${terminal.dim(id)}  ${time === null ? ' '.repeat(10) : day(time)}  ${source.padEnd(11)}  ${terminal.bold(terminal.shown ? truncate(name, room) : name)}  ${terminal.dim(facts)}`,
       )
     }
-    if (page.items.length === 0) terminal.say('No conversations. “vivim import FILE” brings some in.')
+    if (page.items.length === 0) terminal.say('No conversations. “vivim import FILE” imports some.')
     else if (page.next !== null) terminal.say('There are more: --limit N.')
     return 0
   },

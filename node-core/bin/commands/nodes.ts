@@ -1,4 +1,4 @@
-/** `vivim device add-node` and its kin: the person's other nodes. */
+/** `vivim device add-node` and related commands: sync with the user's other nodes. */
 
 import type { OtherNode, RevokedChanges } from '../../contract/api/nodes.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -11,15 +11,15 @@ import type { NodeClient } from '../client/client.ts'
 import { runningNode } from '../client/connect.ts'
 
 const waiting = (fingerprint: string): string =>
-  `This node’s number is ${fingerprint}. Confirm it at the other node, if it shows the same.`
+  `This node’s fingerprint is ${fingerprint}. Confirm on the other node if it matches.`
 
 const compare = (fingerprint: string): string =>
-  `Nobody whom this machine trusts vouches for the other node’s certificate. Its authority has the SHA-256\n${fingerprint}\n` +
-  '“vivim tls status” there shows it, and so does the page where it pairs a device.'
+  `The other node’s certificate is not trusted. Its certificate authority has the SHA-256 fingerprint\n${fingerprint}\n` +
+  'Compare it with “vivim tls status” or the pairing screen on that node.'
 
 const add = command({
   name: 'device add-node',
-  summary: 'keeps this node and another one of yours at the same state; brings the account here where there is none',
+  summary: 'sets up sync with another of your nodes; copies the account if this node has none',
   words: 'URL',
   least: 1,
   options: {
@@ -27,26 +27,25 @@ const add = command({
       type: 'string',
       value: 'CODE',
       takes: validators.code,
-      summary: 'the code that “vivim pair” shows there, where its link is not at hand',
+      summary: 'the code from “vivim pair” on the other node, instead of the link',
     },
     'authority': {
       type: 'string',
       value: 'SHA256',
       takes: validators.fingerprint,
-      summary:
-        'the fingerprint of the other node’s own authority, as “vivim tls status” shows it there: it is not asked about then',
+      summary: 'the CA fingerprint from “vivim tls status” on the other node; skips the prompt',
     },
     ...changesOption,
     'generate-passphrase': {
       type: 'boolean',
-      summary: 'makes and keeps a passphrase where there is neither a keychain nor a terminal',
+      summary: 'generates and stores a passphrase if there is no keychain or terminal',
     },
   },
   examples: [
     ["device add-node 'http://192.168.1.5:4747/#pair=…'", 'the link that “vivim pair” shows at the other node'],
     ['device add-node https://vivim.example.org --code ABCD-EFGH', 'its address, and the code'],
   ],
-  more: 'One of the two follows the other: give the address to the one that can reach it. What is new goes both ways.',
+  more: 'Run this on whichever node can reach the other. Changes sync both ways.',
   async run({ values, words: [url = ''], context }) {
     const { terminal } = context
     const request = { url, code: values.code, authority: values.authority }
@@ -55,7 +54,7 @@ const add = command({
       if (terminal.json) terminal.printJson(joined)
       else
         terminal.say(
-          `${joined.did} is on this machine now, with ${pluralize(joined.events, 'event')}. “vivim serve” runs the node; it follows the other one from then on.`,
+          `${joined.did} is on this machine now, with ${pluralize(joined.events, 'event')}. “vivim serve” starts the node and keeps it in sync.`,
         )
       return 0
     }
@@ -64,7 +63,7 @@ const add = command({
     if (terminal.json) terminal.printJson(added)
     else
       terminal.say(
-        `This node follows ${added.url} now${node.remote ? '' : ', as soon as it runs (“vivim serve”)'}. “vivim device nodes” shows how that goes.`,
+        `This node now syncs with ${added.url}${node.remote ? '' : ', as soon as it runs (“vivim serve”)'}. “vivim device nodes” shows the status.`,
       )
     return 0
   },
@@ -99,25 +98,28 @@ async function addNode(
     }
     terminal.say(waiting(data.fingerprint))
   }
-  throw new VivimError('unavailable', 'The node ended before it was done.')
+  throw new VivimError('unavailable', 'The node stopped before setup finished.')
 }
 
-/** Whether the person says that the other node shows that fingerprint. Error: `certificate-unknown` where nobody can be asked. */
+/** Asks the user to confirm the other node's CA fingerprint. Error: `certificate-unknown` if not interactive. */
 async function confirmAuthority({ terminal, signal }: Context, { authority }: Request, fingerprint: string): Promise<boolean> {
   if (authority !== undefined) return authority.toUpperCase() === fingerprint
   terminal.say(compare(fingerprint))
   if (!terminal.interactive)
-    throw new VivimError('certificate-unknown', 'Where it shows the same, say so by --authority: nobody can be asked here.')
-  return /^y(es)?$/i.test((await terminal.ask('Does it show the same? [y/N] ', signal)).trim())
+    throw new VivimError(
+      'certificate-unknown',
+      'If the fingerprint matches, pass it with --authority to confirm without a terminal.',
+    )
+  return /^y(es)?$/i.test((await terminal.ask('Does the fingerprint match? [y/N] ', signal)).trim())
 }
 
-/** Brings an account to a data directory that has none; undefined where it has one. */
+/** Replicates the account into a new data directory. Returns undefined if the directory already has an account. */
 async function join(context: Context, request: Request, generate: boolean) {
   const { terminal, signal } = context
   const config = context.config()
   const { storeState, refuseLostStore } = await import('../secrets/lost-store.ts')
   const { readMarker } = await import('../secrets/marker.ts')
-  // one that a node has opened is whole
+  // The marker means that a node has opened this store, so it is complete.
   const whole = (await storeState(config.dataDirectory)) === 'there' && (await readMarker(config.dataDirectory)) !== undefined
   if (whole || (await runningNode(config))) return undefined
   const { joinStore } = await import('../../app/join.ts')
@@ -138,7 +140,7 @@ async function join(context: Context, request: Request, generate: boolean) {
         wait: (milliseconds, ended) => later(milliseconds, undefined, { signal: ended }),
         agree: (fingerprint) => confirmAuthority(context, request, fingerprint),
         onFingerprint: (fingerprint) => terminal.say(waiting(fingerprint)),
-        onProgress: (events) => progress.show({ stage: 'Bringing events', done: events, total: null }),
+        onProgress: (events) => progress.show({ stage: 'Syncing events', done: events, total: null }),
       },
       signal,
     )
@@ -151,8 +153,8 @@ async function join(context: Context, request: Request, generate: boolean) {
 
 const list = command({
   name: 'device nodes',
-  summary: 'lists the nodes that this one follows, and how that goes',
-  examples: [['device nodes', 'with the time at which both last held the same']],
+  summary: 'lists the nodes that this one syncs with, and their status',
+  examples: [['device nodes', 'shows when each last synced']],
   async run({ context: { terminal, signal, connect } }) {
     await using node = await connect()
     const { items } = await node.call('nodes.list', {}, signal)
@@ -163,29 +165,29 @@ const list = command({
 })
 
 function lineOf({ id, url, state, lastSynced, behind, trouble }: OtherNode): string {
-  const synced = lastSynced === null ? 'not yet the same' : `the same at ${formatDateTime(lastSynced)}`
-  const lacking = behind && behind.here + behind.there > 0 ? `  lacking: ${behind.here} here, ${behind.there} there` : ''
+  const synced = lastSynced === null ? 'never synced' : `synced at ${formatDateTime(lastSynced)}`
+  const lacking = behind && behind.here + behind.there > 0 ? `  missing: ${behind.here} here, ${behind.there} there` : ''
   const wrong = trouble ? `  since ${formatDateTime(trouble.since)}: ${oneLine(trouble.text)}` : ''
   return `${id}  ${state.padEnd(8)}  ${synced}  ${url}${lacking}${wrong}`
 }
 
-/** The node that a person named by its id or its address. Error: `not-found`. */
+/** Finds a node by ID or URL. Error: `not-found`. */
 async function findNode(node: NodeClient, text: string, signal: AbortSignal): Promise<OtherNode> {
   const { items } = await node.call('nodes.list', {}, signal)
   const found = items.find(({ id, url }) => id === text || url === text)
-  if (!found) throw new VivimError('not-found', '“vivim device nodes” shows the nodes that this one follows.')
+  if (!found) throw new VivimError('not-found', '“vivim device nodes” shows the nodes that this one syncs with.')
   return found
 }
 
 const sync = command({
   name: 'device sync-node',
-  summary: 'brings this node and another one to the same state now, and says how that went',
+  summary: 'syncs with another node now',
   words: 'ID',
   least: 1,
   examples: [['device sync-node ID', 'by its id or its address, which “vivim device nodes” shows']],
   async run({ words: [text = ''], context: { terminal, signal, config, account } }) {
     await using node = await runningNode(config(), account)
-    if (!node) throw new VivimError('unavailable', 'No node runs, so none is followed. “vivim serve” starts one.')
+    if (!node) throw new VivimError('unavailable', 'No node is running. “vivim serve” starts one.')
     const synced = await node.call('nodes.sync', { node: (await findNode(node, text, signal)).id }, signal)
     if (terminal.json) terminal.printJson(synced)
     else terminal.print(lineOf(synced))
@@ -195,7 +197,7 @@ const sync = command({
 
 const remove = command({
   name: 'device remove-node',
-  summary: 'follows another node no longer; what both hold stays',
+  summary: 'stops syncing with a node; both keep their data',
   words: 'ID',
   least: 1,
   examples: [['device remove-node ID', 'by its id or its address, which “vivim device nodes” shows']],
@@ -204,7 +206,7 @@ const remove = command({
     const found = await findNode(node, text, signal)
     await node.call('nodes.remove', { node: found.id }, signal)
     if (terminal.json) terminal.printJson({ id: found.id })
-    else terminal.say('It is followed no longer. If it is no node of yours any more, revoke its device as well.')
+    else terminal.say('Sync stopped. If you no longer own that node, revoke its device as well.')
     return 0
   },
 })

@@ -1,4 +1,4 @@
-/** `vivim tag`, `untag` and `note`: what a person says of a conversation, message or unit. */
+/** `vivim tag`, `untag` and `note`: annotate a conversation, message or unit. */
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
 import { amountOf } from '../cli/filters.ts'
@@ -32,11 +32,11 @@ const tag = command({
 
 const untag = command({
   name: 'untag',
-  summary: 'takes tags off',
+  summary: 'removes tags',
   words: 'ID TAG…',
   least: 2,
   most: 20,
-  examples: [['untag ID bread', 'gone already is fine']],
+  examples: [['untag ID bread', 'succeeds even if the tag is absent']],
   async run({ words: [id = '', ...tags], context: { terminal, signal, connect } }) {
     const target = parseTarget(id)
     for (const one of tags) validateArgument('“vivim untag”', validators.tag, one)
@@ -71,13 +71,13 @@ const note = command({
 
 const list = command({
   name: 'note list',
-  summary: 'lists notes, the last changed first',
+  summary: 'lists notes, most recently changed first',
   words: '[ID]',
   most: 1,
-  options: { limit: { type: 'string', value: 'N', takes: validators.amount, summary: 'how many (50)' } },
+  options: { limit: { type: 'string', value: 'N', takes: validators.amount, summary: 'maximum results (default: 50)' } },
   examples: [
     ['note list', 'all'],
-    ['note list ID', 'of one conversation, with those inside it'],
+    ['note list ID', 'notes on a conversation and its messages'],
   ],
   async run({ values, words: [id], context: { terminal, signal, connect } }) {
     const target = id === undefined ? undefined : parseTarget(id)
@@ -96,7 +96,7 @@ const list = command({
 
 const remove = command({
   name: 'note delete',
-  summary: 'deletes a note for good',
+  summary: 'permanently deletes a note',
   words: 'NOTE',
   least: 1,
   examples: [['note delete NOTE', '“vivim note list” shows the ids']],

@@ -1,4 +1,4 @@
-/** `vivim pair`: shows how a phone or another browser becomes a device, and asks before it is one. */
+/** `vivim pair`: shows a pairing code, then asks the user to approve the new device. */
 import { setTimeout as pause } from 'node:timers/promises'
 import { encodeQR } from 'qr'
 import type { Pairing } from '../../contract/api/pairings.ts'
@@ -10,26 +10,29 @@ import type { Terminal } from '../cli/terminal.ts'
 import type { NodeClient } from '../client/client.ts'
 import { runningNode } from '../client/connect.ts'
 
-/** Between two looks whether a device has claimed, in milliseconds. */
+/** Poll interval while waiting for a device to claim the pairing, in milliseconds. */
 const pollIntervalMs = 500
 
 const onlyKnown =
-  'This node lets in only what is a device of the account already. “vivim account root --warm” has it let in new ones too, with the 24 words.'
+  'This node can pair only existing devices. To authorize new ones, run “vivim account root --warm” with your recovery phrase.'
 
 export const pairCommand = command({
   name: 'pair',
-  summary: 'lets a phone or another browser in as a device of the account',
+  summary: 'pairs a phone or another browser with your account',
   examples: [
-    ['pair', 'shows a QR code and a code to type, then the device that asks, and lets it in when you agree'],
-    ['pair --json', 'opens a pairing for a program; it is confirmed on the page'],
+    ['pair', 'shows a QR code and a pairing code, then asks you to approve the device'],
+    ['pair --json', 'starts pairing from a script; confirm it in the app'],
   ],
-  more: 'The device shows a number. Agree only where the same number stands here: it is made from the device’s keys.',
+  more: 'The device shows a fingerprint of its keys. Approve it only if the same fingerprint appears here.',
   async run({ context }) {
     const { terminal, signal } = context
     const config = context.config()
     await using node = await runningNode(config, context.account)
     if (!node)
-      throw new VivimError('unavailable', `No node runs on ${config.dataDirectory}, so no phone can reach it: “vivim serve”.`)
+      throw new VivimError(
+        'unavailable',
+        `No node is running on ${config.dataDirectory}, so no phone can reach it: “vivim serve”.`,
+      )
     const opened = await node.call('pairings.create', {}, signal)
     const { addresses } = await node.call('pairings.list', {}, signal)
     const [address = ''] = addresses
@@ -42,14 +45,14 @@ export const pairCommand = command({
     if (items.some(({ current, capabilities }) => current && !capabilities.includes('grant'))) terminal.say(onlyKnown)
     show(terminal, opened, link, address)
     if (!terminal.interactive) {
-      terminal.say('Confirm it on the page, under Settings → Devices: nobody can be asked here.')
+      terminal.say('Confirm the device in the app, under Settings → Devices.')
       return 0
     }
     let claimed: Pairing
     try {
       claimed = await waitForClaim(node, opened.pairing, signal)
     } catch (error) {
-      // Nobody looks at the code any more.
+      // Invalidate the abandoned pairing code.
       await node.call('pairings.cancel', { pairing: opened.pairing }).catch(() => {})
       throw error
     }
@@ -70,7 +73,7 @@ async function waitForClaim(node: NodeClient, id: string, signal: AbortSignal): 
   for (;;) {
     const { items } = await node.call('pairings.list', {}, signal)
     const found = items.find(({ pairing }) => pairing === id)
-    if (!found) throw new VivimError('pairing-invalid', 'The time is over, or it was closed or confirmed elsewhere.')
+    if (!found) throw new VivimError('pairing-invalid', 'The pairing expired, or was cancelled or confirmed elsewhere.')
     if (found.device) return found
     await pause(pollIntervalMs, undefined, { signal }).catch(() => {
       throw new VivimError('cancelled')
@@ -80,20 +83,20 @@ async function waitForClaim(node: NodeClient, id: string, signal: AbortSignal): 
 
 async function decide(terminal: Terminal, node: NodeClient, { pairing, device }: Pairing, signal: AbortSignal): Promise<0 | 1> {
   if (!device) throw new VivimError('internal')
-  terminal.say(`\n“${oneLine(device.name)}” asks to be let in. It must show this number: ${terminal.bold(device.fingerprint)}`)
-  const answer = await terminal.ask('Does it show the same number? [y/N] ', signal)
+  terminal.say(`\n“${oneLine(device.name)}” wants to pair. It must show this fingerprint: ${terminal.bold(device.fingerprint)}`)
+  const answer = await terminal.ask('Does the fingerprint match? [y/N] ', signal)
   if (!/^y(es)?$/i.test(answer.trim())) {
     await node.call('pairings.cancel', { pairing }, signal).catch((error: unknown) => {
       if (!isVivimError(error, 'not-found')) throw error
     })
-    terminal.say('Refused. Nothing was let in.')
+    terminal.say('Rejected. No device was paired.')
     return 1
   }
   let full = false
   if (canHaveFullAccess(device.kind)) {
-    terminal.say('It is a node: it holds and changes the library. It can also be let to let devices in and throw them out,')
-    terminal.say('so that phones are paired at it too. Agree only for a machine that you guard as well as this one.')
-    full = /^y(es)?$/i.test((await terminal.ask('Shall it let devices in? [y/N] ', signal)).trim())
+    terminal.say('This device is a node: it stores and edits the library. It can also authorize and revoke devices,')
+    terminal.say('so that phones can pair with it. Allow this only if it is as secure as this machine.')
+    full = /^y(es)?$/i.test((await terminal.ask('Allow it to authorize devices? [y/N] ', signal)).trim())
   }
   const { device: made } = await node.call('pairings.confirm', { pairing, fingerprint: device.fingerprint, full }, signal)
   terminal.say(`“${oneLine(made.name)}” is one of your devices now.`)

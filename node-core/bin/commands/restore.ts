@@ -1,4 +1,4 @@
-/** `vivim restore`: a backup into a data directory that holds no store. */
+/** `vivim restore`: restores a backup into an empty data directory. */
 import { resolve } from 'node:path'
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
@@ -8,21 +8,21 @@ import { runningNode } from '../client/connect.ts'
 
 export const restoreCommand = command({
   name: 'restore',
-  summary: 'brings a backup back into an empty data directory; asks for the 24 words',
+  summary: 'restores a backup into an empty data directory; asks for the recovery phrase',
   words: 'FILE|FOLDER',
   least: 1,
   options: phraseOption,
   examples: [
     ['restore /media/usb/vivim-2024-03-01.backup', 'on a new machine'],
-    ['restore vivim.backup --data ~/looked-at', 'beside what is there'],
-    ['restore /media/usb', 'the newest in a folder, with all that it builds on'],
+    ['restore vivim.backup --data ~/restored', 'into a separate data directory'],
+    ['restore /media/usb', 'the newest backup in a folder'],
   ],
-  more: 'This node becomes a new device of the account: backups hold no device’s keys.',
+  more: 'This node becomes a new device of the account: backups contain no device keys.',
   async run({ values, words: [file = ''], context }) {
     const { terminal, signal } = context
     const config = context.config()
     if (await runningNode(config))
-      throw new VivimError('store-locked', 'A node runs on that data directory; a backup goes into an empty one (--data DIR).')
+      throw new VivimError('store-locked', 'A node is running on that data directory; restore into an empty one (--data DIR).')
     const phrase = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     const { keychain, remember } = await context.keychain(config, { anew: true })
     const { restoreBackup } = await import('../../app/restore/restore.ts')
@@ -46,7 +46,7 @@ export const restoreCommand = command({
         terminal.say(
           `Restored into ${config.dataDirectory}, as of ${formatDateTime(restored.created)} (${bytes(restored.bytes)}). “vivim serve” starts it.`,
         )
-        for (const did of restored.others) terminal.say(`The keys of ${did} need its own 24 words: vivim account recover`)
+        for (const did of restored.others) terminal.say(`The keys of ${did} need its own recovery phrase: vivim account recover`)
       }
       return 0
     } finally {

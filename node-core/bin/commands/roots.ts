@@ -1,4 +1,4 @@
-/** `vivim account root` and `vivim account succeed`: the account's root key, kept away and replaced. */
+/** `vivim account root` takes the root key offline or back online. `vivim account succeed` rotates it. */
 import type { devices } from '../../contract/api/devices.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -16,49 +16,54 @@ const named = { type: 'string', value: 'DEVICE', takes: validators.name, multipl
 
 const root = command({
   name: 'account root',
-  summary: 'keeps the root key in the keychain, or on paper alone',
+  summary: 'removes the root key from the keychain, or restores it',
   options: {
-    cold: { type: 'boolean', summary: 'takes it out of the keychain: the 24 words are asked for what needs it' },
-    warm: { type: 'boolean', summary: 'puts it back' },
+    cold: { type: 'boolean', summary: 'removes the key; operations that need it ask for the recovery phrase' },
+    warm: { type: 'boolean', summary: 'restores the key to the keychain' },
     ...phraseOption,
   },
   examples: [
-    ['account root --cold', 'whoever steals this machine cannot let devices in as you'],
-    ['account root --warm', 'and back'],
+    ['account root --cold', 'a thief cannot use this machine’s root key to authorize devices'],
+    ['account root --warm', 'undoes --cold'],
   ],
   async run({ values, context: { terminal, signal, connect } }) {
     const { cold, warm } = values
-    if (cold === warm) throw new VivimError('bad-request', 'Say --cold or --warm.')
+    if (cold === warm) throw new VivimError('bad-request', 'Specify --cold or --warm.')
     const phrase = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     await using node = await connect()
     await node.call('account.set-root', { cold, phrase }, signal)
     if (terminal.json) terminal.printJson({ cold })
-    else terminal.say(cold ? 'The root key is on your paper only.' : 'The root key is in the keychain.')
+    else
+      terminal.say(
+        cold
+          ? 'The root key was removed from the keychain. Your recovery phrase restores it.'
+          : 'The root key is in the keychain.',
+      )
     return 0
   },
 })
 
 const succeed = command({
   name: 'account succeed',
-  summary: 'puts a new root key in the place of a stolen one; asks for the 24 words',
+  summary: 'replaces a stolen root key; asks for the recovery phrase',
   options: {
-    keep: { ...named, summary: 'a device that goes on working, by its name or DID' },
-    drop: { ...named, summary: 'a device that a thief let in: all that it ever wrote disappears' },
-    yes: { type: 'boolean', summary: 'asks about no device: of those not named what they wrote stays, and they are revoked' },
+    keep: { ...named, summary: 'a device to keep, by name or DID' },
+    drop: { ...named, summary: 'a device added by an attacker; all its changes are removed' },
+    yes: { type: 'boolean', summary: 'skips the prompts; unlisted devices are revoked but their changes are kept' },
     ...phraseOption,
   },
   examples: [
-    ['account succeed', 'asks of each device what becomes of it'],
+    ['account succeed', 'prompts for each device'],
     ['account succeed --keep Phone --yes --phrase-file FILE', 'for scripts'],
   ],
   more:
-    'For when somebody has your root key, out of the keychain of a machine that was stolen or broken into. From then on ' +
-    'nothing counts that the old root says or said, but that it let in the devices which are not dropped; the account’s ' +
-    'DID stays. It does not help where somebody has the 24 words themselves: they can do the same. Do it on one node only; ' +
+    'Use this if your root key was taken from a stolen or compromised machine. Afterwards, ' +
+    'everything signed by the old root is invalid, except its authorization of devices you do not drop. The account’s ' +
+    'DID does not change. This does not help if the attacker has your recovery phrase. Run it on one node only; ' +
     'the others learn of it by sync.',
   async run({ values, context: { terminal, signal, connect } }) {
     if (!values.yes && !terminal.interactive)
-      throw new VivimError('bad-request', 'This cannot be taken back; say --yes where nobody can be asked.')
+      throw new VivimError('bad-request', 'This cannot be undone; use --yes to confirm without a terminal.')
     await using node = await connect()
     const { items } = await node.call('devices.list', {}, signal)
     const didsOf = (texts: readonly string[]): Did[] => texts.map((text) => findDevice(items, text).did)
@@ -80,7 +85,7 @@ interface DeviceDecisions {
   readonly drop: Did[]
 }
 
-/** Asks of every device that was not named what becomes of it. */
+/** Prompts for each device not named by `--keep` or `--drop`. */
 async function ask(
   terminal: Terminal,
   items: readonly Device[],
@@ -88,12 +93,12 @@ async function ask(
   signal: AbortSignal,
 ): Promise<void> {
   terminal.say(
-    'This node stays. For every other device answer yes: it is yours and goes on working; past: it stops, and what it wrote until now stays; no: a thief let it in, and all that it ever wrote disappears.\n',
+    'This node is kept. For each other device, answer “yes” to keep it, “past” to revoke it but keep its changes, or “no” to revoke it and remove all its changes.\n',
   )
   for (const { did, name, state, granted, lastSeen, current } of items) {
     if (current || keep.includes(did) || drop.includes(did)) continue
     const seen = lastSeen === null ? 'never seen' : `last seen ${formatDateTime(lastSeen)}`
-    terminal.say(`${terminal.bold(oneLine(name))}  ${state}, let in ${formatDateTime(granted)}, ${seen}\n${did}`)
+    terminal.say(`${terminal.bold(oneLine(name))}  ${state}, authorized ${formatDateTime(granted)}, ${seen}\n${did}`)
     let answer: string
     do answer = (await terminal.ask('yes, past or no? ', signal)).trim().toLowerCase()
     while (!['yes', 'past', 'no'].includes(answer))

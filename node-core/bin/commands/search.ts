@@ -12,7 +12,7 @@ import type { OutputOf } from '../client/client.ts'
 type Hit = OutputOf<'search.find'>['items'][number]
 
 const question: Validator = {
-  what: 'words of 1 to 1,000 characters together',
+  what: 'a query of 1 to 1,000 characters',
   accepts: (text) => text.trim() !== '' && text.length <= 1000,
 }
 
@@ -33,18 +33,23 @@ export const searchCommand = command({
       summary: 'only messages of user, assistant, system or tool',
     },
     'conversation': { type: 'string', value: 'ID', takes: validators.conversation, summary: 'only in this conversation' },
-    'newest': { type: 'boolean', summary: 'the newest first, not the best' },
-    'limit': { type: 'string', value: 'N', takes: validators.amount, summary: 'how many (20)' },
-    'cursor': { type: 'string', value: 'CURSOR', takes: validators.cursor, summary: 'go on behind an earlier answer’s “next”' },
+    'newest': { type: 'boolean', summary: 'sorts by date instead of relevance' },
+    'limit': { type: 'string', value: 'N', takes: validators.amount, summary: 'maximum results (default: 20)' },
+    'cursor': {
+      type: 'string',
+      value: 'CURSOR',
+      takes: validators.cursor,
+      summary: 'continues from the “next” value of an earlier result',
+    },
   },
   examples: [
     ['search sourdough hydration', 'messages with both words'],
     ['search \'"exact phrase"\'', 'the words in this order'],
-    ['search postg* --source chatgpt --from 2024', 'begun words, with filters'],
-    ['search -- python -django', 'without a word'],
-    ['search --json recipe', 'with ids and marks, for programs'],
+    ['search postg* --source chatgpt --from 2024', 'prefix search, with filters'],
+    ['search -- python -django', 'excludes a word'],
+    ['search --json recipe', 'with IDs and match positions, for scripts'],
   ],
-  more: 'Case and accents do not matter, and small slips are forgiven. An emoji is a word, whatever its tone of skin.',
+  more: 'Search ignores case and accents and tolerates typos. Emoji match regardless of skin tone.',
   async run({ values, words, context }) {
     const { terminal, signal } = context
     validateArgument('“vivim search”', question, words.join(' '))
@@ -67,7 +72,7 @@ export const searchCommand = command({
     const page = await collectPages(
       most,
       async ({ limit, cursor }) => {
-        // Whole words: nobody is typing any more.
+        // Prefix matching is only for search-as-you-type.
         const answer = await node.call('search.find', { ...rest, q, prefix: false, limit, cursor }, signal)
         total = answer.total
         return answer
@@ -86,7 +91,7 @@ export const searchCommand = command({
 })
 
 function linesOf({ conversation, kind, message, unit, note, role, time, snippet }: Hit, look: Terminal): string[] {
-  const title = conversation ? oneLine(conversation.title ?? 'Without a title') : 'Note'
+  const title = conversation ? oneLine(conversation.title ?? 'Untitled') : 'Note'
   const facts = [conversation?.source, kind === 'message' ? role : kind, time === null ? null : day(time)].filter(Boolean)
   return [
     `${look.bold(title)}  ${look.dim(facts.join(' · '))}`,

@@ -15,26 +15,31 @@ export const serveCommand = command({
   name: 'serve',
   summary: 'runs the node and prints a sign-in link',
   options: {
-    'host': { type: 'string', value: 'ADDRESS', takes: validators.host, summary: 'where to listen (127.0.0.1)' },
-    'port': { type: 'string', value: 'N', takes: validators.port, summary: 'on which port (4747); 0: any that is free' },
+    'host': {
+      type: 'string',
+      value: 'ADDRESS',
+      takes: validators.host,
+      summary: 'the address to listen on (default: 127.0.0.1)',
+    },
+    'port': { type: 'string', value: 'N', takes: validators.port, summary: 'the port (default: 4747); 0 picks a free one' },
     'public-name': {
       type: 'string',
       multiple: true,
       value: 'HOST',
       takes: validators.hostName,
-      summary: 'a further name it answers to: a proxy’s',
+      summary: 'an additional host name to accept, such as a proxy’s',
     },
     'public-url': {
       type: 'string',
       value: 'URL',
       takes: validators.publicUrl,
-      summary: 'the address by which others reach it: https://vivim.example.org',
+      summary: 'the node’s public URL, such as https://vivim.example.org',
     },
     'tls-cert': {
       type: 'string',
       value: 'FILE',
       takes: validators.file,
-      summary: 'a certificate (PEM), read anew when it changes',
+      summary: 'a certificate (PEM), reloaded when it changes',
     },
     'tls-key': { type: 'string', value: 'FILE', takes: validators.file, summary: 'its key (PEM)' },
     'trusted-proxy': {
@@ -42,20 +47,20 @@ export const serveCommand = command({
       multiple: true,
       value: 'ADDRESS',
       takes: validators.proxy,
-      summary: 'a proxy whose X-Forwarded headers count',
+      summary: 'a proxy whose X-Forwarded headers are trusted',
     },
     'allow-loopback-peers': { type: 'boolean', summary: 'allow plain HTTP to peers on this machine, for demos and tests' },
     'open': { type: 'boolean', summary: 'opens the link in the browser' },
     'generate-passphrase': {
       type: 'boolean',
-      summary: 'makes and keeps a passphrase where there is neither a keychain nor a terminal',
+      summary: 'generates and stores a passphrase if there is no keychain or terminal',
     },
   },
   examples: [
     ['serve', 'on http://127.0.0.1:4747'],
-    ['serve --open', 'and opens the page'],
+    ['serve --open', 'also opens the browser'],
     ['serve --port 0 --data /srv/vivim --passphrase-file /run/keys/vivim', 'on a server'],
-    ['serve --public-url https://vivim.example.org --trusted-proxy 10.0.0.2', 'behind a proxy that ends TLS'],
+    ['serve --public-url https://vivim.example.org --trusted-proxy 10.0.0.2', 'behind a proxy that terminates TLS'],
     ['serve --host 0.0.0.0 --tls-cert cert.pem --tls-key key.pem', 'with a certificate of your own'],
   ],
   more: 'As a systemd service, LoadCredential=vivim-passphrase:FILE gives it the passphrase.',
@@ -104,8 +109,8 @@ async function alreadyRunning(
   open: boolean,
 ): Promise<ExitCode> {
   const url = await readAddress(dataDirectory)
-  if (terminal.json) throw new VivimError('store-locked', 'A node runs already; “vivim link” makes a sign-in link for it.')
-  terminal.say(`A node runs on ${dataDirectory} already${url ? `, at ${url}` : ''}.`)
+  if (terminal.json) throw new VivimError('store-locked', 'A node is already running; “vivim link” makes a sign-in link for it.')
+  terminal.say(`A node is already running on ${dataDirectory}${url ? `, at ${url}` : ''}.`)
   if (!open || !url) {
     terminal.say('“vivim link” makes a sign-in link for it.')
     return 1
@@ -117,13 +122,13 @@ async function alreadyRunning(
   return 1
 }
 
-/** The words are the only way back in; until they were asked back, every start says so. */
+/** Reminds the user at every start until the recovery phrase is confirmed, since it is the only way to recover. */
 async function remindOfPhrase({ terminal, signal }: Context, node: Pick<NodeClient, 'call'>): Promise<void> {
   try {
     const { phraseConfirmed } = await node.call('account.get', {}, signal)
-    if (!phraseConfirmed) terminal.say('Write down the 24 words that bring everything back: “vivim account phrase” shows them.')
+    if (!phraseConfirmed) terminal.say('Write down your recovery phrase: “vivim account phrase” shows it.')
   } catch (error) {
-    // Where there are several accounts none is meant.
+    // `bad-request` means there are several accounts and none was selected.
     if (!isVivimError(error, 'bad-request')) throw error
   }
 }

@@ -27,16 +27,16 @@ export const showCommand = command({
       type: 'string',
       value: 'MESSAGE',
       takes: validators.message,
-      summary: 'the branch through this message, which is pointed at',
+      summary: 'shows the branch containing this message and highlights it',
     },
     'all': { type: 'boolean', summary: 'hidden messages, reasoning and tools in full' },
-    'original': { type: 'boolean', summary: 'texts as they were imported, without your own versions' },
+    'original': { type: 'boolean', summary: 'shows the imported text without your edits' },
   },
   examples: [
     ['show ID', 'a conversation as its provider shows it'],
     ['show CONVERSATION --branch MESSAGE', 'another branch: ‹2/3› names the messages to switch to'],
     ['show UNIT > program.py', 'a code block alone'],
-    ['show ID --json', 'everything, for programs'],
+    ['show ID --json', 'everything, for scripts'],
   ],
   async run({ values: { branch, all, original }, words: [id = ''], context }) {
     const asked = parseAny(id)
@@ -108,7 +108,7 @@ async function showUnit({ terminal, signal }: Context, node: NodeClient, id: Uni
   if (terminal.json) return terminal.printJson(came)
   const asEdited = original ? withoutEdits : await loadEdits(node, id, signal)
   const { unit } = asEdited(came)
-  // Into a file goes what is there, into a terminal what cannot harm it.
+  // Sanitize for a terminal only. Redirected output stays exact.
   const text = unit.code ?? unit.text
   const shown = terminal.shown ? escapeControls(text) : text
   write(terminal, shown.endsWith('\n') || !terminal.shown ? shown : `${shown}\n`)
@@ -138,7 +138,7 @@ function headLines(
   const others = leaves.slice(1, 6).map(({ message }) => look.dim(`  another branch: --branch ${message}`))
   const more = leavesTotal - 1 - others.length
   return [
-    look.bold(oneLine(title ?? 'Without a title')),
+    look.bold(oneLine(title ?? 'Untitled')),
     look.dim(facts.join(' · ')),
     look.dim(id),
     ...others,

@@ -1,13 +1,13 @@
-/** `vivim status`: what the node is doing and holds. */
+/** `vivim status`: shows node activity and storage use. */
 import { command } from '../cli/arguments.ts'
 import { bytes, duration, formatDateTime, oneLine, pluralize } from '../cli/format.ts'
 
 export const statusCommand = command({
   name: 'status',
-  summary: 'shows what the node is doing, and how much it holds',
+  summary: 'shows node status and storage use',
   examples: [
-    ['status', 'in words'],
-    ['status --json', 'for programs'],
+    ['status', 'a readable summary'],
+    ['status --json', 'for scripts'],
   ],
   async run({ context }) {
     const { terminal, signal } = context
@@ -25,11 +25,11 @@ export const statusCommand = command({
       'Node',
       node.remote
         ? `running for ${duration(status.uptime)}, version ${status.version}`
-        : `not running (looked at by this command), version ${status.version}`,
+        : `not running, version ${status.version}`,
     )
     line('Data', dataDirectory)
     line('Account', account.did)
-    line('Holds', `${pluralize(account.conversations, 'conversation')}, ${pluralize(account.messages, 'message')}`)
+    line('Library', `${pluralize(account.conversations, 'conversation')}, ${pluralize(account.messages, 'message')}`)
     line(
       'Space',
       `${bytes(storage.total)}${storage.quota === null ? '' : ` of ${bytes(storage.quota)}`}, ${bytes(storage.free)} free on the disk`,
@@ -43,8 +43,8 @@ export const statusCommand = command({
     for (const problem of integrity.problems) line('', oneLine(problem))
     for (const { url, state, lastSynced, trouble } of status.nodes)
       line(
-        'Follows',
-        `${url}: ${trouble ? oneLine(trouble.text) : state}${lastSynced === null ? '' : `, the same at ${formatDateTime(lastSynced)}`}`,
+        'Sync',
+        `${url}: ${trouble ? oneLine(trouble.text) : state}${lastSynced === null ? '' : `, synced at ${formatDateTime(lastSynced)}`}`,
       )
     line('Keys in', status.keychain)
     for (const { text } of status.warnings) line('Note', oneLine(text))

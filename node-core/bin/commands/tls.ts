@@ -1,4 +1,4 @@
-/** `vivim tls`: opens the node to the person's own network, encrypted by an authority of its own. */
+/** `vivim tls`: enables LAN access over TLS with a local certificate authority. */
 
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
@@ -9,20 +9,20 @@ import { closeToNetwork, openToNetwork, refuseCustomCertificate } from '../lan-a
 
 const setup = command({
   name: 'tls setup',
-  summary: 'opens the node to your own network, encrypted, so that a phone can use it',
-  options: { yes: { type: 'boolean', summary: 'does not ask' } },
-  examples: [['tls setup', 'says what it does, asks, and leads on']],
+  summary: 'enables encrypted access from phones on your local network',
+  options: { yes: { type: 'boolean', summary: 'skips the confirmation prompt' } },
+  examples: [['tls setup', 'guides you through the setup']],
   more:
-    'The node makes an authority of its own: a root certificate whose key stays in the keychain, and which can vouch for ' +
+    'The node creates a local certificate authority: a root certificate whose key stays in the keychain, and which is valid for ' +
     'private addresses and .local names only. Each phone installs it once, from a page that the node serves.',
   async run({ values, context }) {
     const { terminal, signal } = context
     refuseCustomCertificate(context.config())
     if (!values.yes) {
-      if (!terminal.interactive) throw new VivimError('bad-request', 'Say --yes where nobody can be asked.')
-      terminal.say('Your node will listen to the networks that this machine is in, and speak to others over TLS only.')
+      if (!terminal.interactive) throw new VivimError('bad-request', 'Use --yes to confirm without a terminal.')
+      terminal.say('Your node will listen on all network interfaces and require TLS from other machines.')
       terminal.say('It makes a certificate authority for private addresses; a phone installs its root once.')
-      const answer = await terminal.ask('Shall it? [y/N] ', signal)
+      const answer = await terminal.ask('Continue? [y/N] ', signal)
       if (!/^y(es)?$/i.test(answer.trim())) throw new VivimError('cancelled', 'Nothing was changed.')
     }
     await openToNetwork(context.config())
@@ -32,7 +32,7 @@ const setup = command({
     if (terminal.json) terminal.printJson({ addresses: [], certificate: null })
     else
       terminal.say(
-        `Set. ${node ? 'Stop the node and start it anew' : 'Start the node'}; “vivim tls status” then says what a phone opens.`,
+        `Saved. ${node ? 'Restart the node' : 'Start the node'}, then run “vivim tls status” for the address to open on your phone.`,
       )
     return 0
   },
@@ -40,25 +40,27 @@ const setup = command({
 
 const status = command({
   name: 'tls status',
-  summary: 'says how phones reach the node, and the fingerprint of its root certificate',
+  summary: 'shows the node’s addresses and the fingerprint of its root certificate',
   examples: [['tls status', 'to compare with what a phone shows']],
   async run({ context }) {
     const { terminal, signal } = context
     await using node = await runningNode(context.config(), context.account)
-    if (!node) throw new VivimError('unavailable', 'No node runs. “vivim serve” starts one.')
+    if (!node) throw new VivimError('unavailable', 'No node is running. “vivim serve” starts one.')
     return show(terminal, await fetchTlsStatus(node, signal))
   },
 })
 
 const off = command({
   name: 'tls off',
-  summary: 'closes the node to your network again; a running node does so at its next start',
-  examples: [['tls off', 'this machine alone']],
+  summary: 'disables local network access from the next start',
+  examples: [['tls off', 'allows access from this machine only']],
   async run({ context: { terminal, dataDirectory } }) {
     await closeToNetwork(dataDirectory)
     if (terminal.json) terminal.printJson({})
     else
-      terminal.say('Set. A running node takes it at its next start. Phones keep the root certificate until you remove it there.')
+      terminal.say(
+        'Saved. The change takes effect at the node’s next start. Phones keep the root certificate until you remove it there.',
+      )
     return 0
   },
 })
@@ -81,8 +83,8 @@ function show(terminal: Terminal, { addresses, certificate }: TlsStatus): 0 {
   if (certificate) {
     terminal.say(`\n1. On the phone open ${certificate.page} and install the certificate. Its SHA-256 must be`)
     terminal.print(certificate.fingerprint)
-    terminal.say('2. “vivim pair” then lets the phone in.')
-  } else terminal.say('The node has no authority of its own; “vivim tls setup” makes one.')
+    terminal.say('2. Run “vivim pair” to pair the phone.')
+  } else terminal.say('The node has no local certificate authority; “vivim tls setup” makes one.')
   return 0
 }
 

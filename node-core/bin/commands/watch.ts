@@ -1,4 +1,4 @@
-/** `vivim watch`: folders whose new files are imported by themselves. */
+/** `vivim watch`: manages auto-import folders. */
 import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import type { FolderSuggestion, WatchedFolder } from '../../contract/api/watching.ts'
@@ -11,8 +11,8 @@ const programs = { 'claude-code': 'Claude Code', 'codex': 'Codex', 'downloads': 
 
 const list = command({
   name: 'watch',
-  summary: 'lists the folders whose new files are imported by themselves, and those that could be',
-  examples: [['watch', 'and how each one goes']],
+  summary: 'lists watched and suggested auto-import folders',
+  examples: [['watch', 'shows each folder’s status']],
   async run({ context: { terminal, signal, connect } }) {
     await using node = await connect()
     const { items } = await node.call('watching.list', {}, signal)
@@ -24,14 +24,14 @@ const list = command({
     for (const item of items) for (const line of linesOf(item)) terminal.print(line)
     if (items.length === 0) terminal.say('No folder is watched.')
     for (const one of suggestions.filter(({ watched }) => !watched)) terminal.say(offerOf(one))
-    if (items.length > 0 && !node.remote) terminal.say('They are looked into while the node runs (“vivim serve”).')
+    if (items.length > 0 && !node.remote) terminal.say('Folders are scanned while the node runs (“vivim serve”).')
     return 0
   },
 })
 
 function linesOf({ path, kind, state, files, pending, trouble, failed }: WatchedFolder): string[] {
   const what = kind === 'sessions' ? pluralize(files, 'session') : `${pluralize(files, 'export')} imported`
-  const waiting = pending > 0 ? `, ${pending} to come` : ''
+  const waiting = pending > 0 ? `, ${pending} pending` : ''
   return [
     `${state.padEnd(9)}  ${oneLine(path)}  (${what}${waiting})`,
     ...(trouble ? [`           ${catalogue[trouble.code].title}`] : []),
@@ -41,23 +41,23 @@ function linesOf({ path, kind, state, files, pending, trouble, failed }: Watched
 const offerOf = ({ program, path, kind, files, bytes: size }: FolderSuggestion): string =>
   kind === 'sessions'
     ? `${programs[program]} has ${pluralize(files, 'session')} (${bytes(size)}) in ${oneLine(path)}: “vivim watch add ${program}”`
-    : `New exports in ${oneLine(path)} can be imported as they come: “vivim watch add ${program}”`
+    : `New exports in ${oneLine(path)} can be imported automatically: “vivim watch add ${program}”`
 
 const add = command({
   name: 'watch add',
-  summary: 'imports what is in a folder, and what comes into it from now on',
+  summary: 'imports a folder and watches it for new files',
   words: 'FOLDER',
   least: 1,
   options: {
-    exports: { type: 'boolean', summary: 'it is a folder of downloads: takes the exports that come, and leaves all else alone' },
-    given: { type: 'boolean', summary: 'of downloads: the exports too that are there already' },
+    exports: { type: 'boolean', summary: 'treats it as a downloads folder: imports new exports and ignores other files' },
+    given: { type: 'boolean', summary: 'also imports exports already in a downloads folder' },
   },
   examples: [
     ['watch add claude-code', 'the sessions of Claude Code; also: codex, downloads'],
-    ['watch add ~/work/sessions', 'session files of either in another folder, and below it'],
+    ['watch add ~/work/sessions', 'session files in another folder and its subfolders'],
     ['watch add ~/Desktop --exports', 'exports that are saved there'],
   ],
-  more: 'The node looks while it runs. An import from a watched folder is one like any other: “vivim imports undo ID” takes it back.',
+  more: 'Folders are scanned while the node runs. Each auto-import is an ordinary import: “vivim imports undo ID” undoes it.',
   async run({ values, words: [text = ''], context: { terminal, signal, connect } }) {
     const named = await stat(resolve(text)).catch(() => undefined)
     await using node = await connect()
@@ -75,13 +75,13 @@ async function suggested(node: NodeClient, program: string, signal: AbortSignal)
   if (!Object.hasOwn(programs, program)) return undefined
   const { items } = await node.call('watching.suggest', {}, signal)
   const found = items.find((one) => one.program === program)
-  if (!found) throw new VivimError('not-found', `This machine has no folder of ${program}.`)
+  if (!found) throw new VivimError('not-found', `This machine has no folder for ${program}.`)
   return found
 }
 
 const remove = command({
   name: 'watch remove',
-  summary: 'watches a folder no longer; what was imported from it stays',
+  summary: 'stops watching a folder; imported conversations are kept',
   words: 'FOLDER',
   least: 1,
   examples: [['watch remove ~/.claude/projects', 'by its path, as “vivim watch” shows it']],
@@ -91,7 +91,7 @@ const remove = command({
     const path = program?.path ?? resolve(text)
     await node.call('watching.remove', { path }, signal)
     if (terminal.json) terminal.printJson({ path })
-    else terminal.say(`${oneLine(path)} is watched no longer.`)
+    else terminal.say(`${oneLine(path)} is no longer watched.`)
     return 0
   },
 })

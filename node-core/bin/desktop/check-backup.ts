@@ -1,8 +1,8 @@
-/** Whether a backup that a person chose in the desktop app is good. */
+/** Verifies a backup selected in the desktop app. */
 import type { FromNode, ToNode } from '../../contract/desktop.ts'
 import { toProblem } from '../../contract/errors.ts'
 
-/** Reads it to its end. The words are filled with zeros behind it. */
+/** Reads and verifies the whole backup. Zeroes the recovery phrase buffer. */
 export async function checkBackup(
   { request, path, phrase: typed }: Extract<ToNode, { type: 'check-backup' }>,
   signal: AbortSignal,

@@ -1,4 +1,4 @@
-/** The life of the node in the desktop app's utility process. */
+/** Lifecycle of the node in the desktop app's utility process. */
 import { PassThrough } from 'node:stream'
 import type { VivimNode } from '../../app/node.ts'
 import type { Config, Environment } from '../../config.ts'
@@ -33,12 +33,12 @@ export interface Port {
   postMessage(message: FromNode): void
 }
 
-/** How often it is looked whether the app still lives, and how long closing may take without it, in milliseconds. */
+/** Interval for checking that the app is alive, and the shutdown grace period after it exits, in milliseconds. */
 const watch = { every: 500, grace: 1000 }
 
 /**
- * Waits for the app's first message, runs the node, and exits the process at the end.
- * @param app the process of the app
+ * Waits for the start message, runs the node, then exits the process.
+ * @param app the app's process ID
  */
 export async function createDesktop(port: Port, folder: string, environment: Environment, app: number): Promise<void> {
   const stopping = new AbortController()
@@ -75,7 +75,7 @@ export async function createDesktop(port: Port, folder: string, environment: Env
   } catch (error) {
     const { code, title, detail } = toProblem(error)
     port.postMessage({ type: 'failed', code, text: detail ?? title })
-    // Messages travel after this turn of the loop.
+    // Delay the exit, because messages are sent asynchronously.
     setTimeout(() => process.exit(1), 100)
   }
 }
@@ -85,7 +85,7 @@ interface RunDeps {
   readonly environment: Environment
   readonly stopping: AbortController
   readonly stopped: Promise<undefined>
-  /** Aborted where the person gives up a library that is coming back. */
+  /** Aborted when the user cancels a restore. */
   readonly calledOff: AbortController
   readonly orders: SystemEvents
   readonly keys: AppKeys
@@ -98,7 +98,7 @@ async function run(
   { folder, environment, stopping, stopped, calledOff, orders, keys, lock }: RunDeps,
 ): Promise<void> {
   const { signal } = stopping
-  // Nobody can be asked here; what there is to say goes where the app's own errors go.
+  // A non-interactive terminal that writes to the app's stderr.
   const terminal = createTerminal(
     { input: new PassThrough().end(), output: process.stderr, errors: process.stderr },
     { json: false, environment: { ...environment, NO_COLOR: '1' }, monotonic: () => performance.now() },
@@ -132,7 +132,7 @@ async function run(
   const { node, keychain, config, url } = await openAndListen(context, start.port, wishes, orders)
   start.keys?.passphrase?.fill(0)
   try {
-    // Not before: until here a window waits for the node.
+    // Lower the priority only after startup, which a window is waiting for.
     lowerPriority()
     using _resting = collectWhileIdle()
     await writeAddress(config.dataDirectory, url)
@@ -151,12 +151,12 @@ async function run(
       else if (message?.type === 'network')
         void setNetwork(message.open, context, start.port === undefined ? listens : undefined).then(answer)
     })
-    // Only now: a question that came at once would find nobody who listens.
+    // Report ready after registering the listener, so that no request is missed.
     port.postMessage({ type: 'ready', origin: `http://127.0.0.1:${listens}` })
     const aside = await readRestoreNotice(config.dataDirectory)
     if (aside !== undefined) port.postMessage({ type: 'restored', aside, ...(await restoredLibrary(client)) })
     const give = ({ accessToken: token, expiresAt }: AccessToken) => port.postMessage({ type: 'session', token, expiresAt })
-    // What cannot be deleted now is deleted at the next start.
+    // A failed cleanup is retried at the next start.
     void keychain.dropCopies(held).catch(() => undefined)
     const madeFor = generatedPath(config.configDirectory, config.dataDirectory)
     const made = { read: () => readGenerated(madeFor), remove: () => removeGenerated(madeFor) }
@@ -180,7 +180,7 @@ async function run(
   }
 }
 
-/** What the app hands over by path is opened here, as the machine's own person may: no page can name a path. */
+/** Imports paths from the main process with local-user rights. The renderer cannot supply paths. */
 async function openPaths(
   client: Pick<NodeClient, 'call'>,
   { request, paths }: Extract<ToNode, { type: 'open' }>,
@@ -194,14 +194,14 @@ async function openPaths(
   }
 }
 
-/** A node that cannot say how it stands is not at rest. */
+/** Whether an import is running or queued. A failed status call counts as busy. */
 const isBusy = (client: Pick<NodeClient, 'call'>): Promise<boolean> =>
   client.call('status.get', {}).then(
     ({ imports }) => imports.running + imports.waiting > 0,
     () => true,
   )
 
-/** A node that listens where it was asked to, or, where only the usual port is taken, on any that is free. */
+/** Opens the node and listens. Falls back to any free port if the configured one is taken and `port` is not given. */
 async function openAndListen(
   context: Context,
   port: number | undefined,
@@ -209,13 +209,13 @@ async function openAndListen(
   orders: SystemEvents,
 ): Promise<{ node: VivimNode; keychain: StoreKeychain; config: Config; url: string }> {
   const own = context.config({ port })
-  // The window comes over loopback; a wider address has that too.
+  // Windows connect over loopback, which a wildcard address includes.
   const host = isEveryAddress(own.host) ? own.host : '127.0.0.1'
   const open = async (chosen: number) => {
     const config = context.config({ port: chosen, host })
     const { node, keychain } = await context.openWith(config, wishes)
     try {
-      // First: a node that listens calls the others at once, unless that is paused.
+      // Apply any sync pause first, because a listening node contacts its peers immediately.
       orders.serve(node)
       return { node, keychain, config, url: (await node.listen()).url }
     } catch (error) {
@@ -231,7 +231,7 @@ async function openAndListen(
   }
 }
 
-/** Without the app nobody uses this node, and its data directory must become free. */
+/** Stops the node when the app exits, releasing the data directory. */
 function endWithApp(port: Port, app: number, stopping: AbortController): void {
   const parent = process.ppid
   const end = () => {
@@ -248,8 +248,8 @@ function endWithApp(port: Port, app: number, stopping: AbortController): void {
 }
 
 /**
- * An orphan gets another parent on POSIX, and then the app's number may be another process's. But who is an orphan from its
- * first moment on, as the app died while it started it, sees no change: only the number that the app gave tells.
+ * Checks whether the app's PID exists. Watching the parent PID guards against PID reuse on POSIX, but misses an app that
+ * died while spawning this process. This check covers that case.
  */
 function alive(app: number): boolean {
   try {

@@ -1,20 +1,20 @@
-/** The node's half of what the app and it say to each other about keys. */
+/** The node's side of the key protocol between the app and the node. */
 import { type DelegatedKeychain, type KeychainHolder, openDelegatedKeychain } from '../../adapters/keychain-handed/keychain.ts'
 import type { FromNode, ToNode } from '../../contract/desktop.ts'
 import type { KeychainAnswer, KeychainRequest, KeysAnswer, KeysTask, StartKeys } from '../../contract/desktop-keys.ts'
 import { errorOf, toProblem, VivimError } from '../../contract/errors.ts'
 
 export interface AppKeys {
-  /** The system's keychain, which the app has. Error: as the app says. */
+  /** Opens the OS keychain through the app. Rethrows the app's errors. */
   open(): Promise<DelegatedKeychain>
-  /** True where the message was one about keys. */
+  /** Handles a key message. Returns false for any other message. */
   hear(message: ToNode): boolean
-  /** Does what the app asks for from now on. */
+  /** Registers the handler for key tasks from the app. */
   serve(run: RunTask): void
 }
 type RunTask = (task: KeysTask) => Promise<KeysAnswer>
 
-/** @param held what was handed over; taken, not copied */
+/** @param held secrets passed at startup; this takes ownership of the buffers */
 export function createAppKeys(post: (message: FromNode) => void, held: () => StartKeys['held']): AppKeys {
   let asks = 0
   const waiting = new Map<number, (answer: KeychainAnswer) => void>()
@@ -25,7 +25,7 @@ export function createAppKeys(post: (message: FromNode) => void, held: () => Sta
     const { promise, resolve } = Promise.withResolvers<KeychainAnswer>()
     waiting.set(number, resolve)
     post({ type: 'keychain', ask: number, question })
-    // Without the app this process ends, so that nothing waits for ever.
+    // No timeout is needed: this process exits if the app does.
     const answer = await promise
     if (answer.failed) throw errorOf(answer.failed)
     return answer

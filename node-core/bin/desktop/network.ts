@@ -1,13 +1,12 @@
-/** The desktop app's switch for the person's own network. */
+/** The desktop app's LAN access setting. */
 import type { FromNode } from '../../contract/desktop.ts'
 import { toProblem } from '../../contract/errors.ts'
 import type { Context } from '../cli/context.ts'
 import { closeToNetwork, openToNetwork } from '../lan-access.ts'
 
 /**
- * Sets it for the next start.
- * @param port where the node listens now, as long as the app chose that itself. Phones come by the same address tomorrow: where
- *   the usual port was taken, this one becomes the usual one.
+ * Enables or disables LAN access from the next start.
+ * @param port the current port, if chosen automatically. A fallback port is saved so that phones keep a stable address.
  */
 export async function setNetwork(
   open: boolean,

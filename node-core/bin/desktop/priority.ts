@@ -1,21 +1,21 @@
-/** The node gives way to the windows, and to whatever else a person does at the machine. */
+/** Lowers the node's CPU priority to keep the desktop responsive. */
 import { readdirSync } from 'node:fs'
 import { constants, getPriority, setPriority } from 'node:os'
 
 const { PRIORITY_BELOW_NORMAL: belowNormal } = constants.priority
 
 /**
- * Lowers this process's priority for good. An import keeps up to six threads busy, and Linux gives each of them as much time
- * as the one that draws a window. macOS and Windows prefer the window in front by themselves.
+ * Permanently lowers this process's priority on Linux, where each of up to six import threads otherwise gets as much CPU as
+ * the UI thread. macOS and Windows already favour the foreground window.
  */
 export function lowerPriority(): void {
   if (process.platform !== 'linux') return
-  // Each thread has a priority of its own there, which new ones inherit: setpriority(2), BUGS.
+  // Linux priorities are per thread and inherited by new threads. See BUGS in setpriority(2).
   for (const thread of threads()) {
     try {
       if (getPriority(thread) < belowNormal) setPriority(thread, belowNormal)
     } catch {
-      // It has ended meanwhile.
+      // The thread has exited.
     }
   }
 }
@@ -24,7 +24,7 @@ function threads(): number[] {
   try {
     return readdirSync('/proc/self/task').map(Number)
   } catch {
-    // A sandbox may hide them. The main one starts the importers.
+    // A sandbox may hide /proc. Importer threads still inherit the main thread's priority.
     return [process.pid]
   }
 }

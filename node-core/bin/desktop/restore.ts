@@ -1,4 +1,4 @@
-/** Bringing a person's library back from another machine, before the node of the desktop app opens a store. */
+/** Restores a library before the desktop node opens its store. */
 import { systemClock as clock, systemRandom as random } from '../../adapters/clock.ts'
 import type { FromNode } from '../../contract/desktop.ts'
 import type { StartKeys } from '../../contract/desktop-keys.ts'
@@ -11,11 +11,11 @@ export interface RestoreLibraryDeps {
   readonly context: Pick<Context, 'config' | 'keychain'>
   readonly wishes: OpenKeychainOptions
   readonly post: (message: FromNode) => void
-  /** Aborted where the person gives it up, or the node ends. */
+  /** Aborted when the user cancels or the node stops. */
   readonly signal: AbortSignal
 }
 
-/** Makes it beside the store that is here; what opens next finds it. What fails is said, and leaves that store as it was. */
+/** Stages the restored library for the next open. A failure is reported to the app and leaves the current store unchanged. */
 export async function restoreLibrary(
   { phrase: typed, backup }: NonNullable<StartKeys['restore']>,
   { context, wishes, post, signal }: RestoreLibraryDeps,
@@ -42,20 +42,20 @@ export async function restoreLibrary(
   }
 }
 
-/** Whether the library that is open holds anything that a person would miss, or is about to. */
+/** Whether the library has conversations, notes or pending imports. */
 export async function hasUserData({ call }: Pick<NodeClient, 'call'>): Promise<boolean> {
   const { account, imports } = await call('status.get', {})
   if (account.conversations + imports.running + imports.waiting > 0) return true
   return (await call('notes.list', { limit: 1 })).items.length > 0
 }
 
-/** What there is to say of a library that has come back: whether it holds anything, and whose devices were in it before this one. */
+/** Summarizes a restored library: whether it has content, and which devices predate this one. */
 export async function restoredLibrary(client: Pick<NodeClient, 'call'>): Promise<{ holds: boolean; devices: Did[] }> {
   const { items } = await client.call('devices.list', {})
   return { holds: await hasUserData(client), devices: devicesBefore(items) }
 }
 
-/** Of devices in the order in which they came, those before this one: whoever is let in after it is news. */
+/** Returns the devices before this one in authorization order. Later devices are announced to the user as new. */
 export function devicesBefore(items: readonly { did: Did; current: boolean }[]): Did[] {
   const own = items.findIndex(({ current }) => current)
   return items.slice(0, Math.max(own, 0)).map(({ did }) => did)

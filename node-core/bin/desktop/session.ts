@@ -1,4 +1,4 @@
-/** The window's session: made by a link of this node's own, renewed by proof of a key that stays in this process. */
+/** The windows' session: created from a sign-in link and renewed with a key that never leaves this process. */
 import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { AccessToken } from '../../contract/api/auth.ts'
@@ -6,21 +6,21 @@ import { publicKey as publicKeyType } from '../../contract/api/auth.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { NodeClient } from '../client/client.ts'
 
-/** A token is renewed when this much of its life is left, in milliseconds. */
+/** Renew a token this many milliseconds before it expires. */
 const renewMarginMs = 5 * 60_000
-/** After a renewal that failed, in milliseconds. */
+/** Retry delay after a failed renewal, in milliseconds. */
 const retryDelayMs = 10_000
 
 export interface SessionTime {
   /** Milliseconds since 1970. */
   now(): number
-  /** Calls `listener` when time may have passed that no timer saw, as the machine slept; `refused`: when the token opens nothing. */
+  /** Calls `listener` after a sleep that timers may have missed, or with `refused` set when the token was rejected. */
   onLook(listener: (refused: boolean) => void): void
 }
 
 /**
- * Hands out tokens until `signal` aborts, each well before the last one ends; then ends the session. Where the session was
- * ended from elsewhere, another one begins: the windows are this machine's own person's.
+ * Supplies fresh tokens until `signal` aborts, then ends the session. A session ended remotely is replaced, because the
+ * windows belong to the local user.
  */
 export async function keepSession(
   node: Pick<NodeClient, 'call'>,
@@ -54,7 +54,7 @@ export async function keepSession(
         due = token.expiresAt - renewMarginMs
       } catch (error) {
         if (isVivimError(error, 'session-expired', 'unauthenticated')) break
-        // The next try may find the store less busy; the token may still live.
+        // Retry later: the store may be busy, and the current token may still be valid.
         due = time.now() + retryDelayMs
       }
     }
@@ -69,7 +69,7 @@ export async function keepSession(
 }
 
 interface OwnSession {
-  /** The first of it. */
+  /** The session's first token. */
   readonly token: AccessToken
   readonly key: KeyObject
 }
@@ -82,7 +82,7 @@ async function begin(node: Pick<NodeClient, 'call'>): Promise<OwnSession> {
   return { token, key: keys.privateKey }
 }
 
-/** The next token; `session-expired` and `unauthenticated` where the session is over. */
+/** Returns a new token. Throws `session-expired` or `unauthenticated` if the session has ended. */
 async function renew(node: Pick<NodeClient, 'call'>, { token: { session, instance }, key }: OwnSession): Promise<AccessToken> {
   const { challenge, audience } = await node.call('auth.renew-challenge', { session })
   if (audience !== instance) throw new VivimError('session-expired')

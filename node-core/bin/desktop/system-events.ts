@@ -1,13 +1,13 @@
-/** What the app says of the machine while the node runs: how much to do by itself, and that it slept or is on another network. */
+/** Handles system events from the app: background-work policy, wake from sleep and network changes. */
 
 import type { VivimNode } from '../../app/node.ts'
 import type { ToNode } from '../../contract/desktop.ts'
 
 export interface SystemEvents {
-  /** Takes a message of the app; one that comes before there is a node waits for it. */
+  /** Handles a message from the app. A policy received before the node opens is applied later. */
   hear(message: ToNode): void
   serve(node: Pick<VivimNode, 'setWorkPolicy' | 'syncNow' | 'settle'>): void
-  /** Calls `listener` when time may have passed unseen, after a sleep; `refused`: when the windows' session is refused. */
+  /** Calls `listener` after a wake or network change, or with `refused` set when the windows' token was rejected. */
   onLook(listener: (refused: boolean) => void): void
 }
 
@@ -19,7 +19,7 @@ export function createSystemEvents(): SystemEvents {
     if (!node || !pace) return
     const { level, sync } = pace
     node.setWorkPolicy({ level, sync })
-    // the machine is about to sleep, and may not wake again
+    // Flush now: the machine is about to sleep and may not wake.
     if (level === 'paused') void node.settle()
   }
   return {

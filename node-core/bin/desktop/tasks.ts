@@ -1,4 +1,4 @@
-/** What a person in the window has the running node do with its keys. What they typed is filled with zeros behind it. */
+/** Key operations requested from the desktop UI. Secrets are zeroed after use. */
 import type { KeysAnswer, KeysTask } from '../../contract/desktop-keys.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -9,22 +9,22 @@ import type { MovableKeychain } from '../../ports/keychain.ts'
 
 export interface KeysTaskDeps {
   readonly keychain: MovableKeychain
-  /** Every name that the store may have put into the system's keychain. */
+  /** Lists all entry names that the store may have in the OS keychain. */
   entries(): Promise<string[]>
-  /** The passphrase that was made for the person, where one was. */
+  /** The generated passphrase, if any. */
   made: {
     read(): Promise<string | undefined>
-    /** It opens nothing any more. */
+    /** Deletes it once it is obsolete. */
     remove(): Promise<void>
   }
-  /** The account’s 24 words. */
+  /** The account's recovery phrase. */
   phrase: {
     read(): Promise<string>
     confirm(text: string): Promise<unknown>
     keepRoot(text: string): Promise<unknown>
   }
   library: {
-    /** Whether the one that is here holds anything that a person would miss. */
+    /** Whether the current library has user data. */
     holds(): Promise<boolean>
     readonly accounts: readonly Did[]
   }
@@ -65,7 +65,7 @@ export async function doKeysTask(
       break
     case 'check-phrase': {
       const text = parsePhrase(decodeAndWipe(task.phrase))
-      // It would come back empty, in place of what it holds here.
+      // Restoring this account without a backup would replace its library with an empty one.
       if (task.alone && library.accounts.some((account) => phraseMatchesAccount(text, account)))
         throw new VivimError('already-there')
       return { holds: await library.holds() }
@@ -74,10 +74,10 @@ export async function doKeysTask(
   return {}
 }
 
-/** The same bytes on every keyboard. */
+/** Normalizes a passphrase so that every keyboard yields the same bytes. */
 const normalizePassphrase = (bytes: Uint8Array): Uint8Array => passphraseBytes(decodeAndWipe(bytes))
 
-/** What came over the port is wiped. */
+/** Decodes the bytes and zeroes them. */
 function decodeAndWipe(bytes: Uint8Array): string {
   const text = new TextDecoder().decode(bytes)
   bytes.fill(0)

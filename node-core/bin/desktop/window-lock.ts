@@ -1,11 +1,11 @@
-/** Whether the windows have a session: one is kept while they are open, and ended while they are locked. */
+/** Keeps a session while the windows are unlocked and ends it when they lock. */
 
 export interface WindowLock {
   set(locked: boolean): void
   /**
-   * Keeps a session whenever the windows are open, until `signal` aborts.
-   * @param session keeps one until its signal aborts, and has ended it when it resolves
-   * @param ended called once a session has ended because the windows were locked
+   * Maintains a session whenever the windows are unlocked, until `signal` aborts.
+   * @param session runs one session until its signal aborts; resolves after ending it
+   * @param ended called after a lock has ended a session
    */
   keep(session: (until: AbortSignal) => Promise<void>, ended: () => void, signal: AbortSignal): Promise<void>
 }
@@ -30,7 +30,7 @@ export function createWindowLock(): WindowLock {
           const mine = new AbortController()
           current = mine
           await session(AbortSignal.any([signal, mine.signal]))
-          // Also where it was unlocked again meanwhile: that session is over, another begins at once.
+          // Report it even if already unlocked again: this session is over and a new one starts.
           if (mine.signal.aborted && !signal.aborted) ended()
         }
         await Promise.race([next, stop])

@@ -1,6 +1,6 @@
 /**
- * A random passphrase in a file of the user's own configuration directory, for machines without a keychain where
- * nobody can be asked at every start. It stands apart from the data directory, so that a copy of that alone opens nothing.
+ * A generated passphrase for unattended machines without an OS keychain. It is stored in the user's configuration directory,
+ * so a copy of the data directory alone cannot be decrypted.
  */
 import { createHash } from 'node:crypto'
 import { readFile, rm } from 'node:fs/promises'
@@ -10,13 +10,13 @@ import { VivimError } from '../../contract/errors.ts'
 import { toBase32 } from '../../contract/ids.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 
-/** The file for one data directory. */
+/** Returns the passphrase file's path for a data directory. */
 export function generatedPath(configDirectory: string, dataDirectory: string): string {
   const name = createHash('sha256').update(resolve(dataDirectory)).digest('hex').slice(0, 16)
   return join(configDirectory, `passphrase-${name}`)
 }
 
-/** The passphrase's text, or undefined where none was made. */
+/** Returns the generated passphrase, or undefined if there is none. */
 export async function readGenerated(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, 'utf8')
@@ -26,7 +26,7 @@ export async function readGenerated(path: string): Promise<string | undefined> {
   }
 }
 
-/** Makes one, or answers the one that is there. */
+/** Returns the existing passphrase or generates one. */
 export async function makeGenerated(path: string, random: RandomBytes): Promise<string> {
   const there = await readGenerated(path)
   if (there !== undefined) return there
@@ -36,7 +36,7 @@ export async function makeGenerated(path: string, random: RandomBytes): Promise<
   return text
 }
 
-/** A data directory whose key file is copied to `to` opens there by the same passphrase, whatever becomes of its own. */
+/** Copies the passphrase for data directory `to`, so its copy of the key file opens even if the original's changes. */
 export async function copyGenerated(configDirectory: string, from: string, to: string): Promise<void> {
   const text = await readGenerated(generatedPath(configDirectory, from))
   if (text !== undefined) await replaceFile(generatedPath(configDirectory, to), Buffer.from(text))

@@ -105,7 +105,7 @@ describe('a new store', () => {
     await use(first)
     expect(first.said()).toMatch(/no keychain.*\n.*Enter.*\n/)
     expect(first.said()).toMatch(/at least 8/)
-    expect(first.said()).toMatch(/differ/)
+    expect(first.said()).toMatch(/do not match/)
     expect(first.said()).not.toContain('long enough')
     expect(await (await use(start(['wrong', 'long enough']))).get('account:a')).toEqual(secret)
   })
@@ -145,7 +145,7 @@ describe('a store with keys', () => {
     for (const needs of [{}, { passphraseFile: path }, { generate: true }]) {
       await expect(openKeychain(start(['typed it', 'typed it'], needs).needs)).rejects.toMatchObject({
         code: 'keychain-unavailable',
-        detail: expect.stringContaining('24 words'),
+        detail: expect.stringContaining('recovery phrase'),
       })
     }
     expect(await readdir(directory)).toEqual(['keychain.txt'])

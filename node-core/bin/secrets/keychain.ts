@@ -1,8 +1,7 @@
 /**
- * Which keychain a node opens with.
- *
- * Invariants: a store stays with the backend that holds its keys; when that one is gone the person is told, and no
- * other is tried in its place. Only recovering with the phrase chooses anew.
+ * Selects and opens a node's keychain.
+ * Invariant: a store keeps the backend that holds its keys. An unavailable backend is an error, with no fallback. Only
+ * recovery from the phrase selects a new one.
  */
 import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -19,23 +18,23 @@ import { askNewPassphrase, askPassphrase, givenPassphrase, minPassphraseLength }
 export interface KeychainDeps {
   /** The data directory. */
   readonly directory: string
-  /** The user's own, for a generated passphrase. */
+  /** The user's configuration directory, which holds generated passphrases. */
   readonly configDirectory: string
   readonly passphraseFile: string | undefined
   /** systemd's `$CREDENTIALS_DIRECTORY`. */
   readonly credentialsDirectory: string | undefined
-  /** Where there is neither a keychain nor a passphrase nor somebody to ask: make a passphrase and keep it. */
+  /** Generate and store a passphrase if there is no OS keychain, passphrase or interactive terminal. */
   readonly generate: boolean
   readonly random: RandomBytes
   readonly terminal: Terminal
-  /** What a person has typed for it already: it is not asked again. */
+  /** A passphrase that the user already entered. Skips the prompt. */
   readonly typed?: Uint8Array | undefined
-  /** The system's keychain; throws `keychain-unavailable` where there is none. */
+  /** Opens the OS keychain. Throws `keychain-unavailable` if there is none. */
   readonly openOs: () => Promise<Keychain>
 }
 export interface OpenKeychain {
   readonly keychain: Keychain
-  /** Writes down which backend it is; called once a node has opened with it. */
+  /** Records the backend. Call after the node has opened successfully. */
   remember(): Promise<void>
 }
 
@@ -46,10 +45,7 @@ export async function openKeychain(needs: KeychainDeps): Promise<OpenKeychain> {
   return keychain ? opened(needs, backend, keychain) : await chooseKeychain(needs)
 }
 
-/**
- * Opens or chooses a keychain for recovering with the phrase: the one of before where it still opens. A key file that
- * nobody can open any more is moved aside, not overwritten.
- */
+/** Opens a keychain for recovery, preferring the existing one. A key file that cannot be opened is renamed, not overwritten. */
 export async function openKeychainForRecovery(needs: KeychainDeps): Promise<OpenKeychain> {
   const { directory, terminal } = needs
   try {
@@ -64,7 +60,9 @@ export async function openKeychainForRecovery(needs: KeychainDeps): Promise<Open
       throw error
     if (await hasFileKeychain(directory)) {
       if (terminal.interactive) {
-        const answer = await terminal.ask('The key file does not open. Set it aside and go on with the phrase? [y/N] ')
+        const answer = await terminal.ask(
+          'The key file does not open. Set it aside and continue with the recovery phrase? [y/N] ',
+        )
         if (!/^y(es)?$/i.test(answer.trim())) throw error
       }
       await rename(join(directory, 'keychain.json'), join(directory, 'keychain.json.before-recovery'))
@@ -84,7 +82,7 @@ const opened = ({ directory }: KeychainDeps, known: Backend | undefined, keychai
 
 async function openOsBackend({ openOs, passphraseFile, terminal }: KeychainDeps): Promise<Keychain> {
   if (passphraseFile !== undefined)
-    terminal.say('This store’s keys rest in the system’s keychain; the passphrase file is not used.')
+    terminal.say('This store’s keys are stored in the system’s keychain; the passphrase file is not used.')
   try {
     return await openOs()
   } catch (cause) {
@@ -92,8 +90,8 @@ async function openOsBackend({ openOs, passphraseFile, terminal }: KeychainDeps)
     throw new VivimError(
       'keychain-unavailable',
       [
-        'This store’s keys were put into the system’s keychain, and it does not answer now. Start where it is unlocked (a desktop session);',
-        'if it is gone for good, “vivim account recover” brings the keys back with the 24 words.',
+        'This store’s keys are in the system’s keychain, which is not responding. Run this in a desktop session with the keychain unlocked;',
+        'if the keychain is lost, “vivim account recover” restores the keys from the recovery phrase.',
       ].join(' '),
       { cause },
     )
@@ -105,7 +103,7 @@ async function openFileBackend(needs: KeychainDeps): Promise<Keychain> {
   if (!(await hasFileKeychain(directory))) {
     throw new VivimError(
       'keys-missing',
-      'The key file keychain.json is gone from the data directory. Put it back, or run “vivim account recover”.',
+      'The key file keychain.json is missing from the data directory. Put it back, or run “vivim account recover”.',
     )
   }
   const open = (passphrase: Uint8Array) => openFileKeychain({ directory, passphrase, random })
@@ -123,7 +121,7 @@ async function openFileBackend(needs: KeychainDeps): Promise<Keychain> {
   if (!terminal.interactive) {
     throw new VivimError(
       'passphrase-needed',
-      'The keys are sealed with a passphrase. Give --passphrase-file FILE, or run this in a terminal.',
+      'The keys are encrypted with a passphrase. Use --passphrase-file FILE, or run this in a terminal.',
     )
   }
   for (let tries = 1; ; tries++) {
@@ -152,7 +150,7 @@ async function chooseKeychain(needs: KeychainDeps): Promise<OpenKeychain> {
   }
 }
 
-/** Where a person was asked for it by a window: by the same rule as in a terminal. */
+/** Applies the terminal prompt's length rule to a new passphrase entered in the UI. */
 function validateNewPassphrase(typed: Uint8Array): Uint8Array {
   if ([...new TextDecoder().decode(typed)].length < minPassphraseLength)
     throw new VivimError('bad-request', `A passphrase needs at least ${minPassphraseLength} characters.`)
@@ -164,7 +162,7 @@ async function newPassphrase(
   cause: VivimError,
 ): Promise<{ text: string; cost?: KdfCost }> {
   if (terminal.interactive) {
-    terminal.say('This machine has no keychain to keep your keys in, so a passphrase protects them: you give it at every start.')
+    terminal.say('This machine has no keychain to keep your keys in, so a passphrase protects them: you enter it at every start.')
     terminal.say('Press Enter for a random one instead, kept in a file that only you can read.')
     const text = await askNewPassphrase(terminal, true)
     if (text !== undefined) return { text }
@@ -179,7 +177,7 @@ async function newPassphrase(
   const text = await makeGenerated(path, random)
   terminal.say(`There is no keychain here, so a random passphrase was made. It protects your keys and is kept in ${path}.`)
   terminal.say(
-    'Whoever can read that file and the data directory can read your data. “vivim account passphrase” sets one that only you know.',
+    'Anyone who can read that file and the data directory can read your data. “vivim account passphrase” sets one that only you know.',
   )
   return { text, cost: randomCost }
 }

@@ -1,4 +1,4 @@
-/** A data directory whose store is gone: what is left of it must not quietly become a new one. */
+/** Detects a missing database, so that it is not silently replaced with an empty one. */
 
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -6,8 +6,8 @@ import { VivimError } from '../../contract/errors.ts'
 import { readMarker } from './marker.ts'
 
 /**
- * Whether there was a store and it is gone, or was never there. The marker says that one was opened once; an empty file
- * is what a first start that was cut off leaves, which may go on.
+ * Distinguishes a lost store from a new one by the marker written after the first open. An empty file without a marker comes
+ * from an interrupted first start and counts as new.
  */
 export async function storeState(directory: string): Promise<'there' | 'lost' | 'new'> {
   const facts = await stat(join(directory, 'store.db')).catch(() => undefined)
@@ -15,11 +15,8 @@ export async function storeState(directory: string): Promise<'there' | 'lost' | 
   return (await readMarker(directory)) === undefined ? 'new' : 'lost'
 }
 
-/** Error: `storage-corrupt` where the store is gone. */
+/** Throws `storage-corrupt` if the store is lost. */
 export async function refuseLostStore(directory: string): Promise<void> {
   if ((await storeState(directory)) === 'lost')
-    throw new VivimError(
-      'storage-corrupt',
-      `${join(directory, 'store.db')} is gone or empty, and no new one is begun in its place.`,
-    )
+    throw new VivimError('storage-corrupt', `${join(directory, 'store.db')} is missing or empty. No new database was created.`)
 }

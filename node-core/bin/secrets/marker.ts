@@ -1,18 +1,18 @@
 /**
- * `keychain.txt` in the data directory says which backend holds the store's keys, so that a backend that is gone is
- * noticed and explained. Invariant: it is written once a node has opened with that backend, never before.
+ * `keychain.txt` in the data directory records which backend holds the keys, so that a missing backend can be reported.
+ * Invariant: it is written only after a node has opened with that backend.
  */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isMissing, replaceFile } from '../../adapters/durable-file.ts'
 import { VivimError } from '../../contract/errors.ts'
 
-/** `os`: the system's keychain. `file`: `keychain.json`, sealed with a passphrase. */
+/** `os`: the OS keychain. `file`: `keychain.json`, encrypted with a passphrase. */
 export type Backend = 'os' | 'file'
 
 const pathIn = (directory: string): string => join(directory, 'keychain.txt')
 
-/** Undefined where none was written. Error: `keychain-corrupt` for a word that it never holds. */
+/** Returns undefined if there is no marker. Error: `keychain-corrupt` for an unknown value. */
 export async function readMarker(directory: string): Promise<Backend | undefined> {
   const text = await readFile(pathIn(directory), 'utf8').catch((error: unknown) => {
     if (isMissing(error)) return undefined

@@ -1,8 +1,7 @@
 /**
- * Bringing a store's keys from the system's keychain into a key file, and back.
- *
- * Invariant: `keychain.txt` names a place that holds everything, at every moment. So the new place is filled and read back
- * first, the marker is changed then, and the old place is emptied last; what is cut off leaves copies, never a gap.
+ * Moves a store's keys between the OS keychain and a key file.
+ * Invariant: `keychain.txt` always names a backend that has every key. A move copies and verifies the keys, updates the
+ * marker, then clears the old backend. An interruption can leave duplicates but never loses a key.
  */
 import { rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -19,16 +18,16 @@ export interface MoveOptions {
   readonly directory: string
   readonly random: RandomBytes
   readonly cost?: KdfCost | undefined
-  /** Called after each step that a crash could follow. */
+  /** Called after each step, so tests can simulate a crash. */
   readonly onStep?: (step: 'filled' | 'placed' | 'marked' | 'emptied') => void
 }
 
-/** The folder in which a key file is made before it takes its place. */
+/** Staging folder for a new key file. */
 const stagingFolder = 'keychain.moving'
 
 /**
- * @param entries every name that `from` may hold
- * @param passphrase filled with zeros
+ * @param entries all entry names that `from` may contain
+ * @param passphrase zeroed after use
  */
 export async function moveToFile(
   from: Keychain,
@@ -39,7 +38,7 @@ export async function moveToFile(
   const again = Uint8Array.from(passphrase)
   const folder = join(directory, stagingFolder)
   try {
-    // What an attempt that was cut off left there.
+    // Remove the leftovers of an interrupted move.
     await rm(folder, { recursive: true, force: true })
     const made = await openFileKeychain({ directory: folder, passphrase, random, ...(cost && { cost }) })
     const there = await copy(from, made, entries)
@@ -63,7 +62,7 @@ export async function moveToFile(
   }
 }
 
-/** The key file is removed last; `to` has proved to keep what it is given. */
+/** Moves the keys to the OS keychain. Deletes the key file only after verifying the copies. */
 export async function moveToOs(from: FileKeychain, to: Keychain, { directory, onStep }: MoveOptions): Promise<Keychain> {
   await makeFolder(join(directory, stagingFolder))
   const there = await copy(from, to, await from.entries())
@@ -77,8 +76,8 @@ export async function moveToOs(from: FileKeychain, to: Keychain, { directory, on
 }
 
 /**
- * Ends a move into the keychain, also one that was cut off: its folder is there still, and the marker says that the keychain has
- * everything. A key file without that folder was put there by somebody else, and stays.
+ * Completes a possibly interrupted move to the OS keychain. The key file is deleted only if the staging folder exists and
+ * the marker says `os`; otherwise someone else put it there.
  */
 export async function finishMove(directory: string, place: KeyBackend): Promise<void> {
   const folder = join(directory, stagingFolder)
@@ -89,8 +88,8 @@ export async function finishMove(directory: string, place: KeyBackend): Promise<
 }
 
 /**
- * Deletes of the keychain what a key file holds just so: what a move that was cut off left there.
- * @param names what is in the keychain
+ * Deletes OS keychain entries that are identical in the key file, left by an interrupted move.
+ * @param names the entries in the OS keychain
  */
 export async function removeCopies(keychain: Keychain, file: FileKeychain, names: readonly string[]): Promise<void> {
   for (const name of names) {
@@ -101,7 +100,7 @@ export async function removeCopies(keychain: Keychain, file: FileKeychain, names
   }
 }
 
-/** Answers the names of what was there. */
+/** Copies the entries that exist and returns their names. */
 async function copy(from: Keychain, to: Keychain, entries: readonly string[]): Promise<string[]> {
   const there: string[] = []
   for (const entry of entries) {
@@ -111,8 +110,8 @@ async function copy(from: Keychain, to: Keychain, entries: readonly string[]): P
     await to.set(entry, secret)
     secret.fill(0)
   }
-  // An empty place would be taken for a lost one.
-  if (there.length === 0) throw new VivimError('keys-missing', `Nothing of this store is in: ${from.name}.`)
+  // An empty destination would later look like lost keys.
+  if (there.length === 0) throw new VivimError('keys-missing', `No keys for this store were found in: ${from.name}.`)
   return there
 }
 
@@ -122,13 +121,14 @@ async function compare(from: Keychain, to: Keychain, entries: readonly string[])
     const same = wanted && kept && Buffer.compare(wanted, kept) === 0
     wanted?.fill(0)
     kept?.fill(0)
-    if (!same) throw new VivimError('keychain-unavailable', `It does not keep what it is given: ${to.name}. Nothing was changed.`)
+    if (!same)
+      throw new VivimError('keychain-unavailable', `The keychain failed to store a key: ${to.name}. Nothing was changed.`)
   }
 }
 
 async function empty(from: Keychain, entries: readonly string[]): Promise<void> {
   for (const entry of entries) {
-    // The new place is in use already: a copy that cannot be deleted now is found at the next start.
+    // The new backend is already active. A failed deletion is retried at the next start.
     await from.delete(entry).catch(() => undefined)
   }
 }

@@ -1,4 +1,4 @@
-/** Where the passphrase of a key file comes from: a file, a systemd credential, the terminal. Never argv or the environment. */
+/** Reads the key file's passphrase from a file, a systemd credential or a prompt, never from argv or the environment. */
 import { readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isMissing } from '../../adapters/durable-file.ts'
@@ -6,11 +6,11 @@ import { VivimError } from '../../contract/errors.ts'
 import { passphraseBytes } from '../../crypto/passphrase.ts'
 import type { Terminal } from '../cli/terminal.ts'
 
-/** As short as a new passphrase may be, in characters. */
+/** Minimum length of a new passphrase, in characters. */
 export const minPassphraseLength = 8
 const longestFile = 1024
 
-/** The passphrase that was given without a person: `--passphrase-file`, else a systemd credential. */
+/** Reads the passphrase from `--passphrase-file`, otherwise from a systemd credential. */
 export async function givenPassphrase(
   { passphraseFile, credentialsDirectory }: { passphraseFile: string | undefined; credentialsDirectory: string | undefined },
   say: (line: string) => void,
@@ -39,21 +39,21 @@ async function read(path: string): Promise<string | undefined> {
 function bytesOf(text: string, path: string): Uint8Array {
   const bytes = passphraseBytes(text)
   if (bytes.length === 0) throw new VivimError('bad-request', `The passphrase file ${path} is empty.`)
-  if (bytes.length > longestFile) throw new VivimError('bad-request', `The passphrase file ${path} is too long to be one.`)
+  if (bytes.length > longestFile) throw new VivimError('bad-request', `The passphrase file ${path} is too long.`)
   return bytes
 }
 
 async function warnIfReadableByOthers(path: string, say: (line: string) => void): Promise<void> {
-  // Windows tells nothing by the mode, and what is no plain file (a pipe) is gone once it was read.
+  // File modes are meaningless on Windows, and a pipe's content is gone once read.
   const facts = process.platform === 'win32' ? undefined : await stat(path).catch(() => undefined)
   if (facts?.isFile() && facts.mode & 0o077) say(`Other users of this machine can read ${path}; “chmod 600” keeps them out.`)
 }
 
-/** Asks for a passphrase that exists. */
+/** Prompts for the existing passphrase. */
 export const askPassphrase = async (terminal: Terminal, question = 'Passphrase: ', signal?: AbortSignal): Promise<Uint8Array> =>
   passphraseBytes(await terminal.askHidden(question, signal))
 
-/** Asks for a new one, twice. Undefined where the person pressed Enter and `mayBeEmpty`. */
+/** Prompts twice for a new passphrase. Returns undefined for empty input if `mayBeEmpty` is set. */
 export async function askNewPassphrase(
   terminal: Terminal,
   mayBeEmpty: boolean,
@@ -63,7 +63,7 @@ export async function askNewPassphrase(
     const text = await terminal.askHidden('New passphrase: ', signal)
     if (text === '' && mayBeEmpty) return undefined
     if ([...text].length < minPassphraseLength) terminal.say(`It needs at least ${minPassphraseLength} characters.`)
-    else if ((await terminal.askHidden('The same again: ', signal)) === text) return text
-    else terminal.say('The two differ; once more.')
+    else if ((await terminal.askHidden('Repeat passphrase: ', signal)) === text) return text
+    else terminal.say('The passphrases do not match. Try again.')
   }
 }

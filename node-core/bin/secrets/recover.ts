@@ -1,11 +1,11 @@
-/** Bringing a store's keys back with the 24 words, while no node runs. */
+/** Recovers a store's keys from the recovery phrase while the node is stopped. */
 import { type RecoverDeps, type Recovered, recoverStore } from '../../app/restore/recover.ts'
 import type { Context, OpenKeychainOptions } from '../cli/context.ts'
 import { refuseLostStore } from './lost-store.ts'
 
 /**
- * The account's keys, anew in the keychain of before or in another where that is gone; this node becomes a new device.
- * Errors: `phrase-invalid`, `phrase-mismatch`, `store-locked`, `storage-corrupt`, the keychains'.
+ * Recreates the account's keys in the existing keychain, or a new one if it is gone. This node becomes a new device.
+ * Errors: `phrase-invalid`, `phrase-mismatch`, `store-locked`, `storage-corrupt` and keychain errors.
  */
 export async function recoverKeys(
   context: Context,
@@ -14,7 +14,7 @@ export async function recoverKeys(
 ): Promise<Recovered & { keychain: string }> {
   const { systemClock: clock, systemRandom: random } = await import('../../adapters/clock.ts')
   const config = context.config()
-  // a store that is lost does not quietly become an empty one
+  // Do not silently replace a lost store with an empty one.
   await refuseLostStore(config.dataDirectory)
   const { keychain, remember } = await context.keychain(config, { ...wishes, anew: true })
   const recovered = await recoverStore(config.dataDirectory, phrase, {

@@ -1,20 +1,20 @@
-/** The keychain that a node works with: it stays the same to the node while the keys move to another place. */
+/** A keychain wrapper whose backend can change while the node runs. */
 import { FileKeychain } from '../../adapters/keychain-file/keychain.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { KeyBackend, Keychain, MovableKeychain } from '../../ports/keychain.ts'
 import { type MoveOptions, moveToFile, moveToOs, removeCopies } from './move.ts'
 
 export interface StoreKeychainDeps extends MoveOptions {
-  /** The system's keychain; throws `keychain-unavailable` where there is none. */
+  /** Opens the OS keychain. Throws `keychain-unavailable` if there is none. */
   readonly openOs: () => Promise<Keychain>
-  /** Told when the keys have moved. */
+  /** Called after the keys have moved. */
   readonly onMoved?: ((keychain: MovableKeychain) => void | Promise<void>) | undefined
 }
 
 export class StoreKeychain implements MovableKeychain {
   #current: Keychain
   readonly #parts: StoreKeychainDeps
-  /** While the keys move nothing is read or written. */
+  /** Serializes operations so that no read or write overlaps a move. */
   #last: Promise<unknown> = Promise.resolve()
 
   constructor(current: Keychain, parts: StoreKeychainDeps) {
@@ -48,7 +48,7 @@ export class StoreKeychain implements MovableKeychain {
   moveTo(place: KeyBackend, entries: readonly string[], passphrase: Uint8Array): Promise<void> {
     return this.#inTurn(async () => {
       try {
-        if (place === this.place) throw new VivimError('already-there', `The keys rest there already: ${this.name}.`)
+        if (place === this.place) throw new VivimError('already-there', `The keys are already stored there: ${this.name}.`)
         if (place === 'os') {
           const file = this.#file()
           await file.checkPassphrase(passphrase)
@@ -61,7 +61,7 @@ export class StoreKeychain implements MovableKeychain {
     })
   }
 
-  /** Where the keys rest in a key file: deletes what a move that was cut off left of them in the system's keychain. */
+  /** If the backend is a key file, deletes copies that an interrupted move left in the OS keychain. */
   dropCopies(names: readonly string[]): Promise<void> {
     return this.#inTurn(async () => {
       if (!(this.#current instanceof FileKeychain) || names.length === 0) return
@@ -71,7 +71,7 @@ export class StoreKeychain implements MovableKeychain {
 
   #file(): FileKeychain {
     if (this.#current instanceof FileKeychain) return this.#current
-    throw new VivimError('keychain-unavailable', `The keys rest in ${this.name}: there is no passphrase of ours.`)
+    throw new VivimError('keychain-unavailable', `The keys are stored in ${this.name}, which does not use a VIVIM passphrase.`)
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
