@@ -88,7 +88,7 @@ describe('options with values', () => {
 
   it('are known, or named', () => {
     expect(fault(['list', '--bogus'])).toMatch(/^There is no option “--bogus”; “vivim list --help” lists/)
-    expect(fault(['search', 'a', '-x'])).toMatch(/^There is no option “-x”.*behind “--”\.$/)
+    expect(fault(['search', 'a', '-x'])).toMatch(/^There is no option “-x”.*after “--”\.$/)
     expect(fault(['list', '--limit', '--json'])).toMatch(/^--limit takes a whole number from 1/)
   })
 })
