@@ -1,0 +1,2 @@
+/** Notifications and refresh hints, raised by the other social features. */
+export type { Notifications } from './types.ts'

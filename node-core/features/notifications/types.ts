@@ -1,0 +1,29 @@
+import type { Notification, RefreshTopic } from '../../contract/api/notifications.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Person } from '../../contract/person.ts'
+
+export interface Notice {
+  kind: Notification['kind']
+  /** The actor id of the person who caused it. */
+  from: string
+  subject?: string | undefined
+  text?: string | undefined
+  /** Distinguishes notices with the same kind, sender and subject. Without it, repeats are dropped. */
+  key?: string | undefined
+}
+export interface Senders {
+  person(account: Did, id: string): Promise<Person>
+  isHidden(account: Did, id: string): Promise<boolean>
+}
+export interface Notifications {
+  /** Stores a notification. Idempotent. Does nothing for the account's own actions, or a muted or blocked sender. */
+  notify(account: Did, notice: Notice): Promise<void>
+  /** Deletes the notification that `notify` stored for the same notice. */
+  retract(account: Did, notice: Notice): Promise<void>
+  /** Deletes every notification about a subject. */
+  retractAll(account: Did, subject: string): Promise<void>
+  /** Tells open screens to reload a topic. Changes to records do this by themselves. */
+  refresh(account: Did, topic: RefreshTopic): void
+  /** Called once by the people feature, which is created later. */
+  setSenders(senders: Senders): void
+}

@@ -1,0 +1,2 @@
+/** Profiles, follows, mutes, blocks, requests from strangers, and reports. */
+export type { OwnProfile, People, RemoteProfile } from './types.ts'

@@ -1,0 +1,73 @@
+import type { z } from 'zod'
+import type { BlobId, Did } from '../../contract/ids.ts'
+import type { Person } from '../../contract/person.ts'
+
+export interface OwnProfile {
+  /** Lower case, without a host. */
+  handle: string
+  name: string
+  bio: string
+  avatar?: { blob: BlobId; mediaType: string } | undefined
+  approveFollowers: boolean
+  created: number
+  updated: number
+}
+
+/** Another person's profile, as plain text. Overlong text is truncated. */
+export interface RemoteProfile {
+  /** Without a host. */
+  handle: string
+  name: string
+  bio: string
+  /** An image URL for a Fediverse account, a blob id for a VIVIM account. */
+  avatar?: string | undefined
+  /** The public profile page. */
+  url?: string | undefined
+  /** An older profile never replaces a newer one. */
+  updated: number
+}
+
+/** One kind of content in the request queue. */
+export interface RequestQueue<T> {
+  /** Holds `value` for approval and notifies the user. The same sender and key replace it. Error: `too-many-requests`. */
+  hold(account: Did, request: { from: string; key: string; text: string; value: T }): Promise<void>
+  get(account: Did, from: string, key: string): Promise<T | undefined>
+  withdraw(account: Did, from: string, key: string): Promise<void>
+}
+export interface RequestKind<T> {
+  name: string
+  schema: z.ZodType<T>
+  /** Must be idempotent. */
+  accept(account: Did, from: string, value: T): Promise<void>
+  decline?(account: Did, from: string, value: T): Promise<void>
+}
+
+/** Every `id` is an actor id. Only `resolve` waits for the network. */
+export interface People {
+  profileOf(account: Did): Promise<OwnProfile | undefined>
+  /** Error: `conflict`, asking the user to create a profile. */
+  requireProfile(account: Did): Promise<OwnProfile>
+  /** The local account with this handle, ignoring case. */
+  accountByHandle(handle: string): Promise<Did | undefined>
+  /** Resolves handle@host, a DID, an actor URL or an invite link, and stores the profile. Error: `not-found`. */
+  resolve(account: Did, who: string): Promise<string>
+  /** Returns a placeholder for an unknown person, and fetches the profile in the background. */
+  person(account: Did, id: string): Promise<Person>
+  remember(account: Did, id: string, profile: RemoteProfile): Promise<void>
+  /** Registers the source of profiles for actor URLs. */
+  setProfileSource(source: (account: Did, actor: string) => Promise<RemoteProfile>): void
+  /** Accepted follows only, here and in the next four methods. */
+  followers(account: Did): Promise<string[]>
+  following(account: Did): Promise<string[]>
+  counts(account: Did): Promise<{ followers: number; following: number }>
+  isFollower(account: Did, id: string): Promise<boolean>
+  isFollowing(account: Did, id: string): Promise<boolean>
+  isBlocked(account: Did, id: string): Promise<boolean>
+  /** Muted or blocked. */
+  isHidden(account: Did, id: string): Promise<boolean>
+  /** The user asked to follow this person, or accepted a request from them. Everyone else is a stranger. */
+  isTrusted(account: Did, id: string): Promise<boolean>
+  defineRequest<T>(kind: RequestKind<T>): RequestQueue<T>
+  /** Calls `listener` after a follower is accepted. */
+  onFollower(listener: (account: Did, id: string) => Promise<void>): void
+}
