@@ -19,3 +19,22 @@ export interface DnsResolver {
   /** Every address of a host, IPv4 and IPv6; rejects where it has none. */
   addressesOf(host: string): Promise<string[]>
 }
+
+export interface HttpRequest {
+  /** Makes the request a POST, which follows no redirects. */
+  readonly body?: Uint8Array | string
+  /** A function is called again for each redirect, so that it can sign the new URL. */
+  readonly headers?: Record<string, string> | ((url: URL) => Record<string, string> | Promise<Record<string, string>>)
+  /** Maximum response size in bytes. */
+  readonly limit: number
+  readonly signal?: AbortSignal | undefined
+}
+export interface HttpResponse extends WebResponse {
+  readonly status: number
+  /** Names are lower-case. */
+  readonly headers: Readonly<Record<string, string | string[] | undefined>>
+}
+export interface HttpClient extends Web {
+  /** Returns the response whatever its status. Errors: `bad-request`, `forbidden`, `too-large`, `peer-unreachable`. */
+  request(url: string, request: HttpRequest): Promise<HttpResponse>
+}

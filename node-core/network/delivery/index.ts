@@ -1,0 +1,3 @@
+/** Authenticated, encrypted, at-least-once messages between accounts. See docs/delivery.md. */
+export { type ActorId, defineMessage, defineRequest, type Incoming, isDid, type MessageKind } from './message.ts'
+export type { Bridge, Contact, Delivery, InboxRequest, NetworkMode, Outgoing, Resolver, Transport } from './types.ts'

@@ -1,0 +1,161 @@
+/** The interface of delivery: for features, for transports, and for the ActivityPub bridge. */
+import type { IncomingHttpHeaders } from 'node:http'
+import type { Did } from '../../contract/ids.ts'
+import type { RecordBatch } from '../../features/records/index.ts'
+import type { HttpClient } from '../../ports/web.ts'
+import type { ActorId, Incoming, MessageKind, RequestKind } from './message.ts'
+
+export interface Addresses {
+  /** HTTPS origins. At most 4. */
+  readonly urls: readonly string[]
+  /** Multiaddrs of the home node. At most 16. */
+  readonly peers: readonly string[]
+  /** Multiaddrs of relays that keep a mailbox for the account. At most 4. */
+  readonly relays: readonly string[]
+}
+/** A verified contact card. Its addresses are the account's own claim. */
+export interface Contact extends Addresses {
+  readonly account: Did
+  /** The home node's instance key, from which its peer id is derived. */
+  readonly instance: Did
+  /** The device that signed the card. */
+  readonly device: Did
+  /** X25519 public key. */
+  readonly key: Uint8Array
+  readonly sequence: number
+  /** The signed card. */
+  readonly bytes: Uint8Array
+}
+
+export interface Transport {
+  readonly name: string
+  /** Stores envelopes for later. It is tried last, and never for requests. */
+  readonly mailbox?: boolean
+  reaches(to: Contact): boolean
+  /**
+   * Passes the envelope to `receive` on the recipient's node, and returns that result or rethrows that `VivimError`.
+   * A 4xx error that is not retryable rejects the message for good. After any other error the next transport is tried.
+   */
+  send(to: Contact, envelope: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined>
+}
+/** Looks up a contact card, which the caller verifies. */
+export type Resolver = (account: Did, signal: AbortSignal) => Promise<Uint8Array | undefined>
+
+/** Returns false to refuse a message or request. */
+export type Filter = (traffic: {
+  account: Did
+  peer: ActorId
+  direction: 'in' | 'out'
+  type: string
+}) => boolean | Promise<boolean>
+
+export interface Outgoing {
+  readonly account: Did
+  /** 26 characters, the same for every recipient and retry. */
+  readonly id: string
+  readonly time: number
+  readonly type: string
+  readonly body: unknown
+}
+export interface InboxRequest {
+  /** Path and query, as received. */
+  readonly url: string
+  readonly headers: IncomingHttpHeaders
+  readonly body: Buffer
+  /** The parsed body, at most 32 levels deep. */
+  readonly json: Record<string, unknown>
+}
+export interface Bridge {
+  /** Sends to one actor URL, or returns at once if the type has no translation. Errors count as in {@link Transport}. */
+  deliver(message: Outgoing, to: ActorId, signal: AbortSignal): Promise<void>
+  /** Handles a POST to `/inbox` or `/actor/{did}/inbox` that is not a VIVIM envelope. Returning means 202. */
+  receive(request: InboxRequest): Promise<void>
+}
+
+export interface Resolved {
+  readonly id: ActorId
+  /** `name@host`, if WebFinger confirmed it. */
+  readonly handle?: string
+}
+export type NetworkMode = 'off' | 'lan' | 'internet'
+
+export interface Messaging {
+  /** Gives the account an encryption key and a home node, if it has none. Call it in the batch that saves a profile. */
+  activate(batch: RecordBatch, account: Did): Promise<void>
+  /** Whether the account is activated and this node is its home node. False for accounts that are not open here. */
+  isHome(account: Did): Promise<boolean>
+  /** Queues a message in `batch` and returns its id. The account may be among the recipients. Error: `too-large`. */
+  send<Body>(batch: RecordBatch, account: Did, kind: MessageKind<Body>, body: Body, to: readonly ActorId[]): string
+  /** Drops the undelivered copies of a message. */
+  cancel(batch: RecordBatch, id: string): Promise<void>
+  /** Handlers of a kind run in order of registration and must be idempotent. A 4xx error that is not retryable is final. */
+  on<Body>(kind: MessageKind<Body>, handler: (message: Incoming<Body>) => void | Promise<void>): void
+  /** Never call it inside `records.update`. Errors: the handler's code, `peer-unreachable`, `network-off`, `profile-needed`. */
+  request<Body, Reply>(account: Did, to: ActorId, kind: RequestKind<Body, Reply>, body: Body, signal?: AbortSignal): Promise<Reply>
+  answer<Body, Reply>(kind: RequestKind<Body, Reply>, handler: (request: Incoming<Body>) => Reply | Promise<Reply>): void
+  addFilter(filter: Filter): void
+  /**
+   * Resolves `handle@host[:port]`, a DID, an invite link or an actor URL, and remembers the contact card. Never call it
+   * inside `records.update`. Errors: `bad-request`, `not-found`, `peer-unreachable`, `network-off`, `domain-blocked`.
+   */
+  resolve(account: Did, who: string, signal?: AbortSignal): Promise<Resolved>
+  /** The known card of `who`, without using the network. */
+  contact(account: Did, who: ActorId): Promise<Contact | undefined>
+  /** Verifies and remembers a card that a third party passed on. Safe inside `records.update`. Error: `record-invalid`. */
+  learn(account: Did, card: Uint8Array): Promise<Contact>
+  /** The `host[:port]` of `who`, if that host confirms it. May use the network; cached; never throws. */
+  verifiedHost(account: Did, who: ActorId): Promise<string | undefined>
+}
+
+/** None of these uses the network, so all are safe inside `records.update` once the account is activated. */
+export interface Cryptography {
+  /** A self-contained signed statement (about 1 KiB more than the body) that anyone can check. */
+  sign<Body>(account: Did, kind: MessageKind<Body>, body: Body): Promise<Uint8Array>
+  /** Checks a statement for `account`, and remembers the signer's card. Error: `proof-invalid`. */
+  verify<Body>(account: Did, kind: MessageKind<Body>, statement: Uint8Array): Promise<{ from: Did; time: number; body: Body }>
+  /** HPKE to a known contact or to the account itself. Message bodies are encrypted already. Error: `not-found`. */
+  seal(account: Did, to: ActorId, associatedData: string, plain: Uint8Array): Promise<Uint8Array>
+  /** Error: `envelope-invalid`. */
+  open(account: Did, associatedData: string, sealed: Uint8Array): Promise<Uint8Array>
+  /**
+   * Adds `contactCard` and a FEP-8b32 `proof` by this node's device key. `verificationMethod` defaults to the device's
+   * did:key; an actor's key URL must end in `#<multibase key>`.
+   */
+  prove<T extends object>(account: Did, document: T, verificationMethod?: string): Promise<T & { contactCard: string; proof: object }>
+  /** The account's current card. Error: `profile-needed`. */
+  card(account: Did): Promise<Contact>
+}
+
+export interface Network {
+  /** The SSRF-guarded client. It enforces the domain lists and the opt-in: errors `domain-blocked`, `network-off`. */
+  readonly http: HttpClient
+  /** The node's public origin. */
+  publicUrl(): string | undefined
+  /** Overrides the configured public URL, for a tunnel. `undefined` restores it. */
+  setPublicUrl(url: string | undefined): void
+  mode(): NetworkMode
+  /** Applies a mode that was changed at run time. The caller stores the setting. */
+  setMode(mode: NetworkMode): void
+  /** Whether the domain lists permit `host[:port]`. */
+  allowsHost(host: string): boolean
+  addTransport(transport: Transport): void
+  addResolver(resolver: Resolver): void
+  /** Serves more cards at `/.well-known/vivim/contacts/{did}`, which makes this node a directory. */
+  addDirectory(directory: Resolver): void
+  /** Adds addresses to this node's cards. Call `addressesChanged` when the result changes. */
+  addAddresses(provider: () => Partial<Addresses>): void
+  addressesChanged(): void
+  /** Calls `listener` with each new card of an account whose home is this node, starting when the node starts. */
+  onCard(listener: (card: Contact) => void): void
+  /** The cards of the people that the account has sent messages to. */
+  contacts(account: Did): Promise<Contact[]>
+  /** Ends the back-off for one node (by instance key), or for all. */
+  retryNow(instance?: Did): void
+  /** The inbox. Resolves once the message is handled, with the encrypted reply if it was a request. Throws `VivimError`. */
+  receive(envelope: Uint8Array): Promise<Uint8Array | undefined>
+  setBridge(bridge: Bridge): void
+  /** The inbox for a message that the bridge has verified: filters, limits, validates, deduplicates and handles it. */
+  accept<Body>(kind: MessageKind<Body>, message: Incoming<Body>): Promise<void>
+}
+
+export interface Delivery extends Messaging, Cryptography, Network {}
