@@ -64,6 +64,16 @@ export const catalogue = {
   // account records
   'record-invalid': entry(422, 'The account record is invalid.'),
   'record-expired': entry(422, 'The account record has expired.', true),
+  // delivery
+  'profile-needed': entry(409, 'Create a profile first, for example with “vivim profile set”.'),
+  'network-off': entry(503, 'Networking is off. Turn it on, or give this node a public URL.', true),
+  'peer-unreachable': entry(502, 'The other node cannot be reached.', true),
+  'domain-blocked': entry(403, 'The node’s domain rules do not allow that host.'),
+  'envelope-invalid': entry(400, 'The message is malformed or cannot be decrypted.'),
+  'envelope-expired': entry(400, 'The message is too old or dated in the future. Check the clock.', true),
+  'envelope-replayed': entry(409, 'The message was already received.'),
+  'proof-invalid': entry(403, 'The signature is invalid, or its key may not sign for the sender.'),
+  'not-home': entry(421, 'This node does not receive messages for that account.', true),
   // store
   'store-locked': entry(503, 'Another process has this data directory open.', true),
   'store-foreign': entry(500, 'The data directory does not contain a VIVIM database.'),
