@@ -46,7 +46,23 @@ describe('forms of files', () => {
           expect(found).toEqual(files.map(([path, bytes]) => [path, Buffer.from(bytes).toString('latin1')]))
         },
       ),
+      { seed: 1, numRuns: 300 },
     )
+  })
+
+  it('read thousands of small files without buffering the body', async () => {
+    let sent = 0
+    async function* body() {
+      for (; sent < 3000; sent++) yield Buffer.from(part(`f${sent}`, 'x'.repeat(1000)))
+      yield Buffer.from('--b--\r\n')
+    }
+    let received = 0
+    for await (const { name } of parseMultipart(body(), 'b')) {
+      expect(name).toBe(`f${received++}`)
+      expect(sent - received).toBeLessThan(500)
+      await new Promise(setImmediate)
+    }
+    expect(received).toBe(3000)
   })
 
   it('skip what nobody reads', async () => {

@@ -1,11 +1,9 @@
-/** Streaming parser for `multipart/form-data` files (RFC 7578), with browser-style file name escaping. */
-import { VivimError } from '../contract/errors.ts'
+/** Reads the files of a `multipart/form-data` body (RFC 7578) as streams. */
+import { on } from 'node:events'
+import { Readable } from 'node:stream'
+import { Busboy } from '@fastify/busboy'
+import { isVivimError, VivimError } from '../contract/errors.ts'
 import type { UploadedFile } from '../contract/method.ts'
-
-/** Size limit for a part's headers, in bytes. */
-const headLimit = 16 * 1024
-const lineEnd = Buffer.from('\r\n')
-const headEnd = Buffer.from('\r\n\r\n')
 
 /** Extracts the boundary from a Content-Type. Returns undefined for other media types. */
 export function boundaryOf(mediaType: string | undefined): string | undefined {
@@ -14,74 +12,55 @@ export function boundaryOf(mediaType: string | undefined): string | undefined {
 }
 
 /**
- * Yields files in order, buffering one body chunk at a time. Advancing skips a file's unread bytes.
+ * Yields files in order. Advancing skips a file's unread bytes.
  * Errors: `bad-request` for a malformed or truncated form, and the body stream's errors.
  */
 export async function* parseMultipart(
   body: AsyncIterable<Uint8Array>,
   boundary: string,
 ): AsyncGenerator<UploadedFile, void, undefined> {
-  const pieces = body[Symbol.asyncIterator]()
-  const delimiter = Buffer.from(`\r\n--${boundary}`)
-  // Prepend a CRLF, so the first boundary matches like the others.
-  let held: Buffer = lineEnd
-  const more = async (): Promise<void> => {
-    const { value, done } = await pieces.next()
-    if (done) throw new VivimError('bad-request', 'The form data is truncated.')
-    held = held.length > 0 ? Buffer.concat([held, value]) : Buffer.from(value.buffer, value.byteOffset, value.length)
+  const parser = new Busboy({
+    headers: { 'content-type': `multipart/form-data; boundary="${boundary}"` },
+    preservePath: true,
+    isPartAFile: () => true,
+    limits: { headerSize: 16 * 1024 },
+  })
+  const unread = new Set<Readable>()
+  const fail = (error: Error): void => {
+    for (const file of unread) file.destroy(error)
   }
-  const take = (length: number): Buffer => {
-    const taken = held.subarray(0, length)
-    held = held.subarray(length)
-    return taken
-  }
-
-  /** Yields the bytes before the next boundary, leaving the boundary buffered. */
-  async function* content(): AsyncGenerator<Uint8Array, void, undefined> {
-    for (;;) {
-      const end = held.indexOf(delimiter)
-      // Hold back bytes that could be the start of a boundary.
-      const sure = end === -1 ? held.length - delimiter.length + 1 : end
-      if (sure > 0) yield take(sure)
-      if (end !== -1) return
-      await more()
+  parser.on('error', fail).on('file', (_field, file) => unread.add(file.on('error', fail)))
+  const source = Readable.from(body, { objectMode: false }).on('error', (error) => parser.emit('error', error))
+  // Files smaller than a stream's buffer exert no backpressure of their own.
+  parser.on('file', () => unread.size > 16 && source.unpipe(parser))
+  source.pipe(parser)
+  let count = 0
+  try {
+    for await (const event of on(parser, 'file', { close: ['finish'] })) {
+      const [, file, name] = event as [string, Readable, string | undefined]
+      if (name === undefined) throw new VivimError('bad-request', 'Every part of the form must be a file with a name.')
+      if (unread.size <= 16 && source.listenerCount('data') === 0) source.pipe(parser)
+      count++
+      // Browsers percent-encode these three characters.
+      yield { name: name.replace(/%(22|0D|0A)/g, (escaped) => decodeURIComponent(escaped)), bytes: bytesOf(file) }
+      for await (const _skipped of bytesOf(file));
+      unread.delete(file)
     }
-  }
-
-  for await (const _ of content()) throw new VivimError('bad-request', 'The form does not begin with its boundary.')
-  for (;;) {
-    take(delimiter.length)
-    while (held.length < 2) await more()
-    const mark = take(2).toString('latin1')
-    if (mark === '--') break
-    if (mark !== '\r\n') throw new VivimError('bad-request', 'A form boundary is not followed by a line break.')
-    while (held.indexOf(headEnd) === -1 && held.length <= headLimit) await more()
-    const end = held.indexOf(headEnd)
-    if (end === -1 || end > headLimit) throw new VivimError('bad-request', 'A form part’s headers are too large.')
-    const name = parseFilename(take(end).toString())
-    take(headEnd.length)
-    const bytes = content()
-    yield { name, bytes }
-    for await (const _ of rest(bytes)) {
-      // Discard unread bytes.
-    }
-  }
-  // Ignore the epilogue.
-  for (let next = await pieces.next(); !next.done; next = await pieces.next());
-
-  /** The rest of a file, even if its reader closed the generator early. */
-  async function* rest(bytes: AsyncGenerator<Uint8Array, void, undefined>): AsyncGenerator<Uint8Array, void, undefined> {
-    yield* bytes
-    yield* content()
+    if (count === 0) throw new VivimError('bad-request', 'The form holds no files.')
+  } catch (error) {
+    throw toRequestError(error)
+  } finally {
+    source.destroy()
   }
 }
 
-/** Reads the file name from a part's headers. Throws `bad-request` if it is missing. */
-function parseFilename(head: string): string {
-  // Split only on CRLF, since names can contain other line separators.
-  const disposition = head.split('\r\n').find((line) => /^content-disposition:/i.test(line)) ?? ''
-  const quoted = /;\s*filename="((?:\\"|[^"])*)"/i.exec(disposition)?.[1]
-  if (quoted === undefined) throw new VivimError('bad-request', 'Every part of the form must be a file with a name.')
-  // Browsers percent-encode these three characters; other clients backslash-escape quotes.
-  return quoted.replaceAll('\\"', '"').replaceAll('%22', '"').replaceAll('%0D', '\r').replaceAll('%0A', '\n')
+async function* bytesOf(file: Readable): AsyncGenerator<Uint8Array, void, undefined> {
+  try {
+    yield* file.iterator({ destroyOnReturn: false })
+  } catch (error) {
+    throw toRequestError(error)
+  }
 }
+
+const toRequestError = (cause: unknown): VivimError =>
+  isVivimError(cause) ? cause : new VivimError('bad-request', 'The form data is malformed or truncated.', { cause })

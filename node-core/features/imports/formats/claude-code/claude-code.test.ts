@@ -290,7 +290,7 @@ describe('claude code', () => {
     expect(conversation.messages[1]?.parent).toBe('u1')
   })
 
-  it('notes where requestContext change, and names Windows folders', async () => {
+  it('notes where session fields change, and names Windows folders', async () => {
     const { conversation } = await readOne(
       user('u1', null, 'a', { cwd: 'C:\\work\\app', gitBranch: 'main' }),
       user('u2', 'u1', 'b', { cwd: 'C:\\work\\app', gitBranch: 'fix' }),
