@@ -1,0 +1,27 @@
+/** The circles feature's interface for other features. */
+import type { Did } from '../../contract/ids.ts'
+import type { CircleRole } from '../../contract/policy.ts'
+
+/** A circle that the account is an active member of. */
+export interface Roster {
+  id: string
+  name: string
+  history: boolean
+  /** The circle's logical clock. A member's `since` is its value when they joined. */
+  version: number
+  members: ReadonlyMap<string, { role: CircleRole; since: number }>
+  /** The current key's id. Absent while no key belongs to exactly these members. */
+  epoch: string | undefined
+}
+
+export interface Circles {
+  roster(account: Did, circle: string): Promise<Roster | undefined>
+  rosters(account: Did): Promise<Roster[]>
+  /** True if the account accepted an invitation and the owner's answer has not arrived. */
+  isJoining(account: Did, circle: string): Promise<boolean>
+  epochKey(account: Did, circle: string, epoch: string): Promise<Uint8Array | undefined>
+  /** A circle that `account` owns, as `viewer` (undefined: anonymous) may see it. */
+  view(account: Did, circle: string, viewer?: string): Promise<{ id: string; name: string; description: string; members?: Did[] } | undefined>
+  /** Invites `who` to a circle that `account` owns, for an authenticated `actor`. Errors: `not-found`, `forbidden`. */
+  inviteAs(account: Did, circle: string, actor: string, who: string): Promise<void>
+}
