@@ -1,11 +1,10 @@
 /** Circles: invited groups that share an encryption key. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { person } from '../person.ts'
+import { person, who } from '../person.ts'
 import { circleActions, circleId, circleRoles, circleVisibility } from '../policy.ts'
 import { count, cursor, label, limitOf, nothing, pageOf, time } from './fields.ts'
 
-const who = z.string().trim().min(1).max(8192).describe('handle@host, a DID or an invite link.')
 export const assignableRole = z.enum(circleRoles).exclude(['owner'])
 
 export const circleSettings = z.object({

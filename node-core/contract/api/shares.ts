@@ -1,12 +1,10 @@
 /** Shares, their policies, and consent. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { person } from '../person.ts'
+import { person, who } from '../person.ts'
 import { actions, circleId, consentAnswer, consentRule, decision, permissions, policy } from '../policy.ts'
 import { postContent, postId, postLimits } from '../post.ts'
 import { count, cursor, limitOf, messageId, nothing, pageOf, targetId, time, unitId } from './fields.ts'
-
-const who = z.string().trim().min(1).max(8192).describe('handle@host, a DID or an invite link.')
 
 export const shareSource = z.object({
   items: z.array(targetId).max(2000).optional().describe('The conversations, messages or units to share.'),
@@ -17,14 +15,21 @@ export const shareSource = z.object({
     .optional()
     .describe('Content that is otherwise left out of conversations and messages.'),
   attachments: z.boolean().optional().describe('False leaves out all files.'),
-  alt: z.array(z.strictObject({ unit: unitId, text: z.string().max(1500) })).max(postLimits.attachments).optional(),
+  alt: z
+    .array(z.strictObject({ unit: unitId, text: z.string().max(1500) }))
+    .max(postLimits.attachments)
+    .optional(),
   title: z.string().max(1000).optional().describe('Defaults to the conversation’s title. Empty: no title.'),
   comment: z.string().max(5000).optional(),
   warning: z.string().max(500).optional(),
   quote: postId.optional(),
   keep: z.array(z.string().max(32)).max(500).optional().describe('Ids of redactions to undo.'),
   redact: z.array(z.string().trim().min(1).max(2000)).max(100).optional().describe('More text to redact, wherever it occurs.'),
-  region: z.string().regex(/^[A-Z]{2}$/).optional().describe('A country whose national phone numbers are also redacted.'),
+  region: z
+    .string()
+    .regex(/^[A-Z]{2}$/)
+    .optional()
+    .describe('A country whose national phone numbers are also redacted.'),
   stakeholders: z.array(who).max(20).optional().describe('Co-owners and other people to ask for consent.'),
 })
 export type ShareSource = z.output<typeof shareSource>
@@ -58,18 +63,17 @@ const sharePreview = z
     content: postContent,
     digest,
     redactions: z.array(redaction),
-    files: z
-      .array(
-        z.object({
-          unit: unitId,
-          name: z.string(),
-          attachment: count.optional().describe('The index in `content.attachments`; absent if the file is left out.'),
-          status: z
-            .enum(['stripped', 'scanned', 'unchecked', 'unsupported', 'missing'])
-            .describe('Metadata stripped, text scanned, or sent unchecked. Unsupported images and missing files are left out.'),
-          text: z.string().optional().describe('A text file after redaction.'),
-        }),
-      ),
+    files: z.array(
+      z.object({
+        unit: unitId,
+        name: z.string(),
+        attachment: count.optional().describe('The index in `content.attachments`; absent if the file is left out.'),
+        status: z
+          .enum(['stripped', 'scanned', 'unchecked', 'unsupported', 'missing'])
+          .describe('Metadata stripped, text scanned, or sent unchecked. Unsupported images and missing files are left out.'),
+        text: z.string().optional().describe('A text file after redaction.'),
+      }),
+    ),
     omitted: count.describe('Hidden, system, reasoning and tool units that were left out.'),
     stakeholders: z
       .array(z.object({ who: z.string(), reason: stakeholderReason, person: person.optional(), reachable: z.boolean() }))
@@ -115,7 +119,12 @@ const consentRequest = z
   .meta({ id: 'ConsentRequest' })
 export type ConsentRequest = z.output<typeof consentRequest>
 
-const shareInput = { ...shareSource.shape, policy: policyInput.optional(), rule: consentRule.optional(), digest: digest.optional() }
+const shareInput = {
+  ...shareSource.shape,
+  policy: policyInput.optional(),
+  rule: consentRule.optional(),
+  digest: digest.optional(),
+}
 const review = z.boolean().optional().describe('Reads the version in a consent request.')
 
 export const shares = defineMethods({
@@ -145,7 +154,11 @@ export const shares = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
-    input: z.strictObject({ drafts: z.boolean().optional().describe('True lists only drafts.'), cursor: cursor.optional(), limit: limitOf(50) }),
+    input: z.strictObject({
+      drafts: z.boolean().optional().describe('True lists only drafts.'),
+      cursor: cursor.optional(),
+      limit: limitOf(50),
+    }),
     output: pageOf(share),
     errors: [],
   },
@@ -240,7 +253,11 @@ export const shares = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'share',
-    input: z.strictObject({ share: postId, answer: consentAnswer, terms: z.string().max(64).optional().describe('If given, a changed request is a `conflict`.') }),
+    input: z.strictObject({
+      share: postId,
+      answer: consentAnswer,
+      terms: z.string().max(64).optional().describe('If given, a changed request is a `conflict`.'),
+    }),
     output: consentRequest,
     errors: ['not-found', 'conflict'],
   },

@@ -21,7 +21,11 @@ export interface Circles {
   isJoining(account: Did, circle: string): Promise<boolean>
   epochKey(account: Did, circle: string, epoch: string): Promise<Uint8Array | undefined>
   /** A circle that `account` owns, as `viewer` (undefined: anonymous) may see it. */
-  view(account: Did, circle: string, viewer?: string): Promise<{ id: string; name: string; description: string; members?: Did[] } | undefined>
+  view(
+    account: Did,
+    circle: string,
+    viewer?: string,
+  ): Promise<{ id: string; name: string; description: string; members?: Did[] } | undefined>
   /** Invites `who` to a circle that `account` owns, for an authenticated `actor`. Errors: `not-found`, `forbidden`. */
   inviteAs(account: Did, circle: string, actor: string, who: string): Promise<void>
 }

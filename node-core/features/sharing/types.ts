@@ -1,9 +1,9 @@
 /** The interfaces between sharing and the features above it. */
 import type { Did } from '../../contract/ids.ts'
 import type { Download } from '../../contract/method.ts'
-import type { ActorId } from '../../contract/person.ts'
 import type { Action, Decision } from '../../contract/policy.ts'
 import type { PostContent, StoredPost } from '../../contract/post.ts'
+import type { ActorId } from '../../network/delivery/index.ts'
 
 /** Stores the account's own and received posts. The feed implements it. Never called inside a record batch. */
 export interface PostStore {
