@@ -20,7 +20,7 @@ export interface Notifications {
   notify(account: Did, notice: Notice): Promise<void>
   /** Deletes the notification that `notify` stored for the same notice. */
   retract(account: Did, notice: Notice): Promise<void>
-  /** Deletes every notification about a subject. */
+  /** Deletes every notification about a subject, or from a person. */
   retractAll(account: Did, subject: string): Promise<void>
   /** Tells open screens to reload a topic. Changes to records do this by themselves. */
   refresh(account: Did, topic: RefreshTopic): void

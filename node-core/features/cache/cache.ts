@@ -1,0 +1,166 @@
+/** One collection of cached values. The oldest are evicted when it exceeds its limits, which are per account. */
+import { deserialize, serialize } from 'node:v8'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { Cursor, Did } from '../../contract/ids.ts'
+import type { Statement, Value } from '../../ports/storage.ts'
+import type { FeatureContext } from '../feature.ts'
+import { createLocks } from './locks.ts'
+
+interface Limits {
+  items: number
+  bytes: number
+  /** Milliseconds. */
+  age?: number
+}
+interface CacheOptions<T> {
+  /** Stored permanently. Values are not validated on read, so an incompatible type needs a new name. */
+  name: string
+  /** Orders lists and eviction. Stored unencrypted. */
+  time(value: T): number
+  groups?(value: T): readonly string[]
+  limits(account: Did): Limits | Promise<Limits>
+}
+interface ListOptions {
+  group?: string | undefined
+  cursor?: string | undefined
+  limit: number
+}
+export interface Cache<T> {
+  get(account: Did, key: string): Promise<T | undefined>
+  put(account: Did, key: string, value: T): Promise<void>
+  delete(account: Did, key: string): Promise<void>
+  deleteGroup(account: Did, group: string): Promise<void>
+  /** Newest first. Cursors have the same form as those of records. Error: `bad-request` for a malformed cursor. */
+  list(account: Did, options: ListOptions): Promise<{ items: T[]; next: Cursor | null }>
+  count(account: Did, options?: { group?: string; after?: number }): Promise<number>
+  /** Applies the limits now. */
+  trim(account: Did): Promise<void>
+}
+interface Row {
+  name: Uint8Array
+  sort: number
+  sealed: Uint8Array
+}
+
+/** Trimming scans an index, so it runs only after this fraction of a limit was written. */
+const SLACK = 0.05
+const EVICTIONS_PER_COMMIT = 2000
+
+export function createCache<T>(
+  { accountOf, keysOf, reader, writer, clock }: Pick<FeatureContext, 'accountOf' | 'keysOf' | 'reader' | 'writer' | 'clock'>,
+  options: CacheOptions<T>,
+): Cache<T> {
+  const collection = options.name
+  const untilTrim = new Map<Did, Limits>()
+  const idOf = (account: Did): number => accountOf(account).id
+  const nameOf = (id: number, key: string): Uint8Array => keysOf(id).keyed('cached', `${collection}\0${key}`)
+  const groupOf = (id: number, group: string): Uint8Array => keysOf(id).keyed('cached-group', `${collection}\0${group}`)
+  const scope = (id: number, group: string | undefined): [sql: string, parameters: Value[]] =>
+    group === undefined
+      ? ['cached WHERE account = ? AND collection = ?', [id, collection]]
+      : ['cached_group WHERE account = ? AND grouped = ?', [id, groupOf(id, group)]]
+  const removal = (id: number, name: Uint8Array): Statement => ({
+    sql: 'DELETE FROM cached WHERE account = ? AND name = ?',
+    parameters: [id, name],
+  })
+
+  function open(account: Did, { name, sealed }: Row): T[] {
+    try {
+      return [deserialize(keysOf(idOf(account)).sealer.open(associatedData(account, name), sealed)) as T]
+    } catch (error) {
+      // A damaged row is a cache miss.
+      if (isVivimError(error, 'seal-broken')) return []
+      throw error
+    }
+  }
+
+  async function trim(account: Did): Promise<void> {
+    const id = idOf(account)
+    const limits = await options.limits(account)
+    untilTrim.set(account, { items: limits.items * SLACK, bytes: limits.bytes * SLACK })
+    const [from, parameters] = scope(id, undefined)
+    const used = await reader.get<Limits>(`SELECT count(*) AS items, coalesce(sum(size), 0) AS bytes FROM ${from}`, parameters)
+    const oldest = limits.age === undefined ? 0 : clock.now() - limits.age
+    while (used) {
+      const sql = `SELECT name, sort, size FROM ${from} ORDER BY sort, name LIMIT ${EVICTIONS_PER_COMMIT}`
+      const evictions: Statement[] = []
+      for (const { name, sort, size } of await reader.all<Row & { size: number }>(sql, parameters)) {
+        if (used.items <= limits.items && used.bytes <= limits.bytes && sort >= oldest) break
+        evictions.push(removal(id, name))
+        used.items--
+        used.bytes -= size
+      }
+      if (evictions.length > 0) await writer.execute(evictions)
+      if (evictions.length < EVICTIONS_PER_COMMIT) return
+    }
+  }
+
+  const exclusive = createLocks()
+  return {
+    trim: (account) => exclusive(account, () => trim(account)),
+    async get(account, key) {
+      const id = idOf(account)
+      const row = await reader.get<Row>('SELECT name, sealed FROM cached WHERE account = ? AND name = ?', [id, nameOf(id, key)])
+      return row && open(account, row)[0]
+    },
+    async put(account, key, value) {
+      const id = idOf(account)
+      const name = nameOf(id, key)
+      const sort = options.time(value)
+      const sealed = keysOf(id).sealer.seal(associatedData(account, name), serialize(value))
+      // The copies keep pooled buffers from being cloned whole into the writer thread.
+      await writer.execute([
+        removal(id, name),
+        {
+          sql: 'INSERT INTO cached (account, name, collection, sort, size, sealed) VALUES (?, ?, ?, ?, ?, ?)',
+          parameters: [id, name, collection, sort, sealed.length, new Uint8Array(sealed)],
+        },
+        ...[...new Set(options.groups?.(value))].map((group) => ({
+          sql: 'INSERT INTO cached_group (account, name, grouped, sort) VALUES (?, ?, ?, ?)',
+          parameters: [id, name, new Uint8Array(groupOf(id, group)), sort],
+        })),
+      ])
+      const left = untilTrim.get(account) ?? { items: 0, bytes: 0 }
+      untilTrim.set(account, { items: left.items - 1, bytes: left.bytes - sealed.length })
+      if (left.items > 1 && left.bytes > sealed.length) return
+      untilTrim.set(account, { items: EVICTIONS_PER_COMMIT, bytes: Infinity })
+      await this.trim(account)
+    },
+    async delete(account, key) {
+      await writer.execute([removal(idOf(account), nameOf(idOf(account), key))])
+    },
+    async deleteGroup(account, group) {
+      const [from, parameters] = scope(idOf(account), group)
+      const sql = `DELETE FROM cached WHERE account = ? AND name IN (SELECT name FROM ${from})`
+      await writer.execute([{ sql, parameters: [idOf(account), ...parameters] }])
+    },
+    async list(account, { group, cursor, limit }) {
+      const [from, parameters] = scope(idOf(account), group)
+      const rows = await reader.all<Row>(
+        `SELECT c.name, c.sort, c.sealed FROM (
+           SELECT account, name FROM ${from} ${cursor ? 'AND (sort, name) < (?, ?)' : ''} ORDER BY sort DESC, name DESC LIMIT ?
+         ) p CROSS JOIN cached c WHERE c.account = p.account AND c.name = p.name ORDER BY c.sort DESC, c.name DESC`,
+        [...parameters, ...(cursor ? parseCursor(cursor) : []), limit + 1],
+      )
+      const last = rows.length > limit ? rows[limit - 1] : undefined
+      return {
+        items: rows.slice(0, limit).flatMap((row) => open(account, row)),
+        next: last ? (`${last.sort}_${hex(last.name)}` as Cursor) : null,
+      }
+    },
+    async count(account, { group, after = -1 } = {}) {
+      const [from, parameters] = scope(idOf(account), group)
+      const sql = `SELECT count(*) AS count FROM ${from} AND sort > ?`
+      return (await reader.get<{ count: number }>(sql, [...parameters, after]))?.count ?? 0
+    },
+  }
+}
+
+const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
+const associatedData = (account: Did, name: Uint8Array): string => `cached/${account}/${hex(name)}`
+
+function parseCursor(cursor: string): Value[] {
+  const [, sort, name] = /^(\d{1,16})_([0-9a-f]{32})$/.exec(cursor) ?? []
+  if (!sort || !name) throw new VivimError('bad-request', 'The cursor is not valid.')
+  return [Number(sort), Buffer.from(name, 'hex')]
+}
