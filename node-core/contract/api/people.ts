@@ -47,8 +47,8 @@ export type Report = z.output<typeof report>
 const read = { kind: 'json', callers: 'session', capability: 'read' } as const
 const write = { ...read, capability: 'share' } as const
 const page = { cursor: cursor.optional(), limit: limitOf(50) }
-const change = { ...write, input: z.strictObject({ who }), output: personDetails, errors: ['not-found', 'conflict'] } as const
-const settle = { ...write, input: z.strictObject({ id }), output: nothing, errors: ['not-found', 'conflict'] } as const
+const change = { ...write, input: z.strictObject({ who }), output: personDetails, errors: ['not-found', 'profile-needed', 'peer-unreachable', 'network-off', 'domain-blocked'] } as const
+const settle = { ...write, input: z.strictObject({ id }), output: nothing, errors: ['not-found', 'profile-needed'] } as const
 
 export const people = defineMethods({
   'profile.get': {
@@ -79,7 +79,7 @@ export const people = defineMethods({
     summary: 'Sets your picture: a PNG, JPEG or WebP image of up to 512 KiB. Its metadata is removed.',
     input: z.strictObject({}),
     output: profile,
-    errors: ['conflict', 'too-large', 'unsupported-media-type'],
+    errors: ['profile-needed', 'too-large', 'unsupported-media-type'],
   },
   'profile.removeAvatar': {
     ...write,
@@ -87,7 +87,7 @@ export const people = defineMethods({
     summary: 'Removes your picture.',
     input: z.strictObject({}),
     output: profile,
-    errors: ['conflict'],
+    errors: ['profile-needed'],
   },
   'people.list': {
     ...read,
@@ -143,7 +143,7 @@ export const people = defineMethods({
       forward: z.boolean().default(false).describe('Also send the report to the person’s server, which learns who sent it.'),
     }),
     output: report,
-    errors: ['not-found', 'conflict'],
+    errors: ['not-found', 'profile-needed'],
   },
   'reports.list': {
     ...read,

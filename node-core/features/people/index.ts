@@ -1,2 +1,3 @@
 /** Profiles, follows, mutes, blocks, requests from strangers, and reports. */
 export type { OwnProfile, People, RemoteProfile } from './types.ts'
+export { acceptMessage, blockMessage, followMessage, moveMessage, profileMessage, rejectMessage, reportMessage, unfollowMessage } from './messages.ts'

@@ -45,7 +45,7 @@ export interface RequestKind<T> {
 /** Every `id` is an actor id. Only `resolve` waits for the network. */
 export interface People {
   profileOf(account: Did): Promise<OwnProfile | undefined>
-  /** Error: `conflict`, asking the user to create a profile. */
+  /** Error: `profile-needed`. */
   requireProfile(account: Did): Promise<OwnProfile>
   /** The local account with this handle, ignoring case. */
   accountByHandle(handle: string): Promise<Did | undefined>
@@ -62,6 +62,10 @@ export interface People {
   counts(account: Did): Promise<{ followers: number; following: number }>
   isFollower(account: Did, id: string): Promise<boolean>
   isFollowing(account: Did, id: string): Promise<boolean>
+  /** The accounts on this node that follow `id`, or asked to. */
+  localFollowersOf(id: string): Promise<Did[]>
+  /** Downloads a file through the guarded client, and caches it. */
+  fetchMedia(account: Did, url: string): Promise<{ bytes: Uint8Array; mime: string }>
   isBlocked(account: Did, id: string): Promise<boolean>
   /** Muted or blocked. */
   isHidden(account: Did, id: string): Promise<boolean>
