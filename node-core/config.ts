@@ -27,7 +27,7 @@ const originText = z
   .transform((url) => url.origin)
 const MAX_INTEGER = Number.MAX_SAFE_INTEGER
 
-/** User settings, from `<data>/config.json` (`vivim config`) or the command-line option of the same name. */
+/** User settings, from `<data>/config.json` (`vivim config`), a `VIVIM_*` variable or the command-line option of the same name. */
 export const settings = z.strictObject({
   host: hostText.default('127.0.0.1').describe('Address to listen on.'),
   port: integerSetting(0, 65_535).default(4747).describe('Port to listen on; 0 picks a free port.'),
@@ -106,7 +106,49 @@ export interface ImportLocations {
 
 export type Environment = Readonly<Record<string, string | undefined>>
 
-/** Precedence: options, then the settings file, then defaults. Error: `bad-request` for an invalid setting. */
+/** The environment variable of a setting, such as `VIVIM_PUBLIC_URL`. A secret's variable names a file. */
+export const variableOf = (key: string): string =>
+  `VIVIM_${key.replaceAll(/[A-Z]/g, '_$&').toUpperCase()}${secretSettings.has(key) ? '_FILE' : ''}`
+
+/** Reads text as the type that the setting accepts: a string, JSON or a comma-separated list. Invalid text is returned as is. */
+export function settingFromText(key: string, text: string): unknown {
+  const list = text.split(',').flatMap((item) => item.trim() || [])
+  const readings: unknown[] = [text, list]
+  try {
+    readings.splice(1, 0, JSON.parse(text))
+  } catch {
+    // Not a boolean, number or JSON value.
+  }
+  return readings.find((value) => validateSetting(key, value) === undefined) ?? text
+}
+
+/** Settings given as variables. An empty variable counts as unset. Error: `bad-request`. */
+function environmentSettings(env: Environment): Record<string, unknown> {
+  const found: Record<string, unknown> = {}
+  for (const key of Object.keys(settings.shape)) {
+    const name = variableOf(key)
+    const secret = secretSettings.has(key)
+    if (secret && env[name.replace(/_FILE$/, '')])
+      throw new VivimError('bad-request', `${key} is a secret. Put it in a file and set ${name} to the file’s path.`)
+    const text = env[name]
+    // Kubernetes sets VIVIM_PORT=tcp://… in every pod if a service is named "vivim".
+    if (!text || (name.endsWith('_PORT') && /^(tcp|udp):\/\//.test(text))) continue
+    found[key] = settingFromText(key, secret ? readSecret(name, text) : text)
+    const fault = validateSetting(key, found[key])
+    if (fault) throw new VivimError('bad-request', `In ${name}: ${fault}`)
+  }
+  return found
+}
+
+function readSecret(variable: string, path: string): string {
+  try {
+    return readFileSync(path, 'utf8').trim()
+  } catch (cause) {
+    throw new VivimError('bad-request', `The file named by ${variable} cannot be read.`, { cause })
+  }
+}
+
+/** Precedence: options, then variables, then the settings file, then defaults. Error: `bad-request` for an invalid setting. */
 export function readConfig(
   options: Partial<Record<keyof Settings, unknown>> & { data?: string; desktop?: boolean; version?: string },
   env: Environment = process.env,
@@ -116,7 +158,7 @@ export function readConfig(
   const dataDirectory = dataDirectoryOf(data, env, platform)
   if (statSync(dataDirectory, { throwIfNoEntry: false })?.isDirectory() === false)
     throw new VivimError('bad-request', `The data directory must be a directory, and “${dataDirectory}” is not one.`)
-  const wished = dropUndefined(given)
+  const wished = { ...environmentSettings(env), ...dropUndefined(given) }
   const kept = readSettings(dataDirectory)
   for (const [key, value] of Object.entries({ ...kept, ...wished })) {
     const fault = validateSetting(key, value)

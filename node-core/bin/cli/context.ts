@@ -89,7 +89,7 @@ export function createContext(needs: {
         directory: dataDirectory,
         configDirectory,
         credentialsDirectory,
-        passphraseFile: globals['passphrase-file'],
+        passphraseFile: globals['passphrase-file'] ?? (environment['VIVIM_PASSPHRASE_FILE'] || undefined),
         generate,
         typed,
         random,

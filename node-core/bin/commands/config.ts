@@ -1,5 +1,5 @@
 /** `vivim config`: the settings in the data directory's config.json. */
-import { type Settings, secretSettings, settingExpectations, settings } from '../../config.ts'
+import { type Settings, secretSettings, settingExpectations, settingFromText, settings } from '../../config.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { changeSettings } from '../change-settings.ts'
 import { command } from '../cli/arguments.ts'
@@ -60,7 +60,7 @@ const set = command({
     const { terminal } = context
     const given =
       text ?? (terminal.interactive ? await terminal.askHidden(`${key}: `, context.signal) : await piped(terminal.streams.input))
-    await changeSettings(context.dataDirectory, { [key]: settingOf(key, given) })
+    await changeSettings(context.dataDirectory, { [key]: settingFromText(key, given) })
     if (!terminal.json) terminal.say('Saved. The change takes effect at the node’s next start.')
     else terminal.printJson({})
     return 0
@@ -84,17 +84,6 @@ function keyOf(name: string): Key {
   const key = keys.find((one) => one === name)
   if (!key) throw new VivimError('bad-request', `There is no setting “${name.slice(0, 40)}”; there are: ${keys.join(', ')}.`)
   return key
-}
-
-/** Converts text to the setting's type. The value is validated when written. */
-function settingOf(key: Key, text: string): unknown {
-  if (key === 'names' || key === 'trustedProxies')
-    return text
-      .split(',')
-      .map((one) => one.trim())
-      .filter(Boolean)
-  if (key === 'logRequests' || key === 'localTls') return text === 'true' ? true : text === 'false' ? false : text
-  return text
 }
 
 const textOf = (value: unknown): string =>

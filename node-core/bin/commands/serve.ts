@@ -50,6 +50,7 @@ export const serveCommand = command({
       summary: 'a proxy whose X-Forwarded headers are trusted',
     },
     'allow-loopback-peers': { type: 'boolean', summary: 'allow plain HTTP to peers on this machine, for demos and tests' },
+    'no-link': { type: 'boolean', summary: 'prints no sign-in link, for services whose output is logged' },
     'open': { type: 'boolean', summary: 'opens the link in the browser' },
     'generate-passphrase': {
       type: 'boolean',
@@ -83,16 +84,18 @@ export const serveCommand = command({
     await writeAddress(config.dataDirectory, url)
     using _resting = collectWhileIdle()
     try {
-      const link = url + node.link(context.account)
+      const link = values['no-link'] ? undefined : url + node.link(context.account)
       if (terminal.json) terminal.printJson({ url, link })
       else {
         terminal.say(`Your node runs at ${url}. Ctrl-C stops it.`)
         for (const address of node.addresses.filter((one) => one !== url)) terminal.say(`  In your network: ${address}`)
-        terminal.say('Sign in with this link; it works once, within five minutes (“vivim link” makes another):')
-        terminal.print(link)
+        if (link) {
+          terminal.say('Sign in with this link; it works once, within five minutes (“vivim link” makes another):')
+          terminal.print(link)
+        } else terminal.say('“vivim link” makes a sign-in link.')
         await remindOfPhrase(context, inProcessClient(node, context.account))
       }
-      if (values.open) await openInBrowser(link, terminal, signal)
+      if (values.open) await openInBrowser(link ?? url + node.link(context.account), terminal, signal)
       if (!signal.aborted) await once(signal, 'abort')
       terminal.say('Stopping …')
     } finally {
