@@ -225,7 +225,7 @@ export const shares = defineMethods({
     capability: 'read',
     input: z.strictObject({ post: postId, review }),
     output: postContent,
-    errors: ['not-found', 'seal-broken'],
+    errors: ['not-found', 'package-invalid'],
   },
   'posts.file': {
     http: 'GET /api/v1/posts/{post}/files/{index}',
@@ -235,7 +235,7 @@ export const shares = defineMethods({
     capability: 'read',
     input: z.strictObject({ post: postId, index: count, review }),
     output: z.unknown(),
-    errors: ['not-found', 'seal-broken', 'range-not-satisfiable'],
+    errors: ['not-found', 'package-invalid', 'range-not-satisfiable'],
   },
   'consents.list': {
     http: 'GET /api/v1/consents',
