@@ -64,6 +64,8 @@ export const catalogue = {
   // account records
   'record-invalid': entry(422, 'The account record is invalid.'),
   'record-expired': entry(422, 'The account record has expired.', true),
+  // sharing
+  'package-invalid': entry(422, 'The shared content is damaged, or the key is wrong.'),
   // delivery
   'profile-needed': entry(409, 'Create a profile first, for example with “vivim profile set”.'),
   'network-off': entry(503, 'Networking is off. Turn it on, or give this node a public URL.', true),

@@ -70,5 +70,7 @@ export const pageHeadersOf = (path: string): Readonly<Record<string, string>> =>
   'content-security-policy': pagePolicy,
   // Otherwise, displaying a link would leak its host name through DNS.
   'x-dns-prefetch-control': 'off',
+  // The UI also serves link shares, which must stay out of search engines.
+  'x-robots-tag': 'noindex, nofollow',
   ...(Object.hasOwn(frames, path) ? frames[path] : {}),
 })

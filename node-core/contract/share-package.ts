@@ -26,9 +26,19 @@ export type SharePackage = z.output<typeof manifest> & { files: Uint8Array[] }
 type Key = Uint8Array | string
 const keyBytes = (key: Key): Uint8Array<ArrayBuffer> => new Uint8Array(typeof key === 'string' ? base64urlnopad.decode(key) : key)
 
-async function gcm(mode: 'encrypt' | 'decrypt', key: Key, purpose: string, nonce: Uint8Array, data: Uint8Array): Promise<Uint8Array> {
+async function gcm(
+  mode: 'encrypt' | 'decrypt',
+  key: Key,
+  purpose: string,
+  nonce: Uint8Array,
+  data: Uint8Array,
+): Promise<Uint8Array> {
   const imported = await crypto.subtle.importKey('raw', keyBytes(key), 'AES-GCM', false, [mode])
-  const parameters = { name: 'AES-GCM', iv: new Uint8Array(nonce), additionalData: new TextEncoder().encode(`vivim/v1/${purpose}`) }
+  const parameters = {
+    name: 'AES-GCM',
+    iv: new Uint8Array(nonce),
+    additionalData: new TextEncoder().encode(`vivim/v1/${purpose}`),
+  }
   return new Uint8Array(await crypto.subtle[mode](parameters, imported, data as Uint8Array<ArrayBuffer>))
 }
 
@@ -71,7 +81,12 @@ function paddedSize(size: number): number {
 }
 
 /** Error: `too-large`. */
-export async function sealPackage(id: string, key: Key, { files, ...rest }: SharePackage, nonce: Uint8Array): Promise<Uint8Array> {
+export async function sealPackage(
+  id: string,
+  key: Key,
+  { files, ...rest }: SharePackage,
+  nonce: Uint8Array,
+): Promise<Uint8Array> {
   const json = new TextEncoder().encode(JSON.stringify(rest))
   const size = paddedSize(files.reduce((sum, file) => sum + file.length, BOX_OVERHEAD + 4 + json.length))
   if (size > postLimits.packageBytes) throw new VivimError('too-large', 'A share can hold 32 MiB.')

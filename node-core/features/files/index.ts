@@ -2,3 +2,4 @@
 export { blobsInUse, knownBlobs, orphanedBlobs } from './orphans.ts'
 export { addBlobRef, isReferenced, orphanIfUnused, releaseBlobRefs } from './refs.ts'
 export { type AwaitedBlob, awaitBlob, awaitedPlace, blobName, blobPlace } from './rows.ts'
+export { stripImage } from './strip-image.ts'

@@ -76,7 +76,10 @@ function stripWebp(bytes: Buffer): Buffer[] {
     at += chunk.length
   }
   const header = Buffer.from(slice(bytes, 0, 12))
-  header.writeUInt32LE(kept.reduce((size, chunk) => size + chunk.length, 4), 4)
+  header.writeUInt32LE(
+    kept.reduce((size, chunk) => size + chunk.length, 4),
+    4,
+  )
   return [header, ...kept]
 }
 
