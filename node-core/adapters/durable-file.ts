@@ -1,7 +1,8 @@
 /** Crash-safe writes: write a temporary file, fsync, rename, then fsync the directory. */
-import { mkdir, open, rename, rm } from 'node:fs/promises'
+import { mkdir, open, rm } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { VivimError } from '../contract/errors.ts'
+import { rename } from './rename.ts'
 
 /** Atomically and durably replaces the file at `path`, with mode 0600. Error: `storage-full`. */
 export async function replaceFile(path: string, bytes: Uint8Array): Promise<void> {

@@ -1,5 +1,6 @@
 /** The store schema. Never edit or renumber a released migration: add a new one at the end. */
 
+import { formerDevicesMigration } from '../features/identity/former-devices.ts'
 import { importsMigration } from '../features/imports/tables.ts'
 import { watchingMigration } from '../features/imports/watching/store.ts'
 import { libraryMigration } from '../features/library/store/tables.ts'
@@ -25,6 +26,7 @@ const tables = [
 const networkTables = [
   // Each feature's tables, in order of dependency.
   recordsMigration,
+  formerDevicesMigration,
 ]
 
 export const migrations: readonly Migration[] = [

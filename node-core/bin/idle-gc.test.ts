@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { collect, createIdleGcPolicy } from './idle-gc.ts'
+import { collect, createIdleGcPolicy, createLoadMeter } from './idle-gc.ts'
 
 const mebibytes = (count: number): number => count * 2 ** 20
 
@@ -18,4 +18,11 @@ it('makes the heap small again', () => {
   expect(garbage).toHaveLength(1_000_000)
   garbage = undefined
   expect(before - collect()).toBeGreaterThan(mebibytes(20))
+})
+
+it('measures load by CPU time', () => {
+  let user = 1e6
+  const load = createLoadMeter(() => ({ user, system: 0 }))
+  user += 2.5e6
+  expect([load(), load()]).toEqual([0.5, 0])
 })

@@ -2,20 +2,19 @@
  * Returns memory to the OS while the node is idle. V8 keeps its grown heap, so without this a node that has served one
  * window retains an extra 35 MiB until it exits.
  */
-import { performance } from 'node:perf_hooks'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
 /** Sampling interval in milliseconds. */
 const SAMPLE_INTERVAL_MS = 5000
-/** Maximum event loop utilization that counts as idle. A collection blocks for about 100 ms and must not delay requests. */
-const IDLE_UTILIZATION = 0.01
+/** Maximum CPU load that counts as idle. A collection blocks for about 100 ms and must not delay requests. */
+const IDLE_UTILIZATION = 0.02
 /** Minimum heap growth that triggers a collection, in bytes. */
 const MIN_GROWTH_BYTES = 8 * 2 ** 20
 
 /** One sample of load and memory. */
 export interface LoadSample {
-  /** Event loop utilization since the last sample, from 0 to 1. */
+  /** CPU load since the last sample; 1 is one busy core. */
   readonly busy: number
   /** Heap size in bytes. */
   readonly held: number
@@ -42,15 +41,22 @@ export function collect(): number {
   return process.memoryUsage().heapTotal
 }
 
+/** Measures CPU load between calls. Event loop utilization is no substitute: it is always 0 in Electron's utility process. */
+export function createLoadMeter(usage: () => NodeJS.CpuUsage = process.cpuUsage): () => number {
+  let last = usage()
+  return () => {
+    const before = last
+    last = usage()
+    return (last.user + last.system - before.user - before.system) / 1000 / SAMPLE_INTERVAL_MS
+  }
+}
+
 /** Collects garbage during idle periods until disposed. */
 export function collectWhileIdle(): Disposable {
   const resting = createIdleGcPolicy()
-  let last = performance.eventLoopUtilization()
+  const load = createLoadMeter()
   const timer = setInterval(() => {
-    const now = performance.eventLoopUtilization()
-    const { utilization: busy } = performance.eventLoopUtilization(now, last)
-    last = now
-    if (resting.next({ busy, held: process.memoryUsage().heapTotal })) resting.collected(collect())
+    if (resting.next({ busy: load(), held: process.memoryUsage().heapTotal })) resting.collected(collect())
   }, SAMPLE_INTERVAL_MS).unref()
   return { [Symbol.dispose]: () => clearInterval(timer) }
 }

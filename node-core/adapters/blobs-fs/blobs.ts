@@ -5,7 +5,7 @@
  * computed from the content on write and authenticated as associated data on read.
  */
 import { createHash, type Hash } from 'node:crypto'
-import { open, readdir, rename, rm, stat, utimes } from 'node:fs/promises'
+import { open, readdir, rm, stat, utimes } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
@@ -18,6 +18,7 @@ import type { KeyedHash } from '../../ports/sealer.ts'
 import { abortable } from '../abortable.ts'
 import { diskError, isMissing, makeFolder, syncFolder } from '../durable-file.ts'
 import { openRandomAccess } from '../random-access-file.ts'
+import { rename } from '../rename.ts'
 import { gather } from './gather.ts'
 
 /** Keys that encrypt and name an account's blobs. */

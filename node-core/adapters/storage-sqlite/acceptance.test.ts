@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach } from 'vitest'
+import { afterEach, expect, it } from 'vitest'
 import { storageAcceptance } from '../../../tests/acceptance/storage.ts'
 import { openSqliteStorage } from './storage.ts'
 
@@ -14,4 +14,11 @@ storageAcceptance('sqlite', async (migrations) => {
   const directory = await mkdtemp(join(tmpdir(), 'vivim-sqlite-'))
   made.push(directory)
   return openSqliteStorage({ directory, migrations })
+})
+
+it('flushes the drive’s cache at each commit on macOS', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'vivim-sqlite-'))
+  made.push(directory)
+  await using storage = await openSqliteStorage({ directory, migrations: [{ version: 1, name: 'empty', sql: '' }] })
+  expect(await storage.transaction((tx) => tx.get('PRAGMA fullfsync'))).toEqual({ fullfsync: 1 })
 })

@@ -1,7 +1,8 @@
 /** Database copies. A copy gets its final name only when it is complete, verified and durable. */
-import { open, readdir, rename, rm } from 'node:fs/promises'
+import { open, readdir, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { VivimError } from '../../contract/errors.ts'
+import { rename } from '../rename.ts'
 import { toStorageError } from './errors.ts'
 import { makePrivateDirectory, sizeOf, storeFiles, syncDirectory } from './files.ts'
 import { ensureFree } from './free-disk.ts'

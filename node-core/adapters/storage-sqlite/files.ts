@@ -6,6 +6,7 @@ import { join } from 'node:path'
 export const storeFiles = (directory: string) => ({
   store: join(directory, 'store.db'),
   lock: join(directory, 'lock.db'),
+  reserve: join(directory, 'reserve'),
   running: join(directory, 'running'),
   backups: join(directory, 'backups'),
 })

@@ -9,6 +9,7 @@ import Database from 'better-sqlite3'
 import { VivimError } from '../../contract/errors.ts'
 import { toStorageError } from './errors.ts'
 import { isMissing, makePrivateFile, storeFiles, syncDirectory } from './files.ts'
+import { isDiskFull, releaseReserve } from './reserve.ts'
 
 export interface DirectoryLock {
   /** Whether the last holder ended without a clean release. */
@@ -20,6 +21,8 @@ export interface DirectoryLock {
 /** Locks `directory`. Error: `store-locked`, with the holder's PID if known. */
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const files = storeFiles(directory)
+  // Even a read-only command writes the lock, the PID and SQLite's shared memory.
+  if (isDiskFull(directory)) await releaseReserve(directory)
   await makePrivateFile(files.lock)
   const holder = takeLock(files.lock) ?? (await refuse(files.running))
   try {

@@ -38,6 +38,8 @@ export function openWriter(path: string, directory: string): Connection {
       }
       db.pragma('journal_mode = WAL')
       db.pragma('synchronous = FULL')
+      // On macOS, a plain fsync leaves data in the drive's cache. Other systems ignore this.
+      db.pragma('fullfsync = ON')
       db.pragma('secure_delete = ON')
       db.pragma('foreign_keys = ON')
       // Large batches touch pages across the whole database. The cache is released when idle.

@@ -23,6 +23,7 @@ export async function copyInto(connection: Connection, path: string): Promise<vo
   const copy = new Database(path, { fileMustExist: true })
   try {
     copy.pragma('synchronous = FULL')
+    copy.pragma('fullfsync = ON')
     copy.pragma('journal_mode = DELETE')
     if (copy.pragma('quick_check(1)', { simple: true }) !== 'ok')
       throw new VivimError('storage-corrupt', 'The copy failed its integrity check.')

@@ -15,6 +15,7 @@ import { createWriter } from '../workers/writer-core.ts'
 export interface RecoverDeps extends Pick<AccountDeps, 'keychain' | 'clock' | 'random' | 'device'> {
   /** See {@link recoverAccount}. */
   vouch?: Parameters<typeof recoverAccount>[2]
+  keepUnsynced?: boolean
 }
 
 export interface Recovered {
@@ -48,6 +49,6 @@ export async function recoverStore(
   })
   const whole = { ...parts, reader: storage, writer }
   const anew = (await storage.get('SELECT id FROM account LIMIT 1', [])) === undefined
-  const { did } = await (anew ? createAccount(whole, phrase) : recoverAccount(whole, phrase, parts.vouch))
+  const { did } = await (anew ? createAccount(whole, phrase) : recoverAccount(whole, phrase, parts.vouch, parts.keepUnsynced))
   return { did, anew }
 }

@@ -3,9 +3,10 @@
  * Invariant: everything is written, verified and recovered in the `restoring` folder, and the database is moved into place
  * last. An interrupted restore leaves no store, and the next attempt starts over.
  */
-import { rename, rm, stat } from 'node:fs/promises'
+import { rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { diskError, isMissing, makeFolder, syncFolder } from '../../adapters/durable-file.ts'
+import { rename } from '../../adapters/rename.ts'
 import { ensureFree } from '../../adapters/storage-sqlite/free-disk.ts'
 import { lockDirectory } from '../../adapters/storage-sqlite/lock.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -15,6 +16,7 @@ import { storeMember } from '../../features/backup/format.ts'
 import { storeParts } from '../../features/backup/members.ts'
 import type { BackupProgress } from '../../features/backup/open.ts'
 import { unpackChain } from '../../features/backup/unpack.ts'
+import { rememberDeviceQuery } from '../../features/identity/former-devices.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Transactor } from '../../ports/storage.ts'
 import { type RecoverDeps, recoverStore } from './recover.ts'
@@ -82,6 +84,8 @@ async function clearUnfinished(dataDirectory: string, stage: string): Promise<vo
 async function resetMachineState(storage: Transactor, random: RandomBytes): Promise<void> {
   await storage.transaction(async (tx) => {
     for (const { id } of await tx.all<{ id: number }>('SELECT id FROM account')) {
+      const { sql, parameters } = rememberDeviceQuery(id)
+      await tx.run(sql, parameters)
       // Clear the device until the account is recovered. Writing as the old device would fork its chain.
       await tx.run("UPDATE account SET epoch = ?, device = '' WHERE id = ?", [random(16), id])
     }

@@ -35,7 +35,7 @@ export interface ImporterThread {
   cancel(): Promise<void>
 }
 
-/** Bytes of disk that must stay free beyond the export's own size. */
+/** The most bytes of disk that must be free beyond the export's own size. */
 const MARGIN = 64 * 1024 * 1024
 
 const data = workerData as ImporterData
@@ -55,7 +55,8 @@ async function run(): Promise<RunReport> {
   const inputs = await openInput(data.input)
   await using source = await openSource(inputs, staging.spool, undefined, cancelling.signal)
   // Stored data is compressed, so the input size is an upper bound. The margin covers the index and its merges.
-  await ensureFree(dataDirectory, source.files.reduce((sum, file) => sum + file.size, 0) + MARGIN)
+  const size = source.files.reduce((sum, file) => sum + file.size, 0)
+  await ensureFree(dataDirectory, size + Math.min(size, MARGIN))
   const writer = connect<Writer>(data.writer)
   const files = fileStore({ account, blobs, reader, write: (queries) => writer.write(queries), signal: cancelling.signal })
   const intake = createIntake({

@@ -7,6 +7,7 @@ import type { OpenAccount } from '../../features/identity/keyring.ts'
 import type { Writer } from '../../features/writer.ts'
 import { openBlobs, readWholeBlob } from '../files.ts'
 import { migrations } from '../migrations.ts'
+import { withDiskReserve } from './full-disk.ts'
 import { expose } from './rpc.ts'
 import { createWriter } from './writer-core.ts'
 
@@ -37,7 +38,7 @@ const opened = (async (): Promise<Writer> => {
   })
   const accounts = new Map<Did, OpenAccount>()
   const blobs = await openBlobs(dataDirectory, (did) => accounts.get(did) as OpenAccount, systemRandom)
-  const writer = createWriter({
+  const core = createWriter({
     storage,
     clock: systemClock,
     random: systemRandom,
@@ -52,6 +53,7 @@ const opened = (async (): Promise<Writer> => {
       notify({ news: 'rebuild', projection, position })
     },
   })
+  const writer = await withDiskReserve(core, dataDirectory)
   return {
     ...writer,
     open: async (account) => {

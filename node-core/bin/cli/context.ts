@@ -110,13 +110,14 @@ export function createContext(needs: {
     async openWith(config, wishes) {
       const { createNode } = await import('../../app/node.ts')
       const { openLog } = await import('./log.ts')
-      const { refuseLostStore } = await import('../secrets/lost-store.ts')
+      const { refuseLostStore, storeState } = await import('../secrets/lost-store.ts')
       const { applyStagedRestore } = await import('../../features/backup/staged-restore.ts')
       const { copyGenerated } = await import('../secrets/generated.ts')
       const { dataDirectory, configDirectory } = config
       const aside = await applyStagedRestore(dataDirectory, (kept) => copyGenerated(configDirectory, dataDirectory, kept))
       if (aside !== undefined) terminal.say(`The restored library is now active. The previous one is in ${aside}.`)
       await refuseLostStore(dataDirectory)
+      const isNew = (await storeState(dataDirectory)) === 'new'
       const { keychain, remember } = await context.keychain(config, wishes)
       const page = findPage(folder)
       const node = await createNode(config, {
@@ -126,6 +127,7 @@ export function createContext(needs: {
         ...(page ? { page } : {}),
       })
       await remember()
+      if (isNew && terminal.interactive) terminal.say(`Created a new account in ${dataDirectory}.`)
       return { node, keychain }
     },
   }

@@ -41,12 +41,16 @@ export function day(time: number): string {
 }
 const two = (value: number): string => String(value).padStart(2, '0')
 
+/** Bidirectional embeddings, overrides and isolates, which can reorder the text around them. */
+export const bidiControls = /[\u202a-\u202e\u2066-\u2069]/g
+
 /**
  * Replaces control characters with visible symbols, so untrusted text cannot move the cursor, hide output or inject input.
- * Keeps newlines and tabs.
+ * Keeps newlines and tabs, and removes {@link bidiControls}.
  */
 export const escapeControls = (text: string): string =>
   text
+    .replaceAll(bidiControls, '')
     .replaceAll('\r\n', '\n')
     .replaceAll(/\p{Cc}/gu, (c) =>
       c === '\n' || c === '\t' ? c : c < ' ' ? String.fromCharCode(0x2400 + c.charCodeAt(0)) : '\ufffd',

@@ -11,7 +11,7 @@ export function reportLines(report: ImportReport, look: Pick<Terminal, 'bold'>):
   const { unreadable, unreadableTotal } = conversations
   const more = unreadableTotal - Math.min(unreadable.length, shownUnreadable)
   return [
-    `${look.bold(oneLine(report.name))}: ${report.format ?? 'unknown format'}, ${stateOf(report)}, ${duration(report.seconds)}`,
+    `${look.bold(oneLine(report.name))}: ${report.format ? `${report.format}, ` : ''}${stateOf(report)}, ${duration(report.seconds)}`,
     `  Conversations  ${listed([
       `${number(conversations.imported)} new`,
       some(conversations.updated, 'updated'),

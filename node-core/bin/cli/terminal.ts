@@ -1,5 +1,6 @@
 /** Terminal I/O for commands. Results go to stdout; status messages and prompts go to stderr. */
 import type { Readable, Writable } from 'node:stream'
+import { bidiControls } from './format.ts'
 import { createProgress, type Progress } from './progress.ts'
 import { askHidden, askLine, type Keyboard } from './prompt.ts'
 
@@ -61,8 +62,8 @@ export function createTerminal(
     interactive: input.isTTY === true && errors.isTTY === true,
     width: Math.max(20, output.columns ?? 100),
     print: (line) => void output.write(`${line}\n`),
-    printJson: (value) => void output.write(`${JSON.stringify(value, null, shown ? 2 : undefined)}\n`),
-    say: (line) => void errors.write(`${line}\n`),
+    printJson: (value) => void output.write(`${escapeBidi(JSON.stringify(value, null, shown ? 2 : undefined))}\n`),
+    say: (line) => void errors.write(`${line.replaceAll(bidiControls, '')}\n`),
     bold: (text) => (styled ? `\x1b[1m${text}\x1b[22m` : text),
     dim: (text) => (styled ? `\x1b[2m${text}\x1b[22m` : text),
     progress: () => createProgress(errors, { animated, silent: json && !animated, monotonic }),
@@ -70,3 +71,7 @@ export function createTerminal(
     askHidden: (question, signal) => askHidden(keyboard, question, signal),
   }
 }
+
+/** Uses JSON escapes, so that the parsed value is unchanged. */
+const escapeBidi = (json: string): string =>
+  json.replaceAll(bidiControls, (control) => `\\u${control.charCodeAt(0).toString(16)}`)

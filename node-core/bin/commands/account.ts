@@ -1,12 +1,27 @@
 /** `vivim account`: manages accounts, recovery phrases and the key file's passphrase. */
+
+import { commandOptions } from '../../app/command-options.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
+import type { Context } from '../cli/context.ts'
 import { bytes, day, oneLine } from '../cli/format.ts'
 import { phraseOption, readRecoveryPhrase } from '../cli/phrases.ts'
 import { askAboutRevokedChanges, changesOption } from '../cli/revoked-changes.ts'
 import { sizeOf } from '../cli/sizes.ts'
 import { validators } from '../cli/validators.ts'
+import type { NodeClient } from '../client/client.ts'
 import { runningNode } from '../client/connect.ts'
+import { storeState } from '../secrets/lost-store.ts'
+
+/** Connects without creating an account, whose phrase the user would mistake for that of their library. Error: `not-found`. */
+async function connectToExisting({ dataDirectory, connect }: Context): Promise<NodeClient> {
+  if ((await storeState(dataDirectory)) === 'new')
+    throw new VivimError(
+      'not-found',
+      `There is no account in ${dataDirectory}. Name your node’s directory with --data DIR, or create an account with “vivim serve”.`,
+    )
+  return await connect()
+}
 
 const list = command({
   name: 'account list',
@@ -33,7 +48,7 @@ const create = command({
     ['account new --name Work', 'with a new recovery phrase'],
     ['account new --from-phrase', 'the same identity on another node'],
   ],
-  async run({ values, context: { terminal, signal, connect } }) {
+  async run({ values, context: { terminal, signal, connect, config } }) {
     const again = values['from-phrase'] || values['phrase-file'] !== undefined
     const phrase = again ? await readRecoveryPhrase(terminal, values['phrase-file'], signal) : undefined
     await using node = await connect()
@@ -41,7 +56,7 @@ const create = command({
     if (terminal.json) terminal.printJson(made)
     else {
       terminal.print(made.did)
-      if (!again) terminal.say(`Write down its recovery phrase: vivim account phrase --account ${made.did}`)
+      if (!again) terminal.say(`Write down its recovery phrase: vivim account phrase${commandOptions(config(), made.did)}`)
     }
     return 0
   },
@@ -51,13 +66,16 @@ const phrase = command({
   name: 'account phrase',
   summary: 'shows the recovery phrase, until you confirm it',
   examples: [['account phrase', 'make sure nobody can see your screen']],
-  async run({ context: { terminal, signal, connect } }) {
+  async run({ context }) {
+    const { terminal, signal } = context
     // Never write the phrase to a pipe or a file, where it could persist.
     if (!terminal.shown || !terminal.interactive || terminal.json)
       throw new VivimError('bad-request', 'The recovery phrase is shown in a terminal only.')
-    await using node = await connect()
+    await using node = await connectToExisting(context)
+    const { did } = await node.call('account.get', {}, signal)
     const { phrase: text } = await node.call('account.phrase', {}, signal)
     const words = text.split(' ')
+    terminal.say(`Recovery phrase of ${did}\nData directory: ${oneLine(context.dataDirectory)}\n`)
     terminal.say(
       'Write these words down on paper, in this order. Anyone who has them controls your account. Without them, losing your keychain means losing your data.\n',
     )
@@ -69,7 +87,8 @@ const phrase = command({
           .join(' '),
       )
     }
-    terminal.say('\nRun “vivim account confirm” to check your copy. The node then deletes the phrase.')
+    const options = commandOptions(context.config(), context.account)
+    terminal.say(`\nRun “vivim account confirm${options}” to check your copy. The node then deletes the phrase.`)
     return 0
   },
 })
@@ -79,9 +98,10 @@ const confirm = command({
   summary: 'confirms the recovery phrase and deletes it from the node',
   options: phraseOption,
   examples: [['account confirm', 'after writing it down']],
-  async run({ values, context: { terminal, signal, connect } }) {
+  async run({ values, context }) {
+    const { terminal, signal } = context
     const text = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
-    await using node = await connect()
+    await using node = await connectToExisting(context)
     await node.call('account.confirm-phrase', { phrase: text }, signal)
     if (terminal.json) terminal.printJson({})
     else terminal.say('Recovery phrase confirmed. The node no longer stores it.')
@@ -106,6 +126,7 @@ const recover = command({
     const text = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     const { recoverKeys } = await import('../secrets/recover.ts')
     const { did, anew, keychain } = await recoverKeys(context, text, {
+      keepUnsynced: values.changes !== 'leave',
       vouch: async (changes) => (await askAboutRevokedChanges(terminal, changes, values.changes, signal)) === 'bring',
     })
     if (terminal.json) terminal.printJson({ did, keychain, anew })

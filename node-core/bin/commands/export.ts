@@ -1,8 +1,9 @@
 /** `vivim export`: writes all or filtered conversations to an unencrypted ZIP. */
 import { once } from 'node:events'
-import { open, rename, rm } from 'node:fs/promises'
+import { open, rm } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import type { Writable } from 'node:stream'
+import { rename } from '../../adapters/rename.ts'
 import { api } from '../../contract/api/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { parseInput } from '../../dispatch.ts'

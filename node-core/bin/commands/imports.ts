@@ -23,7 +23,7 @@ const list = command({
     else {
       for (const { id, name, state, format, started, conversations } of page.items) {
         terminal.print(
-          `${terminal.dim(id)}  ${formatDateTime(started)}  ${state.padEnd(11)}  ${terminal.bold(oneLine(name))} (${format ?? 'unknown format'}, ${pluralize(conversations, 'conversation')})`,
+          `${terminal.dim(id)}  ${formatDateTime(started)}  ${state.padEnd(11)}  ${terminal.bold(oneLine(name))} (${format ? `${format}, ` : ''}${pluralize(conversations, 'conversation')})`,
         )
       }
       if (page.items.length === 0) terminal.say('No imports yet. Start one with “vivim import FILE”.')

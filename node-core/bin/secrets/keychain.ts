@@ -3,9 +3,9 @@
  * Invariant: a store keeps the backend that holds its keys. An unavailable backend is an error, with no fallback. Only
  * recovery from the phrase selects a new one.
  */
-import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { hasFileKeychain, openFileKeychain } from '../../adapters/keychain-file/keychain.ts'
+import { rename } from '../../adapters/rename.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type KdfCost, passphraseBytes, randomCost } from '../../crypto/passphrase.ts'
 import type { RandomBytes } from '../../ports/clock.ts'

@@ -3,10 +3,11 @@
  * Invariant: `keychain.txt` always names a backend that has every key. A move copies and verifies the keys, updates the
  * marker, then clears the old backend. An interruption can leave duplicates but never loses a key.
  */
-import { rename, rm, stat } from 'node:fs/promises'
+import { rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { makeFolder, syncFolder } from '../../adapters/durable-file.ts'
 import { type FileKeychain, openFileKeychain } from '../../adapters/keychain-file/keychain.ts'
+import { rename } from '../../adapters/rename.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { KdfCost } from '../../crypto/passphrase.ts'
 import type { RandomBytes } from '../../ports/clock.ts'

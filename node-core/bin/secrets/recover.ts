@@ -10,7 +10,7 @@ import { refuseLostStore } from './lost-store.ts'
 export async function recoverKeys(
   context: Context,
   phrase: string,
-  { vouch, ...wishes }: Omit<OpenKeychainOptions, 'anew'> & Pick<RecoverDeps, 'vouch'> = {},
+  { vouch, keepUnsynced = true, ...wishes }: Omit<OpenKeychainOptions, 'anew'> & Pick<RecoverDeps, 'vouch' | 'keepUnsynced'> = {},
 ): Promise<Recovered & { keychain: string }> {
   const { systemClock: clock, systemRandom: random } = await import('../../adapters/clock.ts')
   const config = context.config()
@@ -22,6 +22,7 @@ export async function recoverKeys(
     clock,
     random,
     device: { name: config.deviceName, kind: config.deviceKind },
+    keepUnsynced,
     ...(vouch && { vouch }),
   })
   await remember()

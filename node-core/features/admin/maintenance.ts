@@ -135,6 +135,8 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
   const eraser = (account: { id: number; did: Did }): Consumer => ({
     name: 'eraser',
     async handle(event) {
+      // A note may arrive after its conversation's deletion.
+      if (event.type === 'library.note-written') await background('keeping notes', () => eraseLeft(account))
       if (!erasing.has(event.type)) return
       await eraseLeft(account)
       await removeOrphans(account)
@@ -143,7 +145,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     },
   })
 
-  /** Erases changes that another device made to an already deleted conversation. */
+  /** Erases changes that another device made to an already deleted conversation. Keeps new notes. */
   async function eraseLeft(account: { id: number }): Promise<void> {
     const tombstones = await leftoverTombstones(reader, account.id, keysOf(account.id))
     if (tombstones.length > 0) await writer.append(account.id, tombstones)

@@ -1,10 +1,12 @@
 /** Creates an online backup: a database snapshot and every blob it references. */
 import { createHash } from 'node:crypto'
-import { open, rename, rm, stat } from 'node:fs/promises'
+import { open, rm, stat } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { dirname, isAbsolute, join } from 'node:path'
 import { diskError, isMissing, syncFolder } from '../../adapters/durable-file.ts'
+import { rename } from '../../adapters/rename.ts'
 import { ensureFree } from '../../adapters/storage-sqlite/free-disk.ts'
-import { VivimError } from '../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { sealedSize, sealFrames } from '../../crypto/frames.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
@@ -44,6 +46,8 @@ export interface Base {
 export interface StreamOptions {
   /** Name of the temporary snapshot in the data directory. The next backup removes one left by a crash. */
   copy: string
+  /** Holds the snapshot if the data directory has no room. Defaults to the system's temporary folder. */
+  spare?: string
   /** Milliseconds since 1970. */
   created: number
   /** Fails with `forbidden` if the store holds any other account. */
@@ -88,7 +92,10 @@ export async function writeBackup(
   const unfinished = `${path}.${Buffer.from(parts.random(4)).toString('hex')}.part`
   const before = (bytes: number): Promise<void> => ensureFree(folder, bytes)
   try {
-    const bytes = await writeNew(unfinished, backupBytes(parts, { ...options, copy: 'backing-up.db', before }, signal))
+    const bytes = await writeNew(
+      unfinished,
+      backupBytes(parts, { ...options, copy: 'backing-up.db', spare: folder, before }, signal),
+    )
     await refuseExisting(path)
     await rename(unfinished, path)
     await syncFolder(folder)
@@ -106,11 +113,11 @@ export async function writeBackup(
  */
 export async function* backupBytes(
   parts: BackupDeps,
-  { copy: name, created, only, before, base, onDone }: StreamOptions,
+  { copy: name, spare = tmpdir(), created, only, before, base, onDone }: StreamOptions,
   signal?: AbortSignal,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const { dataDirectory, random, reader, writer, product } = parts
-  const copy = join(dataDirectory, name)
+  let copy = join(dataDirectory, name)
   try {
     await removeCopy(copy)
     const accounts = async () => {
@@ -123,7 +130,13 @@ export async function* backupBytes(
       return all
     }
     await accounts()
-    await writer.copyTo(copy)
+    try {
+      await writer.copyTo(copy)
+    } catch (error) {
+      if (!isVivimError(error, 'storage-full')) throw error
+      copy = join(spare, `.vivim-${Buffer.from(random(8)).toString('hex')}-${name}`)
+      await writer.copyTo(copy)
+    }
     // List blobs after the snapshot, so every blob it references exists.
     const store = { name: storeMember, path: copy, size: (await stat(copy)).size }
     const blobs = await blobMembers(dataDirectory, signal)

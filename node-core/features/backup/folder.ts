@@ -8,8 +8,8 @@ import { readdir, readFile, rm } from 'node:fs/promises'
 import { isAbsolute, join, resolve } from 'node:path'
 import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
-import { makeFolder, replaceFile } from '../../adapters/durable-file.ts'
-import { VivimError } from '../../contract/errors.ts'
+import { diskError, makeFolder, replaceFile } from '../../adapters/durable-file.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type BackupDeps, type BackupResult, type Base, writeBackup } from './create.ts'
 import { pathExists } from './members.ts'
 import { fileIdAt } from './open.ts'
@@ -121,6 +121,12 @@ async function loadChainState(dataDirectory: string, folder: string): Promise<Ch
 }
 
 async function saveChainState(dataDirectory: string, folder: string, state: ChainState): Promise<void> {
-  await makeFolder(join(dataDirectory, 'backup-chains'))
-  await replaceFile(fileFor(dataDirectory, folder), encode(state))
+  try {
+    await makeFolder(join(dataDirectory, 'backup-chains'))
+    await replaceFile(fileFor(dataDirectory, folder), encode(state))
+  } catch (error) {
+    if (!isVivimError(diskError(error), 'storage-full')) throw error
+    // The backup itself is complete. Without saved state, the next one starts a new chain.
+    await rm(fileFor(dataDirectory, folder), { force: true })
+  }
 }

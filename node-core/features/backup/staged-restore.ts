@@ -3,9 +3,10 @@
  * Invariants: the current store is untouched until staging completes. The next start discards incomplete staging and resumes
  * an interrupted swap. The previous store is kept.
  */
-import { copyFile, readFile, rename, rm } from 'node:fs/promises'
+import { copyFile, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isMissing, makeFolder, syncFolder } from '../../adapters/durable-file.ts'
+import { rename } from '../../adapters/rename.ts'
 import { pathExists, storeParts } from './members.ts'
 
 /** The staging folder's successive names. */

@@ -35,6 +35,20 @@ describe('accounts', () => {
   const events = async () =>
     (await storage.all<{ type: string }>('SELECT type FROM event ORDER BY account, position')).map(({ type }) => type)
 
+  it('can be created concurrently, once per recovery phrase', async () => {
+    const deps = parts()
+    const results = await Promise.allSettled(
+      [undefined, stranger, stranger, undefined].map((given) => createAccount(deps, given)),
+    )
+    expect(results.map((one) => (one.status === 'fulfilled' ? one.value.id : one.reason.code))).toEqual([
+      1,
+      2,
+      'already-there',
+      3,
+    ])
+    expect((await openAccounts(parts())).opened).toHaveLength(3)
+  })
+
   it('begin with the genesis and the grant of this device', async () => {
     const account = await createAccount(parts())
     expect(await events()).toEqual(['account.created', 'device.granted'])

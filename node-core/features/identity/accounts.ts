@@ -56,11 +56,20 @@ export interface AccountRow {
   device: Did
   recovery: Uint8Array
 }
+/** The latest creation per store. Creations run one at a time, since each picks the next local id before it writes. */
+const creations = new WeakMap<AccountWriter, Promise<unknown>>()
+
 /**
  * Creates an account from the given recovery phrase, or a new one. Errors: `phrase-invalid`, `already-there`, keychain
  * errors.
  */
-export async function createAccount(parts: AccountDeps, given?: string): Promise<OpenAccount> {
+export function createAccount(parts: AccountDeps, given?: string): Promise<OpenAccount> {
+  const created = Promise.allSettled([creations.get(parts.writer)]).then(() => insertAccount(parts, given))
+  creations.set(parts.writer, created)
+  return created
+}
+
+async function insertAccount(parts: AccountDeps, given: string | undefined): Promise<OpenAccount> {
   const { reader, writer, keychain, clock, random } = parts
   const phrase = given === undefined ? newPhrase(random) : parsePhrase(given)
   const seed = seedOf(phrase)

@@ -44,11 +44,13 @@ export async function reSignVoidEvents(
   sealer: Sealer,
   by: { did: Did; key: KeyObject },
   vouches: boolean,
+  lastPosition = Number.POSITIVE_INFINITY,
 ): Promise<void> {
   if (!vouches && !isGrantedByReplacedRoot(authorityFrom(did, await readAuthorityEvents(reader, account, sealer)), device)) return
   const places: EventRemap = new Map()
   for (let position = 0; ; ) {
-    const page = await readVoid(reader, account, sealer, { device, position, limit: PAGE })
+    const found = await readVoid(reader, account, sealer, { device, position, limit: PAGE })
+    const page = found.filter((event) => event.position <= lastPosition)
     // `imports.vouched` refers to earlier events by ID, so append those first.
     const vouches = page.findIndex(({ type }, n) => n > 0 && type === 'imports.vouched')
     const events = vouches < 0 ? page : page.slice(0, vouches)

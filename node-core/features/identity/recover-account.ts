@@ -10,6 +10,7 @@ import { authorityFrom, readAuthorityEvents } from '../../log/stored-authority.t
 import { type AccountDeps, dataKeysOf, findAccount, scrubFormerDeviceEntries, startAccount } from './accounts.ts'
 import { encodeBundle, type KeyBundle, keychainEntryName } from './bundle.ts'
 import { recoverDataKeys } from './data-keys.ts'
+import { rememberDeviceQuery } from './former-devices.ts'
 import type { OpenAccount } from './keyring.ts'
 import { countRevoked, reSignVoidEvents } from './re-sign.ts'
 import { commitmentTo, currentRootKey, phraseKeys } from './roots.ts'
@@ -17,13 +18,14 @@ import { commitmentTo, currentRootKey, phraseKeys } from './roots.ts'
 /**
  * Recovers the data keys after the keychain entry is lost, and replaces this node's device with a new one. If the old device
  * was revoked, `vouch` decides whether to keep its later changes. They are kept by default, since the phrase proves
- * ownership.
+ * ownership. `keepUnsynced` decides the same for a revocation that this store has not received yet.
  * Errors: `phrase-invalid`, `phrase-mismatch`, `seal-broken`.
  */
 export async function recoverAccount(
   parts: AccountDeps,
   text: string,
   vouch: (changes: number) => Promise<boolean> = async () => true,
+  keepUnsynced = true,
 ): Promise<OpenAccount> {
   const { reader, writer, keychain, random } = parts
   const seed = seedOf(parsePhrase(text))
@@ -59,6 +61,7 @@ export async function recoverAccount(
   // Switch devices last, so an interrupted recovery re-signs the events on the next attempt.
   await writer.write([
     ...rewrap,
+    ...(keepUnsynced ? [rememberDeviceQuery(row.id)] : []),
     { sql: 'UPDATE account SET device = ?, phrase_confirmed = 1 WHERE id = ?', parameters: [device, row.id] },
   ])
   await scrubFormerDeviceEntries(parts, account)

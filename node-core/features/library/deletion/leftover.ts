@@ -1,5 +1,5 @@
 /** Builds follow-up tombstones for parts that another device wrote concurrently with a deletion. */
-import { eventTypes } from '../../../contract/events.ts'
+import { eventTypes, type PartOf } from '../../../contract/events.ts'
 import { toBase32 } from '../../../contract/ids.ts'
 import type { Change } from '../../../log/append.ts'
 import { decodeChunk, openChunk } from '../../../log/chunk.ts'
@@ -10,6 +10,7 @@ import { findRow } from '../store/load.ts'
 import { conversationHash } from '../store/rows.ts'
 import { states } from '../store/tables.ts'
 import { digestParts } from './deletion.ts'
+import { keepUnseenNotes } from './unseen-notes.ts'
 
 interface LeftoverRow {
   type: string
@@ -19,23 +20,33 @@ interface LeftoverRow {
 /** Maximum chunks per run. Later runs handle the rest. */
 const BATCH_SIZE = 5000
 const selectLeft = `SELECT e.type, k.digest, k.sealed FROM chunk_left l JOIN chunk k ON k.id = l.chunk
-  JOIN event e ON e.account = k.account AND e.position = k.position WHERE l.account = ? AND k.sealed IS NOT NULL LIMIT ${BATCH_SIZE}`
+  JOIN event e ON e.account = k.account AND e.position = k.position WHERE l.account = ? AND k.sealed IS NOT NULL
+  ORDER BY l.chunk LIMIT ${BATCH_SIZE}`
 
-/** Returns tombstones to append for leftover chunks. Errors: `seal-broken`, `event-chunks`, `event-schema`. */
+/**
+ * Returns tombstones for leftover chunks, preceded by standalone copies of the notes among them. Append them in one call.
+ * Errors: `seal-broken`, `event-chunks`, `event-schema`.
+ */
 export async function leftoverTombstones(reader: Reader, account: number, keys: AccountKeys): Promise<Change[]> {
   const ended = new Map<string, { conversation: Uint8Array; incarnation: number; chunks: { digest: Uint8Array }[] }>()
+  const notes: PartOf<'library.note-written'>[] = []
   for (const { type, digest, sealed } of await reader.all<LeftoverRow>(selectLeft, [account])) {
-    const about = subjectOf(type, decodeChunk(openChunk(account, digest, sealed, keys.sealer)))
+    const value = decodeChunk(openChunk(account, digest, sealed, keys.sealer))
+    const about = subjectOf(type, value)
     if (!about) continue
     const { conversation, incarnation } = about
     if (!(await isEnded(reader, account, keys, conversation, incarnation))) continue
+    if (type === 'library.note-written') notes.push(eventTypes[type].parse(value))
     const id = `${toBase32(conversation)}/${incarnation}`
     ended.set(id, { conversation, incarnation, chunks: [...(ended.get(id)?.chunks ?? []), { digest }] })
   }
-  return [...ended.values()].map(({ chunks, ...of }) => ({
-    type: 'library.conversation-deleted',
-    parts: digestParts(chunks).map((some) => ({ ...of, chunks: some })),
-  }))
+  const tombstones = [...ended.values()].map(
+    ({ chunks, ...of }): Change => ({
+      type: 'library.conversation-deleted',
+      parts: digestParts(chunks).map((some) => ({ ...of, chunks: some })),
+    }),
+  )
+  return [...(await keepUnseenNotes(reader, account, keys, notes)), ...tombstones]
 }
 
 interface Subject {

@@ -1,0 +1,12 @@
+import { expect, it, vi } from 'vitest'
+import { rename } from './rename.ts'
+
+const failingTwice = (code: string) => vi.fn().mockRejectedValueOnce({ code }).mockRejectedValueOnce({ code })
+
+it('retries only a locked file, and only on Windows', async () => {
+  const attempt = failingTwice('EPERM')
+  await rename('a', 'b', { platform: 'win32', attempt })
+  expect(attempt).toHaveBeenCalledTimes(3)
+  await expect(rename('a', 'b', { platform: 'win32', attempt: failingTwice('ENOENT') })).rejects.toEqual({ code: 'ENOENT' })
+  await expect(rename('a', 'b', { platform: 'linux', attempt: failingTwice('EPERM') })).rejects.toEqual({ code: 'EPERM' })
+})

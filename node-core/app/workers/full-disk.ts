@@ -1,0 +1,52 @@
+/** The writer's policy on a full disk: refuse new content, and spend the reserve on deletions and bookkeeping. */
+import { fillReserve, isDiskFull, releaseReserve } from '../../adapters/storage-sqlite/reserve.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { Writer } from '../../features/writer.ts'
+
+const REFILL_INTERVAL_MS = 30_000
+/** Event types that remove content, end an import or manage devices. */
+const essential = /^(account|device)\.|[.-](deleted|erased|undone|completed)$/
+
+export async function withDiskReserve(writer: Writer, directory: string): Promise<Writer> {
+  // Refills and retries run one at a time, so that a refill cannot take the space released for a retry.
+  let queue: Promise<unknown> = Promise.resolve()
+  const enqueue = <T>(work: () => Promise<T>): Promise<T> => {
+    const done = queue.then(work)
+    queue = done.catch(() => undefined)
+    return done
+  }
+  const refill = (): Promise<void> => enqueue(() => fillReserve(directory))
+
+  /** `write` must be atomic, since it may run twice. */
+  const usingReserve = <T>(write: () => Promise<T>): Promise<T> =>
+    write().catch((error: unknown) => {
+      if (!isVivimError(error, 'storage-full')) throw error
+      return enqueue(() => releaseReserve(directory).then(write))
+    })
+  const unlessFull = <T>(write: () => Promise<T>): Promise<T> =>
+    isDiskFull(directory) ? Promise.reject(new VivimError('storage-full')) : write()
+
+  await refill()
+  const timer = setInterval(refill, REFILL_INTERVAL_MS).unref()
+  return {
+    ...writer,
+    append(account, changes, root) {
+      const policy = changes.some(({ type }) => essential.test(type)) ? usingReserve : unlessFull
+      return policy(() => writer.append(account, changes, root))
+    },
+    accept: (account, events, origin) =>
+      events.length === 0 ? writer.accept(account, events, origin) : unlessFull(() => writer.accept(account, events, origin)),
+    refill: (...args) => unlessFull(() => writer.refill(...args)),
+    write: (queries) => usingReserve(() => writer.write(queries)),
+    shrink: () => usingReserve(() => writer.shrink()),
+    mergeSearch: async (account, purge) =>
+      purge
+        ? await usingReserve(() => writer.mergeSearch(account, true))
+        : !isDiskFull(directory) && (await writer.mergeSearch(account, false)),
+    async close() {
+      clearInterval(timer)
+      await writer.close()
+      await refill()
+    },
+  }
+}

@@ -1,0 +1,71 @@
+/**
+ * Turns notes that a conversation's deleting device never saw into standalone notes. The copy's id derives from the
+ * original's and its Yjs updates are unchanged, so copies made by several nodes merge into one.
+ */
+import { hash } from 'node:crypto'
+import { type EventType, erasedChunks, eventTypes, type PartOf } from '../../../contract/events.ts'
+import type { Change } from '../../../log/append.ts'
+import { hexOf } from '../../../log/chain.ts'
+import { decodeChunk, openChunk } from '../../../log/chunk.ts'
+import { chunkKeyRange } from '../../../log/chunk-place.ts'
+import type { AccountKeys } from '../../../ports/sealer.ts'
+import type { Reader } from '../../../ports/storage.ts'
+import { splitTextUpdate } from '../../../text/split.ts'
+import { mergeUpdates, noteName, textIn } from '../store/notes.ts'
+
+type NoteWrite = PartOf<'library.note-written'>
+
+/** Returns the changes that keep `writes`, which target deleted conversations and are about to be erased. */
+export async function keepUnseenNotes(
+  reader: Reader,
+  account: number,
+  keys: AccountKeys,
+  writes: readonly NoteWrite[],
+): Promise<Change[]> {
+  // An edited unit repeats the conversation's text, so it is deleted with it.
+  const notes = writes.filter(({ edits }) => !edits)
+  const seen = notes.some(({ created }) => created !== undefined) ? await compactedAfterSync(reader, account, keys) : undefined
+  const changes: Change[] = []
+  for (const [id, parts] of Map.groupBy(notes, ({ note }) => hexOf(note))) {
+    const note = Uint8Array.from(hash('sha256', `vivim/v1/unseen-note\0${id}`, 'buffer').subarray(0, 16))
+    const merged = parts.map(({ update }) => update).reduce(mergeUpdates)
+    const copy = await reader.get<{ deleted: number }>('SELECT deleted FROM note WHERE account = ? AND name = ?', [
+      account,
+      noteName(keys, note),
+    ])
+    // Updates to a note that was deleted knowingly have no text, because the text they build on is erased.
+    const keep = copy ? copy.deleted === 0 : !seen?.has(id) && textIn(merged) !== ''
+    if (keep)
+      changes.push({
+        type: 'library.note-written',
+        parts: splitTextUpdate(merged).map((update) => ({ note, target: null, update })),
+      })
+  }
+  return changes
+}
+
+/** Notes whose compaction replaced chunks that a deletion also lists. Compaction repeats the full text, which must not return. */
+async function compactedAfterSync(reader: Reader, account: number, keys: AccountKeys): Promise<Set<string>> {
+  async function* partsOf(type: EventType): AsyncGenerator<unknown> {
+    const events = await reader.all<{ position: number }>('SELECT position FROM event WHERE account = ? AND type = ?', [
+      account,
+      type,
+    ])
+    for (const { position } of events) {
+      const chunks = await reader.all<{ digest: Uint8Array; sealed: Uint8Array }>(
+        'SELECT digest, sealed FROM chunk WHERE id BETWEEN ? AND ? AND sealed IS NOT NULL',
+        chunkKeyRange(account, position, position),
+      )
+      for (const { digest, sealed } of chunks) yield decodeChunk(openChunk(account, digest, sealed, keys.sealer))
+    }
+  }
+  const deleted = new Set<string>()
+  for await (const part of partsOf('library.conversation-deleted'))
+    for (const digest of erasedChunks('library.conversation-deleted', part)) deleted.add(hexOf(digest))
+  const notes = new Set<string>()
+  for await (const part of partsOf('library.note-compacted')) {
+    const { note, chunks } = eventTypes['library.note-compacted'].parse(part)
+    if (chunks.some((digest) => deleted.has(hexOf(digest)))) notes.add(hexOf(note))
+  }
+  return notes
+}
