@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { localAddress } from '../../node-core/http/local.ts'
+import { compileCache } from '../kit/compile-cache.ts'
 import { writeQuickKeychain } from '../kit/quick-keychain.ts'
 import { requires } from '../kit/requires.ts'
 
@@ -48,6 +49,7 @@ function begin(
 ): Running {
   // Nothing of the person who runs the tests: no data, no keychain, no browser.
   const clean = {
+    ...compileCache,
     PATH: process.env['PATH'] ?? '',
     HOME: folder,
     XDG_CONFIG_HOME: join(folder, 'config'),

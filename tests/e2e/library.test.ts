@@ -11,13 +11,14 @@ import { sized } from '../kit/soak.ts'
 import { writeExport } from '../kit/written-exports.ts'
 
 const many = sized(2000, 20_000)
-const hour = 3_600_000
+/** The list spans 20,000 hours at any size, so it ends after the generated export's conversations. */
+const interval = (20_000 / many) * 3_600_000
 const first = Date.UTC(2025, 5, 30)
 
-/** Conversations of two messages each, an hour apart, the first the newest. */
+/** Conversations of two messages each, evenly spaced, the first the newest. */
 const manyConversations = () =>
   Array.from({ length: many }, (_, index) => {
-    const at = new Date(first - index * hour).toISOString()
+    const at = new Date(first - index * interval).toISOString()
     const says = (sender: string, text: string) => ({
       uuid: `${index}-${sender}`,
       sender,
