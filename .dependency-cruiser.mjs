@@ -90,7 +90,11 @@ export default {
           '^node-core/features/[^/]+\\.ts$',
           ...within(['log', 'ports', 'crypto', 'contract', 'text']),
           // File helpers without a port, used for backups and account records.
-          ...within(['adapters/durable-file', 'adapters/random-access-file', 'adapters/storage-sqlite/(free-disk|lock)']),
+          ...within([
+            'adapters/(durable-file|rename)',
+            'adapters/random-access-file',
+            'adapters/storage-sqlite/(free-disk|lock)',
+          ]),
         ],
       },
     },

@@ -54,10 +54,12 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
     openStaging(config.dataDirectory, accountOf(account.did), random)
   const jobs = createImportJobs({
     ...{ reader, keysOf, clock, random, append, write: store.write },
-    start: (run) =>
-      startImporter(config.dataDirectory, accountAt(run.account.id), writer, run, (seals) => {
+    start(run) {
+      const running = startImporter(config.dataDirectory, accountAt(run.account.id), writer, run, (seals) => {
         writer.countSeals(seals).catch(() => {})
-      }),
+      })
+      return { ...running, done: store.operations.track('import', () => running.done) }
+    },
     staged: {
       put: (account, bytes, onBytes) => staging(account).put(bytes, onBytes),
       remove: (account, name) => staging(account).remove(name),

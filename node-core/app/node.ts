@@ -16,17 +16,20 @@ import { noteChannel } from '../features/notes/live-channel.ts'
 import { createLiveNotes } from '../features/notes/live-notes.ts'
 import { replicatedNotes } from '../features/notes/replicated-notes.ts'
 import { isLoopbackAddress } from '../http/hosts.ts'
-import { localAddress } from '../http/local.ts'
+import { publishLocalAddress, withdrawLocalAddress } from '../http/local.ts'
 import { createMetrics } from '../http/metrics.ts'
 import { createHttp } from '../http/server.ts'
 import type { WorkPolicyState } from '../ports/work-policy.ts'
 import { createCleanupStack } from './cleanup.ts'
+import { commandOptions } from './command-options.ts'
 import { createContent } from './content.ts'
 import { createDevices } from './devices.ts'
 import { createFeatureContext } from './feature-context.ts'
 import { createFeatures } from './features.ts'
 import { stagingDirectory } from './files.ts'
+import { watchFormerDevices } from './former-devices.ts'
 import { keychainEntries } from './keychain-entries.ts'
+import { assertWritable, registerMetrics, trackCalls } from './monitoring.ts'
 import { createNodes } from './nodes.ts'
 import { createRenewal } from './renewal.ts'
 import { openStore, type StoreOptions } from './store.ts'
@@ -76,6 +79,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     const nodes = createNodes(store, content, closing)
     const devices = await createDevices(store, content, nodes, () => address, closing)
     const renewal = createRenewal(store, nodes, devices, closing)
+    await watchFormerDevices(store, closing)
     const { sessions, standing, instance, tls } = devices
     const { jobs, upkeep, watching } = content
 
@@ -88,6 +92,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     store.onCommit((account) => liveNotes.touched(account))
     nodes.speak(replicatedNotes(liveNotes, after))
     const metrics = createMetrics()
+    registerMetrics(metrics.registry, store, content, nodes)
     const context = createFeatureContext(store, content, devices, metrics.registry)
     const features = await createFeatures(context, { store, content, nodes, devices }, closing)
 
@@ -114,11 +119,12 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         address: () => address,
         reach: isLoopback(config.host) && config.names.length === 0 && config.publicUrl === undefined ? 'machine' : 'network',
         nodes: nodes.following.list,
+        commandOptions: (did) => commandOptions(config, keyring.accounts.length + store.missing.length > 1 ? did : undefined),
         clockTrouble: nodes.clocks.troubleOf,
         stagingBytes: (account) => stagedBytes(reader, staging, account),
       }),
     }
-    const dispatch = createDispatch(api, handlers)
+    const dispatch = trackCalls(createDispatch(api, handlers), store.operations)
     const accounts = (): Did[] => keyring.accounts.map((account) => account.did)
     const http = await createHttp({
       ...{ dispatch, sessions, instance, accounts, clock, logger },
@@ -126,7 +132,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       ...(tls ? { tls } : {}),
       recordOf: devices.recordOf,
       rootOf: standing.rootOf,
-      ready: () => ready,
+      ready: () => ready && assertWritable(config.dataDirectory),
+      assertUnlocked: store.assertUnlocked,
       live: [noteChannel(liveNotes), nodes.channel, ...features.hooks.flatMap(({ channels }) => channels ?? [])],
       routes: features.hooks.flatMap(({ routes }) => routes ?? []),
       metrics,
@@ -142,7 +149,6 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       for (const feature of features.hooks) await feature.openAccount?.(account)
     }
     ready = true
-    const local = localAddress(config)
     return {
       dispatch,
       get accounts() {
@@ -151,6 +157,9 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       async listen() {
         const { url } = await http.listen()
         address = url
+        store.operations.logTo((fields, message) => logger.error(fields, message))
+        const local = await publishLocalAddress(config, random)
+        closing.push(() => withdrawLocalAddress(config))
         await http.listenLocal(local)
         nodes.following.begin()
         renewal.begin()

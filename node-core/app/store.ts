@@ -6,6 +6,7 @@ import type { Config } from '../config.ts'
 import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import { integrityOf } from '../features/admin/integrity.ts'
+import { createOperations } from '../features/admin/operations.ts'
 import type { Integrity } from '../features/admin/status.ts'
 import { createWorkPolicy } from '../features/admin/work-policy.ts'
 import { type AccountDeps, createAccount, openAccounts } from '../features/identity/accounts.ts'
@@ -78,6 +79,14 @@ export async function openStore(config: Config, { keychain, logger, onStart }: S
       await writer.rebuild(account.id, projection, false)
     }
   }
+  /** Throws `keys-missing` for a stored account that has not been recovered, as after restoring a multi-account backup. */
+  const assertUnlocked = (did: unknown): void => {
+    if (missing.some((one) => one === did))
+      throw new VivimError(
+        'keys-missing',
+        'This account needs its own recovery phrase. Stop the node and run “vivim account recover”.',
+      )
+  }
   const append: typeof writer.append = (account, changes, root) => writer.append(account, changes, root)
   const accept: typeof writer.accept = (...call) => writer.accept(...call)
   const write: typeof writer.write = (queries) => writer.write(queries)
@@ -85,7 +94,12 @@ export async function openStore(config: Config, { keychain, logger, onStart }: S
     ...{ config, logger, keychain, clock, random, after, started },
     ...{ writer, append, accept, write, reader, transactor: remoteTransactor(reader, writer) },
     ...{ keyring, keysOf, accountDeps, opened, missing, first },
-    accountOf: (did: Did): OpenAccount => keyring.get(did),
+    assertUnlocked,
+    accountOf(did: Did): OpenAccount {
+      assertUnlocked(did)
+      return keyring.get(did)
+    },
+    operations: createOperations(clock),
     accountAt: (id: number): OpenAccount => keyring.get(id),
     wakeups,
     pace: createWorkPolicy(),

@@ -5,7 +5,7 @@
  */
 import { createHash, createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
-import { isIPv6 } from 'node:net'
+import { isIP, isIPv6 } from 'node:net'
 import { hostname, networkInterfaces } from 'node:os'
 import { leafLifetime, permitted } from '../adapters/x509/policy.ts'
 import type { Config } from '../config.ts'
@@ -81,10 +81,15 @@ export async function tlsFromLocalCa(parts: LocalTlsDeps): Promise<NodeTls> {
   if (!kept) await keychain.set(entry, packRoot(root))
   let named = names()
   // Include the root in the chain so new clients can show its fingerprint.
-  const make = (): TlsPair => {
-    const { key, cert } = makeLeaf(root, named, clock.now(), random)
+  const issue = (subjects: readonly string[]): TlsPair => {
+    const { key, cert } = makeLeaf(root, subjects, clock.now(), random)
     return { key, cert: `${cert.trim()}\n${root.certificate.toString()}` }
   }
+  // Electron's BoringSSL cannot check an IP address against name constraints, and rejects any leaf that lists one.
+  const make = (): TlsPair => ({
+    ...issue(named),
+    byName: issue([...new Set(['localhost', ...named.filter((name) => !isIP(name))])]),
+  })
   const { raw } = root.certificate
   const fingerprint = createHash('sha256')
     .update(raw)

@@ -33,7 +33,8 @@ function sizeOf({ headers }: FastifyRequest, limit: number): number | undefined 
   return size
 }
 
-async function* bounded(body: Readable, limit: number): AsyncGenerator<Uint8Array, void, undefined> {
+/** Yields a body's chunks. Errors: `too-large` beyond `limit` bytes, `cancelled`. */
+export async function* bounded(body: Readable, limit: number): AsyncGenerator<Uint8Array, void, undefined> {
   let seen = 0
   try {
     // Keep the stream open, since the response uses the same connection.

@@ -3,8 +3,9 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createSecureServer, type Server as SecureServer } from 'node:https'
 import { createServer as createNetServer, type Server as NetServer, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
+import { createSecureContext } from 'node:tls'
 import { toProblem, VivimError } from '../contract/errors.ts'
-import type { TlsPair } from '../ports/tls.ts'
+import type { Tls, TlsPair } from '../ports/tls.ts'
 import { errorLogFields, type Logger, toVivimError } from './problems.ts'
 
 type Handler = (request: IncomingMessage, response: ServerResponse) => void
@@ -17,15 +18,22 @@ export function newServer(handler: Handler, stopping: AbortSignal): Server {
   })
 }
 
-export const tlsLimits = { minVersion: 'TLSv1.2' } as const
+const tlsLimits = { minVersion: 'TLSv1.2' } as const
 
-/** Like {@link newServer}, over TLS. Replace the certificate with `setSecureContext`. */
-export function newSecureServer(handler: Handler, stopping: AbortSignal, pair: TlsPair): SecureServer {
-  const options = { ...pair, ...tlsLimits, requestTimeout: 0, headersTimeout: 30_000, keepAliveTimeout: 30_000 } as const
-  return createSecureServer(options, (request, response) => {
+/** Like {@link newServer}, over TLS. Follows certificate renewals. */
+export function newSecureServer(handler: Handler, stopping: AbortSignal, tls: Tls): SecureServer {
+  const contextOf = ({ byName }: TlsPair) => byName && createSecureContext({ ...byName, ...tlsLimits })
+  let named = contextOf(tls.pair)
+  const options = { ...tls.pair, ...tlsLimits, requestTimeout: 0, headersTimeout: 30_000, keepAliveTimeout: 30_000 } as const
+  const server = createSecureServer({ ...options, SNICallback: (_name, done) => done(null, named) }, (request, response) => {
     if (stopping.aborted) response.setHeader('connection', 'close')
     handler(request, response)
   })
+  tls.onChange((pair) => {
+    server.setSecureContext({ ...pair, ...tlsLimits })
+    named = contextOf(pair)
+  })
+  return server
 }
 
 /** Timeout for a connection's first byte, in milliseconds. */

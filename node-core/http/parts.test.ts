@@ -290,9 +290,6 @@ describe.skipIf(process.platform === 'win32')('the local socket’s place', () =
     expect(at('/home/a/data')).toBe('/home/a/data/run/node.sock')
     expect(at('/home/a/data/../data/')).toBe('/home/a/data/run/node.sock')
     expect(at(`/${'x'.repeat(200)}`)).toMatch(/^\/run\/user\/1\/vivim-[0-9a-f]{16}\/node\.sock$/)
-    expect(localAddress({ dataDirectory: 'C:\\data', shortDirectory: '', platform: 'win32' })).toMatch(
-      /^\\\\\.\\pipe\\vivim-[0-9a-f]{16}$/,
-    )
   })
   it('is its user’s alone', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'vivim-local-'))

@@ -18,7 +18,7 @@ import { identify, type TokenCheck } from './callers.ts'
 import type { After } from './events.ts'
 import { commonHeaders } from './headers.ts'
 import { createHosts, type Hosts, isEveryAddress, isLoopbackAddress, localHosts } from './hosts.ts'
-import { listening, newSecureServer, newServer, newSharedPort, refuseMalformed, tlsLimits } from './listener.ts'
+import { listening, newSecureServer, newServer, newSharedPort, refuseMalformed } from './listener.ts'
 import { createLive } from './live.ts'
 import { prepareLocal } from './local.ts'
 import { createMetrics, type Metrics } from './metrics.ts'
@@ -57,6 +57,8 @@ export interface HttpDeps {
   readonly instance: Did
   /** The accounts that this node hosts. */
   readonly accounts: () => readonly Did[]
+  /** Throws `keys-missing` if `account` names a stored account that cannot be opened. */
+  readonly assertUnlocked?: (account: unknown) => void
   /** The account's current root key, which is its DID until rotated. */
   readonly rootOf: (account: Did) => Did
   /** An account's public record. Error: `not-found`. */
@@ -132,11 +134,10 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
       web.setTimeout(120_000)
       web.on('upgrade', live.upgrade)
       if (needs.tls) {
-        secure = newSecureServer(handler, stopping.signal, needs.tls.pair)
+        secure = newSecureServer(handler, stopping.signal, needs.tls)
         secure.setTimeout(120_000)
         secure.on('upgrade', live.upgrade)
         secure.on('clientError', refuseMalformed)
-        needs.tls.onChange((pair) => secure?.setSecureContext({ ...pair, ...tlsLimits }))
       }
       return web
     },
@@ -175,7 +176,10 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     try {
       const { host, secure } = clientViewOf(request.headers, request.raw.socket, trusted)
       request.hostName = host?.toLowerCase() ?? ''
-      hostsOf(request).check(host, request.headers.origin, secure)
+      // Health probes arrive under remapped ports and container addresses, and their responses reveal nothing.
+      const isProbe = (request.url === '/healthz' || request.url === '/readyz') && request.headers.origin === undefined
+      if (!isProbe) hostsOf(request).check(host, request.headers.origin, secure)
+      if (isLocal(request)) needs.assertUnlocked?.(request.headers['vivim-account'])
     } catch (error) {
       return done(error instanceof Error ? error : new VivimError('internal'))
     }

@@ -43,24 +43,27 @@ function get(scheme: 'http' | 'https', options: RequestOptions & { body?: string
   const make = scheme === 'https' ? secureRequest : plainRequest
   const { body, ...rest } = options
   return new Promise((resolve, reject) => {
-    const request = make({ host: '127.0.0.1', port: door.port, path: '/healthz', agent: false, ca, ...rest }, (response) => {
-      const { socket } = response
-      const peer =
-        'getPeerX509Certificate' in socket
-          ? (socket as { getPeerX509Certificate(): X509Certificate }).getPeerX509Certificate().fingerprint256
-          : undefined
-      const chunks: Buffer[] = []
-      response.on('data', (chunk: Buffer) => chunks.push(chunk))
-      response.on('end', () =>
-        resolve({
-          status: response.statusCode ?? 0,
-          headers: response.headers,
-          text: Buffer.concat(chunks).toString('latin1'),
-          peer,
-        }),
-      )
-      response.on('error', reject)
-    })
+    const request = make(
+      { host: '127.0.0.1', port: door.port, path: '/.well-known/did.json', agent: false, ca, ...rest },
+      (response) => {
+        const { socket } = response
+        const peer =
+          'getPeerX509Certificate' in socket
+            ? (socket as { getPeerX509Certificate(): X509Certificate }).getPeerX509Certificate().fingerprint256
+            : undefined
+        const chunks: Buffer[] = []
+        response.on('data', (chunk: Buffer) => chunks.push(chunk))
+        response.on('end', () =>
+          resolve({
+            status: response.statusCode ?? 0,
+            headers: response.headers,
+            text: Buffer.concat(chunks).toString('latin1'),
+            peer,
+          }),
+        )
+        response.on('error', reject)
+      },
+    )
     request.on('error', reject)
     request.end(body)
   })

@@ -3,6 +3,8 @@ export interface TlsPair {
   /** PEM. */
   readonly key: string
   readonly cert: string
+  /** A certificate without IP addresses, served to clients that send a server name (SNI). */
+  readonly byName?: TlsPair
 }
 export interface Tls {
   readonly pair: TlsPair

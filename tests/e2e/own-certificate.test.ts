@@ -11,7 +11,8 @@ import { newMachine } from '../kit/product.ts'
 const random = seededRandom(7)
 const root = makeRoot('test', Date.now(), random)
 
-const statusOf = async (port: string, headers: Record<string, string>) => (await get(port, '/healthz', headers)).status
+const statusOf = async (port: string, headers: Record<string, string>) =>
+  (await get(port, '/.well-known/did.json', headers)).status
 const get = (
   port: string,
   path: string,

@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { request as httpRequest, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { systemRandom } from '../../node-core/adapters/clock.ts'
 import { type Api, api } from '../../node-core/contract/api/index.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
@@ -14,7 +15,7 @@ import { createDispatch } from '../../node-core/dispatch.ts'
 import { deviceProofBytes } from '../../node-core/features/sessions/device-proofs.ts'
 import { createSessions, type SessionStore } from '../../node-core/features/sessions/index.ts'
 import type { After } from '../../node-core/http/events.ts'
-import { localAddress } from '../../node-core/http/local.ts'
+import { publishLocalAddress } from '../../node-core/http/local.ts'
 import { createHttp, type HttpConfig } from '../../node-core/http/server.ts'
 import type { LiveChannel } from '../../node-core/ports/live.ts'
 import type { Tls } from '../../node-core/ports/tls.ts'
@@ -155,7 +156,10 @@ export async function openDoor({
   })
   const { port } = await http.listen()
   const directory = await mkdtemp(join(tmpdir(), 'vivim-door-'))
-  const socketPath = localAddress({ dataDirectory: directory, shortDirectory: tmpdir(), platform: process.platform })
+  const socketPath = await publishLocalAddress(
+    { dataDirectory: directory, shortDirectory: tmpdir(), platform: process.platform },
+    systemRandom,
+  )
   await http.listenLocal(socketPath)
 
   const send = (target: object, path: string, { method = 'GET', headers = {}, body, token }: Ask = {}) =>

@@ -72,14 +72,10 @@ const local = () =>
 
 describe('the built node', () => {
   it('refuses every foreign host and origin, on its address and its socket (20)', async () => {
-    for (const [verb, path] of [
-      ['GET', '/'],
-      ['GET', '/healthz'],
-      ['GET', '/readyz'],
-      ['GET', '/metrics'],
-      ['GET', '/api/v1/openapi.json'],
-      ...paths,
-    ] as [string, string][]) {
+    for (const [verb, path] of [['GET', '/'], ['GET', '/metrics'], ['GET', '/api/v1/openapi.json'], ...paths] as [
+      string,
+      string,
+    ][]) {
       expect(await ask(path, { verb, headers: { host: 'evil.example', ...bearer() } }), path).toEqual({
         status: 421,
         code: 'foreign-host',

@@ -17,9 +17,7 @@ afterAll(() => door[Symbol.asyncDispose]())
 
 const doors: [string, string][] = [
   ['GET', '/'],
-  ['GET', '/healthz'],
   ['GET', '/.well-known/did.json'],
-  ['GET', '/readyz'],
   ['GET', '/metrics'],
   ['GET', '/api/v1/openapi.json'],
   ['GET', '/api/v1/docs'],
@@ -41,6 +39,11 @@ describe.each(doors)('%s %s', (method, path) => {
     expect(answer.headers['access-control-allow-origin']).toBeUndefined()
     expect((await door.askLocal(path, { method, headers: { origin } })).status).toBe(403)
   })
+})
+
+it.each(['/healthz', '/readyz'])('answers the probe %s under any host, but not for other sites’ pages', async (path) => {
+  expect((await door.ask(path, { headers: { host: '10.1.2.3:8080' } })).status).toBe(200)
+  expect((await door.ask(path, { headers: { origin: 'http://evil.example' } })).status).toBe(403)
 })
 
 it('lets its own page ask', async () => {

@@ -10,7 +10,16 @@ const HANDSHAKE_TIMEOUT_MS = 15_000
 /** Maximum certificate chain length. */
 const MAX_CHAIN_LENGTH = 10
 
-export const pemOf = (certificate: Uint8Array): string => new X509Certificate(certificate).toString()
+/**
+ * TLS options that trust only `authority` (DER). A node's own CA certifies no other node, so any of its names identifies the
+ * peer. Asking for "localhost" selects the certificate without IP addresses, which Electron's BoringSSL requires.
+ */
+export function trustOnly(origin: string, authority: Uint8Array | undefined): { ca?: string; servername?: string } {
+  if (!authority) return {}
+  const root = new X509Certificate(authority)
+  const byAddress = isIP(new URL(origin).hostname.replace(/^\[(.*)\]$/, '$1')) !== 0
+  return { ca: root.toString(), ...(byAddress && root.subject.startsWith('CN=VIVIM ') && { servername: 'localhost' }) }
+}
 
 /** OpenSSL and Node error codes for an untrusted chain or a host name mismatch. */
 const certificateErrorCodes =

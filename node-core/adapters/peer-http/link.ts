@@ -2,7 +2,7 @@
 import WebSocket from 'ws'
 import { VivimError } from '../../contract/errors.ts'
 import type { PeerLink } from '../../ports/peer-transport.ts'
-import { connectionError } from './authority.ts'
+import { connectionError, trustOnly } from './authority.ts'
 
 /** These must match the server (PROTOCOL.md, Live). */
 const PATH = '/ws'
@@ -18,10 +18,15 @@ const READ_AHEAD = 4
 const MAX_BUFFERED_BYTES = 2 * MAX_MESSAGE_BYTES
 
 /**
- * Resolves once connected. `ca` is the only trusted authority, as PEM.
+ * Resolves once connected. `authority` is the only trusted root certificate, as DER.
  * Errors: `unavailable`, `unauthenticated`, `certificate-unknown`.
  */
-export function openLink(origin: string, token: string, signal: AbortSignal, ca: string | undefined): Promise<PeerLink> {
+export function openLink(
+  origin: string,
+  token: string,
+  signal: AbortSignal,
+  authority: Uint8Array | undefined,
+): Promise<PeerLink> {
   const url = new URL(PATH, origin)
   url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:'
   const socket = new WebSocket(url, PROTOCOL, {
@@ -29,7 +34,7 @@ export function openLink(origin: string, token: string, signal: AbortSignal, ca:
     perMessageDeflate: false,
     maxPayload: MAX_MESSAGE_BYTES,
     handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
-    ...(ca === undefined ? {} : { ca }),
+    ...trustOnly(origin, authority),
   })
   const read: Uint8Array[] = []
   const gone = new AbortController()

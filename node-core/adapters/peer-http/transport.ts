@@ -3,7 +3,7 @@ import { Agent as PlainAgent, request as plainRequest } from 'node:http'
 import { Agent, request as secureRequest } from 'node:https'
 import { VivimError } from '../../contract/errors.ts'
 import type { LivePeerTransport, PeerAddress, Peers } from '../../ports/peer-transport.ts'
-import { authorityAt, connectionError, pemOf } from './authority.ts'
+import { authorityAt, connectionError, trustOnly } from './authority.ts'
 import { openLink } from './link.ts'
 
 /** Maximum response size in bytes, enough for the largest event. */
@@ -56,13 +56,13 @@ const createTransport = (
     const next = await token(present)
     return next === present ? answer : await once(next)
   },
-  connect: async (signal) => openLink(origin, await token(), signal, authority && pemOf(authority)),
+  connect: async (signal) => openLink(origin, await token(), signal, authority),
 })
 
 function createRequester(origin: string, authority: Uint8Array | undefined): SendRequest {
   const secure = new URL(origin).protocol === 'https:'
   const kept = { keepAlive: true, timeout: KEEP_ALIVE_MS }
-  const agent = secure ? new Agent({ ...kept, ...(authority ? { ca: pemOf(authority) } : {}) }) : new PlainAgent(kept)
+  const agent = secure ? new Agent({ ...kept, ...trustOnly(origin, authority) }) : new PlainAgent(kept)
   return (path, { method, headers, body }, signal) =>
     new Promise((resolve, reject) => {
       const fail = (cause: unknown): void => reject(cause instanceof VivimError ? cause : connectionError(cause, signal))

@@ -1,5 +1,6 @@
 /** `vivim serve`: runs the node until it is told to stop. */
 import { once } from 'node:events'
+import { commandOptions } from '../../app/command-options.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { command, type ExitCode } from '../cli/arguments.ts'
 import { openInBrowser } from '../cli/browser.ts'
@@ -126,10 +127,11 @@ async function alreadyRunning(
 }
 
 /** Reminds the user at every start until the recovery phrase is confirmed, since it is the only way to recover. */
-async function remindOfPhrase({ terminal, signal }: Context, node: Pick<NodeClient, 'call'>): Promise<void> {
+async function remindOfPhrase({ terminal, signal, config, account }: Context, node: Pick<NodeClient, 'call'>): Promise<void> {
   try {
     const { phraseConfirmed } = await node.call('account.get', {}, signal)
-    if (!phraseConfirmed) terminal.say('Write down your recovery phrase: “vivim account phrase” shows it.')
+    if (!phraseConfirmed)
+      terminal.say(`Write down your recovery phrase: “vivim account phrase${commandOptions(config(), account)}” shows it.`)
   } catch (error) {
     // `bad-request` means there are several accounts and none was selected.
     if (!isVivimError(error, 'bad-request')) throw error

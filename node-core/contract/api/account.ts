@@ -78,6 +78,10 @@ export const accounts = defineMethods({
       reach: z
         .enum(['machine', 'network'])
         .describe('machine: loopback only, with no extra host names. network: reachable from other machines.'),
+      commandOptions: z
+        .string()
+        .optional()
+        .describe('Text to append to a `vivim` command so that it addresses this node. Empty without the admin capability.'),
       started: time,
       uptime: z.number().min(0).describe('Seconds.'),
       account: z.object({ did, conversations: count, messages: count, bytes }),

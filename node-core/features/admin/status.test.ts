@@ -16,6 +16,7 @@ it('the status says how long the node has been running, though its clock was set
     stagingBytes: async () => 0,
     nodes: async () => [],
     clockTrouble: async () => undefined,
+    commandOptions: () => '',
     admit: async () => {},
   })
   clock.advance(5000)

@@ -31,6 +31,8 @@ export interface StatusDeps {
   /** The node's URL, or null before it is listening. */
   address(): string | null
   reach: Output<(typeof accounts)['status.get']>['reach']
+  /** Options that point a `vivim` command at this node and account. */
+  commandOptions(account: Did): string
   started: number
   clock: Clock
   reader: Reader
@@ -78,7 +80,8 @@ export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & P
   const nameIn = (account: number, name: Uint8Array | null): string | null =>
     name && Buffer.from(parts.keysOf(account).sealer.open(place(account), name)).toString()
   return {
-    async 'status.get'(_, { account: did }) {
+    async 'status.get'(_, { account: did, capabilities }) {
+      const commandOptions = capabilities.includes('admin') ? parts.commandOptions(did) : ''
       const account = find(did)
       const [counts] = await reader.all<{ conversations: number; messages: number | null }>(
         'SELECT count(*) AS conversations, sum(messages) AS messages FROM conversation WHERE account = ? AND state = 0 AND document = 0',
@@ -120,7 +123,11 @@ export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & P
         integrity: parts.integrity(),
         keychain: keychain.name,
         nodes: await parts.nodes(account.id),
-        warnings,
+        commandOptions,
+        warnings: warnings.map(({ code, text }) => ({
+          code,
+          text: text.replaceAll(/“vivim [^”]+/g, (line) => line + commandOptions),
+        })),
       }
     },
     async 'account.get'(_, { account: did }) {

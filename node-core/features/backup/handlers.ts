@@ -15,6 +15,7 @@ export interface BackupHandlerDeps extends Pick<BackupDeps, 'reader' | 'writer' 
   pace: Pick<WorkPolicy, 'allows'>
   /** Schedules `run` and returns a cancel function. */
   after(milliseconds: number, run: () => void): () => void
+  operations?: { succeeded(operation: 'backup'): void; failed(operation: 'backup', error: unknown): void }
   onError(error: unknown): void
 }
 export interface Backups {
@@ -23,14 +24,17 @@ export interface Backups {
 }
 
 /** Creates the handlers and resumes the saved schedule. */
-export async function createBackups({ config, pace, after, onError, ...parts }: BackupHandlerDeps): Promise<Backups> {
+export async function createBackups({ config, pace, after, onError, operations, ...parts }: BackupHandlerDeps): Promise<Backups> {
   const { dataDirectory } = config
   const whole = { ...parts, dataDirectory, product: config.version }
   // Backups run one at a time, since they share the disk and the snapshot file.
   let turn: Promise<unknown> = Promise.resolve()
   const inTurn = (work: () => Promise<BackupResult>): Promise<BackupResult> => {
     const own = turn.then(work)
-    turn = own.catch(() => undefined)
+    turn = own.then(
+      () => operations?.succeeded('backup'),
+      (error: unknown) => operations?.failed('backup', error),
+    )
     return own
   }
   const schedule = createBackupSchedule({
@@ -70,6 +74,10 @@ export async function createBackups({ config, pace, after, onError, ...parts }: 
             handingOut = true
             try {
               yield* backupBytes(whole, { copy: 'handing-out.db', created, ...limits }, signal)
+              operations?.succeeded('backup')
+            } catch (error) {
+              operations?.failed('backup', error)
+              throw error
             } finally {
               handingOut = false
             }

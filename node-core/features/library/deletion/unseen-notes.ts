@@ -3,6 +3,7 @@
  * original's and its Yjs updates are unchanged, so copies made by several nodes merge into one.
  */
 import { hash } from 'node:crypto'
+import * as Y from 'yjs'
 import { type EventType, erasedChunks, eventTypes, type PartOf } from '../../../contract/events.ts'
 import type { Change } from '../../../log/append.ts'
 import { hexOf } from '../../../log/chain.ts'
@@ -11,7 +12,8 @@ import { chunkKeyRange } from '../../../log/chunk-place.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import { splitTextUpdate } from '../../../text/split.ts'
-import { mergeUpdates, noteName, textIn } from '../store/notes.ts'
+import { textName } from '../../../text/update.ts'
+import { mergeUpdates, noteName } from '../store/notes.ts'
 
 type NoteWrite = PartOf<'library.note-written'>
 
@@ -34,7 +36,7 @@ export async function keepUnseenNotes(
       noteName(keys, note),
     ])
     // Updates to a note that was deleted knowingly have no text, because the text they build on is erased.
-    const keep = copy ? copy.deleted === 0 : !seen?.has(id) && textIn(merged) !== ''
+    const keep = copy ? copy.deleted === 0 : !seen?.has(id) && hasOwnText(merged)
     if (keep)
       changes.push({
         type: 'library.note-written',
@@ -42,6 +44,12 @@ export async function keepUnseenNotes(
       })
   }
   return changes
+}
+
+function hasOwnText(update: Uint8Array): boolean {
+  const doc = new Y.Doc()
+  Y.applyUpdate(doc, update)
+  return doc.getText(textName).length > 0
 }
 
 /** Notes whose compaction replaced chunks that a deletion also lists. Compaction repeats the full text, which must not return. */

@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest'
+import { fakeClock } from '../../../tests/kit/clock.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { createOperations } from './operations.ts'
+
+it('counts every failure but logs at most ten a minute, without their details', async () => {
+  const clock = fakeClock()
+  const operations = createOperations(clock)
+  const lines: object[] = []
+  operations.logTo((fields) => lines.push(fields))
+  const fail = () => operations.failed('sign-in', new VivimError('forbidden', 'private detail'))
+  for (let n = 0; n < 50; n++) fail()
+  clock.advance(60_000)
+  fail()
+  expect(lines).toEqual(Array(11).fill({ operation: 'sign-in', code: 'forbidden' }))
+  expect((await operations.counter.get()).values).toMatchObject([{ value: 51 }])
+})

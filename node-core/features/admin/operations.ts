@@ -1,0 +1,61 @@
+/** Counts finished operations and logs failed ones. Only the operation's kind and an error code are recorded. */
+import { Counter } from 'prom-client'
+import { isVivimError } from '../../contract/errors.ts'
+import type { Clock } from '../../ports/clock.ts'
+
+export type Operation = 'import' | 'backup' | 'sign-in' | 'sync'
+export type FailureLog = (fields: object, message: string) => void
+
+export interface Operations {
+  readonly counter: Counter<'operation' | 'result'>
+  succeeded(operation: Operation): void
+  failed(operation: Operation, error: unknown): void
+  /** Runs `work` and records its outcome. */
+  track<T>(operation: Operation, work: () => T | Promise<T>): Promise<T>
+  /** Starts logging. A one-off command never calls this, since it reports its own errors. */
+  logTo(log: FailureLog): void
+}
+
+/** Per operation, so that a stranger's failed sign-ins cannot fill the disk or hide other failures. */
+const LINES_PER_MINUTE = 10
+
+export function createOperations(clock: Clock): Operations {
+  const counter = new Counter({
+    name: 'vivim_operations_total',
+    help: 'Finished imports, backups, sign-ins and incoming sync requests. The result is "ok" or an error code.',
+    labelNames: ['operation', 'result'],
+    registers: [],
+  })
+  const logged = new Map<Operation, { minute: number; lines: number }>()
+  let log: FailureLog | undefined
+
+  const succeeded = (operation: Operation): void => counter.inc({ operation, result: 'ok' })
+  function failed(operation: Operation, error: unknown): void {
+    const code = isVivimError(error) ? error.code : 'internal'
+    counter.inc({ operation, result: code })
+    if (code === 'cancelled') return
+    const minute = Math.floor(clock.monotonic() / 60_000)
+    const before = logged.get(operation)
+    const lines = before?.minute === minute ? before.lines + 1 : 1
+    logged.set(operation, { minute, lines })
+    if (lines <= LINES_PER_MINUTE) log?.({ operation, code }, `${operation} failed`)
+  }
+  return {
+    counter,
+    succeeded,
+    failed,
+    async track(operation, work) {
+      try {
+        const result = await work()
+        succeeded(operation)
+        return result
+      } catch (error) {
+        failed(operation, error)
+        throw error
+      }
+    },
+    logTo(next) {
+      log = next
+    },
+  }
+}

@@ -1,0 +1,22 @@
+import { spawnSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { checkLocal, localAddress, publishLocalAddress, withdrawLocalAddress } from './local.ts'
+
+it('uses a new Windows pipe name at each start, and never that of a stopped or crashed node', async () => {
+  const dataDirectory = await mkdtemp(join(tmpdir(), 'vivim-pipe-'))
+  onTestFinished(() => rm(dataDirectory, { recursive: true }))
+  const config = { dataDirectory, shortDirectory: '', platform: 'win32' } as const
+  const first = await publishLocalAddress(config, randomBytes)
+  expect(first).toMatch(/^\\\\\.\\pipe\\vivim-\d+-[0-9a-f]{32}$/)
+  expect(localAddress(config)).toBe(first)
+  expect(await publishLocalAddress(config, randomBytes)).not.toBe(first)
+
+  await withdrawLocalAddress(config)
+  await expect(checkLocal(localAddress(config))).rejects.toMatchObject({ code: 'unavailable' })
+  await writeFile(join(dataDirectory, 'run/pipe'), `${spawnSync(process.execPath, ['--version']).pid}-00`)
+  await expect(checkLocal(localAddress(config))).rejects.toMatchObject({ code: 'unavailable' })
+})
