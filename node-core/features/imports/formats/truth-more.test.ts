@@ -1,7 +1,6 @@
 /** Whole exports of the session files, local apps and smaller providers: counts, stable ids, detection. */
 import { describe, expect, it } from 'vitest'
 import { countAll, makeExport, readAll } from '../../../../tests/kit/exports.ts'
-import { sampled } from '../../../../tests/kit/soak.ts'
 import type { Conversation } from '../../../contract/content.ts'
 import { claudeCode } from './claude-code/claude-code.ts'
 import { codex } from './codex/codex.ts'
@@ -37,7 +36,7 @@ const told = ({ id, role, time, parts }: { id: string; role: string; time?: numb
 describe.each(cases)('%s', (name, format) => {
   it('counts as the generator does, in later exports too, with ids that hold', async () => {
     let grown = 0
-    for (const seed of sampled([1, 2, 3], 1)) {
+    for (const seed of [1, 2, 3]) {
       const earlier = await readCounted(name, format, { seed })
       const later = new Map((await readCounted(name, format, { seed, revise: true })).map((each) => [each.key, each]))
       for (const conversation of earlier) {
