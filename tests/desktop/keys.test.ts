@@ -262,7 +262,7 @@ describe('with a keychain', () => {
     await type(page, 'Current passphrase', 'not the one', 'Move keys to the keychain')
     await page.getByRole('alert').waitFor()
     await type(page, 'Current passphrase', 'long enough for it', 'Move keys to the keychain')
-    await page.getByText('Secret Service, which opens').waitFor()
+    await page.getByText('Secret Service, which unlocks').waitFor()
     expect(Buffer.from((await keyring.get(device)) ?? []).equals(Buffer.from(stored))).toBe(true)
     expect(await readdir(app.data)).not.toContain('keychain.json')
 

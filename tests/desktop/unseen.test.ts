@@ -22,7 +22,7 @@ it('says that the library waits for its passphrase, and that another folder is o
   await app.drive.clickNotification(0)
   const window = await app.firstWindow()
   await window.getByLabel('Passphrase', { exact: true }).fill(passphrase)
-  await window.getByRole('button', { name: 'Unlock' }).click()
+  await window.getByRole('button', { name: 'Open your library' }).click()
   await window.getByRole('navigation').first().waitFor()
   await expect.poll(() => app.drive.notifications()).toEqual([])
 
