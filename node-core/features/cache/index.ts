@@ -1,3 +1,4 @@
 /** Bounded, encrypted storage for data that other people send. It is local to the node and never enters the log. */
 export { type Cache, createCache } from './cache.ts'
 export { createLocks } from './locks.ts'
+export { hourlyBudget } from './budget.ts'

@@ -1,3 +1,5 @@
 /** Profiles, follows, mutes, blocks, requests from strangers, and reports. */
 export type { OwnProfile, People, RemoteProfile } from './types.ts'
 export { acceptMessage, blockMessage, followMessage, moveMessage, profileMessage, rejectMessage, reportMessage, unfollowMessage } from './messages.ts'
+export { createPeople } from './people.ts'
+export { unreachable } from './directory.ts'

@@ -1,6 +1,7 @@
 import type { z } from 'zod'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/person.ts'
+import type { RecordBatch } from '../records/index.ts'
 
 export interface OwnProfile {
   /** Lower case, without a host. */
@@ -66,6 +67,12 @@ export interface People {
   localFollowersOf(id: string): Promise<Did[]>
   /** Downloads a file through the guarded client, and caches it. */
   fetchMedia(account: Did, url: string): Promise<{ bytes: Uint8Array; mime: string }>
+  /** The account follows `id`, or asked to. A post can arrive before the acceptance does. */
+  isSubscribed(account: Did, id: string): Promise<boolean>
+  /** Copies a person's profile to the log, so that the account's other nodes can show it. */
+  keep(batch: RecordBatch, account: Did, id: string): Promise<void>
+  /** Deletes old requests and cached files. */
+  trim(account: Did): Promise<void>
   isBlocked(account: Did, id: string): Promise<boolean>
   /** Muted or blocked. */
   isHidden(account: Did, id: string): Promise<boolean>

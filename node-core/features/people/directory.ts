@@ -1,0 +1,159 @@
+/** Other people's profiles: look-up, caching and background refresh. */
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { createCache, createLocks, hourlyBudget } from '../cache/index.ts'
+import type { RecordBatch } from '../records/index.ts'
+import { type KnownProfile, keptProfiles, ownProfile, SELF } from './collections.ts'
+import type { PeopleDeps } from './deps.ts'
+import { profileMessage, profileRequest } from './messages.ts'
+import { cleanProfile, hostOf, personOf, publicProfile } from './rules.ts'
+import type { RemoteProfile } from './types.ts'
+
+const FRESH_MS = 86_400_000
+const TIMEOUT_MS = 8000
+const MAX_WAITING_REFRESHES = 200
+const REFRESH_LANES = 4
+
+interface Seen {
+  id: string
+  profile: KnownProfile
+  stored: number
+  /** When the profile and its address were last checked at their source. */
+  checked: number
+}
+export type Directory = ReturnType<typeof createDirectory>
+
+export function createDirectory(deps: PeopleDeps) {
+  const { records, clock, delivery, notifications } = deps
+  const seen = createCache<Seen>(deps, {
+    name: 'people.seen',
+    time: ({ stored }) => stored,
+    groups: ({ id, profile }) => (profile.host ? [personOf(id, profile).handle.toLowerCase()] : []),
+    limits: () => ({ items: 20_000, bytes: 32 * 1024 * 1024 }),
+  })
+  const exclusive = createLocks()
+  const mayRefresh = hourlyBudget(clock, 4)
+  const mayLog = hourlyBudget(clock, 300)
+  const refreshing = new Map<string, Promise<void>>()
+  const stopping = new AbortController()
+  let started = false
+  let source: ((account: Did, actor: string) => Promise<RemoteProfile>) | undefined
+
+  async function stored(account: Did, id: string): Promise<{ profile: KnownProfile | undefined; checked: number }> {
+    const cached = await seen.get(account, id)
+    const kept = (await records(account).get(keptProfiles, id))?.profile
+    const profile = kept && kept.updated > (cached?.profile.updated ?? -1) ? kept : cached?.profile
+    return { profile, checked: cached?.checked ?? 0 }
+  }
+
+  /** `verified` is the result of checking the address. Without it, the host stays only while the handle is unchanged. */
+  const remember = (account: Did, id: string, given: RemoteProfile, verified?: { host: string | undefined }): Promise<void> =>
+    exclusive(`${account} ${id}`, async () => {
+      const { profile: before, checked } = await stored(account, id)
+      if (before && before.updated > given.updated && !verified) return
+      const clean = cleanProfile(given)
+      const same = before?.handle === clean.handle
+      const host = verified?.host ?? (same && !verified ? before?.host : hostOf(id))
+      const profile = { ...clean, host }
+      const now = clock.now()
+      await seen.put(account, id, { id, profile, stored: now, checked: verified || !isDid(id) ? now : same ? checked : 0 })
+      if (fingerprint(before) !== fingerprint(profile))
+        for (const topic of ['people', 'feed', 'notifications', 'circles'] as const) notifications.refresh(account, topic)
+      const kept = await records(account).get(keptProfiles, id)
+      if (kept && fingerprint(kept.profile) !== fingerprint(profile) && (await delivery.isHome(account)) && mayLog(account))
+        await records(account).update((batch) => batch.put(keptProfiles, id, { profile }))
+    })
+
+  /** `address` is a `name@host` that is already known to lead to `id`. */
+  async function download(account: Did, id: string, address?: string): Promise<void> {
+    if (!isDid(id)) return source && (await remember(account, id, await source(account, id), { host: hostOf(id) }))
+    const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(TIMEOUT_MS)])
+    const profile = cleanProfile(await delivery.request(account, id, profileRequest, {}, signal))
+    // The person claims the address, and its host has to agree.
+    const host = hostOf(profile.url)
+    const claim = `${profile.handle}@${host}`
+    const confirmed = host && (claim === address || (await delivery.resolve(account, claim, signal).catch(unreachable))?.id === id)
+    await remember(account, id, profile, { host: confirmed ? host : undefined })
+  }
+
+  /** Refreshes run in a few lanes after a random delay, so that a flood of new names causes no burst of requests. */
+  function refreshLater(account: Did, id: string): void {
+    const key = `${account} ${id}`
+    if (!started || refreshing.has(key) || refreshing.size >= MAX_WAITING_REFRESHES || !mayRefresh(key)) return
+    const [delay = 0, lane = 0] = deps.random(2)
+    const done = exclusive(`lane ${lane % REFRESH_LANES}`, async () => {
+      if (started) await new Promise<void>((resolve) => deps.after(delay, resolve))
+      if (started) await download(account, id).catch(unreachable)
+    })
+    const report = (error: unknown): void => (started ? deps.failed('refreshing a profile')(error) : undefined)
+    refreshing.set(key, done.catch(report).finally(() => refreshing.delete(key)))
+  }
+
+  async function profile(account: Did, id: string): Promise<KnownProfile | undefined> {
+    if (id === account) {
+      const own = await records(account).get(ownProfile, SELF)
+      return own && publicProfile(own, delivery.publicUrl())
+    }
+    const found = await stored(account, id)
+    if (found.checked < clock.now() - FRESH_MS) refreshLater(account, id)
+    return found.profile
+  }
+
+  async function resolve(account: Did, who: string, refresh = false): Promise<string> {
+    const { id, handle } = await delivery.resolve(account, who).catch(async (error: unknown) => {
+      // A known address still works while its node is offline.
+      const known = isVivimError(error, 'peer-unreachable') && (await byAddress(account, who))
+      if (!known) throw error
+      return { id: known, handle: undefined }
+    })
+    if (id === account) return id
+    const found = await stored(account, id)
+    if (!refresh && found.checked > 0) return id
+    // A VIVIM account may be asleep, but a URL without an actor document names nobody.
+    if (isDid(id) || found.profile) await download(account, id, handle).catch(unreachable)
+    else await download(account, id)
+    return id
+  }
+
+  const byAddress = async (account: Did, who: string): Promise<string | undefined> =>
+    (await seen.list(account, { group: who.replace(/^@/, '').toLowerCase(), limit: 1 })).items[0]?.id
+
+  delivery.on(profileMessage, ({ account, from, body }) => remember(account, from, body))
+
+  return {
+    profile,
+    remember,
+    resolve,
+    person: async (account: Did, id: string) => personOf(id, await profile(account, id)),
+    /** Like `resolve`, but uses the network only for an unknown person. Error: `bad-request` for the account itself. */
+    async other(account: Did, who: string): Promise<string> {
+      const known = isDid(who) || (await records(account).get(keptProfiles, who)) || (await seen.get(account, who))
+      const id = known ? who : ((await byAddress(account, who)) ?? (await resolve(account, who)))
+      if (id === account) throw new VivimError('bad-request', 'That is your own account.')
+      return id
+    },
+    async keep(batch: RecordBatch, account: Did, id: string): Promise<void> {
+      if (id !== account && !(await batch.get(keptProfiles, id))) batch.put(keptProfiles, id, { profile: await profile(account, id) })
+    },
+    setProfileSource(given: NonNullable<typeof source>): void {
+      source = given
+    },
+    start(): void {
+      started = true
+    },
+    stop(): void {
+      started = false
+      stopping.abort()
+    },
+  }
+}
+
+const fingerprint = (profile: KnownProfile | undefined): string =>
+  JSON.stringify(profile ?? null, ['handle', 'host', 'name', 'bio', 'avatar', 'url'])
+
+/** Ignores another node's failure or timeout. */
+export function unreachable(error: unknown): undefined {
+  if (!isVivimError(error) && !(error instanceof DOMException)) throw error
+  return undefined
+}

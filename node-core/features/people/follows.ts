@@ -1,0 +1,148 @@
+/** The follow protocol. Only an accepted follow is stored as a follower; a request waits in the request queue. */
+import { z } from 'zod'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { type Incoming, isDid, type MessageKind } from '../../network/delivery/index.ts'
+import { createCache, createLocks, hourlyBudget } from '../cache/index.ts'
+import type { RecordBatch } from '../records/index.ts'
+import { blocked, followers, following, muted } from './collections.ts'
+import type { PeopleDeps } from './deps.ts'
+import type { Directory } from './directory.ts'
+import { acceptMessage, blockMessage, followMessage, moveMessage, rejectMessage, unfollowMessage } from './messages.ts'
+import { requireProfile } from './profile.ts'
+import type { Requests } from './requests.ts'
+import { publicProfile } from './rules.ts'
+
+/** Beyond either limit, follows wait for approval, so strangers cannot grow the log without bound. */
+export const followLimits = { perHour: 100, total: 20_000 } as const
+
+export type Follows = ReturnType<typeof createFollows>
+
+export function createFollows(deps: PeopleDeps, directory: Directory, requests: Requests) {
+  const { records, clock, delivery, notifications } = deps
+  const listeners: ((account: Did, id: string) => Promise<void>)[] = []
+  const mayAccept = hourlyBudget(clock, followLimits.perHour)
+  const exclusive = createLocks()
+  const latest = createCache<number>(deps, {
+    name: 'people.follow-time',
+    time: () => clock.now(),
+    limits: () => ({ items: 10_000, bytes: Infinity }),
+  })
+  const introduction = async (batch: RecordBatch) => publicProfile(await requireProfile(batch), delivery.publicUrl())
+
+  async function accept(account: Did, from: string, follow: string): Promise<void> {
+    await records(account).update(async (batch) => {
+      if (await batch.get(blocked, from)) throw new VivimError('forbidden')
+      batch.put(followers, from, { follow })
+      await directory.keep(batch, account, from)
+      delivery.send(batch, account, acceptMessage, { follow, profile: await introduction(batch) }, [from])
+    })
+    for (const listener of listeners) await listener(account, from)
+  }
+
+  const queue = requests.define({
+    name: 'follow',
+    schema: z.string(),
+    accept,
+    decline: (account, from, follow) =>
+      records(account).update((batch) => void delivery.send(batch, account, rejectMessage, { follow }, [from])),
+  })
+
+  async function follow(batch: RecordBatch, account: Did, id: string): Promise<void> {
+    if (id === account) throw new VivimError('bad-request', 'You cannot follow yourself.')
+    if (await batch.get(blocked, id)) throw new VivimError('forbidden', 'Unblock this person first.')
+    if ((await batch.get(following, id))?.state === 'accepted') return
+    const sent = delivery.send(batch, account, followMessage, { profile: await introduction(batch) }, [id])
+    batch.put(following, id, { state: 'pending', follow: sent })
+    await directory.keep(batch, account, id)
+  }
+
+  async function unfollow(batch: RecordBatch, account: Did, id: string): Promise<void> {
+    const current = await batch.get(following, id)
+    if (current) delivery.send(batch, account, unfollowMessage, { follow: current.follow }, [id])
+    batch.delete(following, id)
+  }
+
+  async function removeFollower(batch: RecordBatch, account: Did, id: string): Promise<void> {
+    const current = await batch.get(followers, id)
+    if (current) delivery.send(batch, account, rejectMessage, current, [id])
+    batch.delete(followers, id)
+  }
+
+  /** Drops a follow or unfollow that a later one has overtaken. Only VIVIM messages carry reliable times. */
+  const inOrder = <Body>(kind: MessageKind<Body>, handle: (message: Incoming<Body>) => Promise<void>): void =>
+    delivery.on(kind, (message) =>
+      exclusive(`${message.account} ${message.from}`, async () => {
+        const { account, from, time } = message
+        if (time < ((await latest.get(account, from)) ?? 0)) return
+        await handle(message)
+        if (isDid(from)) await latest.put(account, from, time)
+      }),
+    )
+
+  inOrder(followMessage, async ({ account, from, id, body }) => {
+    const { approveFollowers } = await requireProfile(records(account))
+    if (body.profile) await directory.remember(account, from, body.profile)
+    const known = await records(account).get(followers, from)
+    const open = known || (!approveFollowers && (await records(account).count(followers)) < followLimits.total)
+    if (!open || !mayAccept(account)) return await queue.hold(account, { from, key: '', text: '', value: id })
+    await accept(account, from, id)
+    await queue.withdraw(account, from, '')
+    await notifications.notify(account, { kind: 'follow', from })
+  })
+
+  inOrder(unfollowMessage, async ({ account, from }) => {
+    await queue.withdraw(account, from, '')
+    await records(account).update((batch) => batch.delete(followers, from))
+  })
+
+  /** The follow that an answer refers to. Fediverse servers do not reliably echo its id. */
+  async function answered(batch: RecordBatch, from: string, id: string | undefined) {
+    const current = await batch.get(following, from)
+    return !isDid(from) || current?.follow === id ? current : undefined
+  }
+
+  delivery.on(acceptMessage, async ({ account, from, body }) => {
+    const accepted = await records(account).update(async (batch) => {
+      const current = await answered(batch, from, body.follow)
+      if (current?.state === 'pending') batch.put(following, from, { ...current, state: 'accepted' })
+      return current
+    })
+    if (!accepted) return
+    if (body.profile) await directory.remember(account, from, body.profile)
+    await notifications.notify(account, { kind: 'follow-accepted', from })
+  })
+
+  delivery.on(rejectMessage, ({ account, from, body }) =>
+    records(account).update(async (batch) => {
+      if (await answered(batch, from, body.follow)) batch.delete(following, from)
+    }),
+  )
+
+  delivery.on(blockMessage, async ({ account, from, body }) => {
+    if (!body.active) return
+    await queue.withdraw(account, from, '')
+    await records(account).update((batch) => {
+      batch.delete(following, from)
+      batch.delete(followers, from)
+    })
+  })
+
+  delivery.on(moveMessage, ({ account, from, body: { target } }) =>
+    records(account).update(async (batch) => {
+      // A VIVIM account keeps its DID when it moves, and nothing has checked a target that it names.
+      if (isDid(from) || target === from || !(await batch.get(following, from))) return
+      await follow(batch, account, target)
+      await unfollow(batch, account, from)
+      if (await batch.get(muted, from)) batch.put(muted, target, true)
+    }),
+  )
+
+  return {
+    follow,
+    unfollow,
+    removeFollower,
+    isWaiting: async (account: Did, id: string): Promise<boolean> => (await queue.get(account, id, '')) !== undefined,
+    onFollower: (listener: (typeof listeners)[number]): void => void listeners.push(listener),
+  }
+}

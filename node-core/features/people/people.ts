@@ -1,0 +1,75 @@
+/** Assembles the people feature, and enforces blocks on all delivery traffic. */
+import type { people } from '../../contract/api/people.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Feature, FeatureContext } from '../feature.ts'
+import type { Collection } from '../records/index.ts'
+import { blocked, followers, following, muted, trusted } from './collections.ts'
+import type { PeopleDeps } from './deps.ts'
+import { createDirectory } from './directory.ts'
+import { createFollows } from './follows.ts'
+import { createMedia } from './media.ts'
+import { createProfile, requireProfile } from './profile.ts'
+import { relationHandlers } from './relations.ts'
+import { reportHandlers } from './reports.ts'
+import { createRequests } from './requests.ts'
+import type { People } from './types.ts'
+
+/** A block must not stop a withdrawal, a report, or the key changes of a circle that both people belong to. */
+const passesBlock = /^people\.(unfollow|reject|block|report)$|^(circles?|consent)\.|delete$/
+
+export function createPeople(context: FeatureContext, others: Omit<PeopleDeps, keyof FeatureContext>): People & Feature<typeof people> {
+  const deps = { ...context, ...others }
+  const { records, delivery, notifications } = deps
+  const profile = createProfile(deps)
+  const directory = createDirectory(deps)
+  const media = createMedia(deps, directory)
+  const requests = createRequests(deps, directory)
+  const follows = createFollows(deps, directory, requests)
+
+  const has = async (account: Did, collection: Collection<unknown>, id: string): Promise<boolean> =>
+    (await records(account).get(collection, id)) !== undefined
+  const isBlocked = (account: Did, id: string) => has(account, blocked, id)
+  const isHidden = async (account: Did, id: string) => (await has(account, muted, id)) || (await isBlocked(account, id))
+  /** A block made on one node wins over a follow that another node stored concurrently. */
+  async function unblocked(account: Did, collection: Collection<unknown>, group?: string): Promise<string[]> {
+    const excluded = new Set((await records(account).all(blocked)).map(({ key }) => key))
+    return (await records(account).all(collection, group)).map(({ key }) => key).filter((id) => !excluded.has(id))
+  }
+
+  delivery.addFilter(async ({ account, peer, type }) => passesBlock.test(type) || !(await isBlocked(account, peer)))
+  notifications.setSenders({ person: directory.person, isHidden })
+
+  return {
+    ...profile,
+    ...directory,
+    isBlocked,
+    isHidden,
+    requireProfile: (account) => requireProfile(records(account)),
+    followers: (account) => unblocked(account, followers),
+    following: (account) => unblocked(account, following, 'accepted'),
+    isFollower: async (account, id) => (await has(account, followers, id)) && !(await isBlocked(account, id)),
+    isFollowing: async (account, id) => (await records(account).get(following, id))?.state === 'accepted',
+    isSubscribed: (account, id) => has(account, following, id),
+    isTrusted: async (account, id) =>
+      ((await has(account, following, id)) || (await has(account, trusted, id))) && !(await isBlocked(account, id)),
+    async localFollowersOf(id) {
+      const found: Did[] = []
+      for (const { did } of context.accounts()) if (await has(did, following, id)) found.push(did)
+      return found
+    },
+    async trim(account) {
+      await media.trim(account)
+      await requests.trim(account)
+    },
+    fetchMedia: media.fetchMedia,
+    defineRequest: requests.define,
+    onFollower: follows.onFollower,
+    handlers: {
+      ...profile.handlers,
+      ...requests.handlers,
+      ...relationHandlers(deps, directory, follows, requests),
+      ...reportHandlers(deps, directory),
+      'people.avatar': ({ person }, { account }) => media.avatar(account, person),
+    },
+  }
+}

@@ -1,0 +1,98 @@
+/** The account's own profile. */
+import { Readable } from 'node:stream'
+import { MAX_AVATAR_BYTES, type Profile, type people } from '../../contract/api/people.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { createLocks } from '../cache/index.ts'
+import { stripImage } from '../files/index.ts'
+import type { RecordReader } from '../records/index.ts'
+import { followers, following, ownProfile, SELF } from './collections.ts'
+import type { PeopleDeps } from './deps.ts'
+import { profileMessage, profileRequest } from './messages.ts'
+import { personOf, publicProfile } from './rules.ts'
+import type { OwnProfile } from './types.ts'
+
+export async function requireProfile(records: RecordReader): Promise<OwnProfile> {
+  const profile = await records.get(ownProfile, SELF)
+  if (!profile) throw new VivimError('profile-needed')
+  return profile
+}
+
+export function createProfile({ records, accounts, clock, blobs, delivery }: PeopleDeps) {
+  const exclusive = createLocks()
+  const profileOf = (account: Did) => records(account).get(ownProfile, SELF)
+  const counts = async (account: Did) => ({
+    followers: await records(account).count(followers),
+    following: await records(account).count(following, 'accepted'),
+  })
+
+  async function accountByHandle(handle: string): Promise<Did | undefined> {
+    for (const { did } of accounts()) if ((await profileOf(did))?.handle === handle.toLowerCase()) return did
+    return undefined
+  }
+
+  async function view(account: Did, profile: OwnProfile): Promise<Profile> {
+    const { handle: username, bio, approveFollowers } = profile
+    const person = personOf(account, publicProfile(profile, delivery.publicUrl()))
+    return { ...person, username, bio, approveFollowers, ...(await counts(account)) }
+  }
+
+  async function save(account: Did, change: (before: OwnProfile) => OwnProfile): Promise<Profile> {
+    const saved = await records(account).update(async (batch) => {
+      const empty = { handle: '', name: '', bio: '', approveFollowers: false, created: clock.now(), updated: 0 }
+      const before = (await batch.get(ownProfile, SELF)) ?? empty
+      const profile = { ...change(before), updated: Math.max(clock.now(), before.updated + 1) }
+      if (!profile.handle) throw new VivimError('bad-request', 'A new profile needs a handle.')
+      batch.put(ownProfile, SELF, profile)
+      await delivery.activate(batch, account)
+      const contacts = [...(await batch.all(followers)), ...(await batch.all(following)).filter(({ key }) => isDid(key))]
+      const to = [...new Set(contacts.map(({ key }) => key))]
+      if (to.length > 0) delivery.send(batch, account, profileMessage, publicProfile(profile, delivery.publicUrl()), to)
+      return profile
+    })
+    return await view(account, saved)
+  }
+
+  delivery.answer(profileRequest, async ({ account }) => publicProfile(await requireProfile(records(account)), delivery.publicUrl()))
+
+  const handlers = {
+    async 'profile.get'(_, { account }) {
+      const profile = await profileOf(account)
+      return { profile: profile ? await view(account, profile) : null }
+    },
+    'profile.set': ({ handle, name, bio, approveFollowers }, { account }) =>
+      exclusive(handle?.toLowerCase() ?? account, async () => {
+        const holder = handle && (await accountByHandle(handle))
+        if (holder && holder !== account) throw new VivimError('already-there', 'Another account on this node has that handle.')
+        return await save(account, (before) => ({
+          ...before,
+          handle: handle?.toLowerCase() ?? before.handle,
+          name: name ?? before.name,
+          bio: bio ?? before.bio,
+          approveFollowers: approveFollowers ?? before.approveFollowers,
+        }))
+      }),
+    async 'profile.setAvatar'(_, { account, body }) {
+      await requireProfile(records(account))
+      const pieces: Uint8Array[] = []
+      let size = 0
+      for await (const piece of body.bytes) {
+        size += piece.length
+        if (size > MAX_AVATAR_BYTES) throw new VivimError('too-large', 'A profile picture can be at most 512 KiB.')
+        pieces.push(piece)
+      }
+      const image = stripImage(Buffer.concat(pieces))
+      if (!image) throw new VivimError('unsupported-media-type', 'Use a PNG, JPEG or WebP image.')
+      const { id: blob } = await blobs.put(account, Readable.from([image.bytes]))
+      return await save(account, (before) => ({ ...before, avatar: { blob, mediaType: image.mime } }))
+    },
+    async 'profile.removeAvatar'(_, { account }) {
+      await requireProfile(records(account))
+      return await save(account, (before) => ({ ...before, avatar: undefined }))
+    },
+  } satisfies Partial<Handlers<typeof people>>
+
+  return { profileOf, accountByHandle, counts, handlers }
+}

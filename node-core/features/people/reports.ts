@@ -1,0 +1,63 @@
+/** Reports of abuse. They are stored for the node's operator, who holds its first account. */
+import { hash } from 'node:crypto'
+import type { people, Report } from '../../contract/api/people.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import { createCache, createLocks } from '../cache/index.ts'
+import type { PeopleDeps } from './deps.ts'
+import type { Directory } from './directory.ts'
+import { reportMessage } from './messages.ts'
+import { requireProfile } from './profile.ts'
+import { hostOf } from './rules.ts'
+
+const MAX_REPORTS = 1000
+const MAX_PER_SOURCE = 50
+
+const sourceOf = (from: string): string => hostOf(from) ?? from
+
+export function reportHandlers(deps: PeopleDeps, directory: Directory) {
+  const { records, clock, delivery, notifications } = deps
+  const reports = createCache<Report>(deps, {
+    name: 'people.report',
+    time: ({ time }) => time,
+    groups: ({ from }) => [sourceOf(from.id)],
+    limits: () => ({ items: MAX_REPORTS, bytes: Infinity }),
+  })
+  const exclusive = createLocks()
+
+  function file(account: Did, from: string, about: string, fields: Pick<Report, 'posts' | 'comment' | 'forwarded'>) {
+    const operator = deps.accounts().reduce((first, other) => (other.id < first.id ? other : first)).did
+    return exclusive(operator, async (): Promise<Report> => {
+      // Refusing, rather than evicting, keeps a flood from erasing real reports.
+      if ((await reports.count(operator)) >= MAX_REPORTS || (await reports.count(operator, { group: sourceOf(from) })) >= MAX_PER_SOURCE)
+        throw new VivimError('too-many-requests', 'Too many reports are open.')
+      const id = hash('sha256', JSON.stringify([from, about, fields.posts, fields.comment])).slice(0, 20)
+      const parties = { from: await directory.person(account, from), about: await directory.person(account, about) }
+      const report = { id, ...parties, ...fields, time: clock.now() }
+      await reports.put(operator, id, report)
+      await notifications.notify(operator, { kind: 'report', from, subject: id })
+      notifications.refresh(operator, 'people')
+      return report
+    })
+  }
+
+  delivery.on(reportMessage, async ({ account, from, body }) => void (await file(account, from, account, { ...body, forwarded: true })))
+
+  return {
+    async 'reports.create'({ who, forward, ...body }, { account }) {
+      await requireProfile(records(account))
+      const about = await directory.other(account, who)
+      const report = await file(account, account, about, { ...body, forwarded: forward })
+      if (forward) await records(account).update((batch) => delivery.send(batch, account, reportMessage, body, [about]))
+      return report
+    },
+    'reports.list': (page, { account }) => reports.list(account, page),
+    async 'reports.resolve'({ id }, { account }) {
+      if (!(await reports.get(account, id))) throw new VivimError('not-found', 'There is no such report.')
+      await reports.delete(account, id)
+      await notifications.retractAll(account, id)
+      return {}
+    },
+  } satisfies Partial<Handlers<typeof people>>
+}
