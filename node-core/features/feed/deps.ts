@@ -1,0 +1,22 @@
+import type { Delivery } from '../../network/delivery/index.ts'
+import type { FeatureContext } from '../feature.ts'
+import type { Library } from '../library/index.ts'
+import type { Notifications } from '../notifications/index.ts'
+import type { People } from '../people/index.ts'
+import type { Sharing } from '../sharing/index.ts'
+import type { Responses } from './responses.ts'
+import type { Timeline } from './timeline.ts'
+
+export interface FeedServices {
+  delivery: Delivery
+  notifications: Notifications
+  people: People
+  sharing: Sharing
+  library: Library
+}
+export interface FeedDeps extends FeatureContext, FeedServices {
+  timeline: Timeline
+  responses: Responses
+  /** Runs changes to one post and its responses one at a time. Not reentrant. */
+  withPost<T>(account: string, post: string, task: () => Promise<T>): Promise<T>
+}

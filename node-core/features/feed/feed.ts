@@ -1,0 +1,144 @@
+/** Assembles the feed feature. */
+import type { feed } from '../../contract/api/feed.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/post.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { createLocks } from '../cache/index.ts'
+import type { Feature, FeatureContext } from '../feature.ts'
+import { unreachable } from '../people/index.ts'
+import type { FeedDeps, FeedServices } from './deps.ts'
+import { exportPosts } from './export.ts'
+import { createPosts } from './posts.ts'
+import { createReactions } from './reactions.ts'
+import { createReplies } from './replies.ts'
+import { createResponses, isReply, type ReactionKind } from './responses.ts'
+import { refOf } from './rules.ts'
+import { savePost } from './save.ts'
+import { createThreads } from './threads.ts'
+import { createTimeline, lists } from './timeline.ts'
+import type { Feed } from './types.ts'
+import { createViews } from './views.ts'
+
+const SWEEP_INTERVAL_MS = 3_600_000
+/** How long a thread waits for its author's node. A later answer arrives as a refresh hint. */
+const PULL_WAIT_MS = 1000
+const MAX_PULLS = 50
+
+export function createFeed(context: FeatureContext, services: FeedServices): Feed & Feature<typeof feed> {
+  const { people, sharing, delivery } = services
+  const exclusive = createLocks()
+  const timeline = createTimeline(context, people.keep)
+  const responses = createResponses(context, people)
+  const deps: FeedDeps = { ...context, ...services, timeline, responses, withPost: (account, post, task) => exclusive(`${account} ${post}`, task) }
+  const posts = createPosts(deps)
+  const threads = createThreads(deps, posts)
+  const replies = createReplies(deps, posts, threads)
+  const reactions = createReactions(deps, posts, threads)
+  const views = createViews(deps)
+  const stopping = new AbortController()
+  const pulls = new Map<string, Promise<void>>()
+  let sweeping = Promise.resolve()
+  let cancelSweep: (() => void) | undefined
+
+  async function sweep(): Promise<void> {
+    for (const { did } of context.accounts()) {
+      if (stopping.signal.aborted || !(await people.profileOf(did))) continue
+      scheduleSweep()
+      await posts.sweep(did)
+      await people.trim(did)
+    }
+  }
+  function sweepNow(): void {
+    cancelSweep?.()
+    cancelSweep = undefined
+    sweeping = sweeping.then(sweep).catch(context.failed('removing old posts'))
+  }
+  function scheduleSweep(): void {
+    cancelSweep ??= context.after(SWEEP_INTERVAL_MS, sweepNow)
+  }
+
+  async function refreshThread(account: Did, post: StoredPost): Promise<void> {
+    if (post.author === account || !isDid(post.author) || !(await delivery.isHome(account))) return
+    const key = `${account} ${post.id}`
+    if (pulls.has(key) || pulls.size >= MAX_PULLS) return
+    const pulled = threads.pull(account, post, stopping.signal).catch(unreachable).catch(context.failed('refreshing a thread')).finally(() => pulls.delete(key))
+    pulls.set(key, pulled)
+    await new Promise<void>((resolve) => void pulled.then(resolve).then(context.after(PULL_WAIT_MS, resolve)))
+  }
+
+  sharing.setMediaFetcher(people.fetchMedia)
+  sharing.setPostStore({
+    get: async (account, id) => (await posts.find(account, id))?.post,
+    put(account, post) {
+      scheduleSweep()
+      return posts.put(account, post)
+    },
+    async remove(account, removal) {
+      // An ActivityPub Delete does not say whether its object was a post or a reply.
+      const reply = await responses.get(account, removal.id)
+      if (reply?.author === removal.author) await replies.withdrawn(account, reply.post.id, reply)
+      await posts.remove(account, removal)
+    },
+  })
+
+  const itemOf = async (account: Did, id: string) => await views.item(account, await posts.require(account, id, 'view'))
+  const toggle =
+    (kind: ReactionKind, active: boolean) =>
+    async ({ id }: { id: string }, { account }: { account: Did }) => {
+      await reactions.set(account, id, kind, active)
+      return await itemOf(account, id)
+    }
+
+  return {
+    list: views.list,
+    setPostSource: posts.setSource,
+    exportFiles: (account) => exportPosts(deps, views, account),
+    async locate(account, name) {
+      const entry = (await posts.find(account, name)) ?? (await timeline.page(account, lists.url(name), undefined, 1)).items[0]
+      if (entry) return { post: refOf(entry.post) }
+      const reply = (await responses.get(account, name)) ?? (await responses.byUrl(account, name))
+      return isReply(reply) && !reply.unverified ? { post: reply.post, parent: refOf({ ...reply, key: reply.body.key }) } : undefined
+    },
+    async publicReply(account, id) {
+      const reply = await responses.get(account, id)
+      if (!isReply(reply) || reply.author !== account || !reply.body.public) return undefined
+      const audience = (await timeline.get(account, reply.post.id))?.post.audience ?? 'public'
+      return audience === 'public' ? reply.body : undefined
+    },
+    async publicThread(account, id) {
+      if (!(await sharing.publicPost(account, id))) return { replies: [], likes: 0, reshares: 0 }
+      return { replies: (await views.replies(account, id)).filter((reply) => reply.public), ...(await responses.reactions(account, id)) }
+    },
+    start: sweepNow,
+    async stop() {
+      stopping.abort()
+      await Promise.all([sweeping, ...pulls.values()])
+      cancelSweep?.()
+    },
+    handlers: {
+      'feed.list': (query, { account }) => views.list(account, query),
+      async 'feed.thread'({ id }, { account }) {
+        const { post } = await posts.require(account, (await responses.get(account, id))?.post.id ?? id, 'view')
+        await refreshThread(account, post)
+        return { post: await itemOf(account, post.id), replies: await views.replies(account, post.id) }
+      },
+      'feed.reply': async ({ id, text }, { account }) => await views.reply(account, await replies.write(account, id, text)),
+      async 'feed.deleteReply'({ id }, { account }) {
+        await replies.remove(account, id)
+        return {}
+      },
+      'feed.like': toggle('like', true),
+      'feed.unlike': toggle('like', false),
+      'feed.reshare': toggle('reshare', true),
+      'feed.unreshare': toggle('reshare', false),
+      'feed.save': ({ id }, { account }) =>
+        exclusive(`save ${account} ${id}`, async () => ({ id: await savePost(deps, account, (await posts.require(account, id, 'save')).post) })),
+      'retention.get': (_, { account }) => timeline.retention(account),
+      async 'retention.set'(change, { account }) {
+        await people.requireProfile(account)
+        await timeline.setRetention(account, change)
+        return await timeline.retention(account)
+      },
+    },
+  }
+}

@@ -1,0 +1,91 @@
+/** Likes and reshares. */
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/post.ts'
+import { type Incoming, isDid } from '../../network/delivery/index.ts'
+import { hourlyBudget } from '../cache/index.ts'
+import type { FeedDeps } from './deps.ts'
+import { likeMessage, type PostRef, reshareMessage } from './messages.ts'
+import type { Posts } from './posts.ts'
+import { type ReactionKind, reactionId } from './responses.ts'
+import { refOf, summaryOf } from './rules.ts'
+import type { Threads } from './threads.ts'
+
+const REACTIONS_PER_SENDER_AND_HOUR = 300
+const MAX_RESHARERS = 20
+const actionOf = { like: 'react', reshare: 'reshare' } as const
+
+type Reaction = Incoming<{ post: PostRef; active: boolean; card?: Uint8Array | undefined }>
+
+export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) {
+  const { clock, records, delivery, people, notifications, timeline, responses, withPost } = deps
+  const mayReact = hourlyBudget(clock, REACTIONS_PER_SENDER_AND_HOUR)
+
+  /** A private audience is small, so it gets new counts at once. Public readers get them when they open the thread. */
+  async function announce(account: Did, post: StoredPost): Promise<void> {
+    if (post.audience !== 'public') await records(account).update((batch) => threads.relay(batch, account, post, account, {}))
+    notifications.refresh(account, 'feed')
+  }
+
+  const set = (account: Did, postId: string, kind: ReactionKind, active: boolean): Promise<void> =>
+    withPost(account, postId, async () => {
+      const { post } = await posts.require(account, postId, active ? actionOf[kind] : 'view')
+      if ((await responses.hasReacted(account, kind, postId)) === active) return
+      if (active && kind === 'reshare' && post.audience !== 'public' && !post.permissions.reshare)
+        throw new VivimError('forbidden', 'This post is private. Change its audience instead.')
+      const audience = kind === 'like' ? [] : await posts.reshareAudience(account, post)
+      const to = [...new Set([post.author, ...audience])].filter((id) => id !== account)
+      const card = kind === 'like' ? undefined : (await delivery.contact(account, post.author))?.bytes
+      const body = { post: refOf(post), active, ...(card && { card }) }
+      const value = { id: reactionId(kind, postId, account), post: body.post, author: account, revision: clock.now() }
+      await responses.put(account, post, { ...value, kind: active ? kind : 'removed' }, async (batch) => {
+        if (to.length > 0) delivery.send(batch, account, kind === 'like' ? likeMessage : reshareMessage, body, to)
+      })
+      const totals = await responses.totals.get(account, postId)
+      if (totals) await responses.totals.put(account, postId, { ...totals, [`${kind}s`]: Math.max(0, totals[`${kind}s`] + (active ? 1 : -1)) })
+      await announce(account, post)
+    })
+
+  /** Counts a reaction to one of the account's own posts. */
+  const count = (kind: ReactionKind, { account, from, time, body: { post: ref, active } }: Reaction): Promise<void> =>
+    withPost(account, ref.id, async () => {
+      const post = (await posts.find(account, ref.id))?.post
+      if (post?.author !== account) return
+      const id = reactionId(kind, post.id, from)
+      const before = await responses.get(account, id)
+      if (before && isDid(from) && before.revision > time) return
+      const takesBack = !active && before?.kind === kind
+      if (!takesBack && !(await deps.sharing.authorize(account, post.id, from, actionOf[kind])).allowed) return
+      if (!mayReact(`${account} ${from}`)) throw new VivimError('too-many-requests')
+      await responses.put(account, post, { id, kind: active ? kind : 'removed', post: refOf(post), author: from, revision: time })
+      await notifications[active ? 'notify' : 'retract'](account, { kind, from, subject: post.id, text: summaryOf(post) })
+      await announce(account, post)
+    })
+
+  /** Adds or removes a post that a followed person reshared. */
+  async function show({ account, from, time, body: { post: ref, active, card } }: Reaction): Promise<void> {
+    const wanted = active && (await people.isSubscribed(account, from))
+    if (wanted && !mayReact(`${account} ${from}`)) throw new VivimError('too-many-requests')
+    const fetched = wanted && !(await timeline.get(account, ref.id)) ? await posts.obtain(account, ref, card) : undefined
+    await withPost(account, ref.id, async () => {
+      const before = await timeline.get(account, ref.id)
+      const entry = before ?? (fetched && { post: fetched, at: Math.min(time, clock.now()) })
+      if (!entry || (before?.via?.includes(from) ?? false) === wanted || (wanted && !entry.post.permissions.reshare)) return
+      const via = [...(before?.via ?? []).filter((id) => id !== from), ...(wanted ? [from] : [])].slice(0, MAX_RESHARERS)
+      const { post } = entry
+      const needed =
+        via.length > 0 ||
+        post.audience !== 'public' ||
+        post.author === account ||
+        post.mentions?.includes(account) ||
+        (await people.isSubscribed(account, post.author))
+      await (needed ? timeline.put(account, { ...entry, via }, before) : timeline.remove(account, post))
+      notifications.refresh(account, 'feed')
+    })
+  }
+
+  delivery.on(likeMessage, (message) => count('like', message))
+  delivery.on(reshareMessage, (message) => (message.body.post.author === message.account ? count('reshare', message) : show(message)))
+
+  return { set }
+}

@@ -1,0 +1,91 @@
+/** "Save to library": copies a post into a conversation that names its author. */
+import { Readable } from 'node:stream'
+import { conversationId } from '../../contract/api/fields.ts'
+import type { Message, Part } from '../../contract/content.ts'
+import { isVivimError } from '../../contract/errors.ts'
+import type { ConversationId, Did } from '../../contract/ids.ts'
+import type { Person } from '../../contract/person.ts'
+import type { PostContent, PostUnit, StoredPost } from '../../contract/post.ts'
+import { conversationEvent } from '../library/index.ts'
+import { unreachable } from '../people/index.ts'
+import { defineCollection } from '../records/index.ts'
+import type { FeedDeps } from './deps.ts'
+
+const savedPosts = defineCollection({ name: 'feed.saved', schema: conversationId })
+
+/** The library's copy of a post, unless the user has deleted it. */
+export async function savedCopy({ records, library, accountOf }: FeedDeps, account: Did, post: string): Promise<ConversationId | null> {
+  const id = await records(account).get(savedPosts, post)
+  try {
+    return id ? (await library.find(accountOf(account), id)).id : null
+  } catch (error) {
+    if (isVivimError(error, 'not-found')) return null
+    throw error
+  }
+}
+
+export async function savePost(deps: FeedDeps, account: Did, post: StoredPost): Promise<ConversationId> {
+  const { sharing, people, blobs, writer, clock } = deps
+  const existing = await savedCopy(deps, account, post.id)
+  if (existing) return existing
+  const { content, files } = await sharing.open(account, post)
+  const store = async (bytes: Uint8Array): Promise<string> => (await blobs.put(account, Readable.from([bytes]))).id
+  const attachments: Part[] = []
+  for (const [n, { kind, name, mime, alt, url }] of content.attachments.entries()) {
+    const bytes = files[n] ?? (url ? (await people.fetchMedia(account, url).catch(unreachable))?.bytes : undefined)
+    const file = bytes && { blob: await store(bytes), size: bytes.length }
+    attachments.push({ type: 'attachment', kind, name, mime, pointer: `post://${post.id}/${n}`, ...file, ...(alt && { text: alt }) })
+  }
+  const author = await people.person(account, post.author)
+  const conversation = {
+    title: content.title || `Post by ${author.name}`,
+    created: Math.min(post.published, clock.now()),
+    updated: clock.now(),
+    tags: ['saved'],
+    messages: messagesOf(content, attachments, attribution(post, author, content)),
+    extra: { savedFrom: { post: post.id, author: author.id, handle: author.handle, audience: post.audience } },
+  }
+  const { id, change } = await conversationEvent(account, deps.random(16), conversation, store)
+  // The marker goes first: without its conversation it counts as absent, so a crash cannot cause a second copy.
+  await deps.records(account).update((batch) => batch.put(savedPosts, post.id, id))
+  await writer.append(deps.accountOf(account).id, [change])
+  return id
+}
+
+function attribution({ url }: StoredPost, { name, handle }: Person, { warning, comment }: PostContent): Part[] {
+  const credit = `Shared by ${name} (@${handle})`.replace(/[\\`*_[\]<>$~|]/g, '\\$&')
+  const texts = [credit, url, warning && `Content warning: ${warning}`, comment]
+  return texts.flatMap((text) => (text ? [{ type: 'text', text }] : []))
+}
+
+function messagesOf({ units, model: usualModel }: PostContent, attachments: Part[], credit: Part[]): Message[] {
+  const loose = attachments.filter((_, n) => !units.some(({ attachment }) => attachment === n))
+  let current: Message = { id: 'source', parent: null, role: 'user', parts: [...credit, ...loose] }
+  const messages = [current]
+  for (const [n, unit] of units.entries()) {
+    if (n === 0 || unit.first || unit.role !== current.role) {
+      const model = unit.role === 'assistant' && (unit.model ?? usualModel)
+      current = { id: `m${n}`, parent: current.id, role: unit.role, parts: [], ...(model && { model }) }
+      messages.push(current)
+    }
+    current.parts.push(attachments[unit.attachment ?? -1] ?? partOf(unit, n))
+  }
+  return messages
+}
+
+function partOf({ kind, text, code, language = '', name = '', title }: PostUnit, index: number): Part {
+  switch (kind) {
+    case 'code':
+      return code === text ? { type: 'code', text, language } : { type: 'text', text }
+    case 'reasoning':
+      return { type: 'reasoning', text }
+    case 'tool-call':
+      return { type: 'tool-call', name, input: text }
+    case 'tool-result':
+      return { type: 'tool-result', name, text }
+    case 'artifact':
+      return { type: 'artifact', id: `a${index}`, kind: 'text/plain', title: title ?? name, language, text }
+    default:
+      return { type: 'text', text }
+  }
+}

@@ -1,0 +1,163 @@
+/**
+ * Keeps a thread the same for its whole audience. The post's author relays each signed reply, and a reader who opens the
+ * thread asks the author for any that are missing. Repliers never learn who else is in the audience.
+ */
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/post.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { hourlyBudget } from '../cache/index.ts'
+import type { RecordBatch } from '../records/index.ts'
+import { postIdOf } from '../sharing/index.ts'
+import type { FeedDeps } from './deps.ts'
+import { MAX_THREAD_REPLIES, type ReplyBody, replyStatement, type ThreadUpdate, threadMessage, threadRequest } from './messages.ts'
+import type { Posts } from './posts.ts'
+import type { Response, StoredReply } from './responses.ts'
+import { mentionsHandle, refOf } from './rules.ts'
+
+/** Relaying writes to the log. Beyond this rate, readers get other people's public replies when they open the thread. */
+const PUBLIC_RELAYS_PER_HOUR = 60
+const ANSWER_BYTES = 400_000
+const ANSWER_REPLIES = 100
+/** No edit can outdate a deletion. */
+const FINAL = Number.MAX_SAFE_INTEGER
+
+type Relayed = ThreadUpdate['replies'][number]
+export type Threads = ReturnType<typeof createThreads>
+
+export const replyOf = (author: string, revision: number, body: ReplyBody): StoredReply => ({
+  id: postIdOf(author, body.key),
+  kind: 'reply',
+  post: body.post,
+  author,
+  revision,
+  body,
+})
+const relayedForm = ({ proof, author, revision, body }: StoredReply): Relayed => (proof ? { proof } : { from: author, time: revision, body })
+/** A reply that was written in private stays so, even if its post is public. */
+const isShareable = (post: StoredPost, { body }: StoredReply): boolean => body.public || post.audience !== 'public'
+
+export function createThreads(deps: FeedDeps, posts: Posts) {
+  const { clock, delivery, people, notifications, sharing, responses, withPost } = deps
+  const mayRelay = hourlyBudget(clock, PUBLIC_RELAYS_PER_HOUR)
+
+  /** Queues a change for the audience, if the post is the account's own. */
+  async function relay(batch: RecordBatch, account: Did, post: StoredPost, actor: string, change: Partial<ThreadUpdate>): Promise<void> {
+    if (post.author !== account || (post.audience === 'public' && actor !== account && !mayRelay(account))) return
+    const to = (await sharing.recipients(account, post.id)).filter((id) => isDid(id) && id !== account)
+    const update = { post: post.id, replies: [], deleted: [], ...(await responses.reactions(account, post.id)), ...change }
+    if (to.length > 0) delivery.send(batch, account, threadMessage, update, to)
+  }
+
+  async function notify(account: Did, post: StoredPost, { id, author, body }: StoredReply): Promise<void> {
+    const answered = post.author === account || body.parent?.author === account
+    const { handle } = await people.person(account, account)
+    if (!answered && !body.mentions?.includes(account) && !mentionsHandle(body.text, handle, body.public)) return
+    const kind = answered ? 'reply' : 'mention'
+    await notifications.notify(account, { kind, from: author, subject: post.id, key: id, text: body.warning || body.text })
+  }
+
+  /** Stores an authorized reply. The caller holds the post's lock, here and in `remove`. */
+  async function add(account: Did, post: StoredPost, reply: StoredReply, send?: (batch: RecordBatch) => void): Promise<void> {
+    const before = await responses.get(account, reply.id)
+    // An unsigned copy never replaces or shadows the writer's own.
+    const upgrade = before?.unverified && !reply.unverified
+    if (before && !upgrade && (before.post.id !== post.id || before.revision >= reply.revision || (reply.unverified && !before.unverified))) return
+    if (!before && (await responses.count(account, post.id, 'reply')) >= MAX_THREAD_REPLIES)
+      throw new VivimError('forbidden', `A thread holds at most ${MAX_THREAD_REPLIES} replies.`)
+    await responses.put(account, post, { ...reply, post: refOf(post) }, async (batch) => {
+      send?.(batch)
+      if (isShareable(post, reply)) await relay(batch, account, post, reply.author, { replies: [relayedForm(reply)] })
+    })
+    if (!reply.unverified) await notify(account, post, reply)
+    notifications.refresh(account, 'feed')
+  }
+
+  async function remove(
+    account: Did,
+    post: StoredPost,
+    { id, author }: Pick<Response, 'id' | 'author'>,
+    actor: string,
+    send?: (batch: RecordBatch) => void,
+  ): Promise<void> {
+    const before = await responses.get(account, id)
+    if (before && (before.post.id !== post.id || before.kind === 'removed')) return
+    for (const kind of ['reply', 'mention'] as const) await notifications.retract(account, { kind, from: author, subject: post.id, key: id })
+    const tombstone: Response = { id, kind: 'removed', post: refOf(post), author, revision: FINAL, unverified: before?.unverified }
+    await responses.put(account, post, tombstone, async (batch) => {
+      send?.(batch)
+      if (before) await relay(batch, account, post, actor, { deleted: [id] })
+    })
+    notifications.refresh(account, 'feed')
+  }
+
+  async function verified(account: Did, proof: Uint8Array): Promise<StoredReply> {
+    const { from, time, body } = await delivery.verify(account, replyStatement, proof)
+    return { ...replyOf(from, time, { ...body, html: undefined }), proof }
+  }
+
+  async function unwrap(account: Did, post: StoredPost, relayed: Relayed): Promise<StoredReply | undefined> {
+    if ('proof' in relayed)
+      return await verified(account, relayed.proof).catch((error: unknown) => {
+        if (isVivimError(error, 'proof-invalid')) return undefined
+        throw error
+      })
+    if (isDid(relayed.from) || post.audience !== 'public') return undefined
+    // HTML is kept only if this node sanitized it.
+    return { ...replyOf(relayed.from, relayed.time, { ...relayed.body, html: undefined }), unverified: true }
+  }
+
+  const apply = (account: Did, from: string, { post: id, replies, deleted, likes, reshares }: ThreadUpdate): Promise<void> =>
+    withPost(account, id, async () => {
+      const post = (await posts.find(account, id))?.post
+      if (post?.author !== from) return
+      for (const relayed of replies) {
+        const reply = await unwrap(account, post, relayed)
+        if (reply?.post.id === id) await add(account, post, reply)
+      }
+      for (const gone of deleted) {
+        const reply = await responses.get(account, gone)
+        if (reply) await remove(account, post, reply, from)
+      }
+      const before = await responses.totals.get(account, id)
+      if (before?.likes === likes && before.reshares === reshares) return
+      await responses.totals.put(account, id, { likes, reshares })
+      notifications.refresh(account, 'feed')
+    })
+
+  delivery.on(threadMessage, ({ account, from, body }) => apply(account, from, body))
+
+  delivery.answer(threadRequest, async ({ account, from, body }) => {
+    const post = (await posts.find(account, body.post))?.post
+    if (post?.author !== account || !(await sharing.authorize(account, post.id, from, 'view')).allowed) return null
+    const have = new Map(body.have)
+    const deleted: string[] = []
+    for (const id of have.keys()) {
+      const stored = await responses.get(account, id)
+      if (stored?.kind === 'removed' && stored.post.id === post.id) deleted.push(id)
+    }
+    const answer = { post: post.id, replies: [] as Relayed[], deleted, ...(await responses.reactions(account, post.id)) }
+    let size = 0
+    for (const reply of await responses.replies(account, post.id)) {
+      if (!isShareable(post, reply) || reply.revision <= (have.get(reply.id) ?? -1) || (await people.isBlocked(account, reply.author))) continue
+      if (size > ANSWER_BYTES || answer.replies.length === ANSWER_REPLIES) return { ...answer, more: true }
+      size += reply.proof?.length ?? Buffer.byteLength(JSON.stringify(reply))
+      answer.replies.push(relayedForm(reply))
+    }
+    return { ...answer, more: false }
+  })
+
+  /** Fetches missing replies and current counts from the author of another VIVIM account's post. */
+  async function pull(account: Did, post: StoredPost, signal: AbortSignal): Promise<void> {
+    for (let round = 0; round < MAX_THREAD_REPLIES / ANSWER_REPLIES; round++) {
+      const have = (await responses.replies(account, post.id)).map(({ id, revision }): [string, number] => [id, revision])
+      const answer = await delivery.request(account, post.author, threadRequest, { post: post.id, have }, signal)
+      // The author does not know who got a public post through a reshare, so no deletion was sent here.
+      if (!answer && post.audience === 'public') await posts.remove(account, post)
+      if (answer) await apply(account, post.author, answer)
+      if (!answer?.more) return
+    }
+  }
+
+  return { add, remove, relay, verified, pull }
+}

@@ -1,0 +1,123 @@
+/** Stores posts in two tiers: own and accepted private posts as records, and all others in the cache. */
+import { z } from 'zod'
+import { type Retention, retention } from '../../contract/api/feed.ts'
+import { time } from '../../contract/api/fields.ts'
+import type { Did } from '../../contract/ids.ts'
+import { type StoredPost, storedPost } from '../../contract/post.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { createCache } from '../cache/index.ts'
+import type { FeatureContext } from '../feature.ts'
+import type { People } from '../people/index.ts'
+import { defineCollection, type RecordBatch } from '../records/index.ts'
+import { mergePages, type PageSource, tagsOf } from './rules.ts'
+
+const entry = z.object({
+  post: storedPost,
+  /** The position in the feed: the time of publication, or of the reshare that brought the post here. */
+  at: time,
+  /** People who reshared the post to this account. */
+  via: z.array(z.string()).optional(),
+})
+export type TimelineEntry = z.output<typeof entry>
+
+const posts = defineCollection({
+  name: 'feed.post',
+  schema: entry,
+  sort: ({ at }) => at,
+  merge: (older, newer) => (older.post.revision > newer.post.revision ? older : newer),
+})
+/** A record has only one group, so each list that contains a post gets a small record of its own. */
+const listings = defineCollection({
+  name: 'feed.listing',
+  schema: z.object({ list: z.string(), id: z.string(), at: time }),
+  group: ({ list }) => list,
+  sort: ({ at }) => at,
+})
+const settings = defineCollection({ name: 'feed.retention', schema: retention })
+const defaultRetention: Retention = { days: 90, posts: 50_000, megabytes: 500 }
+
+export const lists = {
+  person: (id: string) => `person ${id}`,
+  circle: (id: string) => `circle ${id}`,
+  tag: (tag: string) => `tag ${tag}`,
+  url: (url: string) => `url ${url}`,
+  expiring: 'expiring',
+}
+export const listsOf = (post: StoredPost): string[] => [
+  lists.person(post.author),
+  ...tagsOf(post).map(lists.tag),
+  ...(post.circle ? [lists.circle(post.circle.id)] : []),
+  ...(isDid(post.author) ? [] : [lists.url(post.key)]),
+  ...(post.expires === undefined ? [] : [lists.expiring]),
+]
+
+export const belongsInLog = (account: Did, { author, audience }: StoredPost): boolean =>
+  author === account || (audience !== 'public' && isDid(author))
+
+export type Timeline = ReturnType<typeof createTimeline>
+
+export function createTimeline(context: FeatureContext, keepProfile: People['keep']) {
+  const { records } = context
+  const retentionOf = async (account: Did) => (await records(account).get(settings, 'self')) ?? defaultRetention
+  const cache = createCache<TimelineEntry>(context, {
+    name: 'feed.post',
+    time: ({ at }) => at,
+    groups: ({ post }) => listsOf(post),
+    async limits(account) {
+      const { days, posts: items, megabytes } = await retentionOf(account)
+      return { items, bytes: megabytes * 1_000_000, age: days * 86_400_000 }
+    },
+  })
+
+  async function erase(batch: RecordBatch, id: string): Promise<void> {
+    const stored = await batch.get(posts, id)
+    for (const list of stored ? listsOf(stored.post) : []) batch.delete(listings, `${id} ${list}`)
+    batch.delete(posts, id)
+  }
+
+  const remove = (account: Did, post: StoredPost): Promise<void> =>
+    belongsInLog(account, post) ? records(account).update((batch) => erase(batch, post.id)) : cache.delete(account, post.id)
+
+  const logged =
+    (account: Did, group?: string): PageSource<TimelineEntry> =>
+    async (cursor, limit) => {
+      if (group === undefined) {
+        const { items, next } = await records(account).list(posts, { cursor, limit })
+        return { items: items.map(({ value }) => value), next }
+      }
+      const { items, next } = await records(account).list(listings, { group, cursor, limit })
+      const entries = await Promise.all(items.map(({ value }) => records(account).get(posts, value.id)))
+      return { items: entries.filter((found) => found !== undefined), next }
+    }
+
+  return {
+    remove,
+    logged,
+    trim: cache.trim,
+    get: async (account: Did, id: string) => (await records(account).get(posts, id)) ?? (await cache.get(account, id)),
+    /** `before` is the stored revision, which may be in the other tier. */
+    async put(account: Did, added: TimelineEntry, before?: TimelineEntry): Promise<void> {
+      const { post, at } = added
+      if (belongsInLog(account, post))
+        await records(account).update(async (batch) => {
+          await erase(batch, post.id)
+          batch.put(posts, post.id, added)
+          for (const list of listsOf(post)) batch.put(listings, `${post.id} ${list}`, { list, id: post.id, at })
+          await keepProfile(batch, account, post.author)
+        })
+      else await cache.put(account, post.id, added)
+      if (before && belongsInLog(account, before.post) !== belongsInLog(account, post)) await remove(account, before.post)
+    },
+    page: (account: Did, group: string | undefined, from: string | undefined, size: number) =>
+      mergePages([logged(account, group), (cursor, limit) => cache.list(account, { group, cursor, limit })], from, size),
+    retention: async (account: Did) => ({ ...(await retentionOf(account)), stored: await cache.count(account) }),
+    async setRetention(account: Did, change: { [Field in keyof Retention]?: number | undefined }): Promise<void> {
+      await records(account).update(async (batch) => {
+        const current = await retentionOf(account)
+        const { days = current.days, posts = current.posts, megabytes = current.megabytes } = change
+        batch.put(settings, 'self', { days, posts, megabytes })
+      })
+      await cache.trim(account)
+    },
+  }
+}

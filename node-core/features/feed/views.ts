@@ -1,0 +1,108 @@
+/** Builds feed pages and threads for the API. Mutes, blocks and expiry apply on every read. */
+import type { FeedItem, Reply } from '../../contract/api/feed.ts'
+import type { Cursor, Did } from '../../contract/ids.ts'
+import { textOf } from '../../contract/post.ts'
+import { foldTag } from '../../contract/post-text.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import type { FeedDeps } from './deps.ts'
+import type { StoredReply } from './responses.ts'
+import { isExpired, tagsOf } from './rules.ts'
+import { savedCopy } from './save.ts'
+import { belongsInLog, lists, listsOf, type TimelineEntry } from './timeline.ts'
+
+/** A page ends early, with a cursor, after skipping this many hidden posts. */
+const MAX_SKIPPED = 1000
+
+interface Query {
+  person?: string | undefined
+  circle?: string | undefined
+  tag?: string | undefined
+  cursor?: string | undefined
+  limit: number
+}
+export type Views = ReturnType<typeof createViews>
+
+export function createViews(deps: FeedDeps) {
+  const { clock, people, timeline, responses } = deps
+
+  async function resharerOf(account: Did, { post, via = [] }: TimelineEntry): Promise<string | undefined> {
+    for (const id of post.permissions.reshare ? via : [])
+      if ((await people.isSubscribed(account, id)) && !(await people.isHidden(account, id))) return id
+    return undefined
+  }
+
+  async function isListed(account: Did, entry: TimelineEntry, byPerson: boolean): Promise<boolean> {
+    const { post } = entry
+    if (isExpired(post, clock.now())) return false
+    if (byPerson) return !(await people.isBlocked(account, post.author))
+    if (await people.isHidden(account, post.author)) return false
+    if (belongsInLog(account, post) || post.mentions?.includes(account)) return true
+    return (await people.isSubscribed(account, post.author)) || (await resharerOf(account, entry)) !== undefined
+  }
+
+  async function item(account: Did, entry: TimelineEntry): Promise<FeedItem> {
+    const { key: _key, revision: _revision, package: _package, ...post } = entry.post
+    const { id, content } = post
+    const counted = await responses.reactions(account, id)
+    const reported = await responses.totals.get(account, id)
+    const resharer = await resharerOf(account, entry)
+    const quoted = content.quote && (await timeline.get(account, content.quote.id))?.post
+    const forbidden = quoted && quoted.author !== post.author && !quoted.permissions.quote
+    const quote = content.quote && !forbidden && !(await people.isBlocked(account, content.quote.author)) ? content.quote : undefined
+    return {
+      ...post,
+      content: { ...content, quote, html: isDid(post.author) ? undefined : content.html },
+      published: Math.min(post.published, entry.at),
+      author: await people.person(account, post.author),
+      own: post.author === account,
+      text: textOf(content),
+      tags: tagsOf(entry.post),
+      resharedBy: resharer ? await people.person(account, resharer) : null,
+      quoteAuthor: quote ? await people.person(account, quote.author) : null,
+      replies: await responses.count(account, id, 'reply'),
+      likes: Math.max(counted.likes, reported?.likes ?? 0),
+      reshares: Math.max(counted.reshares, reported?.reshares ?? 0),
+      liked: counted.likes > 0 && (await responses.hasReacted(account, 'like', id)),
+      reshared: counted.reshares > 0 && (await responses.hasReacted(account, 'reshare', id)),
+      saved: await savedCopy(deps, account, id),
+    }
+  }
+
+  async function list(account: Did, { person, circle, tag, cursor, limit }: Query): Promise<{ items: FeedItem[]; next: Cursor | null }> {
+    const filters = [circle && lists.circle(circle), tag && lists.tag(foldTag(tag)), person && lists.person(person)].flatMap((name) => name || [])
+    const items: FeedItem[] = []
+    for (let skipped = 0, from = cursor; ; ) {
+      const page = await timeline.page(account, filters[0], from, limit - items.length)
+      for (const entry of page.items) {
+        const matches = filters.every((name) => listsOf(entry.post).includes(name))
+        if (matches && (await isListed(account, entry, person !== undefined))) items.push(await item(account, entry))
+        else skipped++
+      }
+      if (page.next === null || items.length === limit || skipped >= MAX_SKIPPED) return { items, next: page.next }
+      from = page.next
+    }
+  }
+
+  const reply = async (account: Did, { id, post, author, body, unverified }: StoredReply): Promise<Reply> => ({
+    id,
+    post: post.id,
+    parent: body.parent?.id ?? null,
+    author: await people.person(account, author),
+    own: author === account,
+    text: body.text,
+    html: body.html,
+    warning: body.warning,
+    published: Math.min(body.published, clock.now()),
+    public: body.public,
+    verified: !unverified,
+  })
+
+  async function replies(account: Did, post: string): Promise<Reply[]> {
+    const shown: Reply[] = []
+    for (const stored of await responses.replies(account, post))
+      if (!(await people.isHidden(account, stored.author))) shown.push(await reply(account, stored))
+    return shown
+  }
+
+  return { item, list, reply, replies }
+}
