@@ -35,7 +35,6 @@ const reply = z
     author: person,
     own: z.boolean(),
     text: z.string(),
-    html: z.string().optional().describe('Fediverse replies only: `text` as sanitized HTML.'),
     warning: z.string().optional(),
     published: time,
     public: z.boolean(),
@@ -86,7 +85,7 @@ export const feed = defineMethods({
     input: one.extend({ text: z.string().trim().min(1).max(MAX_REPLY_LENGTH) }),
     output: reply,
   },
-  'feed.deleteReply': {
+  'feed.delete-reply': {
     ...write,
     http: 'DELETE /api/v1/replies/{id}',
     summary: 'Deletes your reply, or any reply to your post.',

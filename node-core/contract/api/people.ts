@@ -72,7 +72,7 @@ export const people = defineMethods({
     output: profile,
     errors: ['already-there'],
   },
-  'profile.setAvatar': {
+  'profile.set-avatar': {
     ...write,
     kind: 'upload',
     http: 'POST /api/v1/profile/avatar',
@@ -81,7 +81,7 @@ export const people = defineMethods({
     output: profile,
     errors: ['profile-needed', 'too-large', 'unsupported-media-type'],
   },
-  'profile.removeAvatar': {
+  'profile.remove-avatar': {
     ...write,
     http: 'DELETE /api/v1/profile/avatar',
     summary: 'Removes your picture.',
@@ -117,7 +117,7 @@ export const people = defineMethods({
   'people.lookup': { ...change, http: 'POST /api/v1/people/lookup', summary: 'Finds a person on the network.' },
   'people.follow': { ...change, http: 'POST /api/v1/people/follow', summary: 'Asks to follow a person.' },
   'people.unfollow': { ...change, http: 'POST /api/v1/people/unfollow', summary: 'Ends a follow, or withdraws the request.' },
-  'people.removeFollower': { ...change, http: 'POST /api/v1/people/remove-follower', summary: 'Removes a follower.' },
+  'people.remove-follower': { ...change, http: 'POST /api/v1/people/remove-follower', summary: 'Removes a follower.' },
   'people.mute': { ...change, http: 'POST /api/v1/people/mute', summary: 'Hides a person’s posts and notifications.' },
   'people.unmute': { ...change, http: 'POST /api/v1/people/unmute', summary: 'Unmutes a person.' },
   'people.block': { ...change, http: 'POST /api/v1/people/block', summary: 'Ends follows both ways and refuses new content.' },

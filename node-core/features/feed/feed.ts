@@ -93,6 +93,12 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
     list: views.list,
     setPostSource: posts.setSource,
     exportFiles: (account) => exportPosts(deps, views, account),
+    async forget(account, actor) {
+      await timeline.forgetAuthor(account, actor)
+      await responses.forgetAuthor(account, actor)
+      await services.notifications.retractAll(account, actor)
+      services.notifications.refresh(account, 'feed')
+    },
     async locate(account, name) {
       const entry = (await posts.find(account, name)) ?? (await timeline.page(account, lists.url(name), undefined, 1)).items[0]
       if (entry) return { post: refOf(entry.post) }
@@ -123,7 +129,7 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
         return { post: await itemOf(account, post.id), replies: await views.replies(account, post.id) }
       },
       'feed.reply': async ({ id, text }, { account }) => await views.reply(account, await replies.write(account, id, text)),
-      async 'feed.deleteReply'({ id }, { account }) {
+      async 'feed.delete-reply'({ id }, { account }) {
         await replies.remove(account, id)
         return {}
       },

@@ -18,7 +18,6 @@ export const replyBody = z.object({
   post: postRef,
   parent: postRef.optional(),
   text: z.string().max(20_000),
-  html: z.string().max(40_000).optional(),
   warning: z.string().max(2000).optional(),
   mentions: z.array(actorId).max(50).optional(),
   published: time,

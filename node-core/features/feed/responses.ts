@@ -44,7 +44,7 @@ export function createResponses(context: FeatureContext, people: People) {
   const cache = createCache<Response>(context, {
     name: 'feed.response',
     time: () => clock.now(),
-    groups: (value) => [groupOf(value), ...(value.body && !isDid(value.author) ? [`url ${value.body.key}`] : [])],
+    groups: (value) => [groupOf(value), value.author, ...(value.body && !isDid(value.author) ? [`url ${value.body.key}`] : [])],
     limits: () => ({ items: 100_000, bytes: 100_000_000 }),
   })
   /** The counts that a post's author last reported. */
@@ -64,6 +64,7 @@ export function createResponses(context: FeatureContext, people: People) {
 
   return {
     totals,
+    forgetAuthor: cache.deleteGroup,
     count,
     reactions: async (account: Did, post: string) => ({
       likes: await count(account, post, 'like'),

@@ -93,7 +93,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
 
   async function verified(account: Did, proof: Uint8Array): Promise<StoredReply> {
     const { from, time, body } = await delivery.verify(account, replyStatement, proof)
-    return { ...replyOf(from, time, { ...body, html: undefined }), proof }
+    return { ...replyOf(from, time, body), proof }
   }
 
   async function unwrap(account: Did, post: StoredPost, relayed: Relayed): Promise<StoredReply | undefined> {
@@ -103,8 +103,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
         throw error
       })
     if (isDid(relayed.from) || post.audience !== 'public') return undefined
-    // HTML is kept only if this node sanitized it.
-    return { ...replyOf(relayed.from, relayed.time, { ...relayed.body, html: undefined }), unverified: true }
+    return { ...replyOf(relayed.from, relayed.time, relayed.body), unverified: true }
   }
 
   const apply = (account: Did, from: string, { post: id, replies, deleted, likes, reshares }: ThreadUpdate): Promise<void> =>

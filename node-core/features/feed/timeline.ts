@@ -93,6 +93,7 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
   return {
     remove,
     logged,
+    forgetAuthor: (account: Did, author: string) => cache.deleteGroup(account, lists.person(author)),
     trim: cache.trim,
     get: async (account: Did, id: string) => (await records(account).get(posts, id)) ?? (await cache.get(account, id)),
     /** `before` is the stored revision, which may be in the other tier. */

@@ -15,6 +15,10 @@ export interface Feed {
   publicThread(account: Did, id: string): Promise<{ replies: Reply[]; likes: number; reshares: number }>
   /** The account's feed, private posts included. */
   list(account: Did, page: { cursor?: string | undefined; limit: number }): Promise<{ items: FeedItem[]; next: string | null }>
+  /** Removes the posts and responses of a Fediverse account that was deleted. */
+  forget(account: Did, actor: string): Promise<void>
+  /** The account's own and private posts, and its responses, as files for an export. */
+  exportFiles(account: Did): AsyncIterable<{ path: string; content: string | Uint8Array }>
   /** Registers the function that fetches a reshared Fediverse post from its origin. */
   setPostSource(source: PostSource): void
 }

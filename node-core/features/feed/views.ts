@@ -3,7 +3,6 @@ import type { FeedItem, Reply } from '../../contract/api/feed.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import { textOf } from '../../contract/post.ts'
 import { foldTag } from '../../contract/post-text.ts'
-import { isDid } from '../../network/delivery/index.ts'
 import type { FeedDeps } from './deps.ts'
 import type { StoredReply } from './responses.ts'
 import { isExpired, tagsOf } from './rules.ts'
@@ -51,7 +50,7 @@ export function createViews(deps: FeedDeps) {
     const quote = content.quote && !forbidden && !(await people.isBlocked(account, content.quote.author)) ? content.quote : undefined
     return {
       ...post,
-      content: { ...content, quote, html: isDid(post.author) ? undefined : content.html },
+      content: { ...content, quote },
       published: Math.min(post.published, entry.at),
       author: await people.person(account, post.author),
       own: post.author === account,
@@ -90,7 +89,6 @@ export function createViews(deps: FeedDeps) {
     author: await people.person(account, author),
     own: author === account,
     text: body.text,
-    html: body.html,
     warning: body.warning,
     published: Math.min(body.published, clock.now()),
     public: body.public,

@@ -75,6 +75,8 @@ export function createNotifications(context: FeatureContext): Notifications & Fe
       exclusive(account, async () => {
         if (notice.from === account || (await senders.isHidden(account, notice.from))) return
         if (await stored.get(account, idOf(notice))) return
+        // Starts fetching an unknown sender's profile, while their node is known to be online.
+        await senders.person(account, notice.from)
         // Times strictly increase, so the read marker never covers a notification that the user has not seen.
         const time = Math.max(clock.now(), (await newest(account)) + 1, (await readUntil(account)) + 1)
         await stored.put(account, idOf(notice), { ...notice, text: notice.text?.slice(0, MAX_TEXT_LENGTH).toWellFormed(), time })

@@ -32,6 +32,5 @@ export const blocked = defineCollection({ name: 'people.blocked', schema: z.lite
 export const trusted = defineCollection({ name: 'people.trusted', schema: z.literal(true) })
 
 const knownProfile = remoteProfile.extend({ host: z.string().optional() })
-export type KnownProfile = z.output<typeof knownProfile>
 /** Profiles of people whom other records name, so that the account's other nodes can show them. */
 export const keptProfiles = defineCollection({ name: 'people.known', schema: z.object({ profile: knownProfile.optional() }) })

@@ -4,11 +4,11 @@ import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createCache, createLocks, hourlyBudget } from '../cache/index.ts'
 import type { RecordBatch } from '../records/index.ts'
-import { type KnownProfile, keptProfiles, ownProfile, SELF } from './collections.ts'
+import { keptProfiles, ownProfile, SELF } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
 import { profileMessage, profileRequest } from './messages.ts'
 import { cleanProfile, hostOf, personOf, publicProfile } from './rules.ts'
-import type { RemoteProfile } from './types.ts'
+import type { KnownProfile, RemoteProfile } from './types.ts'
 
 const FRESH_MS = 86_400_000
 const TIMEOUT_MS = 8000

@@ -74,7 +74,7 @@ export function createProfile({ records, accounts, clock, blobs, delivery }: Peo
           approveFollowers: approveFollowers ?? before.approveFollowers,
         }))
       }),
-    async 'profile.setAvatar'(_, { account, body }) {
+    async 'profile.set-avatar'(_, { account, body }) {
       await requireProfile(records(account))
       const pieces: Uint8Array[] = []
       let size = 0
@@ -88,7 +88,7 @@ export function createProfile({ records, accounts, clock, blobs, delivery }: Peo
       const { id: blob } = await blobs.put(account, Readable.from([image.bytes]))
       return await save(account, (before) => ({ ...before, avatar: { blob, mediaType: image.mime } }))
     },
-    async 'profile.removeAvatar'(_, { account }) {
+    async 'profile.remove-avatar'(_, { account }) {
       await requireProfile(records(account))
       return await save(account, (before) => ({ ...before, avatar: undefined }))
     },

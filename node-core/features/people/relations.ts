@@ -54,7 +54,7 @@ export function relationHandlers({ records, delivery, notifications }: PeopleDep
     },
     'people.follow': change(follows.follow, directory.resolve),
     'people.unfollow': change(follows.unfollow),
-    'people.removeFollower': change(follows.removeFollower),
+    'people.remove-follower': change(follows.removeFollower),
     'people.mute': change(async (batch, account, id) => {
       batch.put(muted, id, true)
       await directory.keep(batch, account, id)

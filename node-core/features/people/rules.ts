@@ -2,8 +2,7 @@
 import { hash } from 'node:crypto'
 import { MAX_BIO_LENGTH, MAX_NAME_LENGTH } from '../../contract/api/people.ts'
 import type { Person } from '../../contract/person.ts'
-import type { KnownProfile } from './collections.ts'
-import type { OwnProfile, RemoteProfile } from './types.ts'
+import type { KnownProfile, OwnProfile, RemoteProfile } from './types.ts'
 
 /** Control characters and direction overrides, with which a name could reorder the handle beside it. */
 const controls = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu

@@ -28,6 +28,9 @@ export interface RemoteProfile {
   updated: number
 }
 
+/** `host` is set once that host has confirmed the handle. */
+export type KnownProfile = RemoteProfile & { host?: string | undefined }
+
 /** One kind of content in the request queue. */
 export interface RequestQueue<T> {
   /** Holds `value` for approval and notifies the user. The same sender and key replace it. Error: `too-many-requests`. */

@@ -1,0 +1,47 @@
+/** Options and output that the people and feed commands share. */
+import { cursor } from '../../contract/api/fields.ts'
+import type { Cursor } from '../../contract/ids.ts'
+import type { Person } from '../../contract/person.ts'
+import type { NodeClient } from '../client/client.ts'
+import type { Context } from './context.ts'
+import { amountOf } from './filters.ts'
+import { oneLine } from './format.ts'
+import type { Values } from './options.ts'
+import { collectPages } from './pagination.ts'
+import { type Validator, validators } from './validators.ts'
+
+export const textUpTo = (length: number): Validator => ({
+  what: `text of up to ${length} characters`,
+  accepts: (text) => text.length <= length,
+})
+export const nameOf = ({ name, handle }: Person): string => oneLine(`${name} (@${handle})`)
+
+export const pageOptions = {
+  limit: { type: 'string', value: 'N', takes: validators.amount, summary: 'maximum results (default: 20)' },
+  cursor: { type: 'string', value: 'CURSOR', takes: validators.cursor, summary: 'continues from an earlier result’s “next”' },
+} as const
+
+export const readPages = <T>(
+  values: Values<typeof pageOptions>,
+  ask: (page: { limit: number; cursor: Cursor | undefined }) => Promise<{ items: T[]; next: Cursor | null }>,
+) => collectPages(amountOf(values.limit, 20), ask, cursor.optional().parse(values.cursor))
+
+export const pageLines =
+  <T>(empty: string, linesOf: (item: T) => string | string[]) =>
+  ({ items, next }: { items: T[]; next: Cursor | null }): string[] => [
+    ...(items.length > 0 ? items.flatMap(linesOf) : [empty]),
+    ...(next ? ['There are more: --limit N.'] : []),
+  ]
+
+/** Runs `ask` against the node, and prints its result as JSON or as lines. */
+export async function printResult<T extends object>(
+  { connect, terminal, signal }: Context,
+  ask: (node: NodeClient, signal: AbortSignal) => Promise<T>,
+  linesOf: (result: NoInfer<T>) => string | string[],
+): Promise<0> {
+  await using node = await connect()
+  const result = await ask(node, signal)
+  if (terminal.json) terminal.printJson(result)
+  else for (const line of [linesOf(result)].flat()) terminal.print(line)
+  return 0
+}

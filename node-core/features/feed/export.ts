@@ -1,0 +1,50 @@
+/** The feed's part of an export: own and private posts with their threads, and the user's own responses. */
+import type { Did } from '../../contract/ids.ts'
+import type { Person } from '../../contract/person.ts'
+import { textOf } from '../../contract/post.ts'
+import { unreachable } from '../people/index.ts'
+import type { FeedDeps } from './deps.ts'
+import { loggedResponses } from './responses.ts'
+import { isExpired } from './rules.ts'
+import type { TimelineEntry } from './timeline.ts'
+import type { Views } from './views.ts'
+
+const json = (path: string, value: unknown) => ({ path, content: JSON.stringify(value, undefined, 2) })
+const section = ({ name, handle }: Person, time: number, text: string): string =>
+  `## ${name} (@${handle}), ${new Date(time).toISOString()}\n\n${text}\n`
+
+export async function* exportPosts({ clock, records, timeline, sharing }: FeedDeps, views: Views, account: Did) {
+  async function* filesOf(entry: TimelineEntry) {
+    const { post } = entry
+    // An export is a copy, so it obeys the author's "save" permission and uses up no limited view.
+    if (post.author !== account && (!post.permissions.save || post.limited || isExpired(post, clock.now()))) return
+    const incomplete = post.truncated || post.limited || post.content.attachments.length > 0
+    const whole = incomplete ? await sharing.open(account, post).catch(unreachable) : undefined
+    const { text: _, ...item } = await views.item(account, entry)
+    const content = whole?.content ?? item.content
+    const thread = await views.replies(account, post.id)
+    const sections = [{ ...item, text: textOf(content) }, ...thread].map(({ author, published, text }) => section(author, published, text))
+    yield json(`posts/${post.id}.json`, { ...item, content, truncated: incomplete && !whole, thread })
+    yield { path: `posts/${post.id}.md`, content: sections.join('\n') }
+    for (const [n, bytes] of whole?.files.entries() ?? []) {
+      const extension = /\.[a-z\d]{1,8}$/i.exec(content.attachments[n]?.name ?? '')?.[0] ?? '.bin'
+      yield { path: `posts/${post.id}-${n}${extension}`, content: bytes }
+    }
+  }
+
+  let cursor: string | undefined
+  do {
+    const { items, next } = await timeline.logged(account)(cursor, 50)
+    for (const entry of items) yield* filesOf(entry)
+    cursor = next ?? undefined
+  } while (cursor)
+
+  const own: object[] = []
+  do {
+    const { items, next } = await records(account).list(loggedResponses, { cursor, limit: 200 })
+    for (const { kind, author, post, revision, body } of items.map(({ value }) => value))
+      if (author === account && kind !== 'removed') own.push({ kind, post, time: revision, text: body?.text })
+    cursor = next ?? undefined
+  } while (cursor)
+  yield json('responses.json', own)
+}
