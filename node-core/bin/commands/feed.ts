@@ -56,27 +56,44 @@ const list = command({
     tag: { type: 'string', value: 'TAG', takes: validators.tag, summary: 'only posts with this hashtag' },
     ...pageOptions,
   },
-  examples: [['feed', 'the newest 20'], ['feed --tag python', 'by hashtag']],
+  examples: [
+    ['feed', 'the newest 20'],
+    ['feed --tag python', 'by hashtag'],
+  ],
   run: ({ values, context }) =>
-    printResult(context, async (node, signal) => {
-      const who = values.person
-      const person = who && !didPattern.test(who) ? (await node.call('people.lookup', { who }, signal)).id : who
-      const circle = values.circle && (await findCircle(node, values.circle, signal))
-      return await readPages(values, (page) => node.call('feed.list', { person, circle, tag: values.tag, ...page }, signal))
-    }, pageLines('No posts. “vivim follow WHO” follows someone.', (item: FeedItem) => postLines(item, excerptOf(item)))),
+    printResult(
+      context,
+      async (node, signal) => {
+        const who = values.person
+        const person = who && !didPattern.test(who) ? (await node.call('people.lookup', { who }, signal)).id : who
+        const circle = values.circle && (await findCircle(node, values.circle, signal))
+        return await readPages(values, (page) => node.call('feed.list', { person, circle, tag: values.tag, ...page }, signal))
+      },
+      pageLines('No posts. “vivim follow WHO” follows someone.', (item: FeedItem) => postLines(item, excerptOf(item))),
+    ),
 })
 
 const byId = (name: string, summary: string) =>
-  ({ name, summary, words: 'ID', least: 1, examples: [[`${name} ID`, 'by an id from “vivim feed” or “vivim feed show”']] }) as const
+  ({
+    name,
+    summary,
+    words: 'ID',
+    least: 1,
+    examples: [[`${name} ID`, 'by an id from “vivim feed” or “vivim feed show”']],
+  }) as const
 
 const show = command({
   ...byId('feed show', 'shows a whole post and its replies'),
   run: ({ words: [id = ''], context }) =>
-    printResult(context, async (node, signal) => {
-      const { post, replies } = await node.call('feed.thread', { id }, signal)
-      const content = post.truncated || post.limited ? await node.call('posts.open', { post: post.id }, signal) : post.content
-      return { post: { ...post, content, text: textOf(content), truncated: false }, replies }
-    }, ({ post, replies }) => [...postLines(post, post.text), ...replies.flatMap(replyLines)]),
+    printResult(
+      context,
+      async (node, signal) => {
+        const { post, replies } = await node.call('feed.thread', { id }, signal)
+        const content = post.truncated || post.limited ? await node.call('posts.open', { post: post.id }, signal) : post.content
+        return { post: { ...post, content, text: textOf(content), truncated: false }, replies }
+      },
+      ({ post, replies }) => [...postLines(post, post.text), ...replies.flatMap(replyLines)],
+    ),
 })
 
 const amount = (summary: string) => ({ type: 'string', value: 'N', takes: validators.amount, summary }) as const
@@ -87,9 +104,13 @@ const retention = command({
   examples: [['feed retention --days 30', 'deletes older ones, now and from now on']],
   run({ values, context }) {
     const given = Object.entries(values).flatMap(([name, text]) => (text ? [[name, Number(text)] as const] : []))
-    return printResult(context, (node, signal) =>
+    return printResult(
+      context,
+      (node, signal) =>
         given.length > 0 ? node.call('retention.set', Object.fromEntries(given), signal) : node.call('retention.get', {}, signal),
-      ({ stored, posts, days, megabytes }) => `${number(stored)} of at most ${pluralize(posts, 'post')} stored, for up to ${pluralize(days, 'day')} and ${number(megabytes)} MB.`)
+      ({ stored, posts, days, megabytes }) =>
+        `${number(stored)} of at most ${pluralize(posts, 'post')} stored, for up to ${pluralize(days, 'day')} and ${number(megabytes)} MB.`,
+    )
   },
 })
 
@@ -99,12 +120,18 @@ const reply = command({
   words: 'ID TEXT',
   least: 2,
   examples: [['reply ID "That fixed it, thanks"', 'by an id from “vivim feed”']],
-  run: ({ words: [id = '', text = ''], context }) => printResult(context, (node, signal) => node.call('feed.reply', { id, text }, signal), replyLines),
+  run: ({ words: [id = '', text = ''], context }) =>
+    printResult(context, (node, signal) => node.call('feed.reply', { id, text }, signal), replyLines),
 })
 
 const deleteReply = command({
   ...byId('reply delete', 'deletes your reply, or a reply to your post'),
-  run: ({ words: [id = ''], context }) => printResult(context, (node, signal) => node.call('feed.delete-reply', { id }, signal), () => 'Deleted.'),
+  run: ({ words: [id = ''], context }) =>
+    printResult(
+      context,
+      (node, signal) => node.call('feed.delete-reply', { id }, signal),
+      () => 'Deleted.',
+    ),
 })
 
 const reaction = (name: 'like' | 'reshare', summary: string) =>
@@ -112,13 +139,21 @@ const reaction = (name: 'like' | 'reshare', summary: string) =>
     ...byId(name, summary),
     options: { undo: { type: 'boolean', summary: 'takes it back' } },
     run: ({ values, words: [id = ''], context }) =>
-      printResult(context, (node, signal) => node.call(values.undo ? (`feed.un${name}` as const) : (`feed.${name}` as const), { id }, signal), counts),
+      printResult(
+        context,
+        (node, signal) => node.call(values.undo ? (`feed.un${name}` as const) : (`feed.${name}` as const), { id }, signal),
+        counts,
+      ),
   })
 
 const save = command({
   ...byId('save', 'copies a post to your library, with its author’s name'),
   run: ({ words: [id = ''], context }) =>
-    printResult(context, (node, signal) => node.call('feed.save', { id }, signal), (saved) => `Saved. “vivim show ${saved.id}” shows it.`),
+    printResult(
+      context,
+      (node, signal) => node.call('feed.save', { id }, signal),
+      (saved) => `Saved. “vivim show ${saved.id}” shows it.`,
+    ),
 })
 
 const notificationLine = ({ read, time, kind, from, subject, text }: Notification): string =>
@@ -130,13 +165,27 @@ const notifications = command({
   options: { read: { type: 'boolean', summary: 'also marks them as read' }, ...pageOptions },
   examples: [['notifications --read', 'shows them and clears the unread count']],
   run: ({ values, context }) =>
-    printResult(context, async (node, signal) => {
-      const found = await readPages(values, (page) => node.call('notifications.list', page, signal))
-      const { unread } = values.read
-        ? await node.call('notifications.read', { until: found.items[0]?.time ?? 0 }, signal)
-        : await node.call('notifications.list', { limit: 1 }, signal)
-      return { ...found, unread }
-    }, pageLines('No notifications.', notificationLine)),
+    printResult(
+      context,
+      async (node, signal) => {
+        const found = await readPages(values, (page) => node.call('notifications.list', page, signal))
+        const { unread } = values.read
+          ? await node.call('notifications.read', { until: found.items[0]?.time ?? 0 }, signal)
+          : await node.call('notifications.list', { limit: 1 }, signal)
+        return { ...found, unread }
+      },
+      pageLines('No notifications.', notificationLine),
+    ),
 })
 
-export const feedCommands = [list, show, retention, reply, deleteReply, reaction('like', 'likes a post'), reaction('reshare', 'shows a post to your followers'), save, notifications]
+export const feedCommands = [
+  list,
+  show,
+  retention,
+  reply,
+  deleteReply,
+  reaction('like', 'likes a post'),
+  reaction('reshare', 'shows a post to your followers'),
+  save,
+  notifications,
+]

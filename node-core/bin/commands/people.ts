@@ -1,7 +1,14 @@
 /** `vivim profile`, `people`, `follow` and the other commands about people. */
 import { readFile } from 'node:fs/promises'
 import { Readable } from 'node:stream'
-import { MAX_BIO_LENGTH, MAX_NAME_LENGTH, type PersonDetails, type Profile, type Report, type StrangerRequest } from '../../contract/api/people.ts'
+import {
+  MAX_BIO_LENGTH,
+  MAX_NAME_LENGTH,
+  type PersonDetails,
+  type Profile,
+  type Report,
+  type StrangerRequest,
+} from '../../contract/api/people.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { handle } from '../../contract/person.ts'
 import { command } from '../cli/arguments.ts'
@@ -30,8 +37,11 @@ const show = command({
   summary: 'shows your profile',
   examples: [['profile', 'your handle, name and follower count']],
   run: ({ context }) =>
-    printResult(context, (node, signal) => node.call('profile.get', {}, signal), ({ profile }) =>
-      profile ? profileLines(profile) : 'You have no profile. “vivim profile set --handle NAME” creates one.'),
+    printResult(
+      context,
+      (node, signal) => node.call('profile.get', {}, signal),
+      ({ profile }) => (profile ? profileLines(profile) : 'You have no profile. “vivim profile set --handle NAME” creates one.'),
+    ),
 })
 
 const set = command({
@@ -58,51 +68,68 @@ const set = command({
   examples: [['profile set --handle alice --name Alice', 'creates a profile']],
   more: 'On a node with a public URL, a profile is public and turns on federation for the account.',
   async run({ values: { handle, name, bio, avatar, approve, 'no-avatar': noAvatar }, context }) {
-    const picture = avatar && (await readFile(avatar).catch((cause: unknown) => {
-      throw new VivimError('not-found', `Cannot read ${avatar}.`, { cause })
-    }))
+    const picture =
+      avatar &&
+      (await readFile(avatar).catch((cause: unknown) => {
+        throw new VivimError('not-found', `Cannot read ${avatar}.`, { cause })
+      }))
     const approveFollowers = approve === undefined ? undefined : approve === 'on'
-    return await printResult(context, async (node, signal) => {
-      const saved = await node.call('profile.set', { handle, name, bio, approveFollowers }, signal)
-      if (picture) return await node.upload('profile.set-avatar', {}, Readable.from([picture]), signal)
-      return noAvatar ? await node.call('profile.remove-avatar', {}, signal) : saved
-    }, profileLines)
+    return await printResult(
+      context,
+      async (node, signal) => {
+        const saved = await node.call('profile.set', { handle, name, bio, approveFollowers }, signal)
+        if (picture) return await node.upload('profile.set-avatar', {}, Readable.from([picture]), signal)
+        return noAvatar ? await node.call('profile.remove-avatar', {}, signal) : saved
+      },
+      profileLines,
+    )
   },
 })
 
-const lists = ([
-  ['people', 'following', 'the people you follow'],
-  ['people followers', 'followers', 'your followers'],
-  ['people muted', 'muted', 'the people you muted'],
-  ['people blocked', 'blocked', 'the people you blocked'],
-] as const).map(([name, relation, whom]) =>
+const lists = (
+  [
+    ['people', 'following', 'the people you follow'],
+    ['people followers', 'followers', 'your followers'],
+    ['people muted', 'muted', 'the people you muted'],
+    ['people blocked', 'blocked', 'the people you blocked'],
+  ] as const
+).map(([name, relation, whom]) =>
   command({
     name,
     summary: `lists ${whom}`,
     options: pageOptions,
     examples: [[name, 'the most recent 20']],
     run: ({ values, context }) =>
-      printResult(context, (node, signal) => readPages(values, (page) => node.call('people.list', { relation, ...page }, signal)), pageLines('Nobody.', personLine)),
-  }))
+      printResult(
+        context,
+        (node, signal) => readPages(values, (page) => node.call('people.list', { relation, ...page }, signal)),
+        pageLines('Nobody.', personLine),
+      ),
+  }),
+)
 
-const changes = ([
-  ['people find', 'people.lookup', 'looks up a person'],
-  ['people remove', 'people.remove-follower', 'removes a follower'],
-  ['follow', 'people.follow', 'follows a person'],
-  ['unfollow', 'people.unfollow', 'stops following a person'],
-  ['mute', 'people.mute', 'hides a person’s posts and notifications'],
-  ['unmute', 'people.unmute', 'shows a muted person again'],
-  ['block', 'people.block', 'ends follows both ways and refuses a person’s content'],
-  ['unblock', 'people.unblock', 'removes a block'],
-] as const).map(([name, method, summary]) =>
+const changes = (
+  [
+    ['people find', 'people.lookup', 'looks up a person'],
+    ['people remove', 'people.remove-follower', 'removes a follower'],
+    ['follow', 'people.follow', 'follows a person'],
+    ['unfollow', 'people.unfollow', 'stops following a person'],
+    ['mute', 'people.mute', 'hides a person’s posts and notifications'],
+    ['unmute', 'people.unmute', 'shows a muted person again'],
+    ['block', 'people.block', 'ends follows both ways and refuses a person’s content'],
+    ['unblock', 'people.unblock', 'removes a block'],
+  ] as const
+).map(([name, method, summary]) =>
   command({
     name,
     summary,
     words: 'WHO',
     least: 1,
     examples: [[`${name} bob@example.org`, 'by address; a DID or an invite link also works']],
-    run: ({ words: [who = ''], context }) => printResult(context, (node, signal) => node.call(method, { who }, signal), personLine),
-  }))
+    run: ({ words: [who = ''], context }) =>
+      printResult(context, (node, signal) => node.call(method, { who }, signal), personLine),
+  }),
+)
 
 const requests = command({
   name: 'requests',
@@ -110,8 +137,14 @@ const requests = command({
   options: pageOptions,
   examples: [['requests', 'with the ids to accept or decline']],
   run: ({ values, context }) =>
-    printResult(context, (node, signal) => readPages(values, (page) => node.call('requests.list', page, signal)),
-      pageLines('No requests.', ({ id, kind, from, text }: StrangerRequest) => `${id}  ${kind}  ${nameOf(from)}  ${oneLine(text)}`)),
+    printResult(
+      context,
+      (node, signal) => readPages(values, (page) => node.call('requests.list', page, signal)),
+      pageLines(
+        'No requests.',
+        ({ id, kind, from, text }: StrangerRequest) => `${id}  ${kind}  ${nameOf(from)}  ${oneLine(text)}`,
+      ),
+    ),
 })
 
 const settle = (method: 'requests.accept' | 'requests.decline' | 'reports.resolve', summary: string, done: string) => {
@@ -122,7 +155,12 @@ const settle = (method: 'requests.accept' | 'requests.decline' | 'reports.resolv
     words: 'ID',
     least: 1,
     examples: [[`${name} ID`, 'by its id in the list']],
-    run: ({ words: [id = ''], context }) => printResult(context, (node, signal) => node.call(method, { id }, signal), () => done),
+    run: ({ words: [id = ''], context }) =>
+      printResult(
+        context,
+        (node, signal) => node.call(method, { id }, signal),
+        () => done,
+      ),
   })
 }
 
@@ -152,13 +190,22 @@ const reports = command({
   options: pageOptions,
   examples: [['reports', 'newest first']],
   run: ({ values, context }) =>
-    printResult(context, (node, signal) => readPages(values, (page) => node.call('reports.list', page, signal)), pageLines('No open reports.', reportLines)),
+    printResult(
+      context,
+      (node, signal) => readPages(values, (page) => node.call('reports.list', page, signal)),
+      pageLines('No open reports.', reportLines),
+    ),
 })
 
 export const peopleCommands = [
-  show, set, ...lists, ...changes, requests,
+  show,
+  set,
+  ...lists,
+  ...changes,
+  requests,
   settle('requests.accept', 'accepts a request', 'Accepted.'),
   settle('requests.decline', 'declines a request', 'Declined.'),
-  report, reports,
+  report,
+  reports,
   settle('reports.resolve', 'closes a report', 'Closed.'),
 ]

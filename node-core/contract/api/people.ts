@@ -47,7 +47,12 @@ export type Report = z.output<typeof report>
 const read = { kind: 'json', callers: 'session', capability: 'read' } as const
 const write = { ...read, capability: 'share' } as const
 const page = { cursor: cursor.optional(), limit: limitOf(50) }
-const change = { ...write, input: z.strictObject({ who }), output: personDetails, errors: ['not-found', 'profile-needed', 'peer-unreachable', 'network-off', 'domain-blocked'] } as const
+const change = {
+  ...write,
+  input: z.strictObject({ who }),
+  output: personDetails,
+  errors: ['not-found', 'profile-needed', 'peer-unreachable', 'network-off', 'domain-blocked'],
+} as const
 const settle = { ...write, input: z.strictObject({ id }), output: nothing, errors: ['not-found', 'profile-needed'] } as const
 
 export const people = defineMethods({

@@ -12,9 +12,12 @@ import { ignoreCorrupt } from './read.ts'
 
 type SocialHandlers = Handlers<typeof people & typeof circles & typeof shares>
 
-const decoded = <T>(answer: T | Encoded): T => (answer instanceof Encoded ? JSON.parse(Buffer.from(answer.json).toString()) : answer)
+const decoded = <T>(answer: T | Encoded): T =>
+  answer instanceof Encoded ? JSON.parse(Buffer.from(answer.json).toString()) : answer
 
-async function all<T>(list: (page: { cursor: Cursor | undefined; limit: number }) => Promise<{ items: T[]; next: Cursor | null } | Encoded>): Promise<T[]> {
+async function all<T>(
+  list: (page: { cursor: Cursor | undefined; limit: number }) => Promise<{ items: T[]; next: Cursor | null } | Encoded>,
+): Promise<T[]> {
   const items: T[] = []
   let cursor: Cursor | undefined
   do {
@@ -44,7 +47,10 @@ export const socialExport = (api: SocialHandlers, feed: Feed) =>
     for (const relation of ['following', 'followers', 'muted', 'blocked'] as const)
       yield json(relation, await all((page) => api['people.list']({ relation, ...page }, call)))
     const joined = await all((page) => api['circles.list'](page, call))
-    yield json('circles', await Promise.all(joined.map(async ({ id }) => decoded(await api['circles.get']({ circle: id }, call)))))
+    yield json(
+      'circles',
+      await Promise.all(joined.map(async ({ id }) => decoded(await api['circles.get']({ circle: id }, call)))),
+    )
     for (const { id } of await all((page) => api['shares.list'](page, call))) {
       // A secret link contains its key.
       const { link: _, ...share } = decoded(await api['shares.get']({ share: id }, call))

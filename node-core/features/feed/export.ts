@@ -23,7 +23,9 @@ export async function* exportPosts({ clock, records, timeline, sharing }: FeedDe
     const { text: _, ...item } = await views.item(account, entry)
     const content = whole?.content ?? item.content
     const thread = await views.replies(account, post.id)
-    const sections = [{ ...item, text: textOf(content) }, ...thread].map(({ author, published, text }) => section(author, published, text))
+    const sections = [{ ...item, text: textOf(content) }, ...thread].map(({ author, published, text }) =>
+      section(author, published, text),
+    )
     yield json(`posts/${post.id}.json`, { ...item, content, truncated: incomplete && !whole, thread })
     yield { path: `posts/${post.id}.md`, content: sections.join('\n') }
     for (const [n, bytes] of whole?.files.entries() ?? []) {

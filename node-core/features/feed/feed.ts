@@ -29,7 +29,13 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
   const exclusive = createLocks()
   const timeline = createTimeline(context, people.keep)
   const responses = createResponses(context, people)
-  const deps: FeedDeps = { ...context, ...services, timeline, responses, withPost: (account, post, task) => exclusive(`${account} ${post}`, task) }
+  const deps: FeedDeps = {
+    ...context,
+    ...services,
+    timeline,
+    responses,
+    withPost: (account, post, task) => exclusive(`${account} ${post}`, task),
+  }
   const posts = createPosts(deps)
   const threads = createThreads(deps, posts)
   const replies = createReplies(deps, posts, threads)
@@ -61,7 +67,11 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
     if (post.author === account || !isDid(post.author) || !(await delivery.isHome(account))) return
     const key = `${account} ${post.id}`
     if (pulls.has(key) || pulls.size >= MAX_PULLS) return
-    const pulled = threads.pull(account, post, stopping.signal).catch(unreachable).catch(context.failed('refreshing a thread')).finally(() => pulls.delete(key))
+    const pulled = threads
+      .pull(account, post, stopping.signal)
+      .catch(unreachable)
+      .catch(context.failed('refreshing a thread'))
+      .finally(() => pulls.delete(key))
     pulls.set(key, pulled)
     await new Promise<void>((resolve) => void pulled.then(resolve).then(context.after(PULL_WAIT_MS, resolve)))
   }
@@ -103,7 +113,9 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
       const entry = (await posts.find(account, name)) ?? (await timeline.page(account, lists.url(name), undefined, 1)).items[0]
       if (entry) return { post: refOf(entry.post) }
       const reply = (await responses.get(account, name)) ?? (await responses.byUrl(account, name))
-      return isReply(reply) && !reply.unverified ? { post: reply.post, parent: refOf({ ...reply, key: reply.body.key }) } : undefined
+      return isReply(reply) && !reply.unverified
+        ? { post: reply.post, parent: refOf({ ...reply, key: reply.body.key }) }
+        : undefined
     },
     async publicReply(account, id) {
       const reply = await responses.get(account, id)
@@ -113,7 +125,10 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
     },
     async publicThread(account, id) {
       if (!(await sharing.publicPost(account, id))) return { replies: [], likes: 0, reshares: 0 }
-      return { replies: (await views.replies(account, id)).filter((reply) => reply.public), ...(await responses.reactions(account, id)) }
+      return {
+        replies: (await views.replies(account, id)).filter((reply) => reply.public),
+        ...(await responses.reactions(account, id)),
+      }
     },
     start: sweepNow,
     async stop() {
@@ -138,7 +153,9 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
       'feed.reshare': toggle('reshare', true),
       'feed.unreshare': toggle('reshare', false),
       'feed.save': ({ id }, { account }) =>
-        exclusive(`save ${account} ${id}`, async () => ({ id: await savePost(deps, account, (await posts.require(account, id, 'save')).post) })),
+        exclusive(`save ${account} ${id}`, async () => ({
+          id: await savePost(deps, account, (await posts.require(account, id, 'save')).post),
+        })),
       'retention.get': (_, { account }) => timeline.retention(account),
       async 'retention.set'(change, { account }) {
         await people.requireProfile(account)

@@ -52,7 +52,9 @@ export function createPosts(deps: FeedDeps) {
     // Sharing sets `circle` only after it has checked the author's membership.
     if (post.author === account || post.circle || before?.post.audience === post.audience) return 'store'
     if (!addressed) return before || (await people.isSubscribed(account, post.author)) ? 'store' : 'drop'
-    return (await people.isTrusted(account, post.author)) || (post.audience === 'public' && mayMention(account)) ? 'store' : 'hold'
+    return (await people.isTrusted(account, post.author)) || (post.audience === 'public' && mayMention(account))
+      ? 'store'
+      : 'hold'
   }
 
   const put = (account: Did, post: StoredPost): Promise<boolean> =>
@@ -79,7 +81,9 @@ export function createPosts(deps: FeedDeps) {
   async function erase(account: Did, post: StoredPost): Promise<void> {
     if (await responses.hasReacted(account, 'reshare', post.id)) {
       const to = await reshareAudience(account, post)
-      await records(account).update((batch) => delivery.send(batch, account, reshareMessage, { post: refOf(post), active: false }, to))
+      await records(account).update((batch) =>
+        delivery.send(batch, account, reshareMessage, { post: refOf(post), active: false }, to),
+      )
     }
     await responses.removeAll(account, post.id)
     await notifications.retractAll(account, post.id)
@@ -95,7 +99,8 @@ export function createPosts(deps: FeedDeps) {
       const stored = (await timeline.get(account, id))?.post
       if (stored && (stored.author !== author || stored.revision > revision)) return
       await removedRevisions.put(account, id, Math.max(revision, (await removedRevisions.get(account, id)) ?? 0))
-      if (((await waiting.get(account, author, id))?.revision ?? Infinity) <= revision) await waiting.withdraw(account, author, id)
+      if (((await waiting.get(account, author, id))?.revision ?? Infinity) <= revision)
+        await waiting.withdraw(account, author, id)
       if (stored) await erase(account, stored)
     })
 
@@ -108,7 +113,8 @@ export function createPosts(deps: FeedDeps) {
     /** Errors: `not-found`, and `forbidden` if the author does not permit `action`. */
     async require(account: Did, id: string, action: Action): Promise<TimelineEntry> {
       const entry = await find(account, id)
-      if (!entry || (await people.isBlocked(account, entry.post.author))) throw new VivimError('not-found', 'There is no such post.')
+      if (!entry || (await people.isBlocked(account, entry.post.author)))
+        throw new VivimError('not-found', 'There is no such post.')
       if (action !== 'view' && entry.post.author !== account && !entry.post.permissions[action])
         throw new VivimError('forbidden', `You do not have the “${action}” permission for this post.`)
       return entry
@@ -135,7 +141,8 @@ export function createPosts(deps: FeedDeps) {
       let cursor: string | undefined
       do {
         const { items, next } = await timeline.page(account, lists.expiring, cursor, 200)
-        for (const { post } of items) if (isExpired(post, clock.now()) && (isHome || !belongsInLog(account, post))) await remove(account, post)
+        for (const { post } of items)
+          if (isExpired(post, clock.now()) && (isHome || !belongsInLog(account, post))) await remove(account, post)
         cursor = next ?? undefined
       } while (cursor)
       await timeline.trim(account)

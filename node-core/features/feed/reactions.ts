@@ -42,7 +42,11 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
         if (to.length > 0) delivery.send(batch, account, kind === 'like' ? likeMessage : reshareMessage, body, to)
       })
       const totals = await responses.totals.get(account, postId)
-      if (totals) await responses.totals.put(account, postId, { ...totals, [`${kind}s`]: Math.max(0, totals[`${kind}s`] + (active ? 1 : -1)) })
+      if (totals)
+        await responses.totals.put(account, postId, {
+          ...totals,
+          [`${kind}s`]: Math.max(0, totals[`${kind}s`] + (active ? 1 : -1)),
+        })
       await announce(account, post)
     })
 
@@ -85,7 +89,9 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
   }
 
   delivery.on(likeMessage, (message) => count('like', message))
-  delivery.on(reshareMessage, (message) => (message.body.post.author === message.account ? count('reshare', message) : show(message)))
+  delivery.on(reshareMessage, (message) =>
+    message.body.post.author === message.account ? count('reshare', message) : show(message),
+  )
 
   return { set }
 }

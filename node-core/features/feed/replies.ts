@@ -84,7 +84,8 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     else if (!(await isWelcome(account, reply, known))) return
     const fetched = known ? undefined : await posts.obtain(account, reply.post, card)
     await withPost(account, id, async () => {
-      if (fetched?.permissions.comment && !(await timeline.get(account, id))) await timeline.put(account, { post: fetched, at: clock.now() })
+      if (fetched?.permissions.comment && !(await timeline.get(account, id)))
+        await timeline.put(account, { post: fetched, at: clock.now() })
       const entry = await posts.find(account, id)
       if (entry) await threads.add(account, entry.post, reply)
     })
@@ -102,7 +103,9 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
       await threads.remove(account, post, reply, reply.author)
     })
 
-  delivery.on(replyDeleteMessage, ({ account, from, body }) => withdrawn(account, body.post.id, { id: postIdOf(from, body.key), author: from }))
+  delivery.on(replyDeleteMessage, ({ account, from, body }) =>
+    withdrawn(account, body.post.id, { id: postIdOf(from, body.key), author: from }),
+  )
 
   async function remove(account: Did, id: string): Promise<void> {
     const reply = await responses.get(account, id)

@@ -60,7 +60,8 @@ export function createResponses(context: FeatureContext, people: People) {
     return post.audience !== 'public' || (post.author === account && (await people.isTrusted(account, author)))
   }
   const count = async (account: Did, post: string, kind: Response['kind']): Promise<number> =>
-    (await records(account).count(loggedResponses, `${post} ${kind}`)) + (await cache.count(account, { group: `${post} ${kind}` }))
+    (await records(account).count(loggedResponses, `${post} ${kind}`)) +
+    (await cache.count(account, { group: `${post} ${kind}` }))
 
   return {
     totals,
@@ -95,7 +96,8 @@ export function createResponses(context: FeatureContext, people: People) {
     async removeAll(account: Did, post: string): Promise<void> {
       const groups = response.shape.kind.options.map((kind) => `${post} ${kind}`)
       await records(account).update(async (batch) => {
-        for (const group of groups) for (const { key } of await batch.all(loggedResponses, group)) batch.delete(loggedResponses, key)
+        for (const group of groups)
+          for (const { key } of await batch.all(loggedResponses, group)) batch.delete(loggedResponses, key)
       })
       await Promise.all([totals.delete(account, post), ...groups.map((group) => cache.deleteGroup(account, group))])
     },

@@ -32,7 +32,10 @@ export async function mergePages<T extends { at: number }>(
       return { source, start, ...(start === END ? { items: [], next: null } : await source(start, limit)) }
     }),
   )
-  const items = pages.flatMap((page): T[] => page.items).sort((a, b) => b.at - a.at).slice(0, limit)
+  const items = pages
+    .flatMap((page): T[] => page.items)
+    .sort((a, b) => b.at - a.at)
+    .slice(0, limit)
   const reached = await Promise.all(
     pages.map(async ({ source, start, ...page }) => {
       const taken = page.items.filter((item) => items.includes(item)).length

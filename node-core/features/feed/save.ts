@@ -14,7 +14,11 @@ import type { FeedDeps } from './deps.ts'
 const savedPosts = defineCollection({ name: 'feed.saved', schema: conversationId })
 
 /** The library's copy of a post, unless the user has deleted it. */
-export async function savedCopy({ records, library, accountOf }: FeedDeps, account: Did, post: string): Promise<ConversationId | null> {
+export async function savedCopy(
+  { records, library, accountOf }: FeedDeps,
+  account: Did,
+  post: string,
+): Promise<ConversationId | null> {
   const id = await records(account).get(savedPosts, post)
   try {
     return id ? (await library.find(accountOf(account), id)).id : null
@@ -34,7 +38,15 @@ export async function savePost(deps: FeedDeps, account: Did, post: StoredPost): 
   for (const [n, { kind, name, mime, alt, url }] of content.attachments.entries()) {
     const bytes = files[n] ?? (url ? (await people.fetchMedia(account, url).catch(unreachable))?.bytes : undefined)
     const file = bytes && { blob: await store(bytes), size: bytes.length }
-    attachments.push({ type: 'attachment', kind, name, mime, pointer: `post://${post.id}/${n}`, ...file, ...(alt && { text: alt }) })
+    attachments.push({
+      type: 'attachment',
+      kind,
+      name,
+      mime,
+      pointer: `post://${post.id}/${n}`,
+      ...file,
+      ...(alt && { text: alt }),
+    })
   }
   const author = await people.person(account, post.author)
   const conversation = {

@@ -10,7 +10,14 @@ import { hourlyBudget } from '../cache/index.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { postIdOf } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
-import { MAX_THREAD_REPLIES, type ReplyBody, replyStatement, type ThreadUpdate, threadMessage, threadRequest } from './messages.ts'
+import {
+  MAX_THREAD_REPLIES,
+  type ReplyBody,
+  replyStatement,
+  type ThreadUpdate,
+  threadMessage,
+  threadRequest,
+} from './messages.ts'
 import type { Posts } from './posts.ts'
 import type { Response, StoredReply } from './responses.ts'
 import { mentionsHandle, refOf } from './rules.ts'
@@ -33,7 +40,8 @@ export const replyOf = (author: string, revision: number, body: ReplyBody): Stor
   revision,
   body,
 })
-const relayedForm = ({ proof, author, revision, body }: StoredReply): Relayed => (proof ? { proof } : { from: author, time: revision, body })
+const relayedForm = ({ proof, author, revision, body }: StoredReply): Relayed =>
+  proof ? { proof } : { from: author, time: revision, body }
 /** A reply that was written in private stays so, even if its post is public. */
 const isShareable = (post: StoredPost, { body }: StoredReply): boolean => body.public || post.audience !== 'public'
 
@@ -42,7 +50,13 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
   const mayRelay = hourlyBudget(clock, PUBLIC_RELAYS_PER_HOUR)
 
   /** Queues a change for the audience, if the post is the account's own. */
-  async function relay(batch: RecordBatch, account: Did, post: StoredPost, actor: string, change: Partial<ThreadUpdate>): Promise<void> {
+  async function relay(
+    batch: RecordBatch,
+    account: Did,
+    post: StoredPost,
+    actor: string,
+    change: Partial<ThreadUpdate>,
+  ): Promise<void> {
     if (post.author !== account || (post.audience === 'public' && actor !== account && !mayRelay(account))) return
     const to = (await sharing.recipients(account, post.id)).filter((id) => isDid(id) && id !== account)
     const update = { post: post.id, replies: [], deleted: [], ...(await responses.reactions(account, post.id)), ...change }
@@ -62,7 +76,12 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     const before = await responses.get(account, reply.id)
     // An unsigned copy never replaces or shadows the writer's own.
     const upgrade = before?.unverified && !reply.unverified
-    if (before && !upgrade && (before.post.id !== post.id || before.revision >= reply.revision || (reply.unverified && !before.unverified))) return
+    if (
+      before &&
+      !upgrade &&
+      (before.post.id !== post.id || before.revision >= reply.revision || (reply.unverified && !before.unverified))
+    )
+      return
     if (!before && (await responses.count(account, post.id, 'reply')) >= MAX_THREAD_REPLIES)
       throw new VivimError('forbidden', `A thread holds at most ${MAX_THREAD_REPLIES} replies.`)
     await responses.put(account, post, { ...reply, post: refOf(post) }, async (batch) => {
@@ -82,8 +101,16 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
   ): Promise<void> {
     const before = await responses.get(account, id)
     if (before && (before.post.id !== post.id || before.kind === 'removed')) return
-    for (const kind of ['reply', 'mention'] as const) await notifications.retract(account, { kind, from: author, subject: post.id, key: id })
-    const tombstone: Response = { id, kind: 'removed', post: refOf(post), author, revision: FINAL, unverified: before?.unverified }
+    for (const kind of ['reply', 'mention'] as const)
+      await notifications.retract(account, { kind, from: author, subject: post.id, key: id })
+    const tombstone: Response = {
+      id,
+      kind: 'removed',
+      post: refOf(post),
+      author,
+      revision: FINAL,
+      unverified: before?.unverified,
+    }
     await responses.put(account, post, tombstone, async (batch) => {
       send?.(batch)
       if (before) await relay(batch, account, post, actor, { deleted: [id] })
@@ -138,7 +165,12 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     const answer = { post: post.id, replies: [] as Relayed[], deleted, ...(await responses.reactions(account, post.id)) }
     let size = 0
     for (const reply of await responses.replies(account, post.id)) {
-      if (!isShareable(post, reply) || reply.revision <= (have.get(reply.id) ?? -1) || (await people.isBlocked(account, reply.author))) continue
+      if (
+        !isShareable(post, reply) ||
+        reply.revision <= (have.get(reply.id) ?? -1) ||
+        (await people.isBlocked(account, reply.author))
+      )
+        continue
       if (size > ANSWER_BYTES || answer.replies.length === ANSWER_REPLIES) return { ...answer, more: true }
       size += reply.proof?.length ?? Buffer.byteLength(JSON.stringify(reply))
       answer.replies.push(relayedForm(reply))

@@ -47,7 +47,8 @@ export function createViews(deps: FeedDeps) {
     const resharer = await resharerOf(account, entry)
     const quoted = content.quote && (await timeline.get(account, content.quote.id))?.post
     const forbidden = quoted && quoted.author !== post.author && !quoted.permissions.quote
-    const quote = content.quote && !forbidden && !(await people.isBlocked(account, content.quote.author)) ? content.quote : undefined
+    const quote =
+      content.quote && !forbidden && !(await people.isBlocked(account, content.quote.author)) ? content.quote : undefined
     return {
       ...post,
       content: { ...content, quote },
@@ -67,8 +68,13 @@ export function createViews(deps: FeedDeps) {
     }
   }
 
-  async function list(account: Did, { person, circle, tag, cursor, limit }: Query): Promise<{ items: FeedItem[]; next: Cursor | null }> {
-    const filters = [circle && lists.circle(circle), tag && lists.tag(foldTag(tag)), person && lists.person(person)].flatMap((name) => name || [])
+  async function list(
+    account: Did,
+    { person, circle, tag, cursor, limit }: Query,
+  ): Promise<{ items: FeedItem[]; next: Cursor | null }> {
+    const filters = [circle && lists.circle(circle), tag && lists.tag(foldTag(tag)), person && lists.person(person)].flatMap(
+      (name) => name || [],
+    )
     const items: FeedItem[] = []
     for (let skipped = 0, from = cursor; ; ) {
       const page = await timeline.page(account, filters[0], from, limit - items.length)

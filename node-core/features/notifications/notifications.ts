@@ -11,7 +11,8 @@ const MAX_TEXT_LENGTH = 200
 /** Changes within this many milliseconds share one event. */
 const COALESCE_MS = 250
 
-const idOf = ({ kind, from, subject, key }: Notice): string => hash('sha256', JSON.stringify([kind, from, subject, key])).slice(0, 32)
+const idOf = ({ kind, from, subject, key }: Notice): string =>
+  hash('sha256', JSON.stringify([kind, from, subject, key])).slice(0, 32)
 
 export function createNotifications(context: FeatureContext): Notifications & Feature<typeof notifications> {
   const { clock, pubsub, reader } = context

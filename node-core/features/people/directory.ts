@@ -73,7 +73,8 @@ export function createDirectory(deps: PeopleDeps) {
     // The person claims the address, and its host has to agree.
     const host = hostOf(profile.url)
     const claim = `${profile.handle}@${host}`
-    const confirmed = host && (claim === address || (await delivery.resolve(account, claim, signal).catch(unreachable))?.id === id)
+    const confirmed =
+      host && (claim === address || (await delivery.resolve(account, claim, signal).catch(unreachable))?.id === id)
     await remember(account, id, profile, { host: confirmed ? host : undefined })
   }
 
@@ -87,7 +88,10 @@ export function createDirectory(deps: PeopleDeps) {
       if (started) await download(account, id).catch(unreachable)
     })
     const report = (error: unknown): void => (started ? deps.failed('refreshing a profile')(error) : undefined)
-    refreshing.set(key, done.catch(report).finally(() => refreshing.delete(key)))
+    refreshing.set(
+      key,
+      done.catch(report).finally(() => refreshing.delete(key)),
+    )
   }
 
   async function profile(account: Did, id: string): Promise<KnownProfile | undefined> {
@@ -134,7 +138,8 @@ export function createDirectory(deps: PeopleDeps) {
       return id
     },
     async keep(batch: RecordBatch, account: Did, id: string): Promise<void> {
-      if (id !== account && !(await batch.get(keptProfiles, id))) batch.put(keptProfiles, id, { profile: await profile(account, id) })
+      if (id !== account && !(await batch.get(keptProfiles, id)))
+        batch.put(keptProfiles, id, { profile: await profile(account, id) })
     },
     setProfileSource(given: NonNullable<typeof source>): void {
       source = given

@@ -1,5 +1,15 @@
 /** Profiles, follows, mutes, blocks, requests from strangers, and reports. */
-export type { OwnProfile, People, RemoteProfile } from './types.ts'
-export { acceptMessage, blockMessage, followMessage, moveMessage, profileMessage, rejectMessage, reportMessage, unfollowMessage } from './messages.ts'
-export { createPeople } from './people.ts'
+
 export { unreachable } from './directory.ts'
+export {
+  acceptMessage,
+  blockMessage,
+  followMessage,
+  moveMessage,
+  profileMessage,
+  rejectMessage,
+  reportMessage,
+  unfollowMessage,
+} from './messages.ts'
+export { createPeople } from './people.ts'
+export type { OwnProfile, People, RemoteProfile } from './types.ts'

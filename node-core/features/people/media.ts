@@ -63,7 +63,11 @@ export function createMedia(deps: PeopleDeps, directory: Directory) {
     const avatar = (await directory.profile(account, id))?.avatar
     if (!avatar) throw new VivimError('not-found')
     if (!isDid(id)) return await fetchMedia(account, avatar)
-    return await cached(account, `${id} ${avatar}`, async (signal) => (await delivery.request(account, id, avatarRequest, {}, signal)).bytes)
+    return await cached(
+      account,
+      `${id} ${avatar}`,
+      async (signal) => (await delivery.request(account, id, avatarRequest, {}, signal)).bytes,
+    )
   }
 
   delivery.answer(avatarRequest, async ({ account }) => ({ bytes: new Uint8Array((await ownAvatar(account)).bytes) }))

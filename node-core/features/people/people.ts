@@ -17,7 +17,10 @@ import type { People } from './types.ts'
 /** A block must not stop a withdrawal, a report, or the key changes of a circle that both people belong to. */
 const passesBlock = /^people\.(unfollow|reject|block|report)$|^(circles?|consent)\.|delete$/
 
-export function createPeople(context: FeatureContext, others: Omit<PeopleDeps, keyof FeatureContext>): People & Feature<typeof people> {
+export function createPeople(
+  context: FeatureContext,
+  others: Omit<PeopleDeps, keyof FeatureContext>,
+): People & Feature<typeof people> {
   const deps = { ...context, ...others }
   const { records, delivery, notifications } = deps
   const profile = createProfile(deps)

@@ -55,7 +55,9 @@ export function createProfile({ records, accounts, clock, blobs, delivery }: Peo
     return await view(account, saved)
   }
 
-  delivery.answer(profileRequest, async ({ account }) => publicProfile(await requireProfile(records(account)), delivery.publicUrl()))
+  delivery.answer(profileRequest, async ({ account }) =>
+    publicProfile(await requireProfile(records(account)), delivery.publicUrl()),
+  )
 
   const handlers = {
     async 'profile.get'(_, { account }) {

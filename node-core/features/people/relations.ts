@@ -13,7 +13,12 @@ import { requireProfile } from './profile.ts'
 import type { Requests } from './requests.ts'
 import { personOf } from './rules.ts'
 
-export function relationHandlers({ records, delivery, notifications }: PeopleDeps, directory: Directory, follows: Follows, requests: Requests) {
+export function relationHandlers(
+  { records, delivery, notifications }: PeopleDeps,
+  directory: Directory,
+  follows: Follows,
+  requests: Requests,
+) {
   async function details(account: Did, id: string): Promise<PersonDetails> {
     const profile = await directory.profile(account, id)
     const { get } = records(account)

@@ -30,7 +30,10 @@ export function reportHandlers(deps: PeopleDeps, directory: Directory) {
     const operator = deps.accounts().reduce((first, other) => (other.id < first.id ? other : first)).did
     return exclusive(operator, async (): Promise<Report> => {
       // Refusing, rather than evicting, keeps a flood from erasing real reports.
-      if ((await reports.count(operator)) >= MAX_REPORTS || (await reports.count(operator, { group: sourceOf(from) })) >= MAX_PER_SOURCE)
+      if (
+        (await reports.count(operator)) >= MAX_REPORTS ||
+        (await reports.count(operator, { group: sourceOf(from) })) >= MAX_PER_SOURCE
+      )
         throw new VivimError('too-many-requests', 'Too many reports are open.')
       const id = hash('sha256', JSON.stringify([from, about, fields.posts, fields.comment])).slice(0, 20)
       const parties = { from: await directory.person(account, from), about: await directory.person(account, about) }
@@ -42,7 +45,10 @@ export function reportHandlers(deps: PeopleDeps, directory: Directory) {
     })
   }
 
-  delivery.on(reportMessage, async ({ account, from, body }) => void (await file(account, from, account, { ...body, forwarded: true })))
+  delivery.on(
+    reportMessage,
+    async ({ account, from, body }) => void (await file(account, from, account, { ...body, forwarded: true })),
+  )
 
   return {
     async 'reports.create'({ who, forward, ...body }, { account }) {

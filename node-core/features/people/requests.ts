@@ -64,9 +64,9 @@ export function createRequests(deps: PeopleDeps, directory: Directory) {
         return request && kind.schema.safeParse(request.value).data
       },
       async list(account) {
- const { items } = await held.list(account, { group: `kind ${kind.name}`, limit: requestLimits.total })
- return items.flatMap(({ value }) => kind.schema.safeParse(value).data ?? [])
- },
+        const { items } = await held.list(account, { group: `kind ${kind.name}`, limit: requestLimits.total })
+        return items.flatMap(({ value }) => kind.schema.safeParse(value).data ?? [])
+      },
       withdraw: (account, from, key) => remove(account, idOf(from, key)),
     }
   }

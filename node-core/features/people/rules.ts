@@ -10,7 +10,15 @@ const controls = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu
 export const hostOf = (url: string | undefined): string | undefined => URL.parse(url ?? '')?.host || undefined
 
 export function publicProfile({ handle, name, bio, avatar, updated }: OwnProfile, origin: string | undefined): KnownProfile {
-  return { handle, name, bio, updated, avatar: avatar?.blob, host: hostOf(origin), url: origin && new URL(`/@${handle}`, origin).href }
+  return {
+    handle,
+    name,
+    bio,
+    updated,
+    avatar: avatar?.blob,
+    host: hostOf(origin),
+    url: origin && new URL(`/@${handle}`, origin).href,
+  }
 }
 
 /** Limits another person's profile. A handle cannot contain an @, so it cannot pose as a confirmed address. */

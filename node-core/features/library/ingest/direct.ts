@@ -7,7 +7,12 @@ import { encodeConversation, type Spill } from './encode.ts'
 import { encodeParts } from './pack.ts'
 
 /** Builds the event for a new conversation. Like a snippet, it is its own import, named by the 16 random bytes of `seed`. */
-export async function conversationEvent(owner: Did, seed: Uint8Array, content: Omit<Conversation, 'source' | 'key'>, spill: Spill) {
+export async function conversationEvent(
+  owner: Did,
+  seed: Uint8Array,
+  content: Omit<Conversation, 'source' | 'key'>,
+  spill: Spill,
+) {
   const origin = { source: snippet.source, key: `${snippet.beginning}${toBase32(seed)}` }
   const conversation = conversationIdFor(owner, origin.source, origin.key)
   const encoded = await encodeConversation({ ...content, ...origin }, spill)
