@@ -3,7 +3,7 @@
 import { doctorHandlers } from '../features/admin/doctor.ts'
 import { createMaintenance } from '../features/admin/maintenance.ts'
 import { archiveOf } from '../features/export/archive.ts'
-import { exportHandlers } from '../features/export/export.ts'
+import { type Exporter, exportHandlers } from '../features/export/export.ts'
 import { rotateKeys } from '../features/identity/rotate.ts'
 import { importHandlers } from '../features/imports/handlers.ts'
 import { countItems, isImportUndone } from '../features/imports/intake/reads.ts'
@@ -105,6 +105,7 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
     return remaking
   }
   const parts = { library, accountOf }
+  const exporters: Exporter[] = []
   const handlers = {
     ...libraryHandlers({ ...parts, append, generation, pageBytes: CACHE_BYTES.pages }),
     ...snippetHandlers({ ...parts, append, clock, random }),
@@ -117,9 +118,9 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
     ...importHandlers({ jobs, reader, keysOf, accountOf, clock, pack: archiveOf }),
     ...ofWatching,
     ...blobHandlers({ blobs, reader, keysOf, accountOf }),
-    ...exportHandlers({ ...parts, blobs, clock }),
+    ...exportHandlers({ ...parts, blobs, clock, exporters }),
     ...doctorHandlers({ reader, writer, keysOf, blobs, clock, accounts: () => keyring.accounts, forget, remake }),
     'events.stream': changeStream({ tailOf: store.tailOf, accountOf, reader }),
   }
-  return { blobs, jobs, upkeep, watching, remake, handlers }
+  return { blobs, library, jobs, upkeep, watching, remake, exporters, handlers }
 }

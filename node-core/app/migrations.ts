@@ -1,5 +1,6 @@
 /** The store schema. Never edit or renumber a released migration: add a new one at the end. */
 
+import { cacheMigration } from '../features/cache/tables.ts'
 import { formerDevicesMigration } from '../features/identity/former-devices.ts'
 import { importsMigration } from '../features/imports/tables.ts'
 import { watchingMigration } from '../features/imports/watching/store.ts'
@@ -26,6 +27,7 @@ const tables = [
 const networkTables = [
   // Each feature's tables, in order of dependency.
   recordsMigration,
+  cacheMigration,
   formerDevicesMigration,
 ]
 

@@ -35,6 +35,8 @@ export const columns: Record<string, Record<string, Kind>> = {
     version: 'once',
   },
   blob_use: { account: 'number', conversation: 'number', sealed: 'sealed' },
+  cached: { account: 'number', name: 'once', collection: 'word', sort: 'number', size: 'number', sealed: 'sealed' },
+  cached_group: { account: 'number', name: 'random', grouped: 'random', sort: 'number' },
   chunk: {
     id: 'number',
     digest: 'once',

@@ -6,11 +6,15 @@ import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { AccountRef, Library, VisibleConversation } from '../library/index.ts'
 import { foldedTag, matchingIdsQuery, rowColumns, type StoredRow, states, summaryOf, tagsOf } from '../library/index.ts'
-import { archiveOf } from './archive.ts'
+import { type ArchiveEntry, archiveOf } from './archive.ts'
 import { exportFiles } from './files.ts'
 import { dateOf } from './names.ts'
 
+/** Adds a feature's files to a complete export. */
+export type Exporter = (account: Did, now: number, signal: AbortSignal) => AsyncIterable<ArchiveEntry>
+
 export interface ExportHandlerDeps {
+  exporters?: readonly Exporter[]
   library: Library
   accountOf(did: Did): AccountRef
   blobs: Blobs
@@ -25,6 +29,7 @@ export function exportHandlers({
   accountOf,
   blobs,
   clock,
+  exporters = [],
 }: ExportHandlerDeps): Pick<Handlers<typeof store>, 'export.get'> {
   return {
     async 'export.get'({ conversation, ...filters }, { account: did }) {
@@ -38,7 +43,10 @@ export function exportHandlers({
       return {
         mediaType: 'application/zip',
         filename: `vivim-export-${dateOf(now) ?? now}.zip`,
-        open: (_, signal) => archiveOf(exportFiles({ library, blobs, account, chosen, withNotes, now }), signal),
+        open(_, signal) {
+          const others = withNotes ? exporters.map((exporter) => exporter(did, now, signal)) : []
+          return archiveOf(exportFiles({ library, blobs, account, chosen, withNotes, now, others }), signal)
+        },
       }
     },
   }

@@ -24,6 +24,8 @@ export interface ExportDeps {
   chosen: readonly number[]
   /** Whether to include standalone notes. */
   withNotes: boolean
+  /** Files from other features. */
+  others?: readonly AsyncIterable<ArchiveEntry>[]
   /** Milliseconds since 1970. */
   now: number
 }
@@ -57,6 +59,7 @@ export async function* exportFiles(parts: ExportDeps): AsyncGenerator<ArchiveEnt
   const notes = parts.withNotes ? await standaloneNotes(library, account) : []
   manifest.counts.notes += notes.length
   if (notes.length > 0) yield personalFile(notesName, notes.at(-1)?.updated ?? 0, { tags: [], notes })
+  for (const entries of parts.others ?? []) yield* entries
   // The manifest is last because it lists everything that could not be read.
   yield { path: manifestName, time: now, compress: true, content: once(`${JSON.stringify(manifest, undefined, 2)}\n`) }
 }
@@ -185,6 +188,7 @@ This archive contains the data you exported from VIVIM.
 - \`documents/\`: projects, memories and the like, in the same two forms.
 - \`personal/\`: your own titles, tags and notes, under the name of the conversation that they belong to.
 - \`blobs/\`: pictures and other files. The pages link to them.
+- \`social/\`: your profile, people, circles, posts and replies, if you have a profile. Only a backup restores these.
 - \`vivim-export.json\`: what the archive holds, and what could not be read.
 
 Importing the archive into a VIVIM node restores these conversations, with your tags and notes.
