@@ -24,6 +24,7 @@ import { createContextMenus } from './menus/context-menus.ts'
 import { createMenus } from './menus/menus.ts'
 import { wordsFor } from './messages/index.ts'
 import { handleAppRequest } from './node/app-protocol.ts'
+import { withCancellation } from './node/cancellation.ts'
 import { createCrashReports } from './node/crash-reports.ts'
 import { forkNode } from './node/fork.ts'
 import { type ScheduleTimeout, superviseNode } from './node/node-process.ts'
@@ -101,7 +102,10 @@ export function createApp(
   const memory = session.fromPartition('window')
   guardSession(memory)
   const doors = { address: keyring.address, refused: node.refused }
-  memory.protocol.handle(scheme, (request) => handleAppRequest(request, join(out, 'renderer'), doors, fetch))
+  memory.protocol.handle(
+    scheme,
+    withCancellation((request, signal) => handleAppRequest(request, join(out, 'renderer'), doors, fetch, signal)),
+  )
 
   const kept = (name: string) => join(app.getPath('userData'), name)
   const preferences = createPreferences(kept('preferences.json'), (text) => {

@@ -14,6 +14,7 @@ import {
   relaunchArguments,
   type SecondInstanceData,
 } from './options.ts'
+import { separateProfile } from './profile.ts'
 import { disableDictionaryDownloads } from './spelling/spelling.ts'
 import { restartFile, takeRestartArguments } from './updates/restart.ts'
 import { guardContents } from './windows/guards.ts'
@@ -22,7 +23,10 @@ import { scheme } from './windows/policy.ts'
 protocol.registerSchemesAsPrivileged([
   { scheme, privileges: { standard: true, secure: true, supportFetchAPI: true, stream: true } },
 ])
-app.enableSandbox()
+// The AppImage launcher adds this switch where user namespaces are blocked. Forcing the sandbox there would abort the app.
+if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox()
+if (!app.commandLine.hasSwitch('user-data-dir'))
+  app.setPath('userData', separateProfile(app.getPath('userData'), process.platform))
 guardContents()
 disableDictionaryDownloads()
 if (process.platform === 'win32') {

@@ -6,7 +6,7 @@ import { MemoryKeychain } from '../node-core/adapters/keychain-memory/keychain.t
 import { createKeychainProxy } from './keys/keychain-proxy.ts'
 import { openEntryNames } from './keys/names.ts'
 import { createComputerSettings } from './lifetime/settings.ts'
-import { writeSmallFile } from './small-file.ts'
+import { renameSync, writeSmallFile } from './small-file.ts'
 import { defaultWindowState, readWindows, writeWindows } from './windows/window-state.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'vivim-small-file-'))
@@ -42,4 +42,13 @@ it('does not report a key as failed that the keychain has kept', async () => {
   expect(await door.answer({ do: 'set', entry: 'device:a', secret: Uint8Array.of(1) })).toEqual({})
   expect(await door.answer({ do: 'get', entry: 'device:a' })).toMatchObject({ secret: Uint8Array.of(1) })
   expect(await door.answer({ do: 'delete', entry: 'device:a' })).toEqual({})
+})
+
+it('retries a rename while Windows reports the file as open', () => {
+  let attempts = 0
+  const attempt = () => {
+    if (++attempts < 3) throw Object.assign(new Error('open'), { code: 'EBUSY' })
+  }
+  renameSync('a', 'b', { platform: 'win32', attempt })
+  expect(attempts).toBe(3)
 })

@@ -1,5 +1,5 @@
 /** Writes the app's state files. */
-import { renameSync, writeFileSync } from 'node:fs'
+import { renameSync as renameOnce, writeFileSync } from 'node:fs'
 
 /** Writes a file atomically. Returns false on failure instead of throwing, so use it only for non-critical state. */
 export function writeSmallFile(path: string, text: string): boolean {
@@ -10,4 +10,21 @@ export function writeSmallFile(path: string, text: string): boolean {
   } catch {
     return false
   }
+}
+
+/** Short, because waiting blocks the main process. */
+const RETRY_DELAYS_MS = [10, 30, 100, 300]
+
+/** Renames with retries. Windows refuses to rename a file while a virus scanner or indexer has it open. */
+export function renameSync(from: string, to: string, { platform = process.platform, attempt = renameOnce } = {}): void {
+  for (const delay of platform === 'win32' ? RETRY_DELAYS_MS : []) {
+    try {
+      attempt(from, to)
+      return
+    } catch (error) {
+      if (!['EPERM', 'EACCES', 'EBUSY'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delay)
+    }
+  }
+  attempt(from, to)
 }

@@ -59,7 +59,7 @@ export function createClient(fetch: Fetch, access: TokenProvider, newRequest: ()
       opened?.()
       if (!response.body) return
       try {
-        for await (const { id, event, data } of readEvents(response.body)) {
+        for await (const { id, event, data } of readEvents(chunksOf(response.body))) {
           if (event === 'error') throw problemOf(JSON.parse(data) as unknown, 500)
           yield parseResponse(method, { ...(id === undefined ? {} : { id }), event, data: JSON.parse(data) as unknown })
         }
@@ -71,6 +71,16 @@ export function createClient(fetch: Fetch, access: TokenProvider, newRequest: ()
     download: (method, input, signal) => renewing(() => send(fetch, method, input, '*/*', access.token(), signal), signal),
     upload: (method, input, body, upload) =>
       renewing(() => uploadWithProgress(newRequest(), method, input, body, access.token(), upload), upload.signal),
+  }
+}
+
+/** Iterates over a stream. Safari before version 27 has no `for await` on streams. */
+async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const reader = stream.getReader()
+  try {
+    for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value
+  } finally {
+    await reader.cancel().catch(() => undefined)
   }
 }
 

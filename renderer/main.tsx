@@ -12,6 +12,7 @@ import { createSession } from './app/session.ts'
 import type { StoredSession } from './app/session-key.ts'
 import { clearEntryPositions } from './app/tab-positions.ts'
 import { createClient, type Fetch } from './client.ts'
+import { desktopTransport } from './desktop-transport.ts'
 import type { PairedDevice } from './device/key.ts'
 import type { PendingPairing } from './device/pairing.ts'
 import { createWorkerInstaller } from './offline/install.ts'
@@ -44,7 +45,8 @@ async function start(): Promise<void> {
   const show = (reach: Pick<ComponentProps<typeof App>, 'session' | 'client' | 'offline'>) =>
     root.render(<App {...reach} {...{ host, keeper, drafts, now, random }} />)
   if (host.access) {
-    show({ session: undefined, client: createClient(send, host.access, newRequest), offline: undefined })
+    const desktop = desktopTransport(send, random)
+    show({ session: undefined, client: createClient(desktop.send, host.access, desktop.newRequest), offline: undefined })
     return
   }
   const device = storeInIndexedDb<PairedDevice>(indexedDB, 'vivim-device', 'device')

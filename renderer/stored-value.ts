@@ -35,7 +35,8 @@ export function storeInIndexedDb<T>(factory: IDBFactory, database: string, store
     }
   }
   return {
-    load: async () => await inStore<T | undefined>('readonly', (store) => store.get('current')),
+    // Safari returns null for a record that it cannot deserialize.
+    load: async () => (await inStore<T | null | undefined>('readonly', (store) => store.get('current'))) ?? undefined,
     save: async (kept) => {
       await inStore('readwrite', (store) => store.put(kept, 'current'))
     },

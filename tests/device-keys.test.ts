@@ -2,6 +2,7 @@ import { encode } from '@ipld/dag-cbor'
 import { describe, expect, it } from 'vitest'
 import type { Did } from '../node-core/contract/ids.ts'
 import { verifyFor } from '../node-core/crypto/signing.ts'
+import { x25519Of } from '../node-core/crypto/x25519.ts'
 import { createSession } from '../renderer/app/session.ts'
 import type { StoredSession } from '../renderer/app/session-key.ts'
 import { fromBase64url, toBase64url } from '../renderer/base64url.ts'
@@ -79,6 +80,12 @@ describe('a device’s keys', () => {
     const signature = await sign(keys, 'event', Uint8Array.of(1, 2, 3))
     expect(verifyFor('event', Uint8Array.of(1, 2, 3), signature, keys.did)).toBe(true)
     expect(verifyFor('challenge', Uint8Array.of(1, 2, 3), signature, keys.did)).toBe(false)
+  })
+
+  it('hold the X25519 key wrapped, since Safari cannot store it', async () => {
+    const { agreement, wrappedAgreement = new ArrayBuffer(0), encryption } = await made()
+    const carrier = await crypto.subtle.unwrapKey('raw', wrappedAgreement, agreement, 'AES-KW', 'AES-GCM', true, ['encrypt'])
+    expect(toBase64url(x25519Of(new Uint8Array(await crypto.subtle.exportKey('raw', carrier))).publicKey)).toBe(encryption)
   })
 
   it('are not made where the browser cannot', async () => {

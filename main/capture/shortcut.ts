@@ -1,7 +1,8 @@
 /** The global quick-capture shortcut. It is off until the user chooses one. */
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { z } from 'zod'
 import { accelerator, type CaptureShortcut } from '../../node-core/contract/shell-capture.ts'
+import { renameSync } from '../small-file.ts'
 
 const settingsSchema = z.object({ keys: accelerator.nullable() })
 

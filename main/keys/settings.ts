@@ -1,6 +1,7 @@
 /** Persists the auto-lock settings. */
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { type LockSettings, lockSettings } from '../../node-core/contract/shell-keys.ts'
+import { renameSync } from '../small-file.ts'
 
 /** Locking with the screen is on by default, since unlocking the screen also unlocks the windows. */
 const defaultSettings: LockSettings = { idleMinutes: 0, withSystem: true }

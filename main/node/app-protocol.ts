@@ -15,9 +15,10 @@ export async function handleAppRequest(
   folder: string,
   node: Pick<NodeProcess, 'address' | 'refused'>,
   send: typeof fetch,
+  signal: AbortSignal = request.signal,
 ): Promise<Response> {
   const route = routeOf(request.url)
-  if (route.to === 'node') return await forward(request, route.target, node, send)
+  if (route.to === 'node') return await forward(request, route.target, node, send, signal)
   const mediaType = route.to === 'page' ? mediaTypeOf(route.path) : undefined
   if (route.to === 'page' && mediaType && request.method === 'GET') {
     // The installed folder is read-only, so a path accepted by `routeOf` cannot escape it.

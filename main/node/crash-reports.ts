@@ -1,7 +1,8 @@
 /** Local crash reports, never uploaded. Each has the time, process, exit code and stack frames, but no user data. */
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type CrashReport, crashReport } from '../../node-core/contract/computer.ts'
+import { renameSync } from '../small-file.ts'
 import { scrub } from './scrub.ts'
 
 /** Number of most recent reports to keep. */

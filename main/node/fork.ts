@@ -11,10 +11,11 @@ export function forkNode(entry: string): Child {
   // The node exits when the given PID does. Its stderr is piped for forwarding and for crash reports.
   const child = utilityProcess.fork(entry, [String(process.pid)], {
     serviceName: 'VIVIM node',
-    stdio: ['ignore', 'inherit', 'pipe'],
+    // Never mix `inherit` with `pipe`: that crashes Electron on Windows when there is no console.
+    stdio: ['ignore', 'pipe', 'pipe'],
   })
   outlet ??= createSafeWriter(process.stderr)
-  child.stderr?.setEncoding('utf8').on('data', outlet)
+  for (const stream of [child.stdout, child.stderr]) stream?.setEncoding('utf8').on('data', outlet)
   // An unhandled fatal V8 error would throw in the app. Drop it: `exit` follows, and its report contains the environment.
   child.on('error', () => undefined)
   return {

@@ -27,11 +27,12 @@ export async function forward(
   target: string,
   node: Pick<NodeProcess, 'address' | 'refused'>,
   send: typeof fetch,
+  signal: AbortSignal = request.signal,
 ): Promise<Response> {
   try {
-    let answer = await ask(request, target, node, send)
+    let answer = await ask(request, target, node, send, signal)
     // Retry with a new session, unless the request had a body, which is already consumed.
-    if (answer.status === 401 && !request.body) answer = await ask(request, target, node, send)
+    if (answer.status === 401 && !request.body) answer = await ask(request, target, node, send, signal)
     else if (answer.status === 401) throw new VivimError('unavailable', 'The session ended and is being renewed. Try again.')
     return new Response(answer.body, { status: answer.status, headers: pick(answer.headers, responseHeaders) })
   } catch (cause) {
@@ -46,11 +47,12 @@ async function ask(
   target: string,
   node: Pick<NodeProcess, 'address' | 'refused'>,
   send: typeof fetch,
+  signal: AbortSignal,
 ): Promise<Response> {
-  const { origin, token } = await node.address(request.signal)
+  const { origin, token } = await node.address(signal)
   const headers = pick(request.headers, requestHeaders)
   headers.set('authorization', `Bearer ${token}`)
-  const init: RequestInit & { duplex?: 'half' } = { method: request.method, headers, redirect: 'error', signal: request.signal }
+  const init: RequestInit & { duplex?: 'half' } = { method: request.method, headers, redirect: 'error', signal }
   if (request.body) {
     init.body = request.body
     init.duplex = 'half'

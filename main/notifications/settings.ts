@@ -1,6 +1,7 @@
 /** Persists the notification settings. */
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { shellMethods } from '../../node-core/contract/shell.ts'
+import { renameSync } from '../small-file.ts'
 
 const shape = shellMethods['notifications.set'].input
 export type NoticeSettings = ReturnType<typeof shape.parse>

@@ -1,8 +1,9 @@
 /** Persists UI preferences to a file, because the renderer's own storage is in memory only. */
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { z } from 'zod'
 import { shellMethods } from '../../node-core/contract/shell.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
+import { renameSync } from '../small-file.ts'
 
 const chosen = z.object({ language: z.string() })
 const text = shellMethods['preferences.save'].input

@@ -1,9 +1,10 @@
 /** Saves a window's content as a PDF. The renderer prepares the print layout first. */
-import { rename, rm, writeFile } from 'node:fs/promises'
+import { rm, writeFile } from 'node:fs/promises'
 import { BrowserWindow, dialog } from 'electron'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { Words } from '../messages/index.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
+import { renameSync } from '../small-file.ts'
 import { fileNameOf } from './file-name.ts'
 
 export function createPrinting({
@@ -39,7 +40,7 @@ async function put(path: string, bytes: Uint8Array): Promise<void> {
   const beside = `${path}.part`
   try {
     await writeFile(beside, bytes)
-    await rename(beside, path)
+    renameSync(beside, path)
   } catch (cause) {
     await rm(beside, { force: true }).catch(() => undefined)
     const full = cause instanceof Error && 'code' in cause && cause.code === 'ENOSPC'

@@ -1,4 +1,5 @@
 import { useHost } from '../app/host-context.tsx'
+import { useStatus } from '../queries/status.ts'
 import css from './command.module.css'
 
 interface LineProps {
@@ -11,7 +12,19 @@ interface LineProps {
  * Shows a `vivim` command with a hint. `within` is a part of the hint to format as code. Renders nothing without the CLI, so
  * callers must also offer a button.
  */
-export function Command(props: LineProps) {
+export function Command({ line, ...props }: LineProps) {
+  return <PlainCommand {...props} line={useAddressed()(line)} />
+}
+
+/** Returns a function that adds this node's `--data` and `--account` options to a command line. */
+export function useAddressed(): (line: string) => string {
+  const options = useStatus().data?.commandOptions ?? ''
+  // A restore needs an empty directory, never this node's.
+  return (line) => (/ (--data|--help|restore)\b/.test(line) ? line : line + options)
+}
+
+/** Like {@link Command}, without this node’s options. Screens without a session must use it. */
+export function PlainCommand(props: LineProps) {
   return useHost().commandLine ? <CodeLine {...props} /> : null
 }
 

@@ -4,7 +4,12 @@
 interface Saver {
   showSaveFilePicker(options: { suggestedName: string }): Promise<{ createWritable(): Promise<WritableStream<Uint8Array>> }>
 }
-const saverOf = (host: object): Saver | undefined => ('showSaveFilePicker' in host ? (host as Saver) : undefined)
+/**
+ * Never used in the desktop app, which has the `vivim` bridge. Electron's picker empties the chosen file, and the app's
+ * permission policy then denies the write. A download shows the same dialog and replaces the file only when complete.
+ */
+const saverOf = (host: object): Saver | undefined =>
+  'showSaveFilePicker' in host && !('vivim' in host) ? (host as Saver) : undefined
 
 export interface SaveOptions {
   readonly signal: AbortSignal
@@ -62,7 +67,7 @@ async function chosenTarget(suggestedName: string): Promise<Target | 'cancelled'
     return await saverOf(window)?.showSaveFilePicker({ suggestedName })
   } catch (error) {
     if (error instanceof DOMException && error.name === 'AbortError') return 'cancelled'
-    // The picker is blocked, as on desktop. Use a normal download.
+    // The picker is blocked. Use a normal download.
     return undefined
   }
 }

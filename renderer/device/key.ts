@@ -1,4 +1,4 @@
-/** Device keys of a paired browser: Ed25519 for signing and X25519 for encryption. Both private keys are non-extractable. */
+/** Device keys of a paired browser: Ed25519 for signing and X25519 for encryption.  */
 import { base58 } from '@scure/base'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { toBase64url } from '../base64url.ts'
@@ -10,7 +10,10 @@ export type Purpose = 'event' | 'challenge' | 'pairing'
 export interface DeviceKeys {
   readonly did: Did
   readonly signing: CryptoKey
+  /** A non-extractable AES-KW key that unwraps `wrappedAgreement`. In pairings of release 0.1.0, the X25519 key itself. */
   readonly agreement: CryptoKey
+  /** The 32-byte X25519 private key, wrapped. Safari cannot read back an IndexedDB record that holds an X25519 CryptoKey. */
+  readonly wrappedAgreement?: ArrayBuffer
   /** The X25519 public key, 32 bytes in base64url. */
   readonly encryption: string
 }
@@ -27,25 +30,27 @@ export interface PairedDevice extends DeviceKeys {
   readonly forked?: boolean
 }
 
-/** Generates device keys. Returns undefined without Ed25519, X25519 or a secure context. */
+/** Generates device keys. Returns undefined without Ed25519 or a secure context. */
 export async function makeDeviceKeys(crypto: Crypto): Promise<DeviceKeys | undefined> {
   // `subtle` exists only in secure contexts and rejects unknown algorithms.
   const subtle: SubtleCrypto | undefined = crypto.subtle
   const made = await Promise.all([
     subtle?.generateKey({ name: 'Ed25519' }, false, ['sign', 'verify']),
-    subtle?.generateKey({ name: 'X25519' }, false, ['deriveBits']),
+    subtle?.generateKey({ name: 'AES-KW', length: 256 }, false, ['wrapKey', 'unwrapKey']),
   ]).catch(() => [])
   const [signing, agreement] = made
-  if (!isPair(signing) || !isPair(agreement)) return undefined
-  const [verifying, encryption] = await Promise.all([
-    subtle.exportKey('raw', signing.publicKey),
-    subtle.exportKey('raw', agreement.publicKey),
-  ])
+  if (!isPair(signing) || !agreement) return undefined
+  const verifying = await subtle.exportKey('raw', signing.publicKey)
+  const { x25519 } = await import('@noble/curves/ed25519.js')
+  const { secretKey, publicKey } = x25519.keygen()
+  // `wrapKey` accepts only a CryptoKey, so the bytes travel as an AES key.
+  const carrier = await subtle.importKey('raw', Uint8Array.from(secretKey), 'AES-GCM', true, ['encrypt'])
   return {
     did: didOf(new Uint8Array(verifying)),
     signing: signing.privateKey,
-    agreement: agreement.privateKey,
-    encryption: toBase64url(new Uint8Array(encryption)),
+    agreement,
+    wrappedAgreement: await subtle.wrapKey('raw', carrier, agreement, 'AES-KW'),
+    encryption: toBase64url(publicKey),
   }
 }
 

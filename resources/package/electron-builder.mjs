@@ -84,8 +84,9 @@ export const configuration = ({ app, output, electronVersion, updatesUrl, notari
     entitlementsInherit: 'resources/package/entitlements.mac.plist',
     notarize: notarise,
     fileAssociations: exported,
-    // Safari extracts downloads, so the Dock icon must also accept folders.
     extendInfo: {
+      NSLocalNetworkUsageDescription: 'VIVIM connects to your other devices and to nearby nodes on your local network.',
+      // Safari extracts downloads, so the Dock icon must also accept folders.
       CFBundleDocumentTypes: [
         {
           CFBundleTypeName: 'Conversation export',

@@ -70,3 +70,27 @@ it('says in the settings where its windows lack a part of their sandbox', async 
   await settings(other)
   await notice(other).waitFor()
 })
+
+it('saves as a download, without the file picker that would empty an existing file', async (test) => {
+  await requires(test, 'desktop')
+  await page.evaluate(async () => {
+    await fetch('/api/v1/snippets', {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: '{"text":"walnut"}',
+    })
+  })
+  await page.goto(new URL('/settings/storage', page.url()).href)
+  const saved = page.evaluate(
+    () =>
+      new Promise((resolve) => {
+        Reflect.set(window, 'showSaveFilePicker', () => resolve('emptied by the picker'))
+        // Stop before the system's save dialog.
+        HTMLAnchorElement.prototype.click = function () {
+          resolve(this.download)
+        }
+      }),
+  )
+  await page.getByRole('button', { name: /^Export (all|everything)/ }).click()
+  expect(await saved).toMatch(/^vivim-export-.*\.zip$/)
+})

@@ -63,7 +63,7 @@ describe('the first run', () => {
   it('goes from the identity by the chats to a backup, by keyboard alone', async () => {
     await page.evaluate(() => localStorage.clear())
     await go('/welcome')
-    await page.getByText('vivim account phrase', { exact: true }).waitFor()
+    await page.getByText(/^vivim account phrase --data \S+$/).waitFor()
     await page.getByText(/^did:key:z6Mk/).waitFor()
     expect(await axeFindings(page)).toEqual([])
     await button('Continue').focus()

@@ -98,7 +98,11 @@ export const app = whole<App>(
     focus: () => record('app.focus'),
     hide: () => record('app.hide'),
     show: () => record('app.show'),
-    enableSandbox: () => record('app.enableSandbox'),
+    enableSandbox() {
+      // Electron removes the switch, then aborts on the systems that needed it.
+      if (process.argv.includes('--no-sandbox')) throw new Error('No usable sandbox.')
+      record('app.enableSandbox')
+    },
     disableHardwareAcceleration: () => record('app.disableHardwareAcceleration'),
     requestSingleInstanceLock(data?: Record<string, unknown>) {
       const mine = { argv: process.argv, folder: process.cwd(), data }

@@ -2,6 +2,7 @@
 // Loaded first in what `utilityProcess.fork` starts: the port to the app, which keeps messages until somebody listens.
 // JavaScript, because what strips types would take 21 MiB of a process whose memory is measured.
 import { EventEmitter } from 'node:events'
+import { performance } from 'node:perf_hooks'
 
 /** @type {unknown[]} */
 const early = []
@@ -24,3 +25,6 @@ Object.assign(process, {
     pause: () => port,
   }),
 })
+
+// Chromium drives the event loop of a utility process, so Node measures nothing.
+performance.eventLoopUtilization = () => ({ idle: 0, active: 0, utilization: 0 })

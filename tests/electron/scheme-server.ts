@@ -57,13 +57,13 @@ async function listen(scheme: string, handle: Handler): Promise<number> {
 }
 
 async function serve(request: Http2ServerRequest, response: Http2ServerResponse, handle: Handler): Promise<void> {
-  const gone = new AbortController()
-  response.on('close', () => gone.abort())
-  request.on('error', () => gone.abort())
-  response.on('error', () => gone.abort())
+  // As in Electron, the request's signal never aborts. Only the response body is cancelled.
+  request.on('error', () => undefined)
+  response.on('error', () => undefined)
   try {
-    const answered = await handle(requestOf(request, gone.signal))
+    const answered = await handle(requestOf(request))
     if (answered.type === 'error') return void response.stream.destroy()
+    if (response.stream.destroyed) return await answered.body?.cancel()
     const skipped = new Set(['connection', 'keep-alive', 'transfer-encoding'])
     response.writeHead(answered.status, Object.fromEntries([...answered.headers].filter(([name]) => !skipped.has(name))))
     if (answered.body) await pipeline(Readable.fromWeb(answered.body as never), response)
@@ -74,7 +74,7 @@ async function serve(request: Http2ServerRequest, response: Http2ServerResponse,
   }
 }
 
-function requestOf(request: Http2ServerRequest, signal: AbortSignal): Request {
+function requestOf(request: Http2ServerRequest): Request {
   const { method, headers } = request
   const real = `https://${headers[':authority'] ?? headers.host ?? ''}${request.url}`
   const kept = Object.entries(headers).flatMap(([name, value]): [string, string][] => {
@@ -84,5 +84,5 @@ function requestOf(request: Http2ServerRequest, signal: AbortSignal): Request {
     return [[name, name === 'referer' ? shownUrl(text) : text]]
   })
   const body = method === 'GET' || method === 'HEAD' ? {} : { body: Readable.toWeb(request), duplex: 'half' }
-  return new Request(shownUrl(real), { method, headers: kept, signal, ...(body as object) })
+  return new Request(shownUrl(real), { method, headers: kept, ...(body as object) })
 }

@@ -21,6 +21,8 @@ class Utility extends EventEmitter {
     super()
     const { env = process.env, cwd, execArgv = [], stdio = 'inherit' } = options
     const one = typeof stdio === 'string' ? [stdio, stdio, stdio] : stdio
+    if (one.includes('inherit') && one.includes('pipe'))
+      throw new Error('Mixed stdio crashes Electron on Windows without a console.')
     this.#child = fork(path, args, {
       env: env as NodeJS.ProcessEnv,
       ...(cwd !== undefined && { cwd }),

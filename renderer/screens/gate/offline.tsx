@@ -1,7 +1,7 @@
 import { useEffect } from 'react'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { Command } from '../../components/command.tsx'
+import { PlainCommand } from '../../components/command.tsx'
 import { Gate } from './gate.tsx'
 
 const everySeconds = 5
@@ -21,7 +21,7 @@ export function Offline({ again }: { again: () => void }) {
     <Gate>
       <h1>{text('app.offline.title')}</h1>
       <p>{text('app.offline.text')}</p>
-      <Command line="vivim serve" hint={text('app.clone', { line: 'npm start' })} within="npm start" />
+      <PlainCommand line="vivim serve" hint={text('app.clone', { line: 'npm start' })} within="npm start" />
       <Button kind="primary" onClick={again}>
         {text('app.again')}
       </Button>

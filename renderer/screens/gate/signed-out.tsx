@@ -3,7 +3,7 @@ import { useOfflineState } from '../../app/offline-context.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import type { SignOutReason } from '../../app/session.ts'
 import { Button } from '../../components/button.tsx'
-import { Command } from '../../components/command.tsx'
+import { PlainCommand } from '../../components/command.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { Gate } from './gate.tsx'
 
@@ -29,7 +29,7 @@ export function SignedOut({ why: said, pair }: { why: SignOutReason; pair: () =>
       {!again && (
         <>
           <div>{text('app.signed-out.how')}</div>
-          <Command
+          <PlainCommand
             line="vivim link"
             hint={text('app.clone', { line: 'npm run -s vivim -- link' })}
             within="npm run -s vivim -- link"

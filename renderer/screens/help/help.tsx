@@ -2,7 +2,7 @@ import { type ReactNode, useEffect } from 'react'
 import { Link } from 'wouter'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
-import { Command } from '../../components/command.tsx'
+import { Command, PlainCommand, useAddressed } from '../../components/command.tsx'
 import { HelpText, Page, PageSection } from '../../components/parts.tsx'
 import { SectionList, Sections } from '../../components/sections.tsx'
 import { useMedia } from '../../components/use-media.ts'
@@ -137,7 +137,7 @@ function MigrationHelp() {
             </li>
             <li>
               {text('help.move.serve')}
-              <Command line="vivim serve" />
+              <PlainCommand line="vivim serve" />
             </li>
           </>
         ) : (
@@ -164,6 +164,7 @@ const lines = [
 ] as const
 
 function Commands() {
+  const addressed = useAddressed()
   const text = useText()
   return (
     <>
@@ -178,7 +179,7 @@ function Commands() {
           {lines.map(([name, line]) => (
             <tr key={name}>
               <th scope="row">
-                <code dir="ltr">{line}</code>
+                <code dir="ltr">{addressed(line)}</code>
               </th>
               <td>{text(`help.commands.${name}`)}</td>
             </tr>

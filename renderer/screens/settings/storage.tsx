@@ -3,6 +3,7 @@ import { Link } from 'wouter'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { formatBytes } from '../../components/bytes.ts'
+import { useAddressed } from '../../components/command.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Fact, Facts, HelpText, Page, PageSection } from '../../components/parts.tsx'
@@ -36,6 +37,7 @@ export function StorageSection() {
 
 function DiskUsage({ use }: { use: StorageUse }) {
   const text = useText()
+  const addressed = useAddressed()
   const { commandLine } = useHost()
   const intl = useIntl()
   return (
@@ -77,7 +79,7 @@ function DiskUsage({ use }: { use: StorageUse }) {
         <Fact name={text('settings.storage.free')}>{formatBytes(use.free, intl)}</Fact>
         <Fact
           name={text('settings.storage.quota')}
-          more={commandLine && text('settings.storage.quota.more', { line: 'vivim account quota 20GB' })}
+          more={commandLine && text('settings.storage.quota.more', { line: addressed('vivim account quota 20GB') })}
         >
           {use.quota === null
             ? text('settings.storage.quota.none')

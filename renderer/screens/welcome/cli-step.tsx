@@ -1,6 +1,6 @@
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
-import { Command } from '../../components/command.tsx'
+import { Command, useAddressed } from '../../components/command.tsx'
 import type { MessageId } from '../../messages/shape.ts'
 import css from './welcome.module.css'
 
@@ -8,8 +8,9 @@ import css from './welcome.module.css'
 export function CliStep({ words, command }: { words: MessageId; command: string }) {
   const text = useText()
   const { commandLine } = useHost()
+  const addressed = useAddressed()
   if (!commandLine) return null
-  const within = `npm run -s vivim -- ${command}`
+  const within = addressed(`npm run -s vivim -- ${command}`)
   return (
     <div className={css.step}>
       <p>{text(words)}</p>

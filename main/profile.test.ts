@@ -1,0 +1,21 @@
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { separateProfile } from './profile.ts'
+
+it('moves the app’s files out of the library once, and leaves the library’s', () => {
+  const parent = mkdtempSync(join(tmpdir(), 'vivim-profile-'))
+  onTestFinished(() => rmSync(parent, { recursive: true }))
+  const library = join(parent, 'VIVIM')
+  mkdirSync(library)
+  for (const name of ['config.json', 'keychain.json', 'store.db', 'locks.json', 'Local State'])
+    writeFileSync(join(library, name), 'first')
+  expect(separateProfile(library, 'linux')).toBe(library)
+
+  const profile = separateProfile(library, 'darwin')
+  expect(readdirSync(library).sort()).toEqual(['config.json', 'keychain.json', 'store.db'])
+  expect(readdirSync(profile).sort()).toEqual(['Local State', 'locks.json'])
+  writeFileSync(join(library, 'locks.json'), 'second')
+  expect(readFileSync(join(separateProfile(library, 'win32'), 'locks.json'), 'utf8')).toBe('first')
+})
