@@ -1,5 +1,5 @@
 // @ts-check
-// Builds the headless `vivim` npm package from the node and renderer bundles. Its only dependencies are native modules.
+// Builds the headless `vivim` npm package from the node and renderer bundles. It depends only on native modules and Node.
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -24,19 +24,24 @@ export function packHeadless(folder) {
     mkdirSync(dirname(to), { recursive: true })
     writeFileSync(to, readFileSync(join(root, 'out', path)), { mode: path === 'node/vivim.js' ? 0o755 : 0o644 })
   }
-  const { version, description, license } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  const { version, description, license, engines, bin, optionalDependencies } = JSON.parse(
+    readFileSync(join(root, 'package.json'), 'utf8'),
+  )
   const manifest = {
     name: 'vivim',
     version,
     description,
     license,
     type: 'module',
-    engines: { node: '>=24' },
-    bin: { vivim: 'out/node/vivim.js' },
+    engines,
+    bin,
+    optionalDependencies,
     files: ['out', 'deploy', 'THIRD-PARTY-LICENSES.txt'],
     dependencies: Object.fromEntries(natives.map((name) => [name, lockedPackage(name).version])),
   }
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
+  mkdirSync(dirname(join(folder, bin.vivim)), { recursive: true })
+  copyFileSync(join(root, bin.vivim), join(folder, bin.vivim))
   copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'))
   for (const path of filesIn(join(root, 'resources/deploy'))) {
     const to = join(folder, path === 'README.md' ? path : `deploy/${path}`)

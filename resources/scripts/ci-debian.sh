@@ -9,6 +9,9 @@ packages='ca-certificates libnss3 libnspr4 libexpat1 dbus gnome-keyring libsecre
 # Ubuntu ships Chromium only as a snap, which cannot see the test folders. Its CI runners include Google Chrome.
 command -v google-chrome >/dev/null || ! grep -qx 'ID=debian' /etc/os-release || packages="$packages chromium"
 
+# Other browser engines, and the TLS library that Electron uses. Ubuntu's CI runners include Firefox.
+packages="$packages xauth webkit2gtk-driver android-boringssl"
+command -v firefox >/dev/null || ! grep -qx 'ID=debian' /etc/os-release || packages="$packages firefox-esr"
 missing=''
 for package in $packages; do
   dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing="$missing $package"

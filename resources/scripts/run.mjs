@@ -38,6 +38,11 @@ const commands = {
     return (await fetchElectron()) ? await test(['--maxWorkers=1', ...args], { projects: ['desktop'] }) : 1
   },
   check,
+  /** npm runs this when it installs the project from a Git URL. */
+  async prepare() {
+    await ensureBuilt()
+    return 0
+  },
   async build() {
     await ensureBuilt({ force: true })
     return 0

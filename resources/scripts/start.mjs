@@ -1,6 +1,9 @@
 // @ts-check
 // `npm start`: launches the desktop app if a display and Electron are available, and otherwise the headless node.
-import { join } from 'node:path'
+
+import { spawnSync } from 'node:child_process'
+import { statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { fetchElectron } from './electron-binary.mjs'
 import { callerFolder, pinnedEnvironment, root, run, runNode, say } from './runtime.mjs'
 
@@ -11,7 +14,9 @@ import { callerFolder, pinnedEnvironment, root, run, runNode, say } from './runt
 export async function start(args) {
   const electron = args.includes('--headless') || !hasScreen() ? undefined : await fetchElectron()
   const rest = args.filter((arg) => arg !== '--headless')
-  if (electron) {
+  const problem = electron && !rest.includes('--no-sandbox') ? sandboxProblem(electron) : undefined
+  if (problem) say(problem)
+  else if (electron) {
     // Electron-based editors set this variable, which would start the app as plain Node.
     const env = Object.fromEntries(Object.entries(pinnedEnvironment()).filter(([name]) => name !== 'ELECTRON_RUN_AS_NODE'))
     return run(electron, [root, ...rest], { cwd: callerFolder, env })
@@ -27,4 +32,21 @@ function hasScreen() {
   if (process.env['CI'] === 'true' || process.env['SSH_CONNECTION']) return false
   if (process.platform !== 'linux') return true
   return Boolean(process.env['DISPLAY'] || process.env['WAYLAND_DISPLAY']) && process.getuid?.() !== 0
+}
+
+/** Assumes that they are allowed if `unshare` is not installed. */
+const namespacesBlocked = () => process.platform === 'linux' && Boolean(spawnSync('unshare', ['-Ur', 'true']).status)
+
+/**
+ * Explains why Electron would abort, if it would. Its sandbox needs user namespaces or a setuid helper.
+ * @param {string} electron the binary's path
+ */
+export function sandboxProblem(electron, blocked = namespacesBlocked()) {
+  const helper = join(dirname(electron), 'chrome-sandbox')
+  const stats = statSync(helper, { throwIfNoEntry: false })
+  if (!blocked || (stats?.uid === 0 && stats.mode & 0o4000)) return undefined
+  return [
+    'This system blocks the user namespaces that the desktop app’s sandbox needs, so VIVIM opens in your browser instead.',
+    `To use the desktop app, run: sudo chown root "${helper}" && sudo chmod 4755 "${helper}"`,
+  ].join('\n')
 }

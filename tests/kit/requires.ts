@@ -27,6 +27,9 @@ const requirements = {
   'no-keychain': async () => (process.platform === 'linux' ? undefined : 'this system always has a keychain'),
   'dbus': async () => (process.platform === 'linux' && has('dbus-daemon') ? undefined : 'no D-Bus daemon on this machine'),
   'network': async () => networkMissing(),
+  'firefox': async () => (has('firefox') ? undefined : 'no Firefox on this machine'),
+  'webkit': async () => (has('WebKitWebDriver') && has('xvfb-run') ? undefined : 'no WebKitGTK driver or Xvfb on this machine'),
+  'boringssl': async () => (has('bssl-tool') ? undefined : 'no BoringSSL tool on this machine'),
   'terminal': async () => terminalMissing(),
   'posix': async () => (process.platform === 'win32' ? 'tests POSIX permissions and signals' : undefined),
 } as const satisfies Record<string, () => Promise<string | undefined>>
