@@ -56,8 +56,8 @@ export default defineConfig({
     // electron-vite makes addresses relative for file: pages; this page has deep addresses and a real origin.
     plugins: [react(), smallestFonts, { name: 'absolute-addresses', enforce: 'post', config: () => ({ base: '/' }) }],
     build: {
-      // The supported browsers, as listed in docs/platforms.md.
-      target: ['chrome123', 'firefox129', 'safari17.5', 'ios17.5'],
+      target: 'es2023',
+      cssTarget: ['chrome123', 'firefox121', 'safari17.5'],
       modulePreload: { polyfill: false },
       // The content policy allows files of the page's own, not data: addresses.
       assetsInlineLimit: 0,
