@@ -1,0 +1,68 @@
+/** Decides which multiaddrs may be dialled. Strangers supply addresses through contact cards, the DHT and mDNS. */
+import { lookup } from 'node:dns/promises'
+import { BlockList, isIP } from 'node:net'
+import { networkInterfaces } from 'node:os'
+import type { PeerOptions } from '../../ports/p2p.ts'
+import { isPublicAddress } from '../web/addresses.ts'
+
+export interface AddressPolicy {
+  mayDial(address: string): boolean
+  mayAccept(address: string): boolean
+  /** Whether the address is on this machine or one of its subnets. */
+  isLocal(address: string): boolean
+  /** The permitted forms of an address. An untrusted host name is replaced by its IP addresses, so it cannot be rebound. */
+  pin(address: string): Promise<string[]>
+}
+interface Machine {
+  subnets(): string[]
+  lookup(name: string): Promise<string[]>
+}
+
+const thisMachine: Machine = {
+  subnets: () => Object.values(networkInterfaces()).flatMap((all = []) => all.flatMap((one) => (one.internal ? [] : (one.cidr ?? [])))),
+  lookup: async (name) => (await lookup(name, { all: true })).map(({ address }) => address),
+}
+
+const hostOf = (address: string): string => address.split('/')[2] ?? ''
+const socketOf = (address: string): string => address.split('/', 5).join('/')
+const familyOf = (ip: string): 'ipv4' | 'ipv6' => (isIP(ip) === 6 ? 'ipv6' : 'ipv4')
+export const isLoopback = (address: string): boolean => /^\/(ip4\/127\.|ip6\/::1\/)/.test(address)
+export const isLinkLocal = (address: string): boolean => /^\/(ip4\/169\.254\.|ip6\/fe[89ab].:|ip6zone\/)/i.test(address)
+export const isPublic = (address: string): boolean => address.startsWith('/ip') && isPublicAddress(hostOf(address))
+
+export function createAddressPolicy(
+  { internet = false, trusted = [], allowLoopback, listen }: Pick<PeerOptions, 'internet' | 'trusted' | 'allowLoopback' | 'listen'>,
+  machine: Machine = thisMachine,
+): AddressPolicy {
+  const loopback = allowLoopback === true || listen.some(isLoopback)
+  const sockets = new Set(trusted.map(socketOf))
+  // A dnsaddr record refers to hosts below its own name.
+  const zones = trusted.filter((address) => address.startsWith('/dnsaddr/')).map((address) => `.${hostOf(address)}`)
+  const isTrusted = (address: string): boolean =>
+    sockets.has(socketOf(address)) || (address.startsWith('/dns') && zones.some((zone) => hostOf(address).endsWith(zone)))
+
+  function isOnLink(address: string): boolean {
+    const host = hostOf(address)
+    if (!address.startsWith(`/ip${isIP(host)}/`) || isLinkLocal(address)) return false
+    const subnets = new BlockList()
+    for (const [ip = '', bits] of machine.subnets().map((subnet) => subnet.split('/')))
+      if (isIP(ip) === isIP(host)) subnets.addSubnet(ip, Number(bits), familyOf(ip))
+    return subnets.check(host, familyOf(host))
+  }
+  const isLocal = (address: string): boolean => isLoopback(address) || isOnLink(address)
+  const mayDial = (address: string): boolean =>
+    isTrusted(address) || (isLoopback(address) ? loopback : (internet && isPublic(address)) || isOnLink(address))
+
+  return {
+    mayDial,
+    isLocal,
+    mayAccept: (address) => internet || isLocal(address),
+    async pin(address) {
+      if (mayDial(address)) return [address]
+      const [, name, rest] = /^\/dns[46]?\/([^/]+)(\/.*)$/.exec(address) ?? []
+      if (!internet || name === undefined) return []
+      const ips = await machine.lookup(name).catch(() => [])
+      return ips.map((ip) => `/ip${isIP(ip)}/${ip}${rest}`).filter(mayDial).slice(0, 4)
+    },
+  }
+}

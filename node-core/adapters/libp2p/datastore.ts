@@ -1,0 +1,31 @@
+/** libp2p's store of peers, DHT records and providers. Strangers write to all three, so each has its own size limit. */
+import { MemoryDatastore } from 'datastore-core/memory'
+import { LRUCache } from 'lru-cache'
+
+type Key = Parameters<MemoryDatastore['put']>[0]
+
+const SECTION_BYTES = 8 << 20
+const ENTRY_OVERHEAD_BYTES = 512
+const SECTIONS = ['/peers/', '/dht/record/', '/dht/provider/', '/']
+
+export class BoundedDatastore extends MemoryDatastore {
+  readonly #sections = SECTIONS.map((prefix) => ({
+    prefix,
+    keys: new LRUCache<string, Key>({
+      maxSize: SECTION_BYTES,
+      noDisposeOnSet: true,
+      dispose: (key) => void this.delete(key),
+    }),
+  }))
+
+  override put(key: Key, value: Uint8Array): Key | Promise<Key> {
+    const name = key.toString()
+    const size = name.length + value.length + ENTRY_OVERHEAD_BYTES
+    if (size > SECTION_BYTES) throw new RangeError('datastore entry too large')
+    const keys = this.#sections.find(({ prefix }) => name.startsWith(prefix))?.keys
+    keys?.delete(name)
+    keys?.set(name, key, { size })
+    // A copy, because a view would keep its whole network buffer alive.
+    return super.put(key, new Uint8Array(value))
+  }
+}

@@ -1,0 +1,138 @@
+/**
+ * Connects to peers. libp2p tries addresses one after another, six seconds each, and most of a laptop's addresses are
+ * unreachable from elsewhere. This dialer races them, and then replaces a relayed path with a direct one.
+ */
+import { setTimeout as delay } from 'node:timers/promises'
+import type { Connection } from '@libp2p/interface'
+import { peerIdFromString } from '@libp2p/peer-id'
+import { multiaddr } from '@multiformats/multiaddr'
+import { LRUCache } from 'lru-cache'
+import { VivimError } from '../../contract/errors.ts'
+import type { PeerTarget } from '../../ports/p2p.ts'
+import type { AddressPolicy } from './address-policy.ts'
+import type { Stack } from './stack.ts'
+
+const DIAL_TIMEOUT_MS = 10_000
+const LOOKUP_TIMEOUT_MS = 5000
+/** Lookups in the IPFS DHT take many more hops. */
+const IPFS_LOOKUP_TIMEOUT_MS = 20_000
+const UPGRADE_TIMEOUT_MS = 20_000
+const UPGRADE_RETRY_MS = 120_000
+const STAGGER_MS = 300
+const MAX_ADDRESSES = 16
+const MAX_PENDING_DIALS = 128
+
+export interface Dialer {
+  best(id: string): Connection | undefined
+  /** Error: `peer-unreachable`. */
+  connect(target: PeerTarget): Promise<Connection>
+}
+
+/** TCP first, because it has the highest throughput. */
+const rankOf = (address: string): number => (address.includes('/p2p-circuit') ? 4 : 0) + (/\/tcp\/\d+\/p2p\//.test(address) ? 0 : 1)
+
+export function createDialer(
+  stack: Stack,
+  policy: AddressPolicy,
+  { hasWebRtc, ipfs, stopped }: { hasWebRtc: boolean; ipfs: boolean; stopped: AbortSignal },
+): Dialer {
+  const { transports } = stack.services.internals
+  const pending = new Map<string, Promise<Connection>>()
+  const upgrades = new LRUCache<string, Promise<unknown>>({ max: 256, ttl: UPGRADE_RETRY_MS })
+  const within = (milliseconds: number): AbortSignal => AbortSignal.any([stopped, AbortSignal.timeout(milliseconds)])
+
+  const best = (id: string): Connection | undefined =>
+    stack
+      .getConnections(peerIdFromString(id))
+      .filter(({ status }) => status === 'open')
+      .sort((a, b) => Number(b.direct) - Number(a.direct) || b.timeline.open - a.timeline.open)[0]
+
+  async function dial(id: string, address: string, signal: AbortSignal): Promise<Connection> {
+    const connection = await (address.startsWith('/dnsaddr/') ? stack : transports).dial(multiaddr(address), { signal })
+    if (connection.remotePeer.equals(id)) return connection
+    const error = new VivimError('other-node')
+    connection.abort(error)
+    throw error
+  }
+
+  async function race(id: string, given: readonly string[]): Promise<Connection> {
+    const complete = given.slice(0, 64).map((address) => (address.endsWith(`/p2p/${id}`) ? address : `${address}/p2p/${id}`))
+    const permitted = (await Promise.all([...new Set(complete)].map(policy.pin))).flat()
+    const sorted = permitted.filter((address) => !address.includes('/webrtc/')).sort((a, b) => rankOf(a) - rankOf(b))
+    const { direct = [], relayed = [] } = Object.groupBy(sorted, (one) => (one.includes('/p2p-circuit') ? 'relayed' : 'direct'))
+    const addresses = [...direct.slice(0, MAX_ADDRESSES - 4), ...relayed.slice(0, 4)]
+    const losers = new Set<AbortController>()
+    let previous: Promise<unknown> = Promise.resolve()
+    const attempts = addresses.map((address, index) => {
+      const attempt = new AbortController()
+      losers.add(attempt)
+      const result = Promise.race([previous, delay(index * STAGGER_MS, undefined, { ref: false })]).then(async () => {
+        attempt.signal.throwIfAborted()
+        const connection = best(id) ?? (await dial(id, address, AbortSignal.any([attempt.signal, within(DIAL_TIMEOUT_MS)])))
+        losers.delete(attempt)
+        return connection
+      })
+      previous = result.catch(() => {})
+      return result
+    })
+    try {
+      return await Promise.any(attempts)
+    } finally {
+      for (const attempt of losers) attempt.abort()
+    }
+  }
+
+  async function find({ id, addresses = [] }: PeerTarget): Promise<Connection> {
+    const peer = peerIdFromString(id)
+    const stored = await stack.peerStore.get(peer).catch(() => undefined)
+    const tried = [...addresses, ...(stored?.addresses.map((one) => `${one.multiaddr}`) ?? [])]
+    try {
+      return await race(id, tried)
+    } catch (error) {
+      if (stack.getPeers().length === 0) throw error
+      const signal = within(ipfs ? IPFS_LOOKUP_TIMEOUT_MS : LOOKUP_TIMEOUT_MS)
+      const { multiaddrs } = await stack.peerRouting.findPeer(peer, { signal, useCache: false })
+      return await race(id, multiaddrs.map(String).filter((address) => !tried.includes(address)))
+    }
+  }
+
+  /** Punches a hole with WebRTC, signalled over the relay. On failure the relayed connection stays in use. */
+  function upgrade(relayed: Connection): Promise<unknown> {
+    const id = `${relayed.remotePeer}`
+    const [relay] = `${relayed.remoteAddr}`.split('/p2p-circuit')
+    const known = upgrades.get(relayed.id)
+    if (known) return known
+    const attempt = dial(id, `${relay}/p2p-circuit/webrtc/p2p/${id}`, within(UPGRADE_TIMEOUT_MS)).catch(() => {})
+    upgrades.set(relayed.id, attempt)
+    return attempt
+  }
+
+  function findOnce(target: PeerTarget): Promise<Connection> {
+    const known = pending.get(target.id)
+    if (known) return known
+    if (pending.size >= MAX_PENDING_DIALS) throw new VivimError('too-many-requests')
+    const attempt = find(target)
+      .catch((error: unknown) => best(target.id) ?? Promise.reject(error))
+      .finally(() => pending.delete(target.id))
+    pending.set(target.id, attempt)
+    return attempt
+  }
+
+  return {
+    best,
+    async connect(target) {
+      try {
+        stopped.throwIfAborted()
+        if (stack.peerId.equals(target.id)) throw new VivimError('bad-request', 'That is this node.')
+        const connection = best(target.id) ?? (await findOnce(target))
+        if (connection.direct || !hasWebRtc) return connection
+        const upgraded = upgrade(connection)
+        // Public relays allow only 128 KiB per connection.
+        if (connection.limits) await upgraded
+        return best(target.id) ?? connection
+      } catch (cause) {
+        throw new VivimError('peer-unreachable', undefined, { cause })
+      }
+    },
+  }
+}

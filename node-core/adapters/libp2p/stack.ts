@@ -1,0 +1,128 @@
+/** Assembles js-libp2p: transports, services and limits. */
+import { getCiphers } from 'node:crypto'
+import { autoNAT } from '@libp2p/autonat'
+import { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2'
+import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
+import { dcutr } from '@libp2p/dcutr'
+import type { GossipSub } from '@libp2p/gossipsub'
+import { identify, identifyPush } from '@libp2p/identify'
+import { type Connection, FaultTolerance, type Libp2p, type Listener, type PeerDiscovery } from '@libp2p/interface'
+import { type KadDHT, kadDHT, passthroughMapper } from '@libp2p/kad-dht'
+import { mdns } from '@libp2p/mdns'
+import { noise, pureJsCrypto } from '@libp2p/noise'
+import { ping } from '@libp2p/ping'
+import { tcp } from '@libp2p/tcp'
+import { webSockets } from '@libp2p/websockets'
+import { yamux } from '@libp2p/yamux'
+import type { Multiaddr } from '@multiformats/multiaddr'
+import { createLibp2p, type Libp2pOptions } from 'libp2p'
+import type { PeerOptions } from '../../ports/p2p.ts'
+import { type AddressPolicy, isLinkLocal, isLoopback } from './address-policy.ts'
+import { BoundedDatastore } from './datastore.ts'
+import { dhtService } from './dht.ts'
+import { gossipService } from './gossip.ts'
+
+/** The part of libp2p's transport manager that is needed to dial in parallel and to listen after startup. */
+interface TransportManager {
+  dial(address: Multiaddr, options: { signal: AbortSignal }): Promise<Connection>
+  listen(addresses: Multiaddr[]): Promise<void>
+  getListeners(): Listener[]
+  getAddrs(): Multiaddr[]
+}
+export type Stack = Libp2p<{ dht: KadDHT; pubsub: GossipSub; mdns?: PeerDiscovery; internals: { transports: TransportManager } }>
+
+/** Loads QUIC and WebRTC. The peer works without them, because their native modules may not load on every system. */
+async function nativeTransports({ listen, stunServers }: PeerOptions) {
+  const transports: NonNullable<Libp2pOptions['transports']> = []
+  const missing: string[] = []
+  let hasWebRtc = false
+  // Both open sockets on every interface, which a peer confined to loopback must not do unasked.
+  const confined = listen.length > 0 && listen.every(isLoopback)
+  const wants = (name: string): boolean => !confined || listen.some((address) => address.includes(name))
+  if (wants('/quic-v1')) {
+    try {
+      transports.push((await import('@chainsafe/libp2p-quic')).quic())
+    } catch {
+      missing.push('QUIC')
+    }
+  }
+  if (wants('/webrtc-direct')) {
+    try {
+      const { webRTC, webRTCDirect } = await import('@libp2p/webrtc')
+      // Without an explicit list, both transports contact public STUN servers.
+      transports.push(webRTCDirect({ rtcConfiguration: { iceServers: [] } }))
+      const rtcConfiguration = async () => ({ iceServers: ((await stunServers?.()) ?? []).map((urls) => ({ urls })) })
+      hasWebRtc = !confined
+      if (hasWebRtc) transports.push(webRTC({ rtcConfiguration }))
+    } catch {
+      missing.push('WebRTC')
+    }
+  }
+  return { transports, missing, hasWebRtc }
+}
+
+/** Returns a stack that is not started yet. */
+export async function createStack(
+  options: PeerOptions,
+  policy: AddressPolicy,
+): Promise<{ stack: Stack; missing: string[]; hasWebRtc: boolean }> {
+  const { relayFor, listen } = options
+  const { transports, missing, hasWebRtc } = await nativeTransports(options)
+  const upnp = options.portMapping ? await import('@libp2p/upnp-nat') : undefined
+  const announcesLoopback = options.allowLoopback === true || listen.some(isLoopback)
+
+  /** libp2p withholds public listening addresses until AutoNAT confirms them, which takes more peers than a small network has. */
+  function announceFilter(confirmed: Multiaddr[]): Multiaddr[] {
+    const own = `/p2p/${stack.peerId}`
+    const listening = stack.services.internals.transports.getAddrs().map((one) => (`${one}`.endsWith(own) ? one : one.encapsulate(own)))
+    return [...new Map([...confirmed, ...listening].map((one) => [`${one}`, one]))]
+      .filter(([text]) => !isLinkLocal(text) && (announcesLoopback || !isLoopback(text)))
+      .map(([, address]) => address)
+  }
+
+  // libp2p's types cannot express optional services.
+  const stack = (await createLibp2p({
+    start: false,
+    privateKey: await generateKeyPairFromSeed('Ed25519', Buffer.from(options.key.export({ format: 'jwk' }).d ?? '', 'base64url')),
+    nodeInfo: { userAgent: 'vivim' },
+    datastore: new BoundedDatastore(),
+    addresses: {
+      listen: [...listen, ...(options.ipfs ? ['/p2p-circuit'] : [])],
+      appendAnnounce: [...(options.announce ?? [])],
+      announceFilter,
+    },
+    transportManager: { faultTolerance: FaultTolerance.NO_FATAL },
+    transports: [tcp(), webSockets(), circuitRelayTransport({ reservationCompletionTimeout: 10_000 }), ...transports],
+    // Electron's BoringSSL lacks the cipher that Noise uses for frames of 1,200 bytes and more.
+    connectionEncrypters: [noise(getCiphers().includes('chacha20-poly1305') ? {} : { crypto: pureJsCrypto })],
+    // A larger window would overflow the read buffer of a paused stream.
+    streamMuxers: [yamux({ streamOptions: { maxStreamWindowSize: 1 << 20 } })],
+    peerStore: { maxAddresses: 64 },
+    connectionManager: {
+      maxConnections: relayFor ? 2048 : 200,
+      // Counted per IP address and second. Many peers can share a NAT or a relay.
+      inboundConnectionThreshold: 64,
+      maxIncomingPendingConnections: 64,
+    },
+    connectionGater: {
+      denyDialMultiaddr: (address) => !policy.mayDial(`${address}`),
+      denyInboundConnection: ({ remoteAddr }) => !policy.mayAccept(`${remoteAddr}`),
+      denyInboundRelayReservation: (peer) => !relayFor?.(`${peer}`),
+    },
+    services: {
+      internals: ({ transportManager }: { transportManager: TransportManager }) => ({ transports: transportManager }),
+      identify: identify(),
+      identifyPush: identifyPush(),
+      ping: ping(),
+      dcutr: dcutr(),
+      dht: dhtService(options.checkRecord),
+      pubsub: gossipService(),
+      ...(options.mdns ? { mdns: mdns({ serviceTag: '_vivim._udp.local' }) } : {}),
+      ...(upnp ? { upnp: upnp.uPnPNAT({ autoConfirmAddress: true, portMappingDescription: 'VIVIM' }) } : {}),
+      ...(upnp || relayFor ? { autoNat: autoNAT() } : {}),
+      ...(options.ipfs ? { ipfs: kadDHT({ clientMode: true, datastorePrefix: '/ipfs', peerInfoMapper: passthroughMapper }) } : {}),
+      ...(relayFor ? { relay: circuitRelayServer({ reservations: { maxReservations: 1024, applyDefaultLimit: false } }) } : {}),
+    },
+  } as Libp2pOptions)) as Stack
+  return { stack, missing, hasWebRtc }
+}

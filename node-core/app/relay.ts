@@ -1,0 +1,92 @@
+/** The relay role: on its own without an account, or added to a node's peer. */
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { systemClock, systemRandom } from '../adapters/clock.ts'
+import { isMissing, replaceFile } from '../adapters/durable-file.ts'
+import { openSqliteStorage } from '../adapters/storage-sqlite/storage.ts'
+import type { Config } from '../config.ts'
+import { VivimError } from '../contract/errors.ts'
+import { didOf, privateKeyOf } from '../crypto/ed25519.ts'
+import type { FeatureContext } from '../features/feature.ts'
+import type { Logger } from '../http/problems.ts'
+import { listenForProbes } from '../http/probes.ts'
+import { cardChecker } from '../network/p2p/delivery-link.ts'
+import { createPeerHost, type PeerHost } from '../network/p2p/host.ts'
+import { isMember, serveRelay } from '../network/relay/server.ts'
+import { createRelayStore, relayMigrations } from '../network/relay/store.ts'
+import { findStunServers } from '../network/relay/stun.ts'
+import type { Peer } from '../ports/p2p.ts'
+import { type CleanupStack, createCleanupStack } from './cleanup.ts'
+
+type RoleContext = Pick<FeatureContext, 'config' | 'clock' | 'failed'>
+
+export interface RunningRelay extends AsyncDisposable {
+  readonly peerId: string
+  readonly addresses: readonly string[]
+  /** Serves only the health probes. */
+  readonly url: string
+}
+
+const relayDirectory = (config: Config): string => join(config.dataDirectory, 'relay')
+
+/** The peer host of a node or a relay. libp2p is loaded when it first starts. */
+export function createHost({ config, clock, failed, instance }: RoleContext & Pick<FeatureContext, 'instance'>): PeerHost {
+  const host: PeerHost = createPeerHost({
+    instance,
+    failed,
+    settings: config,
+    startPeer: async (options) => (await import('../adapters/libp2p/peer.ts')).startPeer(options),
+    options: {
+      checkRecord: cardChecker(clock),
+      stunServers: () => findStunServers(host),
+      relayFor: config.roles.includes('relay') ? (peer) => isMember(config, peer) : undefined,
+    },
+  })
+  return host
+}
+
+/** Opens the relay's database. Returns a function that adds every relay service to a peer. */
+export async function openRelayServices(context: RoleContext, closing: CleanupStack): Promise<(peer: Peer) => Promise<void>> {
+  const storage = await openSqliteStorage({ directory: relayDirectory(context.config), migrations: relayMigrations })
+  closing.push(() => storage[Symbol.asyncDispose]())
+  const store = createRelayStore(storage, context.clock, context.config)
+  return async (peer) => {
+    await serveRelay(peer, store, context)
+  }
+}
+
+/** Like an SSH host key, this key only identifies the server, so it is stored without a passphrase. */
+async function openRelayKey(config: Config): Promise<FeatureContext['instance']> {
+  const path = join(relayDirectory(config), 'key')
+  const seed = await readFile(path).catch(async (error: unknown) => {
+    if (!isMissing(error)) throw error
+    const fresh = systemRandom(32)
+    await replaceFile(path, fresh)
+    return fresh
+  })
+  if (seed.length !== 32) throw new VivimError('keychain-corrupt', `Restore ${path}, or delete it to get a new address.`)
+  const privateKey = privateKeyOf(seed)
+  return { did: didOf(privateKey), privateKey }
+}
+
+/** Errors: `cannot-listen`, `store-locked`, `keychain-corrupt`, `network-off`. */
+export async function startRelay(config: Config, logger: Logger): Promise<RunningRelay> {
+  const failed = (task: string) => (error: unknown) => logger.error({ err: error }, task)
+  const context = { config, failed, clock: systemClock }
+  const closing = createCleanupStack(failed('closing'))
+  try {
+    const attach = await openRelayServices(context, closing)
+    const host = createHost({ ...context, instance: await openRelayKey(config) })
+    host.use(attach)
+    closing.push(host.stop)
+    await host.start()
+    if (host.failure()) throw host.failure()
+    const peer = await host.peer()
+    const probes = await listenForProbes(config, logger)
+    closing.push(probes.close)
+    return { peerId: peer.id, addresses: peer.addresses(), url: probes.url, [Symbol.asyncDispose]: closing.close }
+  } catch (error) {
+    await closing.close()
+    throw error
+  }
+}

@@ -1,0 +1,56 @@
+/** The peer-to-peer options of `vivim serve`, and the relay without an account. */
+import { once } from 'node:events'
+import { type Config, type Settings, settingExpectations, settings } from '../../config.ts'
+import type { Context, SettingOverrides } from '../cli/context.ts'
+import type { Options, Values } from '../cli/options.ts'
+
+const option = (key: keyof Settings, value: string, summary: string, parse = (text: string): unknown => text) =>
+  ({
+    type: 'string',
+    value,
+    summary,
+    takes: { what: settingExpectations[key], accepts: (text: string) => settings.shape[key].safeParse(parse(text)).success },
+  }) as const
+const repeatable = (key: keyof Settings, value: string, summary: string) =>
+  ({ ...option(key, value, summary, (text) => [text]), multiple: true }) as const
+
+export const networkOptions = {
+  'role': option('roles', 'ROLES', 'pds (default), relay, or pds,relay', (text) => text.split(',')),
+  'network': option('network', 'MODE', 'peer-to-peer networking: off, lan or internet'),
+  'p2p-listen': repeatable('p2pListen', 'MULTIADDR', 'starts the peer on this address'),
+  'p2p-announce': repeatable('p2pAnnounce', 'MULTIADDR', 'a public address that leads to the peer'),
+  'bootstrap': repeatable('bootstrap', 'MULTIADDR', 'a peer to stay connected to'),
+  'relay': repeatable('relays', 'MULTIADDR', 'a relay through which this node is reached'),
+  'relay-allow': repeatable('relayAllow', 'PEER', 'as a relay: serves only these peer ids'),
+  'stun-port': option('stunPort', 'N', 'as a relay: the port of coturn on this host'),
+} as const satisfies Options
+
+export function networkOverrides(values: Values<typeof networkOptions>): SettingOverrides {
+  const given = (list: readonly string[]): readonly string[] | undefined => (list.length > 0 ? list : undefined)
+  return {
+    roles: values.role?.split(','),
+    network: values.network,
+    p2pListen: given(values['p2p-listen']),
+    p2pAnnounce: given(values['p2p-announce']),
+    bootstrap: given(values.bootstrap),
+    relays: given(values.relay),
+    relayAllow: given(values['relay-allow']),
+    stunPort: values['stun-port'],
+  }
+}
+
+export async function serveRelayOnly({ terminal, signal }: Context, config: Config): Promise<0> {
+  const { startRelay } = await import('../../app/relay.ts')
+  const { openLog } = await import('../cli/log.ts')
+  await using relay = await startRelay(config, openLog(config))
+  const { url, peerId, addresses } = relay
+  if (terminal.json) terminal.printJson({ url, peerId, addresses })
+  else {
+    terminal.say('The relay is running. Ctrl-C stops it. Give its users one of these addresses:')
+    // The certificate hash in a webrtc-direct address changes at each start.
+    for (const address of addresses) if (!address.includes('/certhash/')) terminal.print(address)
+    if (config.relayAllow.length === 0) terminal.say('Anyone who knows the address may use it. --relay-allow restricts that.')
+  }
+  if (!signal.aborted) await once(signal, 'abort')
+  return 0
+}

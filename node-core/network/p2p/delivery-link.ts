@@ -1,0 +1,107 @@
+/** Plugs the peer into delivery: envelopes over streams, addresses on contact cards, and cards in the DHT. */
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { instanceOfPeer, peerIdOf } from '../../crypto/peer-id.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import type { Clock } from '../../ports/clock.ts'
+import type { PeerOptions, PeerTarget } from '../../ports/p2p.ts'
+import { type Contact, type Delivery, readCard } from '../delivery/index.ts'
+import type { PeerHost } from './host.ts'
+import { bytes, callRpc, defineRpc, ENVELOPE_FRAME_BYTES, serveRpc } from './rpc.ts'
+import { activeRelays } from './settings.ts'
+import { repeat, within } from './task.ts'
+
+const deliver = defineRpc('deliver', bytes, bytes.nullable(), ENVELOPE_FRAME_BYTES)
+
+const DHT_TIMEOUT_MS = 10_000
+const REPUBLISH_MS = 3_600_000
+const RECONNECT_MS = 300_000
+/** Few enough for an invite link to fit in a QR code. */
+const MAX_CARD_ADDRESSES = 6
+const MAX_CONTACTS_DIALLED = 48
+/** While it has no more peers than this, a node stores its cards again whenever one connects. */
+const FEW_PEERS = 3
+
+/** A DHT record is the contact card of the account that it is named after. */
+export const cardChecker =
+  (clock: Clock): PeerOptions['checkRecord'] =>
+  (name, value) => {
+    const { account, sequence } = readCard(value, clock.now())
+    if (account !== name) throw new VivimError('record-invalid', 'It belongs to another account.')
+    return sequence
+  }
+
+export const targetOfContact = ({ instance, peers, relays }: Contact): PeerTarget => ({
+  id: peerIdOf(instance),
+  addresses: [...peers, ...relays.map((relay) => `${relay}/p2p-circuit`)],
+})
+
+/** A short list of the peer's addresses without its id: one per host, and one for a relay that it discovered. */
+export function shortAddresses(host: PeerHost): string[] {
+  const isTcp = (address: string): number => Number(/\/tcp\/\d+(\/p2p\/|$)/.test(address))
+  const all = (host.current()?.addresses() ?? [])
+    .map((address) => address.replace(`/p2p/${host.id}`, ''))
+    // libp2p lists announced and port-mapped addresses after those of the interfaces.
+    .reverse()
+    .sort((a, b) => isTcp(b) - isTcp(a))
+  const { direct = [], relayed = [] } = Object.groupBy(all, (one) => (one.includes('/p2p-circuit') ? 'relayed' : 'direct'))
+  const perHost = [...Map.groupBy(direct, (address) => address.split('/')[2]).values()].flatMap((group) => group.slice(0, 1))
+  const discovered = activeRelays(host.settings()).length === 0 ? relayed.slice(0, 1) : []
+  return [...discovered, ...perHost].slice(0, MAX_CARD_ADDRESSES).sort()
+}
+
+export function linkDelivery({ failed }: FeatureContext, host: PeerHost, delivery: Delivery): void {
+  const cards = new Map<Did, Contact>()
+  let onCard = (): void => {}
+  delivery.onCard((card) => {
+    cards.set(card.account, card)
+    onCard()
+  })
+  delivery.addAddresses(async () => {
+    await host.settled()
+    return { peers: shortAddresses(host), relays: activeRelays(host.settings()) }
+  })
+  delivery.addTransport({
+    name: 'libp2p',
+    reaches: (to) => host.state() !== 'off' && (to.peers.length > 0 || to.relays.length > 0 || to.urls.length === 0),
+    send: async (to, envelope, signal) => (await callRpc(await host.peer(), targetOfContact(to), deliver, envelope, signal)) ?? undefined,
+  })
+  delivery.addResolver(async (account, signal) => {
+    const peer = await host.settled()
+    return await peer?.dht.get(account, within(peer, DHT_TIMEOUT_MS, signal))
+  })
+
+  host.use(async (peer) => {
+    await serveRpc(peer, deliver, async (envelope) => (await delivery.receive(envelope)) ?? null)
+    const publish = repeat(peer, { everyMs: REPUBLISH_MS, gapMs: 1000, onError: failed('publishing contact cards') }, async () => {
+      for (const account of cards.keys())
+        if (await delivery.isHome(account)) await peer.dht.put(account, (await delivery.card(account)).bytes, within(peer, DHT_TIMEOUT_MS))
+    })
+    // A node without a relay can be reached only over connections that it opened.
+    const reconnect = repeat(peer, { everyMs: RECONNECT_MS, onError: failed('connecting to contacts') }, async () => {
+      const contacts = (await Promise.all([...cards.keys()].map((account) => delivery.contacts(account)))).flat()
+      const targets = contacts.map(targetOfContact).filter(({ addresses }) => addresses?.length)
+      await Promise.allSettled(targets.slice(0, MAX_CONTACTS_DIALLED).map((target) => peer.connect(target)))
+    })
+    onCard = () => {
+      publish()
+      reconnect()
+    }
+    peer.onConnect((id) => {
+      const instance = instanceOfPeer(id)
+      if (instance) delivery.retryNow(instance)
+      if (peer.connections().length <= FEW_PEERS) publish()
+    })
+    // libp2p reports no change of network interfaces, so the addresses are also polled.
+    let announced: string | undefined
+    peer.onAddresses(
+      repeat(peer, { everyMs: 30_000 }, async () => {
+        const current = shortAddresses(host).join()
+        if (current === announced) return
+        announced = current
+        delivery.addressesChanged()
+        delivery.retryNow()
+      }),
+    )
+  })
+}

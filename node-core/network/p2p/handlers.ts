@@ -1,0 +1,88 @@
+/** Handlers for `contract/api/network.ts`. */
+import type { NetworkStatus, network, RelayStatus } from '../../contract/api/network.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import { targetOf } from '../../contract/multiaddr.ts'
+import { peerIdOf } from '../../crypto/peer-id.ts'
+import type { Peer } from '../../ports/p2p.ts'
+import type { Delivery } from '../delivery/index.ts'
+import { diagnose } from './diagnosis.ts'
+import type { PeerHost } from './host.ts'
+import { modeOf, type PeerSettings } from './settings.ts'
+
+interface NetworkDeps {
+  readonly host: PeerHost
+  readonly delivery: Delivery
+  /** The account that may change settings for the whole node. */
+  readonly owner: Did
+  relays(): RelayStatus[]
+  saveSettings(changes: Partial<PeerSettings>): Promise<void>
+}
+
+function reachabilityOf(peer: Peer | undefined, mode: NetworkStatus['mode']): NetworkStatus['reachability'] {
+  if (!peer?.addresses().length) return 'none'
+  if (mode === 'lan') return 'lan'
+  if (peer.hasPublicAddress()) return 'public'
+  return peer.addresses().some((address) => address.includes('/p2p-circuit')) ? 'relay' : 'lan'
+}
+
+export function networkHandlers({ host, delivery, owner, relays, saveSettings }: NetworkDeps): Handlers<typeof network> {
+  let saving: Promise<unknown> = Promise.resolve()
+
+  async function status(): Promise<NetworkStatus> {
+    const peer = await host.settled()
+    const settings = host.settings()
+    const mode = modeOf(settings)
+    const connections = peer?.connections() ?? []
+    const failure = host.failure()
+    const facts = { mode, state: host.state(), reachability: reachabilityOf(peer, mode), peers: connections.length, relays: relays() }
+    return {
+      ...facts,
+      chosen: settings.network !== undefined || mode === 'manual',
+      peerId: host.id,
+      addresses: peer?.addresses() ?? [],
+      ipfs: settings.ipfs,
+      listed: settings.listed,
+      diagnosis: diagnose({
+        ...facts,
+        relayedPeers: connections.filter(({ path }) => path === 'relay').length,
+        missingTransports: peer?.missingTransports ?? [],
+        failure: isVivimError(failure) ? failure.message : 'The peer could not start.',
+      }),
+    }
+  }
+
+  return {
+    'network.status': status,
+    async 'network.peers'(_, { account, caller }) {
+      const contacts = Map.groupBy(await delivery.contacts(account), ({ instance }) => peerIdOf(instance))
+      const relayIds = new Set(host.settings().relays.map((address) => targetOf(address).id))
+      const peers = (host.current()?.connections() ?? []).map((connection) => ({
+        ...connection,
+        isRelay: relayIds.has(connection.id),
+        contacts: contacts.get(connection.id)?.map((contact) => contact.account) ?? [],
+      }))
+      const seesAll = caller === 'local' || account === owner
+      return { items: peers.filter((peer) => seesAll || peer.isRelay || peer.contacts.length > 0), next: null }
+    },
+    async 'network.configure'({ mode, relays, ipfs, listed }, { account, caller }) {
+      if (caller !== 'local' && account !== owner) throw new VivimError('forbidden', 'Only the node’s owner can change its network.')
+      const changes: Partial<PeerSettings> = {
+        ...(mode === undefined ? {} : { network: mode }),
+        ...(relays === undefined ? {} : { relays: [...new Set(relays)] }),
+        ...(ipfs === undefined ? {} : { ipfs }),
+        ...(listed === undefined ? {} : { listed }),
+      }
+      if (Object.keys(changes).length === 0) return await status()
+      const saved = saving.then(() => saveSettings(changes))
+      saving = saved.catch(() => {})
+      await saved
+      const restarted = host.reconfigure(changes)
+      if (mode) delivery.setMode(mode)
+      await restarted
+      delivery.addressesChanged()
+      return await status()
+    },
+  }
+}

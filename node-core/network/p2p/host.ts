@@ -1,0 +1,98 @@
+/** Owns the peer's lifetime. A change of settings replaces the peer, so protocols attach through `use`. */
+import type { NetworkStatus } from '../../contract/api/network.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { targetOf } from '../../contract/multiaddr.ts'
+import { peerIdOf } from '../../crypto/peer-id.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import type { Peer, PeerOptions, StartPeer } from '../../ports/p2p.ts'
+import { bootstrapPeers, modeOf, type PeerSettings, peerOptionsOf } from './settings.ts'
+import { repeat } from './task.ts'
+
+export interface PeerHost {
+  readonly id: string
+  settings(): PeerSettings
+  state(): NetworkStatus['state']
+  /** Why the last start failed. */
+  failure(): unknown
+  current(): Peer | undefined
+  /** The peer, once a start that is under way has finished. */
+  settled(): Promise<Peer | undefined>
+  /** Like `settled`. Errors: `network-off`, `peer-unreachable`. */
+  peer(): Promise<Peer>
+  /** Calls `attach` for each peer that starts later. It must not wait for the network. Clean up on `peer.stopped`. */
+  use(attach: (peer: Peer) => void | Promise<void>): void
+  /** Resolves even if the start fails; see `failure`. */
+  start(): Promise<void>
+  reconfigure(changes: Partial<PeerSettings>): Promise<void>
+  stop(): Promise<void>
+}
+
+interface HostDeps extends Pick<FeatureContext, 'instance' | 'failed'> {
+  readonly settings: PeerSettings
+  readonly startPeer: StartPeer
+  readonly options: Pick<PeerOptions, 'checkRecord' | 'relayFor' | 'stunServers'>
+}
+
+export function createPeerHost({ instance, failed, startPeer, options, settings: initial }: HostDeps): PeerHost {
+  const attachments: Parameters<PeerHost['use']>[0][] = []
+  let settings = initial
+  let serving = false
+  let peer: Peer | undefined
+  let failure: unknown
+  let transition: Promise<void> = Promise.resolve()
+  const isWanted = (): boolean => serving && modeOf(settings) !== 'off'
+
+  async function stopPeer(): Promise<void> {
+    const old = peer
+    peer = undefined
+    await old?.stop().catch(failed('stopping the peer'))
+  }
+  async function replacePeer(): Promise<void> {
+    failure = undefined
+    await stopPeer()
+    if (!isWanted()) return
+    try {
+      const started = await startPeer({ ...peerOptionsOf(settings, instance.did), ...options, key: instance.privateKey })
+      peer = started
+      for (const attach of attachments) await attach(started)
+      for (const address of bootstrapPeers(settings)) repeat(started, { everyMs: 60_000 }, () => started.connect(targetOf(address)))
+    } catch (error) {
+      failure = error
+      failed('starting the peer')(error)
+      await stopPeer()
+    }
+  }
+  function apply(): Promise<void> {
+    transition = transition.then(replacePeer)
+    return transition
+  }
+
+  return {
+    id: peerIdOf(instance.did),
+    settings: () => settings,
+    state: () => (peer ? 'running' : failure ? 'failed' : isWanted() ? 'starting' : 'off'),
+    failure: () => failure,
+    current: () => peer,
+    settled: () => transition.then(() => peer),
+    async peer() {
+      await transition
+      if (!peer) throw new VivimError(isWanted() ? 'peer-unreachable' : 'network-off', undefined, { cause: failure })
+      return peer
+    },
+    use: (attach) => void attachments.push(attach),
+    start() {
+      serving = true
+      // Loading libp2p blocks the event loop, so the node first gets a moment to report that it is ready.
+      if (isWanted()) transition = transition.then(() => new Promise((resolve) => setTimeout(resolve, 100)))
+      return apply()
+    },
+    reconfigure(changes) {
+      settings = { ...settings, ...changes }
+      return apply()
+    },
+    stop() {
+      serving = false
+      return apply()
+    },
+  }
+}

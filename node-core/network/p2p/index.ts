@@ -1,0 +1,5 @@
+/** The libp2p peer, and the tools for adding a protocol to it. See docs/peer-to-peer.md. */
+export type { PeerHost } from './host.ts'
+export { bytes, callRpc, defineRpc, ENVELOPE_FRAME_BYTES, serveRpc } from './rpc.ts'
+export { activeRelays } from './settings.ts'
+export { repeat, within } from './task.ts'

@@ -1,0 +1,54 @@
+/** Turns the node's settings into options for the peer. */
+import type { NetworkStatus } from '../../contract/api/network.ts'
+import type { Did } from '../../contract/ids.ts'
+import { publicKeyOf } from '../../crypto/ed25519.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import type { PeerOptions } from '../../ports/p2p.ts'
+
+export type PeerSettings = Pick<
+  FeatureContext['config'],
+  'network' | 'roles' | 'p2pListen' | 'p2pAnnounce' | 'bootstrap' | 'relays' | 'stunServers' | 'ipfs' | 'ipfsBootstrap' | 'listed' | 'allowLoopbackPeers'
+>
+
+const RELAY_PORT = 4748
+/** The default bootstrap peers of kubo 0.40. */
+const IPFS_BOOTSTRAP = [
+  'QmNnooDu7bfjPFoTZYxMNLWUQJyrVwtbZg5gBMjTezGAJN',
+  'QmQCU2EcMqAqQPR2i9bChDtGNJchTbq5TbXJJ16u19uLTa',
+  'QmbLHAnMoJPWSCR5Zhtx6BHJX9KiKNN6tpvbUcqanj75Nb',
+  'QmcZf59bWwK5XFi76CZX8cbJ4BhTzzA3gU1ZjYZcYW3dwt',
+].map((id) => `/dnsaddr/bootstrap.libp2p.io/p2p/${id}`)
+
+export const modeOf = ({ network, p2pListen, roles }: PeerSettings): NetworkStatus['mode'] =>
+  network ?? (p2pListen.length > 0 || roles.includes('relay') ? 'manual' : 'off')
+
+const usesInternet = (settings: PeerSettings): boolean => ['internet', 'manual'].includes(modeOf(settings))
+const usesIpfs = (settings: PeerSettings): boolean => settings.ipfs && usesInternet(settings)
+
+export const activeRelays = (settings: PeerSettings): readonly string[] => (usesInternet(settings) ? settings.relays : [])
+
+export function bootstrapPeers(settings: PeerSettings): string[] {
+  const ipfs = settings.ipfsBootstrap.length > 0 ? settings.ipfsBootstrap : IPFS_BOOTSTRAP
+  return [...settings.bootstrap, ...(usesIpfs(settings) ? ipfs : [])]
+}
+
+/** A node's ports derive from its key, so invite links outlive restarts and nodes on one machine rarely collide. */
+function defaultListen({ roles }: PeerSettings, instance: Did): string[] {
+  const port = roles.includes('relay') ? RELAY_PORT : 20_000 + 2 * (Buffer.from(publicKeyOf(instance)).readUInt16BE() % 6000)
+  const sockets = [`tcp/${port}`, `udp/${port}/quic-v1`, `tcp/${port + 1}/ws`, `udp/${port + 1}/webrtc-direct`]
+  return sockets.flatMap((socket) => [`/ip4/0.0.0.0/${socket}`, `/ip6/::/${socket}`])
+}
+
+export function peerOptionsOf(settings: PeerSettings, instance: Did): Omit<PeerOptions, 'key' | 'checkRecord'> {
+  const mode = modeOf(settings)
+  return {
+    listen: settings.p2pListen.length > 0 ? settings.p2pListen : defaultListen(settings, instance),
+    announce: settings.p2pAnnounce,
+    internet: usesInternet(settings),
+    trusted: usesInternet(settings) ? [...bootstrapPeers(settings), ...settings.relays] : [],
+    allowLoopback: settings.allowLoopbackPeers,
+    mdns: mode === 'lan' || mode === 'internet',
+    portMapping: mode === 'internet',
+    ipfs: usesIpfs(settings),
+  }
+}

@@ -1,0 +1,108 @@
+/** A node's use of relays: reservations, its own mailboxes, other people's mailboxes and directories. */
+import type { RelayStatus } from '../../contract/api/network.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { targetOf } from '../../contract/multiaddr.ts'
+import { peerIdOf } from '../../crypto/peer-id.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import type { Peer, PeerTarget } from '../../ports/p2p.ts'
+import type { Contact, Delivery } from '../delivery/index.ts'
+import { activeRelays, callRpc, type PeerHost, repeat, serveRpc } from '../p2p/index.ts'
+import { openMail, sealMail } from './mail-cipher.ts'
+import { collect, deposit, lookUp, MAX_LISTED_CARDS, notify, register } from './protocol.ts'
+
+const CHECK_MS = 60_000
+
+export function createRelayClient({ instance }: FeatureContext, host: PeerHost, delivery: Delivery): { status(): RelayStatus[] } {
+  const cards = new Map<Did, Uint8Array>()
+  const links = new Map<string, { status: RelayStatus; check(): void }>()
+
+  /** Returns whether the relay may delete the message: it was handled, or it never can be. */
+  async function receive(message: Uint8Array): Promise<boolean> {
+    try {
+      await delivery.receive(await openMail(message, instance.privateKey))
+      return true
+    } catch (error) {
+      return isVivimError(error) && error.status < 500 && !error.retryable && !isVivimError(error, 'network-off', 'cancelled')
+    }
+  }
+
+  /** Error: `unavailable` if messages were left for another attempt. */
+  async function emptyMailbox(peer: Peer, relay: PeerTarget): Promise<void> {
+    let after = 0
+    let left = 0
+    const done: number[] = []
+    for (;;) {
+      const batch = await callRpc(peer, relay, collect, { after, done: done.splice(0) })
+      if (batch.length === 0) break
+      for (const { id, message } of batch) {
+        if (id <= after) throw new VivimError('bad-request', 'The relay repeated a message.')
+        after = id
+        if (await receive(message)) done.push(id)
+        else left++
+      }
+    }
+    if (left > 0) throw new VivimError('unavailable')
+  }
+
+  async function checkRelay(peer: Peer, status: RelayStatus): Promise<void> {
+    const relay = targetOf(status.address)
+    const failure = await peer.reserve(status.address).catch((error: unknown) => error)
+    const connected = peer.isConnected(relay.id)
+    const listed = host.settings().listed ? [...cards.values()].slice(0, MAX_LISTED_CARDS) : []
+    // A plain circuit relay has no mailboxes.
+    status.mailbox = connected && (await callRpc(peer, relay, register, { cards: listed }).then(() => true, () => false))
+    status.state = !failure ? 'connected' : connected ? 'refused' : 'unreachable'
+    // A node that is no longer a member can still collect what was stored for it.
+    if (status.mailbox || status.state === 'refused') await emptyMailbox(peer, relay)
+    if (failure) throw failure
+  }
+
+  async function leaveMessage(to: Contact, envelope: Uint8Array, signal: AbortSignal): Promise<undefined> {
+    const peer = await host.peer()
+    const request = { to: peerIdOf(to.instance), message: await sealMail(envelope, to.instance) }
+    let cause: unknown
+    for (const relay of to.relays) {
+      try {
+        await callRpc(peer, targetOf(relay), deposit, request, signal)
+        return
+      } catch (error) {
+        if (!isVivimError(cause, 'mailbox-full')) cause = error
+      }
+    }
+    // Only the recipient may reject a message for good, so no other code from a relay is passed on.
+    throw isVivimError(cause, 'mailbox-full') ? cause : new VivimError('peer-unreachable', undefined, { cause })
+  }
+
+  delivery.addTransport({ name: 'mailbox', mailbox: true, reaches: (to) => host.state() !== 'off' && to.relays.length > 0, send: leaveMessage })
+  delivery.addResolver(async (account, signal) => {
+    const peer = await host.settled()
+    if (!peer) return undefined
+    const lookups = activeRelays(host.settings()).map((relay) => callRpc(peer, targetOf(relay), lookUp, account, signal).catch(() => null))
+    return (await Promise.all(lookups)).find((card) => card !== null)
+  })
+  delivery.onCard(({ account, bytes }) => {
+    cards.set(account, bytes)
+    if (host.settings().listed) for (const { check } of links.values()) check()
+  })
+
+  host.use(async (peer) => {
+    peer.stopped.addEventListener('abort', () => links.clear())
+    const checkPeer = (id: string): void => {
+      for (const [address, { check }] of links) if (targetOf(address).id === id) check()
+    }
+    peer.onDisconnect(checkPeer)
+    await serveRpc(peer, notify, (_, from) => {
+      checkPeer(from)
+      return null
+    })
+    for (const address of activeRelays(host.settings())) {
+      const status: RelayStatus = { address, state: 'connecting', mailbox: false }
+      links.set(address, { status, check: repeat(peer, { everyMs: CHECK_MS }, () => checkRelay(peer, status)) })
+    }
+  })
+
+  return {
+    status: () => host.settings().relays.map((address) => ({ address, state: 'unused', mailbox: false, ...links.get(address)?.status })),
+  }
+}

@@ -1,0 +1,36 @@
+/** The services that a relay offers besides the circuit relay and the DHT. */
+import { VivimError } from '../../contract/errors.ts'
+import { peerIdOf } from '../../crypto/peer-id.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import type { Peer } from '../../ports/p2p.ts'
+import { readCard } from '../delivery/index.ts'
+import { callRpc, repeat, serveRpc } from '../p2p/index.ts'
+import { collect, deposit, lookUp, notify, register, relayInfo } from './protocol.ts'
+import type { RelayStore } from './store.ts'
+
+type RelayContext = Pick<FeatureContext, 'config' | 'clock' | 'failed'>
+
+/** Members may hold a reservation and a mailbox. Anyone may reach a member. */
+export const isMember = ({ relayAllow }: RelayContext['config'], peer: string): boolean => relayAllow.length === 0 || relayAllow.includes(peer)
+
+export async function serveRelay(peer: Peer, store: RelayStore, { config, clock, failed }: RelayContext): Promise<void> {
+  await serveRpc(peer, relayInfo, () => ({ stunPort: config.stunPort ?? null }))
+  await serveRpc(peer, register, async ({ cards }, from) => {
+    if (!isMember(config, from)) throw new VivimError('forbidden')
+    const contacts = config.relayDirectory ? cards.map((card) => readCard(card, clock.now())) : []
+    // Every contact holds a copy of a card, but only its home node may list it.
+    if (contacts.some(({ instance }) => peerIdOf(instance) !== from)) throw new VivimError('forbidden')
+    await store.register(from, contacts)
+    return null
+  })
+  await serveRpc(peer, deposit, async ({ to, message }, from) => {
+    if (!isMember(config, to)) throw new VivimError('not-found')
+    await store.deposit(to, from, message)
+    // Members also poll, so a lost notification only causes a delay.
+    if (peer.isConnected(to)) callRpc(peer, { id: to }, notify, null).catch(() => {})
+    return null
+  })
+  await serveRpc(peer, collect, ({ after, done }, from) => store.collect(from, after, done))
+  await serveRpc(peer, lookUp, async (account) => (config.relayDirectory ? ((await store.lookUp(account)) ?? null) : null))
+  repeat(peer, { everyMs: 3_600_000, onError: failed('expiring mailboxes') }, store.sweep)
+}

@@ -1,0 +1,91 @@
+/** A libp2p peer. Peer ids and multiaddrs are strings. Implementation: `adapters/libp2p`. */
+import type { KeyObject } from 'node:crypto'
+import type { Duplex } from 'node:stream'
+import type { BlobId } from '../contract/ids.ts'
+
+export interface PeerOptions {
+  /** Ed25519. The peer id is derived from it. */
+  readonly key: KeyObject
+  readonly listen: readonly string[]
+  /** Addresses to advertise besides the listening ones. */
+  readonly announce?: readonly string[]
+  /** Whether public addresses may be used. Otherwise only this machine's subnets and `trusted` hosts are. */
+  readonly internet?: boolean
+  /** Addresses that the user configured. They may be dialled even if they are private. */
+  readonly trusted?: readonly string[]
+  readonly allowLoopback?: boolean
+  readonly mdns?: boolean
+  /** UPnP and AutoNAT. */
+  readonly portMapping?: boolean
+  /** Joins the IPFS DHT as a client, and reserves a slot on one of its relays. */
+  readonly ipfs?: boolean
+  /** Serves as a circuit relay for the peers that it accepts. */
+  readonly relayFor?: ((peer: string) => boolean) | undefined
+  /** STUN URLs for hole punching. */
+  stunServers?(): Promise<string[]>
+  /** Verifies a DHT record and returns its sequence number. Throws if it is invalid. */
+  checkRecord(name: string, value: Uint8Array): number
+}
+
+export interface PeerTarget {
+  readonly id: string
+  /** Tried before the DHT is asked. They need not end in the peer id. */
+  readonly addresses?: readonly string[]
+}
+
+export interface PeerConnection {
+  readonly id: string
+  readonly path: 'lan' | 'direct' | 'relay'
+  readonly transport: 'tcp' | 'quic' | 'websocket' | 'webrtc' | 'circuit'
+  readonly address: string
+  readonly since: number
+  readonly latency: number | null
+}
+
+export interface Dht {
+  /** Error: `record-invalid`. */
+  put(name: string, value: Uint8Array, signal: AbortSignal): Promise<void>
+  /** The valid record with the highest sequence number that was found before `signal` aborted. */
+  get(name: string, signal: AbortSignal): Promise<Uint8Array | undefined>
+  provide(blob: BlobId, signal: AbortSignal): Promise<void>
+  providers(blob: BlobId, signal: AbortSignal): AsyncIterable<PeerTarget>
+}
+
+export interface Gossip {
+  /** `accept` returns false for an invalid message, which is then not forwarded. One subscription per topic. */
+  subscribe(topic: string, accept: (data: Uint8Array) => boolean, onJoin: () => void): () => void
+  publish(topic: string, data: Uint8Array): Promise<void>
+  subscribers(topic: string): string[]
+}
+
+export interface Peer {
+  readonly id: string
+  /** Aborted when the peer stops. */
+  readonly stopped: AbortSignal
+  /** Transports whose native module did not load. */
+  readonly missingTransports: readonly string[]
+  readonly dht: Dht
+  readonly gossip: Gossip
+  /** Each ends in the peer id. */
+  addresses(): string[]
+  /** Whether one of the addresses is public and needs no relay. */
+  hasPublicAddress(): boolean
+  /** The best connection to each connected peer. */
+  connections(): PeerConnection[]
+  isConnected(id: string): boolean
+  /** Error: `peer-unreachable`. */
+  connect(target: PeerTarget, signal?: AbortSignal): Promise<void>
+  /** Connects and opens a stream with back-pressure. `signal` covers only the opening. Error: `peer-unreachable`. */
+  open(target: PeerTarget, protocol: string, signal?: AbortSignal): Promise<Duplex>
+  /** `from` is authenticated. `maxStreams` applies per connection and defaults to 32. */
+  handle(protocol: string, handler: (stream: Duplex, from: string) => void, maxStreams?: number): Promise<void>
+  /** Reserves a slot on a circuit relay, unless one is held. Errors: `peer-unreachable`, `forbidden`. */
+  reserve(relay: string): Promise<void>
+  onConnect(listener: (id: string) => void): void
+  onDisconnect(listener: (id: string) => void): void
+  onAddresses(listener: () => void): void
+  stop(): Promise<void>
+}
+
+/** Error: `cannot-listen`. */
+export type StartPeer = (options: PeerOptions) => Promise<Peer>
