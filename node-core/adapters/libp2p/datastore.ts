@@ -1,8 +1,7 @@
 /** libp2p's store of peers, DHT records and providers. Strangers write to all three, so each has its own size limit. */
 import { MemoryDatastore } from 'datastore-core/memory'
+import type { Key } from 'interface-datastore'
 import { LRUCache } from 'lru-cache'
-
-type Key = Parameters<MemoryDatastore['put']>[0]
 
 const SECTION_BYTES = 8 << 20
 const ENTRY_OVERHEAD_BYTES = 512

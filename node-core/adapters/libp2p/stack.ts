@@ -1,5 +1,5 @@
 /** Assembles js-libp2p: transports, services and limits. */
-import { getCiphers } from 'node:crypto'
+import crypto from 'node:crypto'
 import { autoNAT } from '@libp2p/autonat'
 import { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2'
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
@@ -94,7 +94,7 @@ export async function createStack(
     transportManager: { faultTolerance: FaultTolerance.NO_FATAL },
     transports: [tcp(), webSockets(), circuitRelayTransport({ reservationCompletionTimeout: 10_000 }), ...transports],
     // Electron's BoringSSL lacks the cipher that Noise uses for frames of 1,200 bytes and more.
-    connectionEncrypters: [noise(getCiphers().includes('chacha20-poly1305') ? {} : { crypto: pureJsCrypto })],
+    connectionEncrypters: [noise(crypto.getCiphers().includes('chacha20-poly1305') ? {} : { crypto: pureJsCrypto })],
     // A larger window would overflow the read buffer of a paused stream.
     streamMuxers: [yamux({ streamOptions: { maxStreamWindowSize: 1 << 20 } })],
     peerStore: { maxAddresses: 64 },

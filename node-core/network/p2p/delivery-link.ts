@@ -5,7 +5,7 @@ import { instanceOfPeer, peerIdOf } from '../../crypto/peer-id.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { PeerOptions, PeerTarget } from '../../ports/p2p.ts'
-import { type Contact, type Delivery, readCard } from '../delivery/index.ts'
+import { type Contact, type Delivery, verifyCard } from '../delivery/index.ts'
 import type { PeerHost } from './host.ts'
 import { bytes, callRpc, defineRpc, ENVELOPE_FRAME_BYTES, serveRpc } from './rpc.ts'
 import { activeRelays } from './settings.ts'
@@ -26,7 +26,7 @@ const FEW_PEERS = 3
 export const cardChecker =
   (clock: Clock): PeerOptions['checkRecord'] =>
   (name, value) => {
-    const { account, sequence } = readCard(value, clock.now())
+    const { account, sequence } = verifyCard(value, clock.now())
     if (account !== name) throw new VivimError('record-invalid', 'It belongs to another account.')
     return sequence
   }

@@ -9,7 +9,9 @@ import type { Peer } from '../../ports/p2p.ts'
 import type { Delivery } from '../delivery/index.ts'
 import { diagnose } from './diagnosis.ts'
 import type { PeerHost } from './host.ts'
-import { modeOf, type PeerSettings } from './settings.ts'
+import { shortAddresses } from './delivery-link.ts'
+import { peerUrlOf } from '../../contract/peer-url.ts'
+import { activeRelays, modeOf, type PeerSettings } from './settings.ts'
 
 interface NetworkDeps {
   readonly host: PeerHost
@@ -42,6 +44,7 @@ export function networkHandlers({ host, delivery, owner, relays, saveSettings }:
       chosen: settings.network !== undefined || mode === 'manual',
       peerId: host.id,
       addresses: peer?.addresses() ?? [],
+      peerUrl: peer ? peerUrlOf(host.id, [...shortAddresses(host), ...activeRelays(settings).map((relay) => `${relay}/p2p-circuit`)]) : null,
       ipfs: settings.ipfs,
       listed: settings.listed,
       diagnosis: diagnose({

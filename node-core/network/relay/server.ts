@@ -3,7 +3,7 @@ import { VivimError } from '../../contract/errors.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import type { Peer } from '../../ports/p2p.ts'
-import { readCard } from '../delivery/index.ts'
+import { verifyCard } from '../delivery/index.ts'
 import { callRpc, repeat, serveRpc } from '../p2p/index.ts'
 import { collect, deposit, lookUp, notify, register, relayInfo } from './protocol.ts'
 import type { RelayStore } from './store.ts'
@@ -17,7 +17,7 @@ export async function serveRelay(peer: Peer, store: RelayStore, { config, clock,
   await serveRpc(peer, relayInfo, () => ({ stunPort: config.stunPort ?? null }))
   await serveRpc(peer, register, async ({ cards }, from) => {
     if (!isMember(config, from)) throw new VivimError('forbidden')
-    const contacts = config.relayDirectory ? cards.map((card) => readCard(card, clock.now())) : []
+    const contacts = config.relayDirectory ? cards.map((card) => verifyCard(card, clock.now())) : []
     // Every contact holds a copy of a card, but only its home node may list it.
     if (contacts.some(({ instance }) => peerIdOf(instance) !== from)) throw new VivimError('forbidden')
     await store.register(from, contacts)

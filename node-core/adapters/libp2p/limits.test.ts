@@ -1,0 +1,41 @@
+import { Key } from 'interface-datastore'
+import { describe, expect, it } from 'vitest'
+import { createAddressPolicy } from './address-policy.ts'
+import { BoundedDatastore } from './datastore.ts'
+
+describe('the address policy', () => {
+  const machine = { subnets: () => ['192.168.1.5/24', '169.254.3.3/16', 'fe80::5/64'], lookup: async () => ['10.0.0.1', '127.0.0.1', '11.0.0.1'] }
+  const internet = createAddressPolicy({ listen: [], internet: true, trusted: ['/ip4/10.0.0.9/tcp/4748/p2p/x'] }, machine)
+  const lan = createAddressPolicy({ listen: [] }, machine)
+
+  it.each(['/ip4/127.0.0.1', '/ip4/0.0.0.0', '/ip4/10.0.0.9', '/ip4/169.254.1.1', '/ip6/::1', '/ip6/::ffff:7f00:1', '/ip6/fe80::1', '/dnsaddr/example.org', '/unix/socket'])(
+    'refuses %s from a stranger',
+    async (host) => expect(await internet.pin(`${host}/tcp/80`)).toEqual([]),
+  )
+
+  it.each(['/ip4/11.0.0.1/tcp/1', '/ip4/192.168.1.9/tcp/1', '/ip4/10.0.0.9/tcp/4748'])('permits %s', (address) => {
+    expect(internet.mayDial(address)).toBe(true)
+  })
+
+  it('dials a stranger’s host name only by its checked addresses', async () => {
+    expect(internet.mayDial('/dns/example.org/tcp/1')).toBe(false)
+    expect(await internet.pin('/dns/example.org/tcp/1')).toEqual(['/ip4/11.0.0.1/tcp/1'])
+  })
+
+  it('stays on the local network in LAN mode, in both directions', () => {
+    const addresses = ['/ip4/192.168.1.9/tcp/1', '/ip4/11.0.0.1/tcp/1', '/ip4/192.168.2.9/tcp/1']
+    expect(addresses.map(lan.mayDial)).toEqual([true, false, false])
+    expect(addresses.map(lan.mayAccept)).toEqual([true, false, false])
+  })
+})
+
+it('caps peer records without evicting DHT records', async () => {
+  const store = new BoundedDatastore()
+  await store.put(new Key('/dht/record/a'), new Uint8Array(1))
+  const keys = Array.from({ length: 2000 }, (_, index) => new Key(`/peers/${index}`))
+  for (const key of keys) await store.put(key, new Uint8Array(8192))
+  const kept = await Promise.all(keys.map((key) => store.has(key)))
+  expect(kept.filter(Boolean).length).toBeLessThan(1024)
+  expect(kept.at(-1)).toBe(true)
+  expect(await store.has(new Key('/dht/record/a'))).toBe(true)
+})

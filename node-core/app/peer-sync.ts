@@ -1,0 +1,37 @@
+/** Sync between a user's own nodes over libp2p: for nodes without a URL, and for URLs that stop working. */
+import type { Duplex } from 'node:stream'
+import { asSocket, streamPeer, withFallback } from '../adapters/peer-http/streams.ts'
+import { httpPeers } from '../adapters/peer-http/transport.ts'
+import { VivimError } from '../contract/errors.ts'
+import { parsePeerUrl } from '../contract/peer-url.ts'
+import { peerIdOf } from '../crypto/peer-id.ts'
+import type { PeerHost } from '../network/p2p/host.ts'
+import { handleLimited } from '../network/p2p/rpc.ts'
+import type { PeerTarget } from '../ports/p2p.ts'
+import type { PeerAddress, Peers } from '../ports/peer-transport.ts'
+
+const PROTOCOL = '/vivim/sync/1.0.0'
+
+export function serveSync(host: PeerHost, accept: (socket: Duplex) => void): void {
+  host.use((peer) => handleLimited(peer, PROTOCOL, (stream) => accept(asSocket(stream))))
+}
+
+export function syncPeers(host: () => Pick<PeerHost, 'peer' | 'current'> | undefined): Peers {
+  const peer = () => host()?.peer() ?? Promise.reject(new VivimError('network-off'))
+  const overStreams = (target: PeerTarget): PeerAddress => streamPeer(async () => (await peer()).open(target, PROTOCOL))
+  return {
+    at(url, authority, instance) {
+      const target = parsePeerUrl(url)
+      if (target) return overStreams(target)
+      const direct = httpPeers.at(url, authority)
+      return instance ? withFallback(direct, overStreams({ id: peerIdOf(instance) }), () => host()?.current() !== undefined) : direct
+    },
+    async authorityAt(url, signal) {
+      const target = parsePeerUrl(url)
+      if (!target) return await httpPeers.authorityAt(url, signal)
+      // The peer id authenticates the node, so there is no certificate to confirm.
+      await (await peer()).connect(target, signal)
+      return undefined
+    },
+  }
+}

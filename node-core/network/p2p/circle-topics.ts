@@ -1,0 +1,88 @@
+/**
+ * Members announce their contact cards on their circle's topic. The others learn new addresses and retry queued messages
+ * at once. This is only a hint: the outbox guarantees delivery.
+ */
+import type { Did } from '../../contract/ids.ts'
+import type { Circles } from '../../features/circles/index.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import type { Peer } from '../../ports/p2p.ts'
+import { type Delivery, verifyCard } from '../delivery/index.ts'
+import type { PeerHost } from './host.ts'
+import { repeat } from './task.ts'
+import { joinTopic, type Topic, topicName } from './topic.ts'
+
+interface Membership {
+  readonly account: Did
+  readonly secret: Uint8Array
+  readonly members: ReadonlyMap<string, unknown>
+}
+const REFRESH_MS = 600_000
+
+export function linkCircleTopics({ clock, random, failed, onCommit }: FeatureContext, host: PeerHost, delivery: Delivery, circles: Circles): void {
+  const cards = new Map<Did, Uint8Array>()
+  let active: { refresh(): void; announceAll(): void } | undefined
+
+  async function readMemberships(): Promise<Map<string, Membership[]>> {
+    const found: Membership[] = []
+    for (const account of cards.keys())
+      for (const { id, epoch, members } of await circles.rosters(account)) {
+        const secret = epoch && (await circles.epochKey(account, id, epoch))
+        if (secret) found.push({ account, secret, members })
+      }
+    return Map.groupBy(found, ({ secret }) => topicName(secret))
+  }
+
+  function attach(peer: Peer): void {
+    let memberships = new Map<string, Membership[]>()
+    const topics = new Map<string, Topic>()
+    const unannounced = new Set<string>()
+    const learning = new Set<string>()
+    const schedule = { everyMs: REFRESH_MS, gapMs: 2000, onError: failed('circle gossip') }
+
+    const flush = repeat(peer, schedule, async () => {
+      const names = [...unannounced]
+      unannounced.clear()
+      for (const name of names)
+        for (const card of memberships.get(name)?.flatMap(({ account }) => cards.get(account) ?? []) ?? []) await topics.get(name)?.publish(card)
+    })
+    const announce = (name: string): void => {
+      unannounced.add(name)
+      flush()
+    }
+    function receive(name: string, card: Uint8Array): void {
+      const { account: member, instance } = verifyCard(card, clock.now())
+      for (const { account, members } of memberships.get(name) ?? []) {
+        const pair = account + member
+        if (!members.has(member) || learning.has(pair)) continue
+        learning.add(pair)
+        void delivery
+          .learn(account, card)
+          // Delivery rejects an outdated card, which needs no action.
+          .then(() => delivery.retryNow(instance), () => {})
+          .finally(() => learning.delete(pair))
+      }
+    }
+    const refresh = repeat(peer, schedule, async () => {
+      memberships = await readMemberships()
+      for (const [name, topic] of topics) {
+        if (memberships.has(name)) continue
+        topic.leave()
+        topics.delete(name)
+      }
+      for (const [name, [first]] of memberships) {
+        if (!first || topics.has(name)) continue
+        topics.set(name, joinTopic(peer, first.secret, random, (card) => receive(name, card), () => announce(name)))
+        announce(name)
+      }
+    })
+    active = { refresh, announceAll: () => [...topics.keys()].forEach(announce) }
+  }
+
+  host.use(attach)
+  onCommit(() => active?.refresh())
+  delivery.onCard(({ account, bytes }) => {
+    cards.set(account, bytes)
+    active?.refresh()
+    active?.announceAll()
+  })
+}

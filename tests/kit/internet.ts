@@ -1,0 +1,98 @@
+/**
+ * A small internet made of network namespaces (Linux, as root): public hosts, and homes behind NAT routers. No interface
+ * leads to the real network, so mDNS, UPnP and the public-looking addresses stay inside.
+ */
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+
+export interface Host {
+  readonly address: string
+  /** Only public hosts have one. */
+  readonly address6?: string
+  /** Wraps a command line so that it runs on this host. Pass it to `newMachine` as `place`. */
+  place(line: readonly string[]): string[]
+  /** Starts a program that ends with the internet. */
+  start(line: readonly string[], env?: NodeJS.ProcessEnv): ChildProcess
+}
+export interface Home {
+  readonly router: Host
+  host(): Host
+}
+export interface Internet extends AsyncDisposable {
+  publicHost(): Host
+  /** A symmetric NAT picks a new port for each destination, which defeats hole punching. */
+  home(nat?: 'cone' | 'symmetric'): Home
+}
+
+let namespaces = 0
+
+const ip = (namespace: string, ...commands: string[]): void => void execFileSync('ip', ['-n', namespace, '-batch', '-'], { input: commands.join('\n') })
+
+/** Drops unsolicited packets as home routers do. If they reached the router itself, they would take the port of a punched hole. */
+const firewall = (nat: string): string => `table ip home {
+  chain outgoing { type nat hook postrouting priority 100; oifname "eth0" masquerade ${nat === 'symmetric' ? 'fully-random' : ''}; }
+  chain incoming { type filter hook prerouting priority 0; iifname "eth0" ct state new drop; }
+}\n`
+
+export function newInternet(): Internet {
+  const names: string[] = []
+  const children: ChildProcess[] = []
+  const addSwitch = (name: string): void => ip(name, 'link add name switch type bridge mcast_snooping 0', 'link set switch up')
+
+  function newNamespace(): string {
+    const name = `vivim-net-${process.pid}-${namespaces++}`
+    execFileSync('ip', ['netns', 'add', name])
+    names.push(name)
+    ip(name, 'link set lo up')
+    return name
+  }
+  function newHost(uplink: string, address: string, gateway?: string): Host & { name: string } {
+    const name = newNamespace()
+    const port = `port${names.length}`
+    ip(uplink, `link add name ${port} type veth peer name eth0 netns ${name}`, `link set ${port} master switch up`)
+    // A public host has a /32, so that other public hosts do not count as its LAN.
+    const route = gateway ? `via ${gateway}` : 'dev eth0'
+    ip(name, 'link set eth0 addrgenmode none', `addr add ${address}/${gateway ? 24 : 32} dev eth0`, 'link set eth0 up', `route add default ${route}`)
+    const place = (line: readonly string[]): string[] => ['ip', 'netns', 'exec', name, ...line]
+    // Node lists an interface only once the kernel reports its carrier.
+    const untilUp = 'until ip link show eth0 | grep -q "state UP"; do sleep 0.05; done'
+    execFileSync('ip', place(['sh', '-c', untilUp]).slice(1), { timeout: 30_000 })
+    return {
+      name,
+      address,
+      place,
+      start(line, env) {
+        const child = spawn('ip', place(line).slice(1), { env: { ...process.env, ...env } })
+        child.stdout.resume()
+        child.stderr.resume()
+        children.push(child)
+        return child
+      },
+    }
+  }
+  const backbone = newNamespace()
+  addSwitch(backbone)
+  const newPublicHost = () => newHost(backbone, `11.0.0.${names.length}`)
+
+  return {
+    publicHost() {
+      const host = newPublicHost()
+      const address6 = `3000::${names.length}`
+      ip(host.name, `addr add ${address6}/128 dev eth0 nodad`, 'route add 3000::/64 dev eth0')
+      return { ...host, address6 }
+    },
+    home(nat = 'cone') {
+      const router = newPublicHost()
+      const subnet = `192.168.${names.length}`
+      addSwitch(router.name)
+      ip(router.name, `addr add ${subnet}.1/24 dev switch`)
+      const setup = ['sh', '-c', 'echo 1 > /proc/sys/net/ipv4/ip_forward && nft "$0"', firewall(nat)]
+      execFileSync('ip', router.place(setup).slice(1))
+      return { router, host: () => newHost(router.name, `${subnet}.${names.length}`, `${subnet}.1`) }
+    },
+    async [Symbol.asyncDispose]() {
+      await Promise.all(children.filter((child) => child.kill('SIGKILL')).map((child) => once(child, 'exit')))
+      for (const name of names) execFileSync('ip', ['netns', 'del', name])
+    },
+  }
+}
