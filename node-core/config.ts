@@ -4,6 +4,7 @@ import { homedir, hostname, tmpdir } from 'node:os'
 import { isAbsolute, join, resolve } from 'node:path'
 import { z } from 'zod'
 import { VivimError } from './contract/errors.ts'
+import { announceAddress, listenAddress, peerAddress, peerId } from './contract/multiaddr.ts'
 import { isAddressRange } from './http/proxies.ts'
 
 /** An integer, or its decimal string from the command line. */
@@ -46,6 +47,25 @@ export const settings = z.strictObject({
     .describe('Maximum size of an uploaded export, in bytes.'),
   deviceName: z.string().min(1).max(200).optional().describe('What this node is called on other devices.'),
   network: z.enum(['off', 'lan', 'internet']).optional().describe('Peer-to-peer networking. Off until it is set.'),
+  roles: z
+    .array(z.enum(['pds', 'relay']))
+    .min(1)
+    .default(['pds'])
+    .describe('pds hosts accounts; relay helps other nodes connect.'),
+  p2pListen: z.array(listenAddress).max(16).default([]).describe('Addresses for the peer to listen on, instead of the defaults.'),
+  p2pAnnounce: z.array(announceAddress).max(4).default([]).describe('Public addresses that lead to the peer.'),
+  bootstrap: z.array(peerAddress).max(16).default([]).describe('Peers to stay connected to.'),
+  relays: z.array(peerAddress).max(4).default([]).describe('Relays through which this node is reached.'),
+  stunServers: z.array(hostText).max(4).default([]).describe('STUN servers to use instead of the relays’.'),
+  ipfs: z.boolean().default(false).describe('Use the public IPFS network to find peers.'),
+  ipfsBootstrap: z.array(peerAddress).max(16).default([]).describe('IPFS bootstrap peers, instead of the public ones.'),
+  listed: z.boolean().default(false).describe('List this node’s contact cards in its relays’ directories.'),
+  relayAllow: z.array(peerId).default([]).describe('Relay: the peer ids to serve. Empty means anyone.'),
+  relayDirectory: z.boolean().default(false).describe('Relay: keep a directory of members who ask to be listed.'),
+  stunPort: integerSetting(1, 65_535).optional().describe('Relay: the port of coturn on this host.'),
+  mailboxBytes: integerSetting(16_384, MAX_INTEGER).default(67_108_864).describe('Relay: the size of each mailbox.'),
+  mailboxTotalBytes: integerSetting(0, MAX_INTEGER).default(4_294_967_296).describe('Relay: the size of all mailboxes together.'),
+  mailboxDays: integerSetting(1, 30).default(30).describe('Relay: how long messages and unused mailboxes are kept.'),
   allowLoopbackPeers: z.boolean().default(false).describe('Allow plain HTTP to peers on this machine. For demos and tests.'),
   logRequests: z.boolean().default(false).describe('Log every request (never its content).'),
 })
@@ -65,6 +85,21 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   uploadLimit: 'a whole number of bytes from 1',
   deviceName: 'a name of 1 to 200 characters',
   network: 'off, lan or internet',
+  roles: 'pds, relay, or pds,relay',
+  p2pListen: 'multiaddrs, like /ip4/0.0.0.0/tcp/4748',
+  p2pAnnounce: 'up to 4 multiaddrs, like /dns/relay.example.org/tcp/4748',
+  bootstrap: 'multiaddrs with a peer id, like /ip4/192.168.1.5/tcp/4748/p2p/12D3KooW…',
+  relays: 'up to 4 multiaddrs with a peer id, like /dns/relay.example.org/tcp/4748/p2p/12D3KooW…',
+  stunServers: 'up to 4 hosts with a port, like stun.example.org:3478',
+  ipfs: 'true or false',
+  ipfsBootstrap: 'multiaddrs with a peer id',
+  listed: 'true or false',
+  relayAllow: 'peer ids, like 12D3KooW…',
+  relayDirectory: 'true or false',
+  stunPort: 'a whole number from 1 to 65535',
+  mailboxBytes: 'a whole number of bytes from 16384',
+  mailboxTotalBytes: 'a whole number of bytes',
+  mailboxDays: 'a whole number from 1 to 30',
   allowLoopbackPeers: 'true or false',
   logRequests: 'true or false',
 }

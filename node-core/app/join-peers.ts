@@ -13,7 +13,13 @@ export function joinPeers(link: string): Peers & AsyncDisposable {
   const peer = (): Promise<Peer> => {
     const trusted = parsePeerUrl(link)?.addresses ?? []
     started ??= import('../adapters/libp2p/peer.ts').then(({ startPeer }) =>
-      startPeer({ key: privateKeyOf(systemRandom(32)), listen: [], internet: true, trusted, checkRecord: cardChecker(systemClock) }),
+      startPeer({
+        key: privateKeyOf(systemRandom(32)),
+        listen: [],
+        internet: true,
+        trusted,
+        checkRecord: cardChecker(systemClock),
+      }),
     )
     return started
   }

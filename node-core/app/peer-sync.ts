@@ -24,7 +24,9 @@ export function syncPeers(host: () => Pick<PeerHost, 'peer' | 'current'> | undef
       const target = parsePeerUrl(url)
       if (target) return overStreams(target)
       const direct = httpPeers.at(url, authority)
-      return instance ? withFallback(direct, overStreams({ id: peerIdOf(instance) }), () => host()?.current() !== undefined) : direct
+      return instance
+        ? withFallback(direct, overStreams({ id: peerIdOf(instance) }), () => host()?.current() !== undefined)
+        : direct
     },
     async authorityAt(url, signal) {
       const target = parsePeerUrl(url)

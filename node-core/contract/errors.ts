@@ -69,6 +69,9 @@ export const catalogue = {
   // delivery
   'profile-needed': entry(409, 'Create a profile first, for example with “vivim profile set”.'),
   'network-off': entry(503, 'Networking is off. Turn it on, or give this node a public URL.', true),
+  'peer-stalled': entry(504, 'The other node stopped responding.', true),
+  'mailbox-full': entry(507, 'The recipient’s mailbox is full. Delivery will be retried.', true),
+  'blob-mismatch': entry(502, 'The received file does not match its hash.', true),
   'peer-unreachable': entry(502, 'The other node cannot be reached.', true),
   'domain-blocked': entry(403, 'The node’s domain rules do not allow that host.'),
   'envelope-invalid': entry(400, 'The message is malformed or cannot be decrypted.'),

@@ -19,7 +19,10 @@ const matching = (pattern: string, example: string): z.ZodString =>
 export const peerId = z.string().regex(new RegExp(`^${PEER_ID}$`))
 export const listenAddress = matching(`(?=/ip)${SOCKET}`, '/ip4/0.0.0.0/tcp/4748')
 export const announceAddress = matching(SOCKET, '/dns/relay.example.org/tcp/4748')
-export const peerAddress = matching(`(?:${SOCKET}|/dnsaddr/[^/]+)/p2p/${PEER_ID}`, '/dns/relay.example.org/tcp/4748/p2p/12D3KooW…')
+export const peerAddress = matching(
+  `(?:${SOCKET}|/dnsaddr/[^/]+)/p2p/${PEER_ID}`,
+  '/dns/relay.example.org/tcp/4748/p2p/12D3KooW…',
+)
 
 /** The peer that a {@link peerAddress} names. */
 export const targetOf = (address: string): { id: string; addresses: string[] } => ({

@@ -8,6 +8,7 @@ export function parsePeerUrl(text: string): { id: string; addresses: string[] } 
   if (!text.startsWith('p2p://') || !URL.canParse(text)) return undefined
   const { host: id, searchParams } = new URL(text)
   const addresses = searchParams.getAll('via')
-  const valid = peerId.safeParse(id).success && addresses.length <= 16 && addresses.every((one) => /^\/[\w/.:-]{1,400}$/.test(one))
+  const valid =
+    peerId.safeParse(id).success && addresses.length <= 16 && addresses.every((one) => /^\/[\w/.:-]{1,400}$/.test(one))
   return valid ? { id, addresses } : undefined
 }

@@ -8,7 +8,8 @@ import { toProblem, VivimError } from '../contract/errors.ts'
 import { livePath } from '../contract/live.ts'
 import { newServer, refuseMalformed } from './listener.ts'
 
-const SYNC_ROUTES = /^(POST \/api\/v1\/(auth\/(challenge|session|refresh)|pair\/(claim|progress)|sync(\/fill|\/parts)?)|GET \/api\/v1\/(account|sync\/heads))(\?|$)/
+const SYNC_ROUTES =
+  /^(POST \/api\/v1\/(auth\/(challenge|session|refresh)|pair\/(claim|progress)|sync(\/fill|\/parts)?)|GET \/api\/v1\/(account|sync\/heads))(\?|$)/
 
 interface PeerServerDeps {
   readonly route: RequestListener

@@ -8,7 +8,10 @@ import { listening } from './listener.ts'
 import type { Logger } from './problems.ts'
 
 /** Error: `cannot-listen`. */
-export async function listenForProbes({ host, port }: { host: string; port: number }, logger: Logger): Promise<{ url: string; close(): void }> {
+export async function listenForProbes(
+  { host, port }: { host: string; port: number },
+  logger: Logger,
+): Promise<{ url: string; close(): void }> {
   const server = createServer((request, response) => {
     const probe = [openRoutes.healthz, openRoutes.readyz].find(({ path }) => path === request.url)
     response.writeHead(probe ? 200 : 404, { 'content-type': probe ? 'application/json' : 'application/problem+json' })

@@ -8,6 +8,11 @@ export type BarePeer = Peer & AsyncDisposable & { readonly target: PeerTarget }
 
 /** By default it accepts every DHT record, so that a test can offer bad ones to others. */
 export async function barePeer(options: Partial<PeerOptions> = {}): Promise<BarePeer> {
-  const peer = await startPeer({ key: generateKeyPairSync('ed25519').privateKey, listen: [LOOPBACK], checkRecord: () => 0, ...options })
+  const peer = await startPeer({
+    key: generateKeyPairSync('ed25519').privateKey,
+    listen: [LOOPBACK],
+    checkRecord: () => 0,
+    ...options,
+  })
   return { ...peer, target: { id: peer.id, addresses: peer.addresses() }, [Symbol.asyncDispose]: peer.stop }
 }

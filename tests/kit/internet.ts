@@ -26,7 +26,8 @@ export interface Internet extends AsyncDisposable {
 
 let namespaces = 0
 
-const ip = (namespace: string, ...commands: string[]): void => void execFileSync('ip', ['-n', namespace, '-batch', '-'], { input: commands.join('\n') })
+const ip = (namespace: string, ...commands: string[]): void =>
+  void execFileSync('ip', ['-n', namespace, '-batch', '-'], { input: commands.join('\n') })
 
 /** Drops unsolicited packets as home routers do. If they reached the router itself, they would take the port of a punched hole. */
 const firewall = (nat: string): string => `table ip home {
@@ -52,7 +53,13 @@ export function newInternet(): Internet {
     ip(uplink, `link add name ${port} type veth peer name eth0 netns ${name}`, `link set ${port} master switch up`)
     // A public host has a /32, so that other public hosts do not count as its LAN.
     const route = gateway ? `via ${gateway}` : 'dev eth0'
-    ip(name, 'link set eth0 addrgenmode none', `addr add ${address}/${gateway ? 24 : 32} dev eth0`, 'link set eth0 up', `route add default ${route}`)
+    ip(
+      name,
+      'link set eth0 addrgenmode none',
+      `addr add ${address}/${gateway ? 24 : 32} dev eth0`,
+      'link set eth0 up',
+      `route add default ${route}`,
+    )
     const place = (line: readonly string[]): string[] => ['ip', 'netns', 'exec', name, ...line]
     // Node lists an interface only once the kernel reports its carrier.
     const untilUp = 'until ip link show eth0 | grep -q "state UP"; do sleep 0.05; done'

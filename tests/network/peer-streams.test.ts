@@ -81,7 +81,9 @@ describe('calls', () => {
 
   it('give up on a stream that stalls within a frame', async () => {
     await server.handle('/stall', (stream) => stream.write(frame('text').subarray(0, 6)))
-    await expect(readFrame(await client.open(server.target, '/stall'), z.string(), 100, 50)).rejects.toMatchObject({ code: 'peer-stalled' })
+    await expect(readFrame(await client.open(server.target, '/stall'), z.string(), 100, 50)).rejects.toMatchObject({
+      code: 'peer-stalled',
+    })
   })
 
   it('limit one peer’s idle streams and keep serving others', async () => {
@@ -145,7 +147,11 @@ describe('gossip', () => {
     const overheard: string[] = []
     joinTopic(server, secret, randomBytes, (message) => read.push(Buffer.from(message).toString()))
     const topic = joinTopic(client, secret, randomBytes, () => {})
-    outsider.gossip.subscribe(name, (data) => overheard.push(Buffer.from(data).toString()) > 0, () => {})
+    outsider.gossip.subscribe(
+      name,
+      (data) => overheard.push(Buffer.from(data).toString()) > 0,
+      () => {},
+    )
     await Promise.all([client.connect(server.target), outsider.connect(server.target), outsider.connect(client.target)])
     await eventually(() => [client, outsider].map((peer) => peer.gossip.subscribers(name).length)).toEqual([2, 2])
     await eventually(async () => {
@@ -159,8 +165,13 @@ describe('gossip', () => {
 
   it('keeps a bounded number of a million subscriptions, and frees them on disconnect', async () => {
     const nameOf = (index: number): string => index.toString().padStart(7, '0')
-    const kept = (): number => Array.from({ length: 20_000 }, (_, index) => server.gossip.subscribers(nameOf(index))).flat().length
-    client.gossip.subscribe('marker', () => true, () => {})
+    const kept = (): number =>
+      Array.from({ length: 20_000 }, (_, index) => server.gossip.subscribers(nameOf(index))).flat().length
+    client.gossip.subscribe(
+      'marker',
+      () => true,
+      () => {},
+    )
     await client.connect(server.target)
     await eventually(() => server.gossip.subscribers('marker')).toEqual([client.id])
     const stream = await client.open(server.target, '/meshsub/1.1.0')

@@ -19,7 +19,8 @@ interface Machine {
 }
 
 const thisMachine: Machine = {
-  subnets: () => Object.values(networkInterfaces()).flatMap((all = []) => all.flatMap((one) => (one.internal ? [] : (one.cidr ?? [])))),
+  subnets: () =>
+    Object.values(networkInterfaces()).flatMap((all = []) => all.flatMap((one) => (one.internal ? [] : (one.cidr ?? [])))),
   lookup: async (name) => (await lookup(name, { all: true })).map(({ address }) => address),
 }
 
@@ -31,7 +32,12 @@ export const isLinkLocal = (address: string): boolean => /^\/(ip4\/169\.254\.|ip
 export const isPublic = (address: string): boolean => address.startsWith('/ip') && isPublicAddress(hostOf(address))
 
 export function createAddressPolicy(
-  { internet = false, trusted = [], allowLoopback, listen }: Pick<PeerOptions, 'internet' | 'trusted' | 'allowLoopback' | 'listen'>,
+  {
+    internet = false,
+    trusted = [],
+    allowLoopback,
+    listen,
+  }: Pick<PeerOptions, 'internet' | 'trusted' | 'allowLoopback' | 'listen'>,
   machine: Machine = thisMachine,
 ): AddressPolicy {
   const loopback = allowLoopback === true || listen.some(isLoopback)
@@ -62,7 +68,10 @@ export function createAddressPolicy(
       const [, name, rest] = /^\/dns[46]?\/([^/]+)(\/.*)$/.exec(address) ?? []
       if (!internet || name === undefined) return []
       const ips = await machine.lookup(name).catch(() => [])
-      return ips.map((ip) => `/ip${isIP(ip)}/${ip}${rest}`).filter(mayDial).slice(0, 4)
+      return ips
+        .map((ip) => `/ip${isIP(ip)}/${ip}${rest}`)
+        .filter(mayDial)
+        .slice(0, 4)
     },
   }
 }

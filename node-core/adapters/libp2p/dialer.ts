@@ -29,7 +29,8 @@ export interface Dialer {
 }
 
 /** TCP first, because it has the highest throughput. */
-const rankOf = (address: string): number => (address.includes('/p2p-circuit') ? 4 : 0) + (/\/tcp\/\d+\/p2p\//.test(address) ? 0 : 1)
+const rankOf = (address: string): number =>
+  (address.includes('/p2p-circuit') ? 4 : 0) + (/\/tcp\/\d+\/p2p\//.test(address) ? 0 : 1)
 
 export function createDialer(
   stack: Stack,
@@ -92,7 +93,10 @@ export function createDialer(
       if (stack.getPeers().length === 0) throw error
       const signal = within(ipfs ? IPFS_LOOKUP_TIMEOUT_MS : LOOKUP_TIMEOUT_MS)
       const { multiaddrs } = await stack.peerRouting.findPeer(peer, { signal, useCache: false })
-      return await race(id, multiaddrs.map(String).filter((address) => !tried.includes(address)))
+      return await race(
+        id,
+        multiaddrs.map(String).filter((address) => !tried.includes(address)),
+      )
     }
   }
 

@@ -28,7 +28,10 @@ export function toDuplex(stream: Stream): Duplex {
     },
     final(done) {
       // A failed close must not discard data that was received but is still unread.
-      stream.close().then(() => done(), () => done())
+      stream.close().then(
+        () => done(),
+        () => done(),
+      )
     },
     destroy(error, done) {
       stream.abort(error ?? new VivimError('cancelled'))

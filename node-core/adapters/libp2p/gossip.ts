@@ -20,7 +20,9 @@ export function createGossip(pubsub: GossipSub): Gossip {
   return {
     subscribe(topic, accept, onJoin) {
       joinListeners.set(topic, onJoin)
-      pubsub.topicValidators.set(topic, (_peer, { data }) => (accept(data) ? TopicValidatorResult.Accept : TopicValidatorResult.Reject))
+      pubsub.topicValidators.set(topic, (_peer, { data }) =>
+        accept(data) ? TopicValidatorResult.Accept : TopicValidatorResult.Reject,
+      )
       pubsub.subscribe(topic)
       return () => {
         joinListeners.delete(topic)

@@ -4,14 +4,24 @@ import { createAddressPolicy } from './address-policy.ts'
 import { BoundedDatastore } from './datastore.ts'
 
 describe('the address policy', () => {
-  const machine = { subnets: () => ['192.168.1.5/24', '169.254.3.3/16', 'fe80::5/64'], lookup: async () => ['10.0.0.1', '127.0.0.1', '11.0.0.1'] }
+  const machine = {
+    subnets: () => ['192.168.1.5/24', '169.254.3.3/16', 'fe80::5/64'],
+    lookup: async () => ['10.0.0.1', '127.0.0.1', '11.0.0.1'],
+  }
   const internet = createAddressPolicy({ listen: [], internet: true, trusted: ['/ip4/10.0.0.9/tcp/4748/p2p/x'] }, machine)
   const lan = createAddressPolicy({ listen: [] }, machine)
 
-  it.each(['/ip4/127.0.0.1', '/ip4/0.0.0.0', '/ip4/10.0.0.9', '/ip4/169.254.1.1', '/ip6/::1', '/ip6/::ffff:7f00:1', '/ip6/fe80::1', '/dnsaddr/example.org', '/unix/socket'])(
-    'refuses %s from a stranger',
-    async (host) => expect(await internet.pin(`${host}/tcp/80`)).toEqual([]),
-  )
+  it.each([
+    '/ip4/127.0.0.1',
+    '/ip4/0.0.0.0',
+    '/ip4/10.0.0.9',
+    '/ip4/169.254.1.1',
+    '/ip6/::1',
+    '/ip6/::ffff:7f00:1',
+    '/ip6/fe80::1',
+    '/dnsaddr/example.org',
+    '/unix/socket',
+  ])('refuses %s from a stranger', async (host) => expect(await internet.pin(`${host}/tcp/80`)).toEqual([]))
 
   it.each(['/ip4/11.0.0.1/tcp/1', '/ip4/192.168.1.9/tcp/1', '/ip4/10.0.0.9/tcp/4748'])('permits %s', (address) => {
     expect(internet.mayDial(address)).toBe(true)

@@ -53,7 +53,11 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
     gossip: createGossip(stack.services.pubsub),
     addresses,
     hasPublicAddress: () => addresses().some((one) => (isPublic(one) || one.startsWith('/dns')) && !one.includes('/p2p-circuit')),
-    connections: () => stack.getPeers().flatMap((id) => dialer.best(`${id}`) ?? []).map((one) => describe(one, policy)),
+    connections: () =>
+      stack
+        .getPeers()
+        .flatMap((id) => dialer.best(`${id}`) ?? [])
+        .map((one) => describe(one, policy)),
     isConnected: (id) => dialer.best(id) !== undefined,
     connect: async (target, signal) => void (await connect(target, signal)),
     async open(target, protocol, signal = stopped) {
@@ -83,10 +87,14 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
       if (!listening) {
         const before = new Set(transports.getListeners())
         listening = transports.listen([circuit])
-        relayListeners.set(relay, transports.getListeners().find((listener) => !before.has(listener)))
+        relayListeners.set(
+          relay,
+          transports.getListeners().find((listener) => !before.has(listener)),
+        )
       }
       const cause = await listening.catch((error: unknown) => error)
-      if (!relayListeners.get(relay)?.getAddrs().length) throw new VivimError('forbidden', 'The relay gave no reservation.', { cause })
+      if (!relayListeners.get(relay)?.getAddrs().length)
+        throw new VivimError('forbidden', 'The relay gave no reservation.', { cause })
     },
     onConnect: (listener) => stack.addEventListener('peer:identify', ({ detail }) => listener(`${detail.peerId}`), on),
     onDisconnect: (listener) => stack.addEventListener('peer:disconnect', ({ detail }) => listener(`${detail}`), on),

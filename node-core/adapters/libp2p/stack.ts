@@ -74,7 +74,9 @@ export async function createStack(
   /** libp2p withholds public listening addresses until AutoNAT confirms them, which takes more peers than a small network has. */
   function announceFilter(confirmed: Multiaddr[]): Multiaddr[] {
     const own = `/p2p/${stack.peerId}`
-    const listening = stack.services.internals.transports.getAddrs().map((one) => (`${one}`.endsWith(own) ? one : one.encapsulate(own)))
+    const listening = stack.services.internals.transports
+      .getAddrs()
+      .map((one) => (`${one}`.endsWith(own) ? one : one.encapsulate(own)))
     return [...new Map([...confirmed, ...listening].map((one) => [`${one}`, one]))]
       .filter(([text]) => !isLinkLocal(text) && (announcesLoopback || !isLoopback(text)))
       .map(([, address]) => address)
@@ -120,7 +122,9 @@ export async function createStack(
       ...(options.mdns ? { mdns: mdns({ serviceTag: '_vivim._udp.local' }) } : {}),
       ...(upnp ? { upnp: upnp.uPnPNAT({ autoConfirmAddress: true, portMappingDescription: 'VIVIM' }) } : {}),
       ...(upnp || relayFor ? { autoNat: autoNAT() } : {}),
-      ...(options.ipfs ? { ipfs: kadDHT({ clientMode: true, datastorePrefix: '/ipfs', peerInfoMapper: passthroughMapper }) } : {}),
+      ...(options.ipfs
+        ? { ipfs: kadDHT({ clientMode: true, datastorePrefix: '/ipfs', peerInfoMapper: passthroughMapper }) }
+        : {}),
       ...(relayFor ? { relay: circuitRelayServer({ reservations: { maxReservations: 1024, applyDefaultLimit: false } }) } : {}),
     },
   } as Libp2pOptions)) as Stack

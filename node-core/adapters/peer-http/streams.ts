@@ -24,7 +24,13 @@ export function asSocket(stream: Duplex): Duplex {
   stream.once('close', () => setIdleTimeout(0))
   stream.allowHalfOpen = false
   const ignore = (): Duplex => stream
-  return Object.assign(stream, { setTimeout: setIdleTimeout, setKeepAlive: ignore, setNoDelay: ignore, ref: ignore, unref: ignore })
+  return Object.assign(stream, {
+    setTimeout: setIdleTimeout,
+    setKeepAlive: ignore,
+    setNoDelay: ignore,
+    ref: ignore,
+    unref: ignore,
+  })
 }
 
 export function streamPeer(open: () => Promise<Duplex>): PeerAddress {

@@ -40,7 +40,9 @@ const networkStatus = z
     peerId: z.string(),
     addresses: z.array(z.string()),
     peerUrl: z.string().nullable().describe('The address at which the user’s other nodes can pair and sync without a URL.'),
-    reachability: z.enum(['none', 'lan', 'relay', 'public']).describe('public: has a public address, which a firewall may block.'),
+    reachability: z
+      .enum(['none', 'lan', 'relay', 'public'])
+      .describe('public: has a public address, which a firewall may block.'),
     peers: z.int().nonnegative(),
     relays: z.array(relayStatus),
     ipfs: z.boolean(),

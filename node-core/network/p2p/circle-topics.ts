@@ -18,7 +18,12 @@ interface Membership {
 }
 const REFRESH_MS = 600_000
 
-export function linkCircleTopics({ clock, random, failed, onCommit }: FeatureContext, host: PeerHost, delivery: Delivery, circles: Circles): void {
+export function linkCircleTopics(
+  { clock, random, failed, onCommit }: FeatureContext,
+  host: PeerHost,
+  delivery: Delivery,
+  circles: Circles,
+): void {
   const cards = new Map<Did, Uint8Array>()
   let active: { refresh(): void; announceAll(): void } | undefined
 
@@ -43,7 +48,8 @@ export function linkCircleTopics({ clock, random, failed, onCommit }: FeatureCon
       const names = [...unannounced]
       unannounced.clear()
       for (const name of names)
-        for (const card of memberships.get(name)?.flatMap(({ account }) => cards.get(account) ?? []) ?? []) await topics.get(name)?.publish(card)
+        for (const card of memberships.get(name)?.flatMap(({ account }) => cards.get(account) ?? []) ?? [])
+          await topics.get(name)?.publish(card)
     })
     const announce = (name: string): void => {
       unannounced.add(name)
@@ -58,7 +64,10 @@ export function linkCircleTopics({ clock, random, failed, onCommit }: FeatureCon
         void delivery
           .learn(account, card)
           // Delivery rejects an outdated card, which needs no action.
-          .then(() => delivery.retryNow(instance), () => {})
+          .then(
+            () => delivery.retryNow(instance),
+            () => {},
+          )
           .finally(() => learning.delete(pair))
       }
     }
@@ -71,7 +80,16 @@ export function linkCircleTopics({ clock, random, failed, onCommit }: FeatureCon
       }
       for (const [name, [first]] of memberships) {
         if (!first || topics.has(name)) continue
-        topics.set(name, joinTopic(peer, first.secret, random, (card) => receive(name, card), () => announce(name)))
+        topics.set(
+          name,
+          joinTopic(
+            peer,
+            first.secret,
+            random,
+            (card) => receive(name, card),
+            () => announce(name),
+          ),
+        )
         announce(name)
       }
     })

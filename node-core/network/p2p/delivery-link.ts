@@ -64,7 +64,8 @@ export function linkDelivery({ failed }: FeatureContext, host: PeerHost, deliver
   delivery.addTransport({
     name: 'libp2p',
     reaches: (to) => host.state() !== 'off' && (to.peers.length > 0 || to.relays.length > 0 || to.urls.length === 0),
-    send: async (to, envelope, signal) => (await callRpc(await host.peer(), targetOfContact(to), deliver, envelope, signal)) ?? undefined,
+    send: async (to, envelope, signal) =>
+      (await callRpc(await host.peer(), targetOfContact(to), deliver, envelope, signal)) ?? undefined,
   })
   delivery.addResolver(async (account, signal) => {
     const peer = await host.settled()
@@ -73,10 +74,15 @@ export function linkDelivery({ failed }: FeatureContext, host: PeerHost, deliver
 
   host.use(async (peer) => {
     await serveRpc(peer, deliver, async (envelope) => (await delivery.receive(envelope)) ?? null)
-    const publish = repeat(peer, { everyMs: REPUBLISH_MS, gapMs: 1000, onError: failed('publishing contact cards') }, async () => {
-      for (const account of cards.keys())
-        if (await delivery.isHome(account)) await peer.dht.put(account, (await delivery.card(account)).bytes, within(peer, DHT_TIMEOUT_MS))
-    })
+    const publish = repeat(
+      peer,
+      { everyMs: REPUBLISH_MS, gapMs: 1000, onError: failed('publishing contact cards') },
+      async () => {
+        for (const account of cards.keys())
+          if (await delivery.isHome(account))
+            await peer.dht.put(account, (await delivery.card(account)).bytes, within(peer, DHT_TIMEOUT_MS))
+      },
+    )
     // A node without a relay can be reached only over connections that it opened.
     const reconnect = repeat(peer, { everyMs: RECONNECT_MS, onError: failed('connecting to contacts') }, async () => {
       const contacts = (await Promise.all([...cards.keys()].map((account) => delivery.contacts(account)))).flat()

@@ -7,11 +7,26 @@ interface Facts extends Pick<NetworkStatus, 'mode' | 'state' | 'reachability' | 
   readonly failure: string
 }
 
-const finding = (code: NetworkFinding['code'], severity: NetworkFinding['severity'], text: string, remedy: string): NetworkFinding => ({ code, severity, text, remedy })
+const finding = (
+  code: NetworkFinding['code'],
+  severity: NetworkFinding['severity'],
+  text: string,
+  remedy: string,
+): NetworkFinding => ({ code, severity, text, remedy })
 
-export function diagnose({ mode, state, reachability, peers, relays, relayedPeers, missingTransports, failure }: Facts): NetworkFinding[] {
+export function diagnose({
+  mode,
+  state,
+  reachability,
+  peers,
+  relays,
+  relayedPeers,
+  missingTransports,
+  failure,
+}: Facts): NetworkFinding[] {
   if (mode === 'off') return [finding('off', 'info', 'Networking is off.', 'Choose a network mode to share with other people.')]
-  if (state === 'failed') return [finding('start-failed', 'error', failure, 'Check the listening addresses, then choose the mode again.')]
+  if (state === 'failed')
+    return [finding('start-failed', 'error', failure, 'Check the listening addresses, then choose the mode again.')]
   if (state !== 'running') return []
   const connecting = relays.some((relay) => relay.state === 'connecting')
   return [
@@ -19,15 +34,37 @@ export function diagnose({ mode, state, reachability, peers, relays, relayedPeer
       finding('relay-refused', 'warning', 'A relay refused this node.', 'Send your peer id to the relay’s operator.'),
     relays.some((relay) => relay.state === 'unreachable') &&
       finding('relay-unreachable', 'warning', 'A relay cannot be reached.', 'Check its address and your internet connection.'),
-    mode === 'internet' && !connecting && ['none', 'lan'].includes(reachability) &&
-      finding('not-reachable', 'warning', 'People outside your network cannot connect to you.', 'Add a relay, turn on UPnP on your router, or use the IPFS network.'),
+    mode === 'internet' &&
+      !connecting &&
+      ['none', 'lan'].includes(reachability) &&
+      finding(
+        'not-reachable',
+        'warning',
+        'People outside your network cannot connect to you.',
+        'Add a relay, turn on UPnP on your router, or use the IPFS network.',
+      ),
     missingTransports.length > 0 &&
-      finding('transport-missing', 'warning', `${missingTransports.join(' and ')} could not be loaded.`, 'Reinstall VIVIM. Other transports still work.'),
-    mode === 'lan' && finding('lan-only', 'info', 'Only your local network is used.', 'Choose internet mode to reach people elsewhere.'),
-    peers === 0 && !connecting && finding('no-peers', 'info', 'No peer is connected.', 'Open an invite link, or send yours to someone.'),
-    mode === 'internet' && !connecting && !relays.some((relay) => relay.mailbox) &&
+      finding(
+        'transport-missing',
+        'warning',
+        `${missingTransports.join(' and ')} could not be loaded.`,
+        'Reinstall VIVIM. Other transports still work.',
+      ),
+    mode === 'lan' &&
+      finding('lan-only', 'info', 'Only your local network is used.', 'Choose internet mode to reach people elsewhere.'),
+    peers === 0 &&
+      !connecting &&
+      finding('no-peers', 'info', 'No peer is connected.', 'Open an invite link, or send yours to someone.'),
+    mode === 'internet' &&
+      !connecting &&
+      !relays.some((relay) => relay.mailbox) &&
       finding('no-mailbox', 'info', 'Messages arrive only while you and the sender are both online.', 'Add a VIVIM relay.'),
     relayedPeers > 0 &&
-      finding('relayed-peers', 'info', 'Some traffic goes through a relay. It is encrypted, but slower.', 'Turn on UPnP on your router, or use a relay that offers STUN.'),
+      finding(
+        'relayed-peers',
+        'info',
+        'Some traffic goes through a relay. It is encrypted, but slower.',
+        'Turn on UPnP on your router, or use a relay that offers STUN.',
+      ),
   ].filter((one) => one !== false)
 }

@@ -4,13 +4,13 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
+import { peerUrlOf } from '../../contract/peer-url.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
 import type { Peer } from '../../ports/p2p.ts'
 import type { Delivery } from '../delivery/index.ts'
+import { shortAddresses } from './delivery-link.ts'
 import { diagnose } from './diagnosis.ts'
 import type { PeerHost } from './host.ts'
-import { shortAddresses } from './delivery-link.ts'
-import { peerUrlOf } from '../../contract/peer-url.ts'
 import { activeRelays, modeOf, type PeerSettings } from './settings.ts'
 
 interface NetworkDeps {
@@ -38,13 +38,21 @@ export function networkHandlers({ host, delivery, owner, relays, saveSettings }:
     const mode = modeOf(settings)
     const connections = peer?.connections() ?? []
     const failure = host.failure()
-    const facts = { mode, state: host.state(), reachability: reachabilityOf(peer, mode), peers: connections.length, relays: relays() }
+    const facts = {
+      mode,
+      state: host.state(),
+      reachability: reachabilityOf(peer, mode),
+      peers: connections.length,
+      relays: relays(),
+    }
     return {
       ...facts,
       chosen: settings.network !== undefined || mode === 'manual',
       peerId: host.id,
       addresses: peer?.addresses() ?? [],
-      peerUrl: peer ? peerUrlOf(host.id, [...shortAddresses(host), ...activeRelays(settings).map((relay) => `${relay}/p2p-circuit`)]) : null,
+      peerUrl: peer
+        ? peerUrlOf(host.id, [...shortAddresses(host), ...activeRelays(settings).map((relay) => `${relay}/p2p-circuit`)])
+        : null,
       ipfs: settings.ipfs,
       listed: settings.listed,
       diagnosis: diagnose({
@@ -70,7 +78,8 @@ export function networkHandlers({ host, delivery, owner, relays, saveSettings }:
       return { items: peers.filter((peer) => seesAll || peer.isRelay || peer.contacts.length > 0), next: null }
     },
     async 'network.configure'({ mode, relays, ipfs, listed }, { account, caller }) {
-      if (caller !== 'local' && account !== owner) throw new VivimError('forbidden', 'Only the node’s owner can change its network.')
+      if (caller !== 'local' && account !== owner)
+        throw new VivimError('forbidden', 'Only the node’s owner can change its network.')
       const changes: Partial<PeerSettings> = {
         ...(mode === undefined ? {} : { network: mode }),
         ...(relays === undefined ? {} : { relays: [...new Set(relays)] }),

@@ -55,7 +55,8 @@ export function createPeerHost({ instance, failed, startPeer, options, settings:
       const started = await startPeer({ ...peerOptionsOf(settings, instance.did), ...options, key: instance.privateKey })
       peer = started
       for (const attach of attachments) await attach(started)
-      for (const address of bootstrapPeers(settings)) repeat(started, { everyMs: 60_000 }, () => started.connect(targetOf(address)))
+      for (const address of bootstrapPeers(settings))
+        repeat(started, { everyMs: 60_000 }, () => started.connect(targetOf(address)))
     } catch (error) {
       failure = error
       failed('starting the peer')(error)

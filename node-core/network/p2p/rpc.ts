@@ -41,7 +41,8 @@ export function handleLimited(peer: Peer, protocol: string, handler: (stream: Du
   const open = new Map<Duplex, string>()
   return peer.handle(protocol, (stream, from) => {
     const ofPeer = [...open.values()].filter((id) => id === from).length
-    if (open.size >= MAX_STREAMS || ofPeer >= MAX_STREAMS_PER_PEER) return void stream.destroy(new VivimError('too-many-requests'))
+    if (open.size >= MAX_STREAMS || ofPeer >= MAX_STREAMS_PER_PEER)
+      return void stream.destroy(new VivimError('too-many-requests'))
     open.set(stream, from)
     stream.once('close', () => open.delete(stream))
     handler(stream, from)

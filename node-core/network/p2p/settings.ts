@@ -7,7 +7,17 @@ import type { PeerOptions } from '../../ports/p2p.ts'
 
 export type PeerSettings = Pick<
   FeatureContext['config'],
-  'network' | 'roles' | 'p2pListen' | 'p2pAnnounce' | 'bootstrap' | 'relays' | 'stunServers' | 'ipfs' | 'ipfsBootstrap' | 'listed' | 'allowLoopbackPeers'
+  | 'network'
+  | 'roles'
+  | 'p2pListen'
+  | 'p2pAnnounce'
+  | 'bootstrap'
+  | 'relays'
+  | 'stunServers'
+  | 'ipfs'
+  | 'ipfsBootstrap'
+  | 'listed'
+  | 'allowLoopbackPeers'
 >
 
 const RELAY_PORT = 4748

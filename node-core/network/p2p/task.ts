@@ -12,7 +12,11 @@ const FIRST_RETRY_MS = 1000
 const MAX_RETRY_MS = 60_000
 
 /** Runs `work` now and then periodically, never concurrently, backing off after errors. Returns a function that requests a run. */
-export function repeat({ stopped }: Pick<Peer, 'stopped'>, { everyMs, gapMs = 200, onError }: Schedule, work: () => Promise<unknown>): () => void {
+export function repeat(
+  { stopped }: Pick<Peer, 'stopped'>,
+  { everyMs, gapMs = 200, onError }: Schedule,
+  work: () => Promise<unknown>,
+): () => void {
   let timer: NodeJS.Timeout | undefined
   let busy = false
   let requested = false

@@ -9,11 +9,18 @@ export interface Topic {
   leave(): void
 }
 
-const derive = (secret: Uint8Array, purpose: string): Buffer => createHmac('sha256', secret).update(`vivim/v1/${purpose}`).digest()
+const derive = (secret: Uint8Array, purpose: string): Buffer =>
+  createHmac('sha256', secret).update(`vivim/v1/${purpose}`).digest()
 export const topicName = (secret: Uint8Array): string => derive(secret, 'topic-name').toString('base64url')
 
 /** A message that does not decrypt is dropped and not forwarded. `onJoin` is unauthenticated: anyone can subscribe to a name. */
-export function joinTopic(peer: Peer, secret: Uint8Array, random: RandomBytes, onMessage: (message: Uint8Array) => void, onJoin: () => void = () => {}): Topic {
+export function joinTopic(
+  peer: Peer,
+  secret: Uint8Array,
+  random: RandomBytes,
+  onMessage: (message: Uint8Array) => void,
+  onJoin: () => void = () => {},
+): Topic {
   const name = topicName(secret)
   const sealer = AesSealer.from({ current: 0, keys: new Map([[0, createSecretKey(derive(secret, 'topic-key'))]]) }, random)
   const accept = (data: Uint8Array): boolean => {
@@ -24,5 +31,8 @@ export function joinTopic(peer: Peer, secret: Uint8Array, random: RandomBytes, o
       return false
     }
   }
-  return { leave: peer.gossip.subscribe(name, accept, onJoin), publish: (message) => peer.gossip.publish(name, sealer.seal(name, message)) }
+  return {
+    leave: peer.gossip.subscribe(name, accept, onJoin),
+    publish: (message) => peer.gossip.publish(name, sealer.seal(name, message)),
+  }
 }

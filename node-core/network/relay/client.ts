@@ -51,7 +51,12 @@ export function createRelayClient({ instance }: FeatureContext, host: PeerHost, 
     const connected = peer.isConnected(relay.id)
     const listed = host.settings().listed ? [...cards.values()].slice(0, MAX_LISTED_CARDS) : []
     // A plain circuit relay has no mailboxes.
-    status.mailbox = connected && (await callRpc(peer, relay, register, { cards: listed }).then(() => true, () => false))
+    status.mailbox =
+      connected &&
+      (await callRpc(peer, relay, register, { cards: listed }).then(
+        () => true,
+        () => false,
+      ))
     status.state = !failure ? 'connected' : connected ? 'refused' : 'unreachable'
     // A node that is no longer a member can still collect what was stored for it.
     if (status.mailbox || status.state === 'refused') await emptyMailbox(peer, relay)
@@ -74,11 +79,18 @@ export function createRelayClient({ instance }: FeatureContext, host: PeerHost, 
     throw isVivimError(cause, 'mailbox-full') ? cause : new VivimError('peer-unreachable', undefined, { cause })
   }
 
-  delivery.addTransport({ name: 'mailbox', mailbox: true, reaches: (to) => host.state() !== 'off' && to.relays.length > 0, send: leaveMessage })
+  delivery.addTransport({
+    name: 'mailbox',
+    mailbox: true,
+    reaches: (to) => host.state() !== 'off' && to.relays.length > 0,
+    send: leaveMessage,
+  })
   delivery.addResolver(async (account, signal) => {
     const peer = await host.settled()
     if (!peer) return undefined
-    const lookups = activeRelays(host.settings()).map((relay) => callRpc(peer, targetOf(relay), lookUp, account, signal).catch(() => null))
+    const lookups = activeRelays(host.settings()).map((relay) =>
+      callRpc(peer, targetOf(relay), lookUp, account, signal).catch(() => null),
+    )
     return (await Promise.all(lookups)).find((card) => card !== null)
   })
   delivery.onCard(({ account, bytes }) => {
@@ -103,6 +115,7 @@ export function createRelayClient({ instance }: FeatureContext, host: PeerHost, 
   })
 
   return {
-    status: () => host.settings().relays.map((address) => ({ address, state: 'unused', mailbox: false, ...links.get(address)?.status })),
+    status: () =>
+      host.settings().relays.map((address) => ({ address, state: 'unused', mailbox: false, ...links.get(address)?.status })),
   }
 }

@@ -11,7 +11,8 @@ import type { RelayStore } from './store.ts'
 type RelayContext = Pick<FeatureContext, 'config' | 'clock' | 'failed'>
 
 /** Members may hold a reservation and a mailbox. Anyone may reach a member. */
-export const isMember = ({ relayAllow }: RelayContext['config'], peer: string): boolean => relayAllow.length === 0 || relayAllow.includes(peer)
+export const isMember = ({ relayAllow }: RelayContext['config'], peer: string): boolean =>
+  relayAllow.length === 0 || relayAllow.includes(peer)
 
 export async function serveRelay(peer: Peer, store: RelayStore, { config, clock, failed }: RelayContext): Promise<void> {
   await serveRpc(peer, relayInfo, () => ({ stunPort: config.stunPort ?? null }))

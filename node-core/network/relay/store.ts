@@ -73,21 +73,38 @@ export function createRelayStore(storage: Transactor, clock: Clock, limits: Rela
   return {
     register: (peer, cards) =>
       storage.transaction(async (tx) => {
-        if ((await scalar(tx, 'SELECT count(*) AS n FROM mailbox WHERE peer <> ?', [peer])) >= MAX_MAILBOXES) throw new VivimError('quota-exceeded')
-        await tx.run('INSERT INTO mailbox VALUES (?, 0, 0, ?) ON CONFLICT (peer) DO UPDATE SET expires = excluded.expires', [peer, expiry()])
+        if ((await scalar(tx, 'SELECT count(*) AS n FROM mailbox WHERE peer <> ?', [peer])) >= MAX_MAILBOXES)
+          throw new VivimError('quota-exceeded')
+        await tx.run('INSERT INTO mailbox VALUES (?, 0, 0, ?) ON CONFLICT (peer) DO UPDATE SET expires = excluded.expires', [
+          peer,
+          expiry(),
+        ])
         await tx.run('DELETE FROM listing WHERE peer = ?', [peer])
         for (const { account, sequence, bytes } of cards)
-          await tx.run('INSERT INTO listing VALUES (?, ?, ?, ?, ?) ON CONFLICT DO NOTHING', [account, peer, sequence, expiry(), bytes])
+          await tx.run('INSERT INTO listing VALUES (?, ?, ?, ?, ?) ON CONFLICT DO NOTHING', [
+            account,
+            peer,
+            sequence,
+            expiry(),
+            bytes,
+          ])
       }),
     deposit: (peer, sender, message) =>
       storage.transaction(async (tx) => {
         if (message.length > MAX_MESSAGE_BYTES) throw new VivimError('too-large')
-        const box = await tx.get<{ id: number; used: number }>('SELECT last_id + 1 AS id, used FROM mailbox WHERE peer = ? AND expires > ?', [peer, clock.now()])
+        const box = await tx.get<{ id: number; used: number }>(
+          'SELECT last_id + 1 AS id, used FROM mailbox WHERE peer = ? AND expires > ?',
+          [peer, clock.now()],
+        )
         if (!box) throw new VivimError('not-found')
         const size = Math.max(message.length, MIN_CHARGE_BYTES)
         const bySender = await scalar(tx, 'SELECT sum(size) AS n FROM mail WHERE peer = ? AND sender = ?', [peer, sender])
         const total = await scalar(tx, 'SELECT sum(used) AS n FROM mailbox')
-        const room = Math.min(limits.mailboxBytes * SENDER_SHARE - bySender, limits.mailboxBytes - box.used, limits.mailboxTotalBytes - total)
+        const room = Math.min(
+          limits.mailboxBytes * SENDER_SHARE - bySender,
+          limits.mailboxBytes - box.used,
+          limits.mailboxTotalBytes - total,
+        )
         if (size > room) throw new VivimError('mailbox-full')
         await tx.run('INSERT INTO mail VALUES (?, ?, ?, ?, ?, ?)', [peer, box.id, sender, size, expiry(), message])
         await tx.run('UPDATE mailbox SET last_id = ?, used = used + ? WHERE peer = ?', [box.id, size, peer])

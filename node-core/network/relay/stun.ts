@@ -8,7 +8,10 @@ export async function findStunServers(host: PeerHost): Promise<string[]> {
   const { stunServers, relays } = host.settings()
   if (stunServers.length > 0) return stunServers.map((server) => `stun:${server}`)
   const connections = peer.connections()
-  const routes = [...relays, ...connections.flatMap(({ path, address }) => (path === 'relay' ? address.split('/p2p-circuit', 1) : []))]
+  const routes = [
+    ...relays,
+    ...connections.flatMap(({ path, address }) => (path === 'relay' ? address.split('/p2p-circuit', 1) : [])),
+  ]
   const inUse = connections.filter(({ id }) => routes.some((route) => route.endsWith(id))).slice(0, 8)
   const found = inUse.map(async ({ id, address }) => {
     const info = await callRpc(peer, { id }, relayInfo, null, within(peer, 5000)).catch(() => undefined)
