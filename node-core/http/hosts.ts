@@ -20,6 +20,8 @@ export interface HostNames {
   readonly host?: string
   /** The node's public origin. Its host is allowed for same-origin requests. */
   readonly publicUrl?: string | undefined
+  /** A second public origin that can change, such as a tunnel's. */
+  readonly currentUrl?: () => string | undefined
   /** The current certificate's names, allowed only over TLS. */
   readonly certified?: () => readonly string[]
 }
@@ -28,12 +30,12 @@ export interface HostNames {
  * Listening IP addresses are allowed, since they cannot be rebound. Over TLS, certificate names are allowed on any port,
  * since a container or router may remap it.
  */
-export function createHosts(port: number, { names, host = '127.0.0.1', publicUrl, certified = () => [] }: HostNames): Hosts {
+export function createHosts(port: number, { names, host = '127.0.0.1', publicUrl, currentUrl, certified = () => [] }: HostNames): Hosts {
   const loopback = new Set([`127.0.0.1:${port}`, `localhost:${port}`, `[::1]:${port}`])
   const literal = (address: string): string => `${address.includes(':') ? `[${address}]` : address}:${port}`.toLowerCase()
   const every = isEveryAddress(host)
   const others = new Set(names.map((name) => name.toLowerCase()))
-  const own = publicUrl === undefined ? undefined : new URL(publicUrl)
+  const publicOrigins = (name: string) => [publicUrl, currentUrl?.()].filter((url) => url && new URL(url).host === name)
   let addresses = every ? machineAddresses() : [host]
   /** Browsers omit the scheme's default port. */
   const listened = (name: string, secure: boolean): boolean => {
@@ -41,7 +43,7 @@ export function createHosts(port: number, { names, host = '127.0.0.1', publicUrl
     return addresses.some((one) => literal(one) === whole) || (secure && certified().some((one) => covers(one, name)))
   }
   const known = (name: string, secure: boolean): boolean => {
-    if (loopback.has(name) || others.has(name) || name === own?.host || listened(name, secure)) return true
+    if (loopback.has(name) || others.has(name) || publicOrigins(name).length > 0 || listened(name, secure)) return true
     if (!every) return false
     // A machine that moves to another network gets another address.
     addresses = machineAddresses()
@@ -55,7 +57,7 @@ export function createHosts(port: number, { names, host = '127.0.0.1', publicUrl
       if (!known(name, secure)) throw new VivimError('foreign-host')
       // Allow only same-origin requests.
       if (origin === undefined || origin === `${secure ? 'https' : 'http'}://${name}`) return
-      if (name === own?.host && origin === own.origin) return
+      if (publicOrigins(name).includes(origin)) return
       // A proxy may terminate TLS without sending forwarding headers.
       if (!secure && !local && others.has(name) && origin === `https://${name}`) return
       throw new VivimError('foreign-origin')

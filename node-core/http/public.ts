@@ -1,4 +1,5 @@
 /** Routes outside the API contract: docs, DID documents, health checks, metrics and the UI. */
+import type { RateLimit } from './rate-limit.ts'
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { FastifyInstance, FastifyRequest, RouteHandlerMethod } from 'fastify'
 import { webDocument } from '../contract/did-document.ts'
@@ -9,7 +10,6 @@ import { openRoutes } from '../contract/open-routes.ts'
 import { openApi } from '../contract/openapi.ts'
 import { openApiPage, pageStyle } from '../contract/openapi-page.ts'
 import { stylePolicy } from './headers.ts'
-import { isLoopbackAddress } from './hosts.ts'
 import type { Metrics } from './metrics.ts'
 import { sendPage } from './page.ts'
 
@@ -21,8 +21,9 @@ export interface PublicRouteDeps {
   readonly metrics: Metrics
   /** Bearer token for remote access to `/metrics`, which is otherwise local only. */
   readonly metricsToken: string | undefined
-  readonly isLoopbackName: (request: FastifyRequest) => boolean
-  readonly isLocal: (request: FastifyRequest) => boolean
+  /** Whether a request comes from this machine, and not through a proxy. */
+  readonly isDirect: (request: FastifyRequest) => boolean
+  readonly rateLimit: RateLimit
   /** Directory of the built UI. */
   readonly page: string | undefined
   /** The node's DID. */
@@ -30,12 +31,16 @@ export interface PublicRouteDeps {
   readonly accounts: () => readonly Did[]
   /** The account's current root key, which is its DID until rotated. */
   readonly rootOf: (account: Did) => Did
-  readonly publicUrl: string | undefined
+  readonly publicUrl: () => string | undefined
+  readonly describeInstance: (() => object) | undefined
   /** An account's public record. Error: `not-found`. */
   readonly recordOf: (account: Did) => Promise<object>
   /** Throws the error for an unmatched API route. */
   readonly refuse: (request: FastifyRequest) => Promise<never>
 }
+
+/** Probes must not fail under load, and the UI's files are static. */
+const unlimited: readonly string[] = ['healthz', 'readyz', 'page']
 
 export function addPublicRoutes(app: FastifyInstance, needs: PublicRouteDeps): void {
   const { methods, version, metrics } = needs
@@ -47,10 +52,11 @@ export function addPublicRoutes(app: FastifyInstance, needs: PublicRouteDeps): v
       url,
       exposeHeadRoute: false,
       handler,
-      onRequest(request, _reply, done) {
+      onRequest(request, reply, done) {
         request.meter = meter
         request.methodName = name
-        done()
+        if (unlimited.includes(name)) done()
+        else needs.rateLimit(request, reply).then(() => done(), done)
       },
     })
   }
@@ -71,14 +77,15 @@ export function addPublicRoutes(app: FastifyInstance, needs: PublicRouteDeps): v
   })
   const isHere = (did: unknown): did is Did => needs.accounts().some((one) => one === did)
   // The `onRequest` hook has already validated `hostName`.
-  route('did', async (request) => webDocument(request.hostName, needs.instance, { url: needs.publicUrl }))
+  route('did', async (request) => webDocument(request.hostName, needs.instance, { url: needs.publicUrl() }))
   route('actor-did', async (request) => {
     const { did } = request.params as { did?: unknown }
     if (!isHere(did)) throw new VivimError('not-found')
-    return webDocument(request.hostName, did, { path: ['actor', did], key: needs.rootOf(did), url: needs.publicUrl })
+    return webDocument(request.hostName, did, { path: ['actor', did], key: needs.rootOf(did), url: needs.publicUrl() })
   })
   route('account-record', async (request) => {
     const { did } = request.query as { did?: unknown }
+    if (did === undefined && needs.describeInstance) return needs.describeInstance()
     if (!isHere(did)) throw new VivimError('not-found')
     return needs.recordOf(did)
   })
@@ -93,19 +100,10 @@ export function addPublicRoutes(app: FastifyInstance, needs: PublicRouteDeps): v
   })
 }
 
-/** A local proxy makes every client appear to be loopback, so also check the Host and forwarding headers. */
-function mayReadMetrics(request: FastifyRequest, { metricsToken, isLoopbackName, isLocal }: PublicRouteDeps): boolean {
-  const { authorization, forwarded, 'x-forwarded-for': forwardedFor } = request.headers
+function mayReadMetrics(request: FastifyRequest, { metricsToken, isDirect }: PublicRouteDeps): boolean {
+  const { authorization } = request.headers
   if (metricsToken !== undefined && authorization !== undefined && equal(authorization, `Bearer ${metricsToken}`)) return true
-  if (isLocal(request)) return true
-  const { remoteAddress, localAddress } = request.raw.socket
-  return (
-    isLoopbackAddress(remoteAddress) &&
-    isLoopbackAddress(localAddress) &&
-    isLoopbackName(request) &&
-    forwarded === undefined &&
-    forwardedFor === undefined
-  )
+  return isDirect(request)
 }
 
 const digest = (text: string): Uint8Array => createHash('sha256').update(text).digest()

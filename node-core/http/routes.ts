@@ -1,4 +1,5 @@
 /** The contract's methods as routes. */
+import type { RateLimit } from './rate-limit.ts'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { VivimError } from '../contract/errors.ts'
 import { addressOf, type Download, Encoded, type FilesBody, type Method, type UploadBody } from '../contract/method.ts'
@@ -16,6 +17,8 @@ export interface RouteDeps {
   readonly metrics: Metrics
   /** Sets the request's caller or throws. */
   readonly identify: (request: FastifyRequest, method: Method) => void | Promise<void>
+  /** Applies to methods that need no authentication. */
+  readonly rateLimit: RateLimit
   readonly stopping: AbortSignal
   readonly after: After
   readonly limits: { readonly upload: number; readonly streamsOfSession: number; readonly streams: number }
@@ -48,10 +51,10 @@ function addRoute(app: FastifyInstance, name: string, method: Method, needs: Rou
     exposeHeadRoute: false,
     ...(method.cbor ? { bodyLimit: largeBody } : {}),
     // Authorize before reading the body.
-    onRequest(request, _reply, done) {
+    onRequest(request, reply, done) {
       request.meter = meter
       request.methodName = name
-      if (method.callers === 'open') return done()
+      if (method.callers === 'open') return void needs.rateLimit(request, reply).then(() => done(), done)
       settle(
         () => needs.identify(request, method),
         () => authorize(method, request.caller),

@@ -3,6 +3,7 @@
  * parses requests, then passes them to `dispatch`.
  */
 
+import { rateLimits } from './rate-limit.ts'
 import { chmod } from 'node:fs/promises'
 import type { IncomingMessage, Server } from 'node:http'
 import type { Server as SecureServer } from 'node:https'
@@ -40,6 +41,8 @@ export interface HttpConfig {
   /** Addresses and ranges of proxies whose `X-Forwarded-*` headers are trusted. */
   readonly trustedProxies?: readonly string[]
   readonly metricsToken?: string | undefined
+  /** Unauthenticated requests per minute and client address. Unlimited if absent. */
+  readonly rateLimit?: number
   /** Maximum upload size in bytes. */
   readonly uploadLimit: number
   /** Whether to log successful requests too. */
@@ -63,6 +66,10 @@ export interface HttpDeps {
   readonly rootOf: (account: Did) => Did
   /** An account's public record. Error: `not-found`. */
   readonly recordOf: (account: Did) => Promise<object>
+  /** The public origin, where it can change at run time. The configured one stays valid too. */
+  readonly publicUrl?: () => string | undefined
+  /** The document at `/.well-known/vivim`. */
+  readonly describeInstance?: () => object
   /** Whether the node is ready to serve data. */
   readonly ready: () => boolean
   /** If set, TLS is required except for loopback clients and trusted proxies. */
@@ -103,7 +110,16 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
   const isLocal = (request: { raw: IncomingMessage }) => localSockets.has(request.raw.socket)
   const trusted = addressList(config.trustedProxies ?? [])
   const certified = () => needs.tls?.names ?? []
-  let hosts: Hosts = createHosts(config.port, { ...config, certified })
+  const currentUrl = needs.publicUrl ?? (() => config.publicUrl)
+  let hosts: Hosts = createHosts(config.port, { ...config, certified, currentUrl })
+  /** A local proxy makes every client appear to be loopback, so the Host and forwarding headers count too. */
+  const isDirect = ({ raw, headers }: FastifyRequest): boolean =>
+    isLocal({ raw }) ||
+    (isLoopbackAddress(raw.socket.remoteAddress) &&
+      isLoopbackAddress(raw.socket.localAddress) &&
+      hosts.isLoopback(headers.host) &&
+      headers.forwarded === undefined &&
+      headers['x-forwarded-for'] === undefined)
   const hostsOf = (request: FastifyRequest): Hosts => (isLocal(request) ? localHosts : hosts)
   const refuse = unmatchedRouteHandler(dispatch.methods, (request) =>
     identify(request, isLocal(request), true, sessions, accounts),
@@ -126,6 +142,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
   let secure: SecureServer | undefined
   const app = fastify({
     bodyLimit,
+    trustProxy: config.trustedProxies?.length ? trusted : false,
     exposeHeadRoutes: false,
     // Match paths exactly.
     routerOptions: { caseSensitive: true, ignoreTrailingSlash: false, maxParamLength: 200 },
@@ -192,7 +209,10 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     for (const [name, value] of Object.entries(commonHeaders)) if (!reply.hasHeader(name)) reply.header(name, value)
     done(null, payload)
   })
+  const newRateLimit = await rateLimits(app, config.rateLimit ?? Number.MAX_SAFE_INTEGER, isDirect)
+  const publicRateLimit = newRateLimit()
   addRoutes(app, {
+    rateLimit: newRateLimit(),
     dispatch,
     metrics,
     after,
@@ -206,17 +226,26 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     ready: needs.ready,
     metrics,
     metricsToken: config.metricsToken,
-    isLoopbackName: (request) => hosts.isLoopback(request.headers.host),
-    isLocal,
+    isDirect,
+    rateLimit: publicRateLimit,
     page: config.page,
     instance: needs.instance,
     accounts,
     rootOf: needs.rootOf,
-    publicUrl: config.publicUrl,
+    publicUrl: currentUrl,
+    describeInstance: needs.describeInstance,
     recordOf: needs.recordOf,
     refuse,
   })
-  for (const routes of needs.routes ?? []) app.register(routes)
+  const publicMeter = metrics.meter('public', true)
+  app.register(async (scope) => {
+    scope.addHook('onRequest', (request, reply) => {
+      request.meter = publicMeter
+      request.methodName = request.routeOptions.url ?? 'public'
+      return publicRateLimit(request, reply)
+    })
+    for (const routes of needs.routes ?? []) scope.register(routes)
+  })
   await app.ready()
 
   const servers: (Server | SecureServer)[] = []
@@ -260,7 +289,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
       }
       const address = door.address()
       const port = typeof address === 'object' && address ? address.port : config.port
-      hosts = createHosts(port, { ...config, certified })
+      hosts = createHosts(port, { ...config, certified, currentUrl })
       const secureUrl = ({ headers, socket }: IncomingMessage): string => {
         const { localAddress: at = '' } = socket
         const named = headers.host?.toLowerCase()

@@ -27,6 +27,8 @@ export interface HttpRequest {
   readonly headers?: Record<string, string> | ((url: URL) => Record<string, string> | Promise<Record<string, string>>)
   /** Maximum response size in bytes. */
   readonly limit: number
+  /** Total time in milliseconds. Defaults to ten seconds. */
+  readonly timeout?: number
   readonly signal?: AbortSignal | undefined
 }
 export interface HttpResponse extends WebResponse {
@@ -37,4 +39,12 @@ export interface HttpResponse extends WebResponse {
 export interface HttpClient extends Web {
   /** Returns the response whatever its status. Errors: `bad-request`, `forbidden`, `too-large`, `peer-unreachable`. */
   request(url: string, request: HttpRequest): Promise<HttpResponse>
+  /** Throws what `request` would throw before it connects. */
+  check(url: string): Promise<void>
 }
+
+/** A name's TXT records; none if the lookup fails. */
+export type TxtLookup = (name: string) => Promise<string[]>
+
+/** Whether a host name without a port stands for this machine, whatever DNS says. */
+export const isLoopbackHost = (host: string): boolean => /^(localhost|127(\.\d{1,3}){3}|::1|\[::1\])$/.test(host)

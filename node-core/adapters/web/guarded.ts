@@ -1,19 +1,24 @@
 /**
  * SSRF-safe HTTP client for untrusted URLs.
- * Invariants: HTTPS to public addresses only. Every resolved address is checked and the connection is pinned to one, which
+ * Invariants: HTTPS to public addresses only. Every resolved address is checked and the connection is pinned to those, which
  * prevents DNS rebinding. Redirects are rechecked, limited and cannot loop. Responses have size and time limits.
  */
-import { lookup } from 'node:dns/promises'
-import { request } from 'node:https'
+import { setMaxListeners } from 'node:events'
+import { type Agent, request as send } from 'node:http'
 import { isIP } from 'node:net'
-import { VivimError } from '../../contract/errors.ts'
-import type { DnsResolver, Web, WebResponse } from '../../ports/web.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { type DnsResolver, type HttpClient, type HttpRequest, type HttpResponse, isLoopbackHost } from '../../ports/web.ts'
 import { isPublicAddress } from './addresses.ts'
+import { createAgent, type Dialer, directDialer, withDeadline } from './connections.ts'
 
 export interface GuardedDeps {
   names: DnsResolver
-  /** Address policy. Defaults to public addresses; tests override it for local servers. */
-  allows?: (address: string) => boolean
+  dial?: Dialer
+  /** Permits HTTP and HTTPS to `localhost` and to loopback IP addresses, but not to other names that resolve to them. */
+  loopback?: boolean
+  /** Throws to refuse a URL. Called for every redirect too. */
+  permit?(url: URL): void
+  userAgent?: string
   /** Trusted CA certificates, as PEM. */
   authorities?: string
   /** Total timeout in milliseconds, including redirects. */
@@ -23,93 +28,106 @@ const REDIRECTS = 5
 const TIMEOUT_MS = 10_000
 const redirectStatuses = new Set([301, 302, 303, 307, 308])
 
-/** The system DNS resolver. */
-export const systemResolver: DnsResolver = {
-  addressesOf: async (host) => (await lookup(host, { all: true })).map(({ address }) => address),
-}
+export function createGuardedWeb(deps: GuardedDeps): HttpClient & { close(): void } {
+  const { names, dial = directDialer, loopback = false, userAgent = 'VIVIM', time = TIMEOUT_MS } = deps
+  const closing = new AbortController()
+  setMaxListeners(0, closing.signal)
+  const pool = { addressesOf, dial, ca: deps.authorities, closed: closing.signal }
+  const [plain, secure] = [createAgent(false, pool), createAgent(true, pool)]
 
-export function createGuardedWeb({ names, allows = isPublicAddress, authorities, time = TIMEOUT_MS }: GuardedDeps): Web {
-  /** Picks the address to connect to. Rejects the host if any of its addresses is disallowed. */
-  async function addressOf(url: URL): Promise<string> {
-    const host = url.hostname.replace(/^\[(.*)\]$/, '$1')
-    const addresses = isIP(host)
-      ? [host]
-      : await names.addressesOf(host).catch((cause: unknown) => {
-          throw new VivimError('unavailable', 'The host name could not be resolved.', { cause })
+  /** Rejects the host if any of its addresses is disallowed. */
+  async function addressesOf(host: string): Promise<string[]> {
+    if (loopback && isLoopbackHost(host)) return isIP(host) ? [host] : ['127.0.0.1', '::1']
+    const addresses = isIP(host) ? [host] : await names.addressesOf(host).catch(() => [])
+    if (addresses.length === 0) throw new VivimError('peer-unreachable', 'The host name could not be resolved.')
+    if (!addresses.every(isPublicAddress)) throw new VivimError('forbidden', 'That address is not on the public internet.')
+    return addresses
+  }
+
+  function parseUrl(text: string, base?: URL): URL {
+    const url = URL.parse(text, base?.href)
+    const supported = url?.protocol === 'https:' || (url?.protocol === 'http:' && loopback && isLoopbackHost(url.hostname))
+    if (!supported || url.username !== '' || url.password !== '')
+      throw new VivimError('bad-request', 'Only HTTPS URLs without credentials are supported.')
+    url.hash = ''
+    deps.permit?.(url)
+    return url
+  }
+
+  const request = (text: string, { headers, body, limit, signal: outer, timeout = time }: HttpRequest): Promise<HttpResponse> =>
+    withDeadline(timeout, outer, async (signal) => {
+      const seen = new Set<string>()
+      for (let url = parseUrl(text); seen.size <= REDIRECTS && !seen.has(url.href); ) {
+        seen.add(url.href)
+        const response = await exchange(url, {
+          ...{ body, limit, signal, agent: url.protocol === 'https:' ? secure : plain },
+          headers: { 'user-agent': userAgent, ...(typeof headers === 'function' ? await headers(url) : headers) },
         })
-    const [first] = addresses
-    if (first === undefined) throw new VivimError('unavailable', 'The host name could not be resolved.')
-    if (!addresses.every(allows)) throw new VivimError('forbidden', 'That address is not on the public internet.')
-    return first
-  }
-
-  function once(url: URL, address: string, accept: string, limit: number, signal: AbortSignal) {
-    return new Promise<{ body: Uint8Array } | { location: string }>((resolve, reject) => {
-      const fail = (cause: unknown) =>
-        reject(cause instanceof VivimError ? cause : new VivimError('unavailable', 'The host is not responding.', { cause }))
-      const asking = request(
-        url,
-        {
-          agent: false,
-          signal,
-          headers: { accept },
-          lookup: (_host, options, found) => {
-            const family = isIP(address)
-            if (options.all) found(null, [{ address, family }])
-            else found(null, address, family)
-          },
-          ...(authorities === undefined ? {} : { ca: authorities }),
-        },
-        (answer) => {
-          const { statusCode = 0, headers } = answer
-          answer.on('error', fail)
-          const refuse = (error: VivimError) => {
-            answer.destroy()
-            fail(error)
-          }
-          if (redirectStatuses.has(statusCode)) {
-            answer.destroy()
-            if (headers.location === undefined) fail(new VivimError('not-found'))
-            else resolve({ location: headers.location })
-            return
-          }
-          if (statusCode !== 200) return refuse(new VivimError('not-found', `The server returned HTTP ${statusCode}.`))
-          const pieces: Uint8Array[] = []
-          let size = 0
-          answer.on('data', (piece: Uint8Array) => {
-            size += piece.length
-            if (size > limit) refuse(new VivimError('too-large', 'The response is too large.'))
-            else pieces.push(piece)
-          })
-          answer.on('end', () => resolve({ body: Buffer.concat(pieces) }))
-        },
-      )
-      asking.on('error', fail)
-      asking.end()
+        const { location } = response.headers
+        if (body !== undefined || !redirectStatuses.has(response.status) || typeof location !== 'string') return response
+        url = parseUrl(location, url)
+      }
+      throw new VivimError('peer-unreachable', 'Too many redirects.')
     })
-  }
 
   return {
-    async get(text, { accept, limit, signal }): Promise<WebResponse> {
-      const whole = AbortSignal.any([signal, AbortSignal.timeout(time)])
-      const seen = new Set<string>()
-      for (let url = parseHttpsUrl(text); seen.size <= REDIRECTS; ) {
-        if (seen.has(url.href)) break
-        seen.add(url.href)
-        const answer = await once(url, await addressOf(url), accept, limit, whole)
-        if ('body' in answer) return { url: url.href, body: answer.body }
-        url = parseHttpsUrl(answer.location, url)
-      }
-      throw new VivimError('unavailable', 'Too many redirects.')
+    request,
+    check: async (url) => void (await addressesOf(parseUrl(url).hostname.replace(/^\[(.*)\]$/, '$1'))),
+    async get(url, { accept, limit, signal }) {
+      const response = await request(url, { headers: { accept, connection: 'close' }, limit, signal }).catch((cause: unknown) => {
+        throw isVivimError(cause, 'peer-unreachable') ? new VivimError('unavailable', cause.detail, { cause }) : cause
+      })
+      if (response.status !== 200) throw new VivimError('not-found', `The server returned HTTP ${response.status}.`)
+      return response
+    },
+    close() {
+      closing.abort()
+      plain.destroy()
+      secure.destroy()
     },
   }
 }
 
-/** Parses an HTTPS URL that has no credentials. Error: `bad-request`. */
-function parseHttpsUrl(text: string, base?: URL): URL {
-  const url = URL.parse(text, base?.href)
-  if (url?.protocol !== 'https:' || url.username !== '' || url.password !== '')
-    throw new VivimError('bad-request', 'Only HTTPS URLs without credentials are supported.')
-  url.hash = ''
-  return url
+interface Exchange {
+  agent: Agent
+  headers: Record<string, string>
+  body: Uint8Array | string | undefined
+  limit: number
+  signal: AbortSignal
+}
+
+function exchange(url: URL, options: Exchange): Promise<HttpResponse> {
+  const { agent, headers, body, limit, signal } = options
+  return new Promise((resolve, reject) => {
+    const fail = (cause: unknown): void =>
+      reject(isVivimError(cause) ? cause : new VivimError('peer-unreachable', 'The host is not responding.', { cause }))
+    if (signal.aborted) return fail(signal.reason)
+    let responded = false
+    const request = send(url, { agent, headers, method: body === undefined ? 'GET' : 'POST' }, (response) => {
+      responded = true
+      const { statusCode: status = 0 } = response
+      const pieces: Uint8Array[] = []
+      let size = 0
+      const finish = (): void => resolve({ url: url.href, status, headers: response.headers, body: Buffer.concat(pieces) })
+      response.on('error', fail).on('end', finish)
+      response.on('data', (piece: Uint8Array) => {
+        size += piece.length
+        if (size <= limit) return void pieces.push(piece)
+        // A long error page must not hide its status.
+        if (status >= 300) finish()
+        else fail(new VivimError('too-large', 'The response is too large.'))
+        response.destroy()
+      })
+    })
+    signal.addEventListener('abort', () => {
+      fail(signal.reason)
+      request.destroy()
+    })
+    request.on('error', (error: NodeJS.ErrnoException) => {
+      // The server closed an idle connection just as it was reused.
+      if (request.reusedSocket && !responded && error.code === 'ECONNRESET') exchange(url, options).then(resolve, reject)
+      else fail(error)
+    })
+    request.end(body)
+  })
 }

@@ -27,7 +27,7 @@ export const delivery = defineMethods({
   'delivery.status': {
     ...reads,
     http: 'GET /api/v1/delivery',
-    summary: 'The home node, and the number of pending and failed deliveries with the oldest 100 of each.',
+    summary: 'The home node, and the number of pending and failed deliveries with the latest 100 of each.',
     input: z.strictObject({}),
     output: z.object({
       enabled: z.boolean().describe('Whether this node exchanges messages with other nodes.'),

@@ -154,8 +154,8 @@ export interface Network {
   /** The inbox. Resolves once the message is handled, with the encrypted reply if it was a request. Throws `VivimError`. */
   receive(envelope: Uint8Array): Promise<Uint8Array | undefined>
   setBridge(bridge: Bridge): void
-  /** The inbox for a message that the bridge has verified: filters, limits, validates, deduplicates and handles it. */
-  accept<Body>(kind: MessageKind<Body>, message: Incoming<Body>): Promise<void>
+  /** The inbox for a message that the bridge has verified: filters, validates and handles it. False for a duplicate. */
+  accept<Body>(kind: MessageKind<Body>, message: Incoming<Body>): Promise<boolean>
 }
 
 export interface Delivery extends Messaging, Cryptography, Network {}

@@ -1,0 +1,65 @@
+/** Keep-alive connection pools. Every socket comes from the dialer, and goes to an address that was checked. */
+import { once } from 'node:events'
+import { Agent } from 'node:http'
+import { Agent as SecureAgent } from 'node:https'
+import { connect, isIP, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
+
+/** Opens a connection to one of `addresses`. A SOCKS client fits here. */
+export type Dialer = (target: { host: string; port: number; addresses: readonly string[] }, signal: AbortSignal) => Promise<Socket>
+
+const CONNECT_TIMEOUT_MS = 10_000
+const pooling = { keepAlive: true, maxFreeSockets: 8, timeout: 20_000 } as const
+
+export const directDialer: Dialer = async ({ host, port, addresses }, signal) => {
+  const pinned = addresses.map((address) => ({ address, family: isIP(address) }))
+  const socket = connect({
+    ...{ host, port, noDelay: true, autoSelectFamily: true },
+    lookup: (_host, _options, found) => process.nextTick(found, null, pinned),
+  })
+  try {
+    await once(socket, 'connect', { signal })
+    return socket
+  } catch (error) {
+    socket.destroy()
+    throw error
+  }
+}
+
+export function createAgent(
+  secure: boolean,
+  deps: { addressesOf(host: string): Promise<string[]>; dial: Dialer; ca: string | undefined; closed: AbortSignal },
+): Agent {
+  async function open(host: string, port: number): Promise<Socket> {
+    const addresses = await deps.addressesOf(host)
+    const socket = await withDeadline(CONNECT_TIMEOUT_MS, deps.closed, (signal) => deps.dial({ host, port, addresses }, signal))
+    return secure ? connectTls({ socket, host, ca: deps.ca, servername: isIP(host) ? undefined : host }) : socket
+  }
+  const agent = secure ? new SecureAgent(pooling) : new Agent(pooling)
+  agent.createConnection = ({ host, port }, callback) => {
+    // The typings require a socket even with an error.
+    const done = callback as (error: Error | null, socket?: Socket) => void
+    open(host ?? '', Number(port)).then((socket) => done(null, socket), done)
+    return undefined
+  }
+  return agent
+}
+
+/** Unlike `AbortSignal.any`, leaves nothing attached to a long-lived `outer` signal. */
+export async function withDeadline<T>(
+  milliseconds: number,
+  outer: AbortSignal | undefined,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const controller = new AbortController()
+  const abort = (): void => controller.abort()
+  const timer = setTimeout(abort, milliseconds)
+  if (outer?.aborted) abort()
+  outer?.addEventListener('abort', abort)
+  try {
+    return await work(controller.signal)
+  } finally {
+    clearTimeout(timer)
+    outer?.removeEventListener('abort', abort)
+  }
+}

@@ -1,0 +1,122 @@
+/**
+ * The cards that an account knows. Every card goes to an evictable table. Cards of people whom the account writes to are
+ * also saved in its log, so that they sync, and so that strangers cannot grow the log.
+ */
+import { setImmediate } from 'node:timers/promises'
+import { z } from 'zod'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import { defineCollection } from '../../features/records/index.ts'
+import { type Card, compareCards, parseCard, revokes, rootCount } from './card.ts'
+import { anyBytes, fromCbor, toCbor, toText } from './encoding.ts'
+import type { Identities } from './identities.ts'
+import { type ActorId, isDid } from './message.ts'
+import { keyedLock, type Tasks } from './tasks.ts'
+import type { Contact } from './types.ts'
+
+const MAX_REVOCATIONS = 64
+const SAVE_DELAY_MS = 60_000
+const storedSchema = z.object({ bytes: anyBytes, revoked: z.array(z.string()) })
+type Stored = z.infer<typeof storedSchema>
+const toStored = ({ bytes, revoked }: Card): Stored => ({ bytes, revoked: [...revoked] })
+const fromStored = ({ bytes, revoked }: Stored): Card => ({ ...parseCard(bytes), revoked })
+
+/** The newer card, with the revocations of both. Those made under a root key that has since been replaced are dropped. */
+function mergeCards(a: Card, b: Card): Card {
+  const [older, newer] = compareCards(a, b) > 0 ? [b, a] : [a, b]
+  const kept = rootCount(older) < rootCount(newer) ? [] : older.revoked
+  return { ...newer, revoked: [...new Set([...kept, ...newer.revoked])].slice(-MAX_REVOCATIONS) }
+}
+const sameRevocations = (a: Card, b: Card): boolean => a.revoked.every((one) => b.revoked.includes(one))
+
+const savedCards = defineCollection({
+  name: 'delivery.contact',
+  schema: storedSchema,
+  merge: (older, newer) => toStored(mergeCards(fromStored(older), fromStored(newer))),
+})
+
+export type Contacts = ReturnType<typeof createContacts>
+
+export function createContacts(context: FeatureContext, identities: Identities, tasks: Tasks, grew: (account: Did, rows: number) => void) {
+  const { reader, writer, clock } = context
+  const locked = keyedLock()
+  const unsaved = new Map<Did, Set<Did>>()
+
+  function rowOf(account: Did, who: Did) {
+    const { id } = context.accountOf(account)
+    const { keyed, sealer } = context.keysOf(id)
+    const name = keyed('delivery-contact', who)
+    return { id, name, sealer, associatedData: `delivery_contact/${account}/${toText(name)}` }
+  }
+  async function read(account: Did, who: Did): Promise<{ best: Card | undefined; saved: Card | undefined }> {
+    const { id, name, sealer, associatedData } = rowOf(account, who)
+    const row = await reader.get<{ sealed: Uint8Array }>('SELECT sealed FROM delivery_contact WHERE account = ? AND name = ?', [id, name])
+    const cached = row && fromStored(fromCbor(storedSchema, sealer.open(associatedData, row.sealed), 'storage-corrupt'))
+    const record = await context.records(account).get(savedCards, who)
+    const saved = record && fromStored(record)
+    const own = (await identities.canSign(who)) ? parseCard((await identities.signer(who)).card.bytes) : undefined
+    const cards = [saved, cached, own].filter((card) => card !== undefined)
+    return { saved, best: cards.length > 0 ? cards.reduce(mergeCards) : undefined }
+  }
+  const get = async (account: Did, who: ActorId): Promise<Card | undefined> => (isDid(who) ? (await read(account, who)).best : undefined)
+
+  /** Saves cards in the background. A change of multiaddrs alone is not worth a log event. */
+  function save(account: Did, people: readonly ActorId[]): void {
+    const waiting = unsaved.get(account) ?? new Set()
+    unsaved.set(account, waiting)
+    for (const who of people) if (isDid(who) && who !== account) waiting.add(who)
+    if (waiting.size === 0) return
+    tasks.run(`contacts ${account}`, async () => {
+      if (!(await identities.canSign(account))) return waiting.clear()
+      while (waiting.size > 0) {
+        const some = [...waiting.values().take(64)]
+        await context.records(account).update(async (batch) => {
+          for (const who of some) {
+            waiting.delete(who)
+            const { best, saved } = await read(account, who)
+            if (best && !(best.term === saved?.term && sameRevocations(best, saved))) batch.put(savedCards, who, toStored(best))
+          }
+        })
+        await setImmediate()
+      }
+    })
+  }
+
+  return {
+    ...{ get, save },
+    /** Remembers a verified card, and returns the best one known. Error: `proof-invalid` if its signer was revoked. */
+    learn: (account: Did, card: Card): Promise<Card> =>
+      locked(`${account} ${card.account}`, async () => {
+        const { best: known, saved } = await read(account, card.account)
+        if (known && revokes(known, card)) throw new VivimError('proof-invalid', 'The signing device was revoked.')
+        if (known && compareCards(card, known) <= 0 && sameRevocations(card, known)) return known
+        const best = known ? mergeCards(known, card) : card
+        const { id, name, sealer, associatedData } = rowOf(account, card.account)
+        await writer.execute([
+          {
+            sql: `INSERT INTO delivery_contact (account, name, created, sealed) VALUES (?, ?, ?, ?)
+              ON CONFLICT (account, name) DO UPDATE SET created = excluded.created, sealed = excluded.sealed`,
+            parameters: [id, name, clock.now(), sealer.seal(associatedData, toCbor(toStored(best)))],
+          },
+        ])
+        grew(account, 1)
+        // Delayed, so that a contact who keeps changing its card cannot flood the log.
+        if (saved) tasks.later(`contact ${account} ${card.account}`, SAVE_DELAY_MS, async () => save(account, [card.account]))
+        return best
+      }),
+    savedIds,
+    async saved(account: Did): Promise<Contact[]> {
+      const cards: Contact[] = []
+      for (const who of await savedIds(account)) {
+        const card = await get(account, who)
+        if (card && cards.push(card) % 64 === 0) await setImmediate()
+      }
+      return cards
+    },
+  }
+
+  async function savedIds(account: Did): Promise<ActorId[]> {
+    return (await context.records(account).all(savedCards)).map(({ key }) => key)
+  }
+}

@@ -1,0 +1,56 @@
+/** Collects from the log what others need in order to trust this node's device key. */
+import { revocationSchema } from '../../contract/events.ts'
+import type { Did } from '../../contract/ids.ts'
+import { eventProof, grantChain, listDevices, rootsProof } from '../../features/devices/index.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import { isEventValid } from '../../log/authority.ts'
+import { readAuthorityEvents } from '../../log/stored-authority.ts'
+import { type CardFields, cardLimits } from './card.ts'
+import { sha256, toText } from './encoding.ts'
+
+interface Credentials {
+  readonly version: string
+  readonly devices: ReturnType<typeof listDevices>['devices']
+  /** A hash of the events that ended a device's access. A device cannot predict the one that its own revocation gives. */
+  readonly epoch: string
+  /** Absent if this node's device may not share. */
+  readonly chain: Pick<CardFields, 'device' | 'grants' | 'roots' | 'revocations'> | undefined
+}
+
+const endsAccess: readonly string[] = ['device.revoked', 'device.forked', 'account.succeeded']
+
+export function createCredentials(context: FeatureContext): (account: Did) => Promise<Credentials> {
+  const { reader, keysOf } = context
+  const cache = new Map<Did, Credentials>()
+  return async (did) => {
+    const account = context.accountOf(did)
+    const { id, device } = account
+    const newest = await reader.get<{ position: number }>('SELECT max(position) AS position FROM authority WHERE account = ?', [id])
+    const version = `${newest?.position} ${device}`
+    const cached = cache.get(did)
+    if (cached?.version === version) return cached
+
+    const events = await readAuthorityEvents(reader, id, keysOf(id).sealer)
+    const listing = listDevices(did, events)
+    const { devices, authority } = listing
+    const endings = events.filter((event) => endsAccess.includes(event.envelope.type) && isEventValid(authority, { ...event.envelope, id: event.id }))
+    const mayShare = (one: string | undefined): boolean => devices.get(one as Did)?.grant.capabilities.includes('share') === true
+    const revocations = endings
+      .filter(({ envelope, value }) => envelope.type === 'device.revoked' && mayShare(revocationSchema.safeParse(value).data?.device))
+      .slice(-cardLimits.revocations)
+    const { grants, revoked } = grantChain(listing, device)
+    const chain =
+      mayShare(device) && !revoked
+        ? {
+            device,
+            grants,
+            roots: await rootsProof(context, account, listing),
+            revocations: await Promise.all(revocations.map(({ position }) => eventProof(context, id, position))),
+          }
+        : undefined
+    const epoch = toText(sha256(Buffer.concat(endings.map((event) => event.id).sort(Buffer.compare))))
+    const credentials = { version, devices, epoch, chain }
+    cache.set(did, credentials)
+    return credentials
+  }
+}

@@ -1,0 +1,169 @@
+/** Assembles delivery, and holds the node's network settings and extension points. */
+import type { delivery as methods } from '../../contract/api/delivery.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Feature, FeatureContext } from '../../features/feature.ts'
+import { type HttpClient, isLoopbackHost, type TxtLookup } from '../../ports/web.ts'
+import { cardLimits, verifyCard } from './card.ts'
+import { createContacts } from './contacts.ts'
+import { createCryptography } from './cryptography.ts'
+import { diagnose } from './diagnose.ts'
+import { createDiscovery } from './discovery.ts'
+import { createDomains } from './domains.ts'
+import { createGate } from './gate.ts'
+import { createHandshake } from './handshake.ts'
+import { httpsTransport } from './https.ts'
+import { createIdentities } from './identities.ts'
+import { createInbox } from './inbox.ts'
+import { cardChanged, createMaintenance } from './maintenance.ts'
+import { createDeliveryMetrics } from './metrics.ts'
+import { createOutbox } from './outbox.ts'
+import { deliveryRoutes } from './routes.ts'
+import { createSender } from './sender.ts'
+import { queueStatus } from './status.ts'
+import { createTasks } from './tasks.ts'
+import type { Addresses, Bridge, Delivery, Filter, NetworkMode, Resolver } from './types.ts'
+
+export interface DeliveryDeps {
+  /** Creates the guarded client, which calls `permit` for every URL. */
+  createClient(permit: (url: URL) => void): HttpClient & { close(): void }
+  txt: TxtLookup
+  /** The URL that the node listens on, once it does. */
+  localUrl(): string | null
+}
+interface DeliveryFeature extends Delivery, Feature<typeof methods> {
+  /** The document at `/.well-known/vivim`. Error: `not-found`. */
+  describeInstance(): object
+}
+
+export async function createDelivery(context: FeatureContext, deps: DeliveryDeps): Promise<DeliveryFeature> {
+  const { config, clock } = context
+  const filters: Filter[] = []
+  const resolvers: Resolver[] = []
+  const directories: Resolver[] = []
+  const providers: (() => Partial<Addresses>)[] = [() => ({ urls: [publicUrl() ?? []].flat() })]
+  let activityPub: Bridge | undefined
+  let tunnelUrl: string | undefined
+  let mode: NetworkMode = config.network ?? 'off'
+
+  function publicUrl(): string | undefined {
+    const local = config.allowLoopbackPeers ? URL.parse(deps.localUrl() ?? '') : null
+    return tunnelUrl ?? config.publicUrl ?? (local && isLoopbackHost(local.hostname) ? local.origin : undefined)
+  }
+  function addresses(): Addresses {
+    const given = providers.map((provider) => provider())
+    const all = (kind: keyof Addresses): string[] =>
+      [...new Set(given.flatMap((one) => one[kind] ?? []))].filter(({ length }) => length <= cardLimits.addressLength).slice(0, cardLimits[kind])
+    return { urls: all('urls'), peers: all('peers'), relays: all('relays') }
+  }
+  const enabled = (): boolean => mode !== 'off' || (identities.anyActive() && publicUrl() !== undefined)
+  function permit({ host }: URL): void {
+    if (!enabled()) throw new VivimError(publicUrl() ? 'profile-needed' : 'network-off')
+    if (!allowsHost(host)) throw new VivimError('domain-blocked')
+  }
+  const allowsHost = (host: string): boolean => domains.allows(host) || host === URL.parse(publicUrl() ?? '')?.host
+  const localCard = async (who: Did): Promise<Uint8Array | undefined> =>
+    enabled() && (await identities.canSign(who)) ? (await identities.signer(who)).card.bytes : undefined
+  async function cardOf(who: Did): Promise<Uint8Array | undefined> {
+    let card = await localCard(who)
+    for (const directory of directories) card ??= await directory(who, stopping)
+    return card
+  }
+  const bridge = (): Bridge | undefined => activityPub
+  const grew = (account: Did, rows: number): void => maintenance.grew(account, rows)
+  const heardFrom = (account: Did, who: Did): Promise<void> => outbox.queue.retryRecipient(account, who)
+
+  const tasks = createTasks(context)
+  const stopping = tasks.signal
+  const metrics = createDeliveryMetrics(context)
+  const domains = await createDomains(context)
+  const http = deps.createClient(permit)
+  const identities = createIdentities(context, addresses)
+  const contacts = createContacts(context, identities, tasks, grew)
+  const discovery = createDiscovery(context, {
+    ...{ http, contacts, resolvers, permit, enabled, stopping, txt: deps.txt },
+    ownCard: async (origin, who) => (origin === publicUrl() ? await localCard(who) : undefined),
+  })
+  const handshake = createHandshake(context, { http, publicUrl, allowsHost })
+  const transports = [httpsTransport(http, handshake)]
+  const gate = createGate(context, { domains, discovery, filters, enabled })
+  const inbox = createInbox(context, { identities, contacts, gate, metrics, grew, heardFrom, stopping })
+  const sender = createSender(context, { identities, contacts, discovery, gate, inbox, metrics, transports, bridge, stopping })
+  const outbox = createOutbox(context, { identities, contacts, sender, tasks, grew })
+  const maintenance = createMaintenance(context, { identities, contacts, outbox, tasks })
+  inbox.on(cardChanged, () => {})
+
+  function addressesChanged(): void {
+    for (const { did } of context.accounts()) maintenance.review(did)
+  }
+  const retryNow = (instance?: Did): void =>
+    tasks.run(`retry ${instance}`, async () => {
+      for (const { did } of context.accounts()) {
+        if (!(await identities.isHome(did))) continue
+        if (!instance) await outbox.queue.retry(did)
+        else for (const to of await outbox.queue.unreachable(did)) if ((await contacts.get(did, to))?.instance === instance) await outbox.queue.retryRecipient(did, to)
+      }
+    })
+
+  return {
+    ...createCryptography(clock, identities, contacts),
+    ...{ http, publicUrl, allowsHost, addressesChanged, retryNow, onCard: maintenance.onCard },
+    ...{ activate: identities.activate, isHome: identities.isHome },
+    ...{ send: outbox.send, cancel: outbox.cancel, request: sender.request },
+    ...{ on: inbox.on, answer: inbox.answer, receive: inbox.receive, accept: inbox.accept },
+    ...{ resolve: discovery.resolve, verifiedHost: discovery.verifiedHost, contact: contacts.get, contacts: contacts.saved },
+    learn: async (account, card) => await contacts.learn(account, verifyCard(card, clock.now())),
+    addFilter: (filter) => void filters.push(filter),
+    addTransport: (transport) => void transports.push(transport),
+    addResolver: (resolver) => void resolvers.push(resolver),
+    addDirectory: (directory) => void directories.push(directory),
+    addAddresses: (provider) => void providers.push(provider),
+    setBridge(given) {
+      activityPub = given
+    },
+    mode: () => mode,
+    setMode(given) {
+      mode = given
+      retryNow()
+    },
+    setPublicUrl(url) {
+      tunnelUrl = url === undefined ? undefined : new URL(url).origin
+      addressesChanged()
+      retryNow()
+    },
+    describeInstance() {
+      if (!enabled()) throw new VivimError('not-found')
+      return handshake.describe()
+    },
+    routes: deliveryRoutes({ inbox, handshake, enabled, bridge, cardOf }),
+    handlers: {
+      ...domains.handlers,
+      'delivery.invite': (_input, { account }) => identities.invite(account),
+      'delivery.diagnose': ({ host }, { signal }) => diagnose(context, { http, handshake, enabled, publicUrl, allowsHost }, host, signal),
+      'delivery.status': async (_input, { account }) => ({
+        home: await identities.describeHome(account),
+        enabled: enabled(),
+        publicUrl: publicUrl() ?? null,
+        ...(await queueStatus(context, outbox.queue, account)),
+      }),
+      async 'delivery.retry'(_input, { account }) {
+        await outbox.queue.retry(account)
+        return {}
+      },
+      async 'delivery.setHome'(_input, { account }) {
+        if (!(await identities.required(account)).here) await maintenance.claimHome(account)
+        return identities.describeHome(account)
+      },
+    },
+    async openAccount({ did }) {
+      await identities.get(did)
+      maintenance.review(did)
+    },
+    start: maintenance.start,
+    async stop() {
+      const stopped = tasks.stop()
+      http.close()
+      await stopped
+    },
+  }
+}

@@ -1,0 +1,149 @@
+/** Each local account's home node, encryption keys and own contact card. */
+import { z } from 'zod'
+import { did, time } from '../../contract/api/fields.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { type X25519KeyPair, x25519Of } from '../../crypto/x25519.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import { defineCollection, type RecordBatch } from '../../features/records/index.ts'
+import { type CardFields, inviteLink, parseCard, signCard } from './card.ts'
+import { createCredentials } from './credentials.ts'
+import { bytesOf, CLOCK_SKEW_MS, toText } from './encoding.ts'
+import type { Signer } from './proof.ts'
+import type { Addresses } from './types.ts'
+
+const homeSchema = z.object({
+  device: did,
+  instance: did,
+  term: time,
+  /** The public key and lasting addresses that contacts were last told. */
+  key: bytesOf(32),
+  urls: z.array(z.string()),
+  relays: z.array(z.string()),
+  /** The revocations that preceded the key: see `Credentials.epoch`. */
+  epoch: z.string(),
+})
+type Home = z.infer<typeof homeSchema>
+const homes = defineCollection({ name: 'delivery.home', schema: homeSchema })
+const HOME = 'home'
+/** One record per key, never deleted: keys that two devices create concurrently both survive, and late messages still open. */
+const keyPairs = defineCollection({ name: 'delivery.key', schema: z.object({ publicKey: bytesOf(32), privateKey: bytesOf(32) }) })
+
+interface Identity {
+  readonly home: Home
+  readonly here: boolean
+  readonly keys: readonly X25519KeyPair[]
+}
+export type Identities = ReturnType<typeof createIdentities>
+
+export function createIdentities(context: FeatureContext, addresses: () => Addresses) {
+  const { accountOf, clock, instance, reader, writer } = context
+  const credentialsOf = createCredentials(context)
+  const loaded = new Map<Did, Promise<Identity | undefined>>()
+  const signers = new Map<Did, Signer & { fields: CardFields; inputs: string }>()
+  const active = new Set<Did>()
+
+  async function load(account: Did): Promise<Identity | undefined> {
+    const records = context.records(account)
+    const home = await records.get(homes, HOME)
+    if (!home) return undefined
+    active.add(account)
+    const here = home.device === accountOf(account).device && (await credentialsOf(account)).chain !== undefined
+    return { home, here, keys: (await records.all(keyPairs)).map(({ value }) => value) }
+  }
+  /** Undefined unless the account is open here and activated. */
+  async function get(account: Did): Promise<Identity | undefined> {
+    if (!loaded.has(account) && context.accounts().some((open) => open.did === account)) loaded.set(account, load(account))
+    return loaded.get(account)?.catch((error: unknown) => {
+      loaded.delete(account)
+      throw error
+    })
+  }
+  async function required(account: Did): Promise<Identity> {
+    const identity = await get(account)
+    if (!identity) throw new VivimError('profile-needed')
+    return identity
+  }
+
+  /** Names this node as the home node, with a new key if a device was revoked since the last one was made. */
+  async function claim(batch: RecordBatch, account: Did): Promise<void> {
+    const { id, device } = accountOf(account)
+    const before = await batch.get(homes, HOME)
+    const { epoch } = await credentialsOf(account)
+    let key = before?.epoch === epoch ? before.key : undefined
+    if (!key) {
+      const pair = x25519Of(context.random(32))
+      key = pair.publicKey
+      batch.put(keyPairs, toText(key), pair)
+    }
+    const { urls, relays } = addresses()
+    const term = nextTime(before?.term)
+    batch.put(homes, HOME, { device, instance: instance.did, term, key, epoch, urls: [...urls], relays: [...relays] })
+    await writer.execute([{ sql: 'INSERT INTO delivery_home (account, device) VALUES (?, ?) ON CONFLICT DO NOTHING', parameters: [id, device] }])
+    batch.afterCommit(() => {
+      loaded.delete(account)
+      active.add(account)
+    })
+  }
+
+  /** Later than `last`, unless that came from a clock so far ahead that nobody accepted it. */
+  const nextTime = (last = 0): number => (isFuture(last) ? clock.now() : Math.max(clock.now(), last + 1))
+  const isFuture = (moment: number): boolean => moment > clock.now() + CLOCK_SKEW_MS
+
+  /** Whether this node should take over, or is the home node and has news for its contacts. */
+  async function needsClaim(account: Did): Promise<boolean> {
+    const { home, here } = await required(account)
+    const { chain, epoch, devices } = await credentialsOf(account)
+    if (!chain) return false
+    if (!here) {
+      const sql = 'SELECT 1 FROM delivery_home WHERE account = ? AND device = ?'
+      return devices.get(home.device)?.revoked || (await reader.get(sql, [accountOf(account).id, home.device])) !== undefined
+    }
+    // Only additions count, because tunnels and relays are missing for a moment after each start.
+    const added = (['urls', 'relays'] as const).some((kind) => addresses()[kind].some((one) => !home[kind].includes(one)))
+    return added || home.epoch !== epoch || home.instance !== instance.did || isFuture(home.term)
+  }
+
+  /** Any node can sign. Its card points at the home node, and never outranks that node's own card. */
+  async function signer(account: Did): Promise<Signer & { fields: CardFields }> {
+    const { home, here } = await required(account)
+    const { chain, version } = await credentialsOf(account)
+    if (!chain) throw new VivimError('forbidden', 'This node’s device may not share.')
+    const { urls, peers, relays } = here ? addresses() : { ...home, peers: [] }
+    const inputs = JSON.stringify([version, home.device, home.term, urls, peers, relays])
+    const before = signers.get(account)
+    if (before?.inputs === inputs && !isFuture(before.card.sequence)) return before
+    const fields: CardFields = {
+      ...{ account, term: home.term, instance: home.instance, key: home.key, ...chain },
+      ...{ urls: [...urls], peers: [...peers], relays: [...relays] },
+      sequence: here ? nextTime(before?.card.sequence) : 0,
+    }
+    const key = accountOf(account).deviceKey
+    const next = { key, fields, inputs, card: parseCard(signCard(fields, key)) }
+    signers.set(account, next)
+    return next
+  }
+
+  return {
+    ...{ get, required, claim, needsClaim, signer },
+    anyActive: (): boolean => active.size > 0,
+    invalidate: (account: Did): void => void loaded.delete(account),
+    isHome: async (account: Did): Promise<boolean> => (await get(account))?.here === true,
+    canSign: async (account: Did): Promise<boolean> => (await get(account)) !== undefined && (await credentialsOf(account)).chain !== undefined,
+    async activate(batch: RecordBatch, account: Did): Promise<void> {
+      if (!(await batch.get(homes, HOME))) await claim(batch, account)
+    },
+    async describeHome(account: Did): Promise<{ device: Did | null; name: string | null; here: boolean }> {
+      const identity = await get(account)
+      if (!identity) return { device: null, name: null, here: false }
+      const { device } = identity.home
+      return { device, name: (await credentialsOf(account)).devices.get(device)?.name ?? null, here: identity.here }
+    },
+    async invite(account: Did): Promise<{ link: string; reachable: boolean }> {
+      const { fields, key } = await signer(account)
+      // Revocations would overflow a QR code. The full card replaces this one with the first message.
+      const card = signCard({ ...fields, revocations: [], sequence: Math.max(0, fields.sequence - 1) }, key)
+      return { link: inviteLink(card), reachable: fields.urls.length + fields.peers.length + fields.relays.length > 0 }
+    },
+  }
+}

@@ -1,0 +1,162 @@
+/** The one inbox. A message is acknowledged, and remembered as seen, only after its handlers have returned. */
+import { LRUCache } from 'lru-cache'
+import { z } from 'zod'
+import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import type { Contacts } from './contacts.ts'
+import { CLOCK_SKEW_MS, encodeBody, fromCbor, parseObject, sha256, toText } from './encoding.ts'
+import { MAX_ENVELOPE_BYTES, MAX_REQUEST_BYTES, type Payload, type Reply, sealReply, verifyEnvelope } from './envelope.ts'
+import type { Gate } from './gate.ts'
+import type { Identities } from './identities.ts'
+import { type Incoming, isDid, type MessageKind } from './message.ts'
+import type { DeliveryMetrics } from './metrics.ts'
+import { keyedLock } from './tasks.ts'
+import type { Delivery } from './types.ts'
+
+const MAX_IN_FLIGHT = 512
+
+interface InboxDeps {
+  identities: Identities
+  contacts: Contacts
+  gate: Gate
+  metrics: DeliveryMetrics
+  grew(account: Did, rows: number): void
+  heardFrom(account: Did, who: Did): Promise<void>
+  stopping: AbortSignal
+}
+export interface Inbox extends Pick<Delivery, 'on' | 'answer' | 'receive' | 'accept'> {
+  /** Like `receive`, for an envelope that is already parsed. */
+  receiveJson(json: unknown): Promise<Uint8Array | undefined>
+  /** The local transport: both accounts are on this node, so the payload needs no envelope. */
+  receiveLocal(account: Did, from: Did, payload: Payload): Promise<Uint8Array | undefined>
+}
+
+function validated<Body>({ schema }: MessageKind<Body>, message: Incoming<unknown>): Incoming<Body> {
+  const result = schema.safeParse(message.body)
+  if (!result.success) throw new VivimError('envelope-invalid', 'The body does not match its type.')
+  return { ...message, body: result.data }
+}
+const unknownType = (): VivimError => new VivimError('envelope-invalid', 'This node does not know that type of message.')
+
+export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
+  const { clock, reader, writer } = context
+  const { identities, contacts, gate } = deps
+  const handlers = new Map<string, ((message: Incoming<unknown>) => void | Promise<void>)[]>()
+  const responders = new Map<string, (request: Incoming<unknown>) => Promise<Uint8Array>>()
+  const answered = new LRUCache<string, true>({ maxSize: 50_000, sizeCalculation: () => 1 })
+  const locked = keyedLock()
+  let inFlight = 0
+
+  /** A handler's trouble is logged here, and must not look like a network failure to the sender. */
+  function handlerError(error: unknown): VivimError {
+    if (isVivimError(error) && error.status < 499) return error
+    if (!deps.stopping.aborted && !isVivimError(error, 'peer-unreachable', 'peer-failed')) context.failed('handling a message')(error)
+    return new VivimError('peer-failed')
+  }
+
+  /** Returns false for a duplicate. */
+  function handle(type: string, message: Incoming<unknown>): Promise<boolean> {
+    const { id } = context.accountOf(message.account)
+    const name = context.keysOf(id).keyed('delivery-seen', JSON.stringify([message.from, type, message.id]))
+    return locked(toText(name), async () => {
+      if (await reader.get('SELECT 1 FROM delivery_seen WHERE account = ? AND name = ?', [id, name])) return false
+      const listeners = handlers.get(type)
+      if (!listeners) throw unknownType()
+      const time = message.time > clock.now() + CLOCK_SKEW_MS ? clock.now() : message.time
+      try {
+        for (const listener of listeners) await listener({ ...message, time })
+      } catch (cause) {
+        // The error travels unencrypted, so its detail stays here.
+        throw new VivimError(handlerError(cause).code, undefined, { cause })
+      }
+      const sql = 'INSERT INTO delivery_seen (account, name, created) VALUES (?, ?, ?) ON CONFLICT DO NOTHING'
+      await writer.execute([{ sql, parameters: [id, name, clock.now()] }])
+      deps.grew(message.account, 1)
+      return true
+    })
+  }
+
+  async function respond(type: string, request: Incoming<unknown>): Promise<Reply> {
+    if (Math.abs(request.time - clock.now()) > CLOCK_SKEW_MS) throw new VivimError('envelope-expired')
+    const key = toText(sha256(`${request.from} ${request.id}`))
+    if (answered.has(key)) throw new VivimError('envelope-replayed')
+    answered.set(key, true)
+    try {
+      const responder = responders.get(type)
+      if (!responder) throw unknownType()
+      return { body: await responder(request) }
+    } catch (error) {
+      const { code, detail } = handlerError(error)
+      return { code, detail }
+    }
+  }
+
+  async function dispatch(account: Did, from: Did, { id, type, time, body, replyKey }: Payload): Promise<Uint8Array | undefined> {
+    const message = { account, from, id, time, body: fromCbor(z.unknown(), body) }
+    if (replyKey) return sealReply(replyKey, context.random(12), await respond(type, message))
+    if (!(await handle(type, message))) throw new VivimError('envelope-replayed')
+    return undefined
+  }
+
+  async function admitted<T>(work: () => Promise<T>): Promise<T> {
+    inFlight++
+    try {
+      if (deps.stopping.aborted) throw new VivimError('unavailable')
+      if (inFlight > MAX_IN_FLIGHT) throw new VivimError('too-many-requests')
+      const result = await work()
+      deps.metrics.received.inc({ result: 'ok' })
+      return result
+    } catch (error) {
+      deps.metrics.received.inc({ result: toProblem(error).code })
+      throw error
+    } finally {
+      inFlight--
+    }
+  }
+
+  const receiveJson: Inbox['receiveJson'] = (json) =>
+    admitted(async () => {
+      const { sender, to: account, open } = verifyEnvelope(json, clock.now())
+      const identity = await identities.get(account)
+      if (!identity?.here) throw new VivimError('not-home')
+      gate.count(sender)
+      await gate.checkHost(sender)
+      const payload = await open(identity.keys)
+      await gate.filter({ account, peer: sender.account, direction: 'in', type: payload.type })
+      await contacts.learn(account, sender)
+      const reply = await dispatch(account, sender.account, payload)
+      await deps.heardFrom(account, sender.account)
+      return reply
+    })
+
+  return {
+    receiveJson,
+    async receive(envelope) {
+      if (envelope.length > MAX_ENVELOPE_BYTES) throw new VivimError('too-large')
+      return await receiveJson(parseObject(envelope))
+    },
+    receiveLocal: (account, from, payload) =>
+      admitted(async () => {
+        await gate.filter({ account, peer: from, direction: 'in', type: payload.type })
+        return dispatch(account, from, payload)
+      }),
+    accept: ({ type }, message) =>
+      admitted(async () => {
+        const { account, from } = message
+        // An HTTP signature proves a URL, never a DID.
+        if (isDid(from)) throw new VivimError('proof-invalid')
+        if (!(await identities.isHome(account))) throw new VivimError('not-home')
+        gate.count(from)
+        await gate.checkHost(from)
+        await gate.filter({ account, peer: from, direction: 'in', type })
+        return handle(type, message)
+      }),
+    on(kind, handler) {
+      handlers.set(kind.type, [...(handlers.get(kind.type) ?? []), (message) => handler(validated(kind, message))])
+    },
+    answer(kind, handler) {
+      responders.set(kind.type, async (request) => encodeBody(kind.reply, await handler(validated(kind, request)), MAX_REQUEST_BYTES))
+    },
+  }
+}

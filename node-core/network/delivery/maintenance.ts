@@ -1,0 +1,96 @@
+/** Keeps each account's home record, card and tables up to date while the node is serving. */
+import { z } from 'zod'
+import type { Did } from '../../contract/ids.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import type { Contacts } from './contacts.ts'
+import { HOUR } from './encoding.ts'
+import type { Identities } from './identities.ts'
+import { defineMessage } from './message.ts'
+import type { Outbox } from './outbox.ts'
+import { sweepStatements } from './tables.ts'
+import type { Tasks } from './tasks.ts'
+import type { Contact } from './types.ts'
+
+/** Has no content: the news is the card that every envelope carries. */
+export const cardChanged = defineMessage('delivery.card', z.object({}))
+const ROWS_BETWEEN_SWEEPS = 10_000
+
+export interface Maintenance {
+  start(): void
+  /** Reacts to a change in the account's log or in this node's addresses. */
+  review(account: Did): void
+  /** Makes this node the home node, and tells the account's contacts. */
+  claimHome(account: Did): Promise<void>
+  /** Counts new rows, and enforces the limits of the tables when there are many. */
+  grew(account: Did, rows: number): void
+  onCard(listener: (card: Contact) => void): void
+}
+
+export function createMaintenance(
+  context: FeatureContext,
+  { identities, contacts, outbox, tasks }: { identities: Identities; contacts: Contacts; outbox: Outbox; tasks: Tasks },
+): Maintenance {
+  const listeners: ((card: Contact) => void)[] = []
+  const published = new Map<Did, Contact>()
+  const added = new Map<Did, number>()
+  let started = false
+
+  const claimHome = (account: Did): Promise<void> =>
+    context.records(account).update(async (batch) => {
+      await identities.claim(batch, account)
+      outbox.send(batch, account, cardChanged, {}, await contacts.savedIds(account))
+    })
+
+  async function update(account: Did): Promise<void> {
+    if (!(await identities.get(account))) return
+    if (await identities.needsClaim(account)) await claimHome(account)
+    const isHome = await identities.isHome(account)
+    await outbox.review(account, isHome)
+    tasks.later(`sweep ${account}`, HOUR, () => sweep(account))
+    if (!isHome) return
+    const { card } = await identities.signer(account)
+    if (published.get(account) === card) return
+    published.set(account, card)
+    for (const listener of listeners) listener(card)
+  }
+  function review(account: Did): void {
+    if (started) tasks.run(`review ${account}`, () => update(account))
+  }
+
+  async function sweep(account: Did): Promise<void> {
+    added.delete(account)
+    const statements = sweepStatements(context.accountOf(account).id, context.clock.now())
+    const [abandoned] = await context.writer.execute(statements.slice(0, 1))
+    for (const { message } of abandoned?.rows ?? []) outbox.progressed(account, String(message))
+    // Finished rows may go only once the log has their result.
+    await outbox.checkpoint(account)
+    await context.writer.execute(statements.slice(1))
+    review(account)
+  }
+
+  context.onCommit((id) => {
+    const account = context.accounts().find((open) => open.id === id)?.did
+    if (!account) return
+    identities.invalidate(account)
+    outbox.invalidate()
+    review(account)
+  })
+
+  return {
+    ...{ review, claimHome },
+    start() {
+      started = true
+      outbox.queue.start()
+      for (const { did } of context.accounts()) review(did)
+    },
+    grew(account, rows) {
+      const total = (added.get(account) ?? 0) + rows
+      added.set(account, total)
+      if (total >= ROWS_BETWEEN_SWEEPS) tasks.run(`sweep ${account}`, () => sweep(account))
+    },
+    onCard(listener) {
+      listeners.push(listener)
+      for (const card of published.values()) listener(card)
+    },
+  }
+}

@@ -1,0 +1,22 @@
+/** Prometheus metrics. Labels are transport names and error codes, never hosts or accounts. */
+import { Counter, Gauge } from 'prom-client'
+import type { FeatureContext } from '../../features/feature.ts'
+
+export interface DeliveryMetrics {
+  readonly sent: Counter<'transport' | 'result'>
+  readonly received: Counter<'result'>
+}
+
+export function createDeliveryMetrics({ metrics, reader }: FeatureContext): DeliveryMetrics {
+  const registers = [metrics]
+  new Gauge({
+    ...{ registers, name: 'vivim_delivery_pending', help: 'Deliveries in the queue.' },
+    async collect() {
+      this.set((await reader.get<{ count: number }>('SELECT count(*) AS count FROM delivery_queue WHERE due IS NOT NULL'))?.count ?? 0)
+    },
+  })
+  return {
+    sent: new Counter({ registers, name: 'vivim_delivery_sent_total', help: 'Attempts to send.', labelNames: ['transport', 'result'] }),
+    received: new Counter({ registers, name: 'vivim_delivery_received_total', help: 'Messages and requests received.', labelNames: ['result'] }),
+  }
+}

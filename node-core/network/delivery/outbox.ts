@@ -1,0 +1,232 @@
+/**
+ * The outbox. A message is a record in the account's log, written in the same batch as the state it announces. The home
+ * node expands it into queue rows and strikes finished recipients from it, so any other node can carry on from the log.
+ */
+import { LRUCache } from 'lru-cache'
+import { z } from 'zod'
+import { time } from '../../contract/api/fields.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import { defineCollection, type RecordBatch } from '../../features/records/index.ts'
+import type { Contacts } from './contacts.ts'
+import { anyBytes, CLOCK_SKEW_MS, encodeBody, toText } from './encoding.ts'
+import type { Identities } from './identities.ts'
+import { type ActorId, isDid } from './message.ts'
+import { createQueue, type Queue, type QueueRow, type Target } from './queue.ts'
+import type { Sender } from './sender.ts'
+import type { Tasks } from './tasks.ts'
+import type { Delivery } from './types.ts'
+
+const MAX_MESSAGE_BYTES = 200 * 1024
+const RECIPIENT_BYTES_PER_RECORD = 32 * 1024
+/** Progress is written to the log at most this often. */
+const CHECKPOINT_MS = 100
+const MESSAGES_PER_STEP = 64
+
+const messageSchema = z.object({ id: z.string(), type: z.string(), time, body: anyBytes, to: z.array(z.string()) })
+type Message = z.infer<typeof messageSchema>
+export const outboxMessages = defineCollection({
+  name: 'delivery.outbox',
+  schema: messageSchema,
+  group: ({ id }) => id,
+  sort: (message) => message.time,
+  merge: (older, newer) => ({ ...newer, to: newer.to.filter((one) => older.to.includes(one)) }),
+})
+
+/** Record keys of one account. */
+interface Progress {
+  known: Set<string>
+  /** Not yet expanded, oldest first. */
+  fresh: Set<string>
+  /** Due for a checkpoint. */
+  dirty: Set<string>
+}
+interface OutboxDeps {
+  identities: Identities
+  contacts: Contacts
+  sender: Sender
+  tasks: Tasks
+  grew(account: Did, rows: number): void
+}
+export interface Outbox extends Pick<Delivery, 'send' | 'cancel'> {
+  readonly queue: Queue
+  /** Drops cached records. Call it after every commit. */
+  invalidate(): void
+  /** Starts or stops delivering for the account, and looks for messages that its other nodes wrote. */
+  review(account: Did, isHome: boolean): Promise<void>
+  progressed(account: Did, key: string): void
+  /** Writes the account's progress to its log now. */
+  checkpoint(account: Did): Promise<void>
+}
+
+function splitRecipients(recipients: readonly ActorId[]): ActorId[][] {
+  const groups: ActorId[][] = []
+  let free = 0
+  for (const one of new Set(recipients)) {
+    if (!isDid(one) && (one.length > 2048 || !/^https?:\/\//.test(one)))
+      throw new VivimError('bad-request', 'A recipient must be a DID or an actor URL.')
+    if (free <= 0) {
+      groups.push([])
+      free = RECIPIENT_BYTES_PER_RECORD
+    }
+    groups.at(-1)?.push(one)
+    free -= Buffer.byteLength(one) + 3
+  }
+  return groups
+}
+
+export function createOutbox(context: FeatureContext, { identities, contacts, sender, tasks, grew }: OutboxDeps): Outbox {
+  const { reader, writer, clock, accountOf } = context
+  /** Has the accounts that this node is delivering for. */
+  const progress = new Map<Did, Progress>()
+  const cache = new LRUCache<string, Promise<Message | undefined>>({ max: 32, ttl: 1000 })
+  const queue = createQueue(context, { tasks, attempt, progressed })
+  let lastTime = 0
+
+  async function attempt(account: Did, key: string, to: ActorId): Promise<boolean> {
+    const reading = cache.get(account + key) ?? context.records(account).get(outboxMessages, key)
+    cache.set(account + key, reading)
+    const message = await reading
+    if (!message || !(await identities.isHome(account))) {
+      // If the record is only hidden by an index rebuild, the next scan finds it again.
+      progress.get(account)?.known.delete(key)
+      return false
+    }
+    const { to: recipients, ...payload } = message
+    if (recipients.includes(to)) await sender.transmit(account, to, payload, tasks.signal)
+    return true
+  }
+
+  function progressed(account: Did, key: string): void {
+    progress.get(account)?.dirty.add(key)
+    tasks.later(`checkpoint ${account}`, CHECKPOINT_MS, () => checkpoint(account))
+  }
+
+  function found(account: Did, key: string): void {
+    const state = progress.get(account)
+    if (!state || state.known.has(key)) return
+    state.known.add(key)
+    state.fresh.add(key)
+    tasks.run(`expand ${account}`, () => expand(account, state))
+  }
+
+  async function expand(account: Did, { fresh }: Progress): Promise<void> {
+    while (fresh.size > 0 && !tasks.signal.aborted) {
+      const messages: { key: string; time: number; targets: Target[] }[] = []
+      let rows = 0
+      for (const key of fresh) {
+        const { to: recipients = [], type = '', time = 0 } = (await context.records(account).get(outboxMessages, key)) ?? {}
+        const targets: Target[] = []
+        for (const to of recipients) {
+          const url = isDid(to) ? (await contacts.get(account, to))?.urls[0] : to
+          targets.push({ to, type, host: URL.parse(url ?? '')?.host ?? null })
+        }
+        messages.push({ key, time, targets })
+        rows += targets.length
+        if (rows >= MESSAGES_PER_STEP) break
+      }
+      await queue.add(account, messages)
+      grew(account, rows)
+      for (const { key } of messages) {
+        fresh.delete(key)
+        progressed(account, key)
+      }
+    }
+  }
+
+  /** Strikes finished recipients from a message once none of its rows is in progress. Returns true if none is left. */
+  async function strike(batch: RecordBatch, account: Did, key: string): Promise<boolean> {
+    const parameters = [accountOf(account).id, key]
+    const rows = 'FROM delivery_queue WHERE account = ? AND message = ?'
+    if (await reader.get(`SELECT 1 ${rows} AND due + 0 = 0 AND error IS NULL LIMIT 1`, parameters)) return false
+    const message = await batch.get(outboxMessages, key)
+    if (!message) return true
+    const finished = await reader.all<Pick<QueueRow, 'recipient'>>(`SELECT recipient ${rows} AND due IS NULL`, parameters)
+    const names = new Set(finished.map(({ recipient }) => toText(recipient)))
+    const to = message.to.filter((one) => !names.has(toText(queue.recipientName(account, one))))
+    if (to.length === 0) batch.delete(outboxMessages, key)
+    else if (to.length < message.to.length) batch.put(outboxMessages, key, { ...message, to })
+    return to.length === 0
+  }
+
+  async function checkpoint(account: Did): Promise<void> {
+    const state = progress.get(account)
+    if (!state) return
+    for (const keys = [...state.dirty]; keys.length > 0; ) {
+      const step = keys.splice(0, MESSAGES_PER_STEP)
+      const done: string[] = []
+      try {
+        for (const key of step) state.dirty.delete(key)
+        await context.records(account).update(async (batch) => {
+          for (const key of step) if (await strike(batch, account, key)) done.push(key)
+          batch.afterCommit(() => {
+            for (const key of done) state.known.delete(key)
+          })
+        })
+      } catch (error) {
+        for (const key of step) state.dirty.add(key)
+        throw error
+      }
+      // Failed rows stay for the status page.
+      const sql = 'DELETE FROM delivery_queue WHERE account = ? AND message = ? AND (due IS NOT NULL OR error IS NULL)'
+      if (done.length > 0) await writer.execute(done.map((key) => ({ sql, parameters: [accountOf(account).id, key] })))
+    }
+  }
+
+  /** Runs as an update, so that no local message is committed but not yet known. */
+  const scan = (account: Did, { known }: Progress): Promise<void> =>
+    context.records(account).update(async (batch) => {
+      if ((await batch.count(outboxMessages)) === known.size) return
+      const gone = new Set(known)
+      let cursor: string | undefined
+      do {
+        const page = await batch.list(outboxMessages, { cursor, ascending: true })
+        for (const { key } of page.items) if (!gone.delete(key)) found(account, key)
+        cursor = page.next ?? undefined
+      } while (cursor)
+      for (const key of gone) progressed(account, key)
+    })
+
+  return {
+    ...{ queue, progressed, checkpoint },
+    invalidate: () => cache.clear(),
+    async review(account, isHome) {
+      const state = progress.get(account)
+      if (isHome && state) return tasks.later(`scan ${account}`, CHECKPOINT_MS, () => scan(account, state))
+      if (isHome) {
+        const started: Progress = { known: new Set(), fresh: new Set(), dirty: new Set() }
+        progress.set(account, started)
+        await scan(account, started)
+        await queue.retry(account)
+      } else if (progress.delete(account)) {
+        const sql = 'DELETE FROM delivery_queue WHERE account = ? AND due IS NOT NULL'
+        await writer.execute([{ sql, parameters: [accountOf(account).id] }])
+      }
+    },
+    send(batch, account, { type, schema }, value, recipients) {
+      const body = encodeBody(schema, value, MAX_MESSAGE_BYTES)
+      const id = toBase32(context.random(16))
+      const now = clock.now()
+      lastTime = lastTime > now + CLOCK_SKEW_MS ? now : Math.max(now, lastTime + 1)
+      for (const [part, to] of splitRecipients(recipients).entries()) {
+        const key = `${id}.${part}`
+        batch.put(outboxMessages, key, { id, type, time: lastTime, body, to })
+        batch.afterCommit(() => {
+          contacts.save(account, to)
+          found(account, key)
+        })
+      }
+      return id
+    },
+    async cancel(batch, id) {
+      // Emptied instead of deleted, because a concurrent checkpoint on the home node would outlive a deletion.
+      for (const { key, value } of await batch.all(outboxMessages, id)) {
+        batch.put(outboxMessages, key, { ...value, body: new Uint8Array(), to: [] })
+        batch.afterCommit(() => {
+          for (const [account, { known }] of progress) if (known.has(key)) progressed(account, key)
+        })
+      }
+    },
+  }
+}

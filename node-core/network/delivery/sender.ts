@@ -1,0 +1,109 @@
+/** One attempt to reach one recipient, over whichever transport works. */
+import { z } from 'zod'
+import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import type { Card } from './card.ts'
+import type { Contacts } from './contacts.ts'
+import type { Discovery } from './discovery.ts'
+import { encodeBody, fromCbor } from './encoding.ts'
+import { MAX_REQUEST_BYTES, openReply, type Payload, sealEnvelope } from './envelope.ts'
+import { isFinal, remoteError } from './failures.ts'
+import type { Gate } from './gate.ts'
+import type { Identities } from './identities.ts'
+import type { Inbox } from './inbox.ts'
+import { type ActorId, isDid } from './message.ts'
+import type { DeliveryMetrics } from './metrics.ts'
+import type { Bridge, Delivery, Transport } from './types.ts'
+
+interface SenderDeps {
+  identities: Identities
+  contacts: Contacts
+  discovery: Discovery
+  gate: Gate
+  inbox: Inbox
+  metrics: DeliveryMetrics
+  transports: readonly Transport[]
+  bridge(): Bridge | undefined
+  stopping: AbortSignal
+}
+export interface Sender extends Pick<Delivery, 'request'> {
+  transmit(account: Did, to: ActorId, payload: Payload, signal: AbortSignal): Promise<Uint8Array | undefined>
+}
+
+export function createSender({ clock, random }: FeatureContext, deps: SenderDeps): Sender {
+  const { identities, contacts, discovery, gate } = deps
+
+  async function counted<T>(transport: string, attempt: Promise<T>): Promise<T> {
+    try {
+      const result = await attempt
+      deps.metrics.sent.inc({ transport, result: 'ok' })
+      return result
+    } catch (error) {
+      deps.metrics.sent.inc({ transport, result: toProblem(error).code })
+      throw error
+    }
+  }
+
+  async function viaTransports(account: Did, to: Card, payload: Payload, signal: AbortSignal): Promise<Uint8Array | undefined> {
+    await gate.checkHost(to)
+    const usable = deps.transports
+      .filter((transport) => !(transport.mailbox && payload.replyKey) && transport.reaches(to))
+      .sort((a, b) => Number(a.mailbox ?? false) - Number(b.mailbox ?? false))
+    if (usable.length === 0) throw new VivimError('peer-unreachable', 'The account has no address that this node can use.')
+    const envelope = await sealEnvelope(await identities.signer(account), to, payload, clock.now())
+    let failure: VivimError | undefined
+    for (const transport of usable) {
+      // The mailbox of a former home node would swallow the message.
+      if (transport.mailbox && failure?.code === 'not-home') break
+      try {
+        return await counted(transport.name, transport.send(to, envelope, signal))
+      } catch (cause) {
+        if (isFinal(cause)) throw remoteError(cause.code, cause.detail)
+        if (!failure || failure.code === 'peer-unreachable')
+          failure = isVivimError(cause) ? cause : new VivimError('peer-unreachable', undefined, { cause })
+      }
+    }
+    throw failure
+  }
+
+  async function viaBridge(account: Did, to: ActorId, { id, type, time, body, replyKey }: Payload, signal: AbortSignal): Promise<undefined> {
+    const bridge = deps.bridge()
+    if (!bridge || replyKey) throw new VivimError('bad-request', 'That account is not on a VIVIM node.')
+    await gate.checkHost(to)
+    await counted('activitypub', bridge.deliver({ account, id, type, time, body: fromCbor(z.unknown(), body) }, to, signal))
+  }
+
+  const transmit: Sender['transmit'] = async (account, to, payload, signal) => {
+    await gate.filter({ account, peer: to, direction: 'out', type: payload.type })
+    if (!isDid(to)) return viaBridge(account, to, payload, signal)
+    if (await identities.isHome(to)) return counted('local', deps.inbox.receiveLocal(to, account, payload))
+    const card = await contacts.get(account, to)
+    try {
+      if (!card) throw new VivimError('peer-unreachable', 'No address is known for that account.')
+      return await viaTransports(account, card, payload, signal)
+    } catch (error) {
+      if (signal.aborted || !isVivimError(error, 'peer-unreachable', 'not-home')) throw error
+      // The account may have moved. Its former home node, if it still answers, knows where to.
+      const moved = await discovery.refresh(account, to, card && error.code === 'not-home' ? card.urls : [], signal)
+      if (!moved) throw error
+      return viaTransports(account, moved, payload, signal)
+    }
+  }
+
+  return {
+    transmit,
+    async request(account, to, { type, schema, reply: replySchema }, value, signal = deps.stopping) {
+      await identities.required(account)
+      const replyKey = random(32)
+      const body = encodeBody(schema, value, MAX_REQUEST_BYTES)
+      const sealed = await transmit(account, to, { id: toBase32(random(16)), type, time: clock.now(), body, replyKey }, signal).catch((cause: unknown) => {
+        // The first copy arrived but its reply was lost.
+        throw isVivimError(cause, 'envelope-replayed') ? new VivimError('peer-unreachable', undefined, { cause }) : cause
+      })
+      const reply = openReply(replyKey, sealed ?? new Uint8Array())
+      if ('code' in reply) throw remoteError(reply.code, reply.detail)
+      return fromCbor(replySchema, reply.body)
+    },
+  }
+}

@@ -1,0 +1,75 @@
+/** Operational tables of delivery, and their limits. */
+import type { Statement } from '../../ports/storage.ts'
+import { DAY } from './encoding.ts'
+import { MAX_ENVELOPE_AGE_MS } from './envelope.ts'
+
+export const deliveryMigration = `
+-- One row per recipient of an outbox record. recipient and host are keyed hashes.
+CREATE TABLE delivery_queue (
+  account INTEGER NOT NULL,
+  message TEXT NOT NULL,
+  recipient BLOB NOT NULL,
+  host BLOB NOT NULL,
+  sealed BLOB NOT NULL,
+  created INTEGER NOT NULL,
+  -- null once finished; error then tells failure from success
+  due INTEGER,
+  attempts INTEGER NOT NULL,
+  error TEXT,
+  PRIMARY KEY (account, message, recipient)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX delivery_queue_by_due ON delivery_queue (due, account, host) WHERE due IS NOT NULL;
+CREATE INDEX delivery_queue_by_host ON delivery_queue (host, account, due, created) WHERE due IS NOT NULL;
+CREATE INDEX delivery_queue_by_recipient ON delivery_queue (recipient, account, due) WHERE due IS NOT NULL;
+
+-- Keyed hashes of handled messages.
+CREATE TABLE delivery_seen (
+  account INTEGER NOT NULL,
+  name BLOB NOT NULL,
+  created INTEGER NOT NULL,
+  PRIMARY KEY (account, name)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX delivery_seen_by_age ON delivery_seen (account, created);
+
+-- Evictable contact cards.
+CREATE TABLE delivery_contact (
+  account INTEGER NOT NULL,
+  name BLOB NOT NULL,
+  created INTEGER NOT NULL,
+  sealed BLOB NOT NULL,
+  PRIMARY KEY (account, name)
+) STRICT;
+
+-- Device keys under which this store was the home node. By these a restored store knows to take over.
+CREATE TABLE delivery_home (account INTEGER NOT NULL, device TEXT NOT NULL, PRIMARY KEY (account, device)) STRICT, WITHOUT ROWID;
+
+CREATE TABLE domain_rule (domain TEXT PRIMARY KEY, rule TEXT NOT NULL, comment TEXT NOT NULL) STRICT, WITHOUT ROWID;
+`
+
+export const GIVE_UP_MS = 14 * DAY
+const MAX_DEFERRED = 50_000
+const MAX_FAILED = 50_000
+const MAX_SEEN = 1_000_000
+const MAX_CACHED_CARDS = 20_000
+
+/** Statements that enforce an account's limits. The first returns the messages whose deliveries it gave up. */
+export function sweepStatements(account: number, now: number): Statement[] {
+  const beyond = (table: string, where: string, keep: number): string =>
+    `account = ? AND ${where} AND (created < ? OR created <= (
+      SELECT created FROM ${table} WHERE account = ? AND ${where} ORDER BY created DESC LIMIT 1 OFFSET ${keep}))`
+  const evict = (table: string, where: string, keep: number, before: number): Statement => ({
+    sql: `DELETE FROM ${table} WHERE ${beyond(table, where, keep)}`,
+    parameters: [account, before, account],
+  })
+  return [
+    {
+      sql: `UPDATE delivery_queue SET due = NULL
+        WHERE ${beyond('delivery_queue', 'due IS NOT NULL AND error IS NOT NULL', MAX_DEFERRED)} RETURNING message`,
+      parameters: [account, 0, account],
+    },
+    evict('delivery_queue', 'due IS NULL', MAX_FAILED, now - GIVE_UP_MS - 7 * DAY),
+    // A message can be signed again until its sender gives up, and then wait in a mailbox.
+    evict('delivery_seen', 'TRUE', MAX_SEEN, now - GIVE_UP_MS - MAX_ENVELOPE_AGE_MS - DAY),
+    evict('delivery_contact', 'TRUE', MAX_CACHED_CARDS, 0),
+  ]
+}
