@@ -67,6 +67,10 @@ export const settings = z.strictObject({
   mailboxTotalBytes: integerSetting(0, MAX_INTEGER).default(4_294_967_296).describe('Relay: the size of all mailboxes together.'),
   mailboxDays: integerSetting(1, 30).default(30).describe('Relay: how long messages and unused mailboxes are kept.'),
   allowLoopbackPeers: z.boolean().default(false).describe('Allow plain HTTP to peers on this machine. For demos and tests.'),
+  directories: z.array(originText).max(8).default([]).describe('Directories to ask for the addresses of a DID.'),
+  rateLimit: integerSetting(1, MAX_INTEGER)
+    .default(3000)
+    .describe('Unauthenticated requests per minute from one address or host.'),
   logRequests: z.boolean().default(false).describe('Log every request (never its content).'),
 })
 export type Settings = z.output<typeof settings>
@@ -101,6 +105,8 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   mailboxTotalBytes: 'a whole number of bytes',
   mailboxDays: 'a whole number from 1 to 30',
   allowLoopbackPeers: 'true or false',
+  directories: 'up to 8 addresses without a path, like https://relay.example.org',
+  rateLimit: 'a whole number from 1',
   logRequests: 'true or false',
 }
 /** Never printed, and never accepted on the command line, which other users can read. */

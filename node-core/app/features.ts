@@ -1,6 +1,7 @@
 /** The list of features, each created after the ones it depends on. */
 import { createBackups } from '../features/backup/handlers.ts'
 import type { FeatureContext, FeatureHooks } from '../features/feature.ts'
+import { createDelivery, type DeliveryDeps } from '../network/delivery/delivery.ts'
 import type { CleanupStack } from './cleanup.ts'
 import type { Content } from './content.ts'
 import type { Devices } from './devices.ts'
@@ -13,6 +14,7 @@ export interface Core {
   content: Content
   nodes: Nodes
   devices: Devices
+  outbound: DeliveryDeps
 }
 
 export async function createFeatures(context: FeatureContext, core: Core, closing: CleanupStack) {
@@ -25,9 +27,11 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
 
   const backups = await createBackups({ ...core.store, onError: context.failed('backing up') })
   add({ stop: () => backups.close() })
+  const delivery = add(await createDelivery(context, core.outbound))
 
   const handlers = {
     ...backups.handlers,
+    ...delivery.handlers,
   }
-  return { hooks, handlers }
+  return { hooks, handlers, delivery }
 }

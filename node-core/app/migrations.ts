@@ -11,6 +11,7 @@ import { sessionsMigration } from '../features/sessions/store.ts'
 import { acknowledgedMigration } from '../features/sync/acknowledged.ts'
 import { nodesMigration } from '../features/sync/nodes/known-nodes.ts'
 import { logMigration } from '../log/tables.ts'
+import { deliveryMigration } from '../network/delivery/tables.ts'
 import type { Migration } from '../ports/storage.ts'
 
 const tables = [
@@ -27,6 +28,7 @@ const tables = [
 const networkTables = [
   // Each feature's tables, in order of dependency.
   recordsMigration,
+  deliveryMigration,
   cacheMigration,
   formerDevicesMigration,
 ]

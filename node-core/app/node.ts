@@ -10,6 +10,7 @@ import { capabilities, type Handlers } from '../contract/method.ts'
 import { createDispatch, type Dispatch } from '../dispatch.ts'
 import { statusHandlers } from '../features/admin/status.ts'
 import { rootHandlers } from '../features/devices/root-handlers.ts'
+import type { FeatureContext } from '../features/feature.ts'
 import type { OpenAccount } from '../features/identity/keyring.ts'
 import { stagedBytes, sweepStaged } from '../features/imports/staged.ts'
 import { noteChannel } from '../features/notes/live-channel.ts'
@@ -19,6 +20,7 @@ import { isLoopbackAddress } from '../http/hosts.ts'
 import { publishLocalAddress, withdrawLocalAddress } from '../http/local.ts'
 import { createMetrics } from '../http/metrics.ts'
 import { createHttp } from '../http/server.ts'
+import type { Delivery } from '../network/delivery/index.ts'
 import type { WorkPolicyState } from '../ports/work-policy.ts'
 import { createCleanupStack } from './cleanup.ts'
 import { commandOptions } from './command-options.ts'
@@ -31,6 +33,7 @@ import { watchFormerDevices } from './former-devices.ts'
 import { keychainEntries } from './keychain-entries.ts'
 import { assertWritable, registerMetrics, trackCalls } from './monitoring.ts'
 import { createNodes } from './nodes.ts'
+import { createOutbound, type OutboundAdapters } from './outbound.ts'
 import { createRenewal } from './renewal.ts'
 import { openStore, type StoreOptions } from './store.ts'
 
@@ -38,10 +41,13 @@ import { openStore, type StoreOptions } from './store.ts'
 export interface NodeAdapters extends StoreOptions {
   /** Directory of the built UI. */
   page?: string
+  outbound?: OutboundAdapters
 }
 
 export interface VivimNode extends AsyncDisposable {
   readonly dispatch: Dispatch
+  readonly context: FeatureContext
+  readonly delivery: Delivery
   readonly accounts: readonly Did[]
   /** Listens on the configured address and on the local socket. */
   listen(): Promise<{ url: string; local: string }>
@@ -94,7 +100,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     const metrics = createMetrics()
     registerMetrics(metrics.registry, store, content, nodes)
     const context = createFeatureContext(store, content, devices, metrics.registry)
-    const features = await createFeatures(context, { store, content, nodes, devices }, closing)
+    const outbound = createOutbound(config, () => address, options.outbound)
+    const features = await createFeatures(context, { store, content, nodes, devices, outbound }, closing)
 
     /** Starts serving an account created while the node is running. */
     const admit = async (account: OpenAccount): Promise<void> => {
@@ -132,6 +139,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       ...(tls ? { tls } : {}),
       recordOf: devices.recordOf,
       rootOf: standing.rootOf,
+      publicUrl: features.delivery.publicUrl,
+      describeInstance: features.delivery.describeInstance,
       ready: () => ready && assertWritable(config.dataDirectory),
       assertUnlocked: store.assertUnlocked,
       live: [noteChannel(liveNotes), nodes.channel, ...features.hooks.flatMap(({ channels }) => channels ?? [])],
@@ -151,6 +160,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     ready = true
     return {
       dispatch,
+      context,
+      delivery: features.delivery,
       get accounts() {
         return accounts()
       },

@@ -7,9 +7,19 @@ import type { TxtLookup } from '../ports/web.ts'
 
 export type OutboundAdapters = Partial<Pick<GuardedDeps, 'names' | 'dial' | 'authorities'> & { txt: TxtLookup }>
 
-export const createOutbound = (config: Config, localUrl: () => string | null, { txt = txtLookup(), ...web }: OutboundAdapters = {}): DeliveryDeps => ({
+export const createOutbound = (
+  config: Config,
+  localUrl: () => string | null,
+  { txt = txtLookup(), ...web }: OutboundAdapters = {},
+): DeliveryDeps => ({
   txt,
   localUrl,
   createClient: (permit) =>
-    createGuardedWeb({ names: systemResolver, loopback: config.allowLoopbackPeers, userAgent: `VIVIM/${config.version}`, permit, ...web }),
+    createGuardedWeb({
+      names: systemResolver,
+      loopback: config.allowLoopbackPeers,
+      userAgent: `VIVIM/${config.version}`,
+      permit,
+      ...web,
+    }),
 })

@@ -9,7 +9,7 @@ import { VivimError } from '../contract/errors.ts'
  * `data-key` wraps an account's data key for its recovery key. `backup` wraps a backup's key for each account's recovery
  * key.
  */
-export type HpkePurpose = 'data-key' | 'backup' | 'mailbox'
+export type HpkePurpose = 'data-key' | 'backup' | 'envelope' | 'wrapped-key' | 'mailbox'
 
 const suite = new CipherSuite({ kem: new DhkemX25519HkdfSha256(), kdf: new HkdfSha256(), aead: new Aes256Gcm() })
 /** Bytes of the encapsulated key at the front. */

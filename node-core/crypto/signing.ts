@@ -16,6 +16,9 @@ export const signingPurposes = [
   'host',
   'pairing',
   'account-record',
+  'contact-card',
+  'statement',
+  'handshake',
 ] as const
 export type SigningPurpose = (typeof signingPurposes)[number]
 

@@ -30,7 +30,10 @@ export interface HostNames {
  * Listening IP addresses are allowed, since they cannot be rebound. Over TLS, certificate names are allowed on any port,
  * since a container or router may remap it.
  */
-export function createHosts(port: number, { names, host = '127.0.0.1', publicUrl, currentUrl, certified = () => [] }: HostNames): Hosts {
+export function createHosts(
+  port: number,
+  { names, host = '127.0.0.1', publicUrl, currentUrl, certified = () => [] }: HostNames,
+): Hosts {
   const loopback = new Set([`127.0.0.1:${port}`, `localhost:${port}`, `[::1]:${port}`])
   const literal = (address: string): string => `${address.includes(':') ? `[${address}]` : address}:${port}`.toLowerCase()
   const every = isEveryAddress(host)

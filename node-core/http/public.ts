@@ -1,5 +1,5 @@
 /** Routes outside the API contract: docs, DID documents, health checks, metrics and the UI. */
-import type { RateLimit } from './rate-limit.ts'
+
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { FastifyInstance, FastifyRequest, RouteHandlerMethod } from 'fastify'
 import { webDocument } from '../contract/did-document.ts'
@@ -12,6 +12,7 @@ import { openApiPage, pageStyle } from '../contract/openapi-page.ts'
 import { stylePolicy } from './headers.ts'
 import type { Metrics } from './metrics.ts'
 import { sendPage } from './page.ts'
+import type { RateLimit } from './rate-limit.ts'
 
 export interface PublicRouteDeps {
   readonly methods: Readonly<Record<string, Method>>

@@ -1,6 +1,7 @@
 /** Limits unauthenticated requests per client address. */
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+
 import rateLimit from '@fastify/rate-limit'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { VivimError } from '../contract/errors.ts'
 
 export type RateLimit = (request: FastifyRequest, reply: FastifyReply) => Promise<void>

@@ -1,5 +1,5 @@
 /** The contract's methods as routes. */
-import type { RateLimit } from './rate-limit.ts'
+
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { VivimError } from '../contract/errors.ts'
 import { addressOf, type Download, Encoded, type FilesBody, type Method, type UploadBody } from '../contract/method.ts'
@@ -10,6 +10,7 @@ import { type After, sendEvents } from './events.ts'
 import { commonHeaders } from './headers.ts'
 import { inputReader } from './input.ts'
 import type { Metrics } from './metrics.ts'
+import type { RateLimit } from './rate-limit.ts'
 import { HttpRequestContext } from './request.ts'
 
 export interface RouteDeps {

@@ -3,7 +3,6 @@
  * parses requests, then passes them to `dispatch`.
  */
 
-import { rateLimits } from './rate-limit.ts'
 import { chmod } from 'node:fs/promises'
 import type { IncomingMessage, Server } from 'node:http'
 import type { Server as SecureServer } from 'node:https'
@@ -26,6 +25,7 @@ import { createMetrics, type Metrics } from './metrics.ts'
 import { type Logger, sendProblem } from './problems.ts'
 import { addressList, clientViewOf } from './proxies.ts'
 import { addPublicRoutes } from './public.ts'
+import { rateLimits } from './rate-limit.ts'
 import { addRoutes } from './routes.ts'
 import { newSetupServer } from './setup-page.ts'
 import { unmatchedRouteHandler } from './unmatched-route.ts'

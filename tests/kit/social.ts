@@ -93,9 +93,13 @@ export async function socialNode({ handle, settings, outbound, prepare, setup }:
 export async function settled(...nodes: SocialNode[]): Promise<void> {
   const deadline = performance.now() + 25_000
   for (let quiet = 0; quiet < 2; await setTimeout(20)) {
-    const all = await Promise.all(nodes.flatMap((one) => one.node.accounts.map((did) => one.client(did).call('delivery.status', {}))))
+    const all = await Promise.all(
+      nodes.flatMap((one) => one.node.accounts.map((did) => one.client(did).call('delivery.status', {}))),
+    )
     quiet = all.every(({ pending }) => pending === 0) ? quiet + 1 : 0
     if (performance.now() > deadline)
-      throw new Error(`Still undelivered: ${JSON.stringify(all.flatMap(({ items }) => items))}`, { cause: nodes.flatMap(({ errors }) => errors) })
+      throw new Error(`Still undelivered: ${JSON.stringify(all.flatMap(({ items }) => items))}`, {
+        cause: nodes.flatMap(({ errors }) => errors),
+      })
   }
 }

@@ -1,11 +1,12 @@
-/** Security cases 6, 7 and 10: what others name is read from the public internet only, whatever a name says a moment later. */
+/** URLs from strangers lead only to the public internet. The injected dialer reaches nothing but this file's server. */
 import { readFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { isPublicAddress } from '../../node-core/adapters/web/addresses.ts'
-import { createGuardedWeb, systemResolver } from '../../node-core/adapters/web/guarded.ts'
+import { type Dialer, directDialer } from '../../node-core/adapters/web/connections.ts'
+import { createGuardedWeb } from '../../node-core/adapters/web/guarded.ts'
 import { didWebOf, keyDocument, keysIn, webDocument } from '../../node-core/contract/did-document.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import { probePublicUrl } from '../../node-core/features/identity/public-address.ts'
@@ -36,12 +37,21 @@ afterAll(() => {
   server?.close()
 })
 
-/** A web in which this machine's 127.0.0.1 passes for public, and names are what the test says. */
-function webOf(names: Record<string, string[] | string[][]>) {
+/** Stands for the test server. */
+const PUBLIC = '93.184.215.14'
+const dialed: string[] = []
+const dial: Dialer = ({ addresses }, aborted) => {
+  dialed.push(...addresses)
+  return directDialer({ host: '127.0.0.1', port, addresses: ['127.0.0.1'] }, aborted)
+}
+afterEach(() => expect(dialed.splice(0).filter((address) => address !== PUBLIC)).toEqual([]))
+
+function webOf(names: Record<string, string[] | string[][]>, loopback = false) {
   const turns = new Map<string, number>()
   return createGuardedWeb({
     authorities: cert,
-    allows: (address) => address === '127.0.0.1' || isPublicAddress(address),
+    dial,
+    loopback,
     names: {
       async addressesOf(host) {
         const all = names[host]
@@ -87,7 +97,7 @@ describe('addresses', () => {
 
 describe('a request to what others name', () => {
   it('is https alone, to names and numbers of the public internet', async () => {
-    const web = webOf({ 'private.example': ['10.0.0.1'], 'mixed.example': ['127.0.0.1', '192.168.0.1'], 'none.example': [] })
+    const web = webOf({ 'private.example': ['10.0.0.1'], 'mixed.example': [PUBLIC, '192.168.0.1'], 'none.example': [] })
     for (const url of [
       'http://good.example/',
       'data:text/plain,x',
@@ -106,14 +116,14 @@ describe('a request to what others name', () => {
       'https://2130706434/',
     ])
       expect(await codeOf(get(web, url)), url).toBe('forbidden')
-    expect(await codeOf(get(createGuardedWeb({ names: systemResolver }), 'https://localhost/'))).toBe('forbidden')
+    expect(await codeOf(get(webOf({ localhost: ['::1'] }), 'https://localhost/'))).toBe('forbidden')
     expect(await codeOf(get(web, 'https://none.example/'))).toBe('unavailable')
     expect(await codeOf(get(web, 'https://unknown.example/'))).toBe('unavailable')
   })
 
   it('goes to the address that was checked, whatever the name says a moment later', async () => {
     answers.set('/one', { body: 'public' })
-    const web = webOf({ 'good.example': [['127.0.0.1'], ['10.0.0.1']] })
+    const web = webOf({ 'good.example': [[PUBLIC], ['10.0.0.1']] })
     const answer = await get(web, `https://good.example:${port}/one`)
     expect(Buffer.from(answer.body).toString()).toBe('public')
     expect(await codeOf(get(web, `https://good.example:${port}/one`))).toBe('forbidden')
@@ -121,7 +131,7 @@ describe('a request to what others name', () => {
 
   it('is checked anew at every redirect', async () => {
     answers.set('/on', { status: 302, headers: { location: `https://other.example:${port}/one` } })
-    const web = webOf({ 'good.example': ['127.0.0.1'], 'other.example': ['127.0.0.1'], 'private.example': ['10.0.0.1'] })
+    const web = webOf({ 'good.example': [PUBLIC], 'other.example': [PUBLIC], 'private.example': ['10.0.0.1'] })
     expect((await get(web, `https://good.example:${port}/on`)).url).toBe(`https://other.example:${port}/one`)
     for (const [location, code] of [
       [`https://private.example:${port}/one`, 'forbidden'],
@@ -139,9 +149,30 @@ describe('a request to what others name', () => {
     expect(asked.length).toBe(6)
   })
 
+  it('reuses its connection, and follows no redirect with a body', async () => {
+    answers.set('/moved', { status: 307, headers: { location: '/one' } })
+    const web = webOf({ 'good.example': [PUBLIC] })
+    for (let n = 0; n < 3; n++)
+      expect((await web.request('https://good.example/moved', { body: '{}', limit: 100 })).status).toBe(307)
+    expect(dialed).toHaveLength(1)
+    web.close()
+  })
+
+  it('gains nothing but loopback from the loopback option', async () => {
+    const web = webOf({ 'good.example': [PUBLIC], 'rebound.example': ['127.0.0.2'] }, true)
+    expect(await codeOf(web.check(`http://127.0.0.1:${port}/`))).toBeUndefined()
+    expect(await codeOf(get(web, 'http://good.example/'))).toBe('bad-request')
+    for (const url of ['https://rebound.example/', 'https://10.0.0.1/']) expect(await codeOf(get(web, url))).toBe('forbidden')
+  })
+
+  it('times out while the name is still being resolved', async () => {
+    const web = createGuardedWeb({ dial, time: 10, names: { addressesOf: () => new Promise(() => {}) } })
+    expect(await codeOf(get(web, 'https://good.example/'))).toBe('unavailable')
+  })
+
   it('ends at its limit, and where the certificate is another’s', async () => {
     answers.set('/long', { body: Buffer.alloc(1001) })
-    const web = webOf({ 'good.example': ['127.0.0.1'], 'stranger.example': ['127.0.0.1'] })
+    const web = webOf({ 'good.example': [PUBLIC], 'stranger.example': [PUBLIC] })
     expect(await codeOf(get(web, `https://good.example:${port}/long`))).toBe('too-large')
     expect(await codeOf(get(web, `https://good.example:${port}/missing`))).toBe('not-found')
     expect(await codeOf(get(web, `https://stranger.example:${port}/one`))).toBe('unavailable')
@@ -170,7 +201,7 @@ describe('a DID', () => {
 
   it('of a host is read there, and only its own document counts', async () => {
     const host = `good.example:${port}`
-    const web = webOf({ 'good.example': ['127.0.0.1'] })
+    const web = webOf({ 'good.example': [PUBLIC] })
     const serve = (path: string, document: object | string) =>
       answers.set(path, { body: typeof document === 'string' ? document : JSON.stringify(document) })
     const self = didWebOf(host)
@@ -193,14 +224,14 @@ describe('a DID', () => {
 
   it('shows a node whether its public address leads to it', async () => {
     const url = `https://good.example:${port}`
-    const web = webOf({ 'good.example': ['127.0.0.1'] })
+    const web = webOf({ 'good.example': [PUBLIC] })
     answers.set('/.well-known/did.json', { body: JSON.stringify(webDocument(`good.example:${port}`, did)) })
     expect(await probePublicUrl(web, url, did, signal)).toBe('here')
     expect(await probePublicUrl(web, url, newDid(), signal)).toBe('other')
     answers.delete('/.well-known/did.json')
     expect(await probePublicUrl(web, url, did, signal)).toBe('silent')
     // a home network is not asked
-    const home = createGuardedWeb({ names: { addressesOf: async () => ['192.168.1.5'] } })
+    const home = createGuardedWeb({ dial, names: { addressesOf: async () => ['192.168.1.5'] } })
     for (const one of ['https://node.example', 'https://192.168.1.5:4747', 'https://shelf.local:4747', 'http://127.0.0.1:4747'])
       expect(await probePublicUrl(home, one, did, signal), one).toBe('unknown')
   })

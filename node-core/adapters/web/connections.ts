@@ -6,7 +6,10 @@ import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 
 /** Opens a connection to one of `addresses`. A SOCKS client fits here. */
-export type Dialer = (target: { host: string; port: number; addresses: readonly string[] }, signal: AbortSignal) => Promise<Socket>
+export type Dialer = (
+  target: { host: string; port: number; addresses: readonly string[] },
+  signal: AbortSignal,
+) => Promise<Socket>
 
 const CONNECT_TIMEOUT_MS = 10_000
 const pooling = { keepAlive: true, maxFreeSockets: 8, timeout: 20_000 } as const

@@ -1,6 +1,7 @@
 /** `vivim doctor`: diagnoses problems and suggests fixes. */
 import { stat } from 'node:fs/promises'
-import { createGuardedWeb, systemResolver } from '../../adapters/web/guarded.ts'
+import { systemResolver } from '../../adapters/web/dns.ts'
+import { createGuardedWeb } from '../../adapters/web/guarded.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { probePublicUrl } from '../../features/identity/public-address.ts'

@@ -60,7 +60,7 @@ export const delivery = defineMethods({
     output: nothing,
     errors: [],
   },
-  'delivery.setHome': {
+  'delivery.set-home': {
     ...reads,
     capability: 'admin',
     http: 'POST /api/v1/delivery/home',

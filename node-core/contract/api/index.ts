@@ -1,8 +1,10 @@
 /** Every API method, by name. */
+
 import { accounts } from './account.ts'
 import { auth } from './auth.ts'
 import { backups } from './backups.ts'
 import { conversations } from './conversations.ts'
+import { delivery } from './delivery.ts'
 import { devices } from './devices.ts'
 import { imports } from './imports.ts'
 import { liveNotes } from './live-notes.ts'
@@ -37,5 +39,6 @@ export const api = {
   ...backups,
   ...sync,
   ...syncStream,
+  ...delivery,
 }
 export type Api = typeof api

@@ -6,19 +6,16 @@ import { replaceFile } from '../../adapters/durable-file.ts'
 import { recordLifetime } from '../../contract/account-record.ts'
 import type { records } from '../../contract/api/records.ts'
 import { VivimError } from '../../contract/errors.ts'
-import type { Grant } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import { rootsOf } from '../../log/authority.ts'
-import { openChunk } from '../../log/chunk.ts'
-import { chunkKeyOf } from '../../log/chunk-place.ts'
 import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import type { OpenAccount } from '../identity/index.ts'
 import { signRecord } from '../identity/index.ts'
-import { type DeviceListing, listDevices } from './listing.ts'
+import { listDevices } from './listing.ts'
+import { grantChain, rootsProof } from './proofs.ts'
 
 export interface RecordDeps {
   dataDirectory: string
@@ -60,7 +57,8 @@ export async function createRecords(parts: RecordDeps): Promise<Records> {
     const listing = listDevices(account.did, await readAuthorityEvents(reader, account.id, keysOf(account.id).sealer))
     // The sequence must increase even if the clock goes back.
     const sequence = Math.max(now, (before?.sequence ?? 0) + 1)
-    const grants = grantChain(listing, account.device)
+    const { grants, revoked } = grantChain(listing, account.device)
+    if (revoked) throw new VivimError('event-revoked')
     if (!grants[0]?.capabilities.includes('publish'))
       throw new VivimError('event-not-granted', 'This node’s device may not publish.')
     const ends = grants.map(({ expires }) => expires ?? Number.POSITIVE_INFINITY)
@@ -81,29 +79,13 @@ export async function createRecords(parts: RecordDeps): Promise<Records> {
         packages: null,
         device: account.device,
         grants,
-        roots: await rootsIn(account, listing),
+        roots: await rootsProof({ reader, keysOf }, account, listing),
       },
       account.deviceKey,
     )
     const next = { bytes, sequence, expires, of }
     made.set(account.did, next)
     return next
-  }
-
-  /** Proof of root key rotations, or null if there were none. */
-  async function rootsIn({ id, did }: OpenAccount, { authority }: DeviceListing) {
-    const later = rootsOf(authority).slice(1)
-    if (later.length === 0) return null
-    const genesis = await reader.get<{ envelope: Uint8Array; position: number }>(selectGenesis, [id, did])
-    const stored =
-      genesis &&
-      (await reader.get<{ digest: Uint8Array; sealed: Uint8Array }>('SELECT digest, sealed FROM chunk WHERE id = ?', [
-        chunkKeyOf(id, genesis.position, 0),
-      ]))
-    if (!stored) throw new VivimError('storage-corrupt', 'The account’s genesis event is missing.')
-    const chunk = openChunk(id, stored.digest, stored.sealed, keysOf(id).sealer)
-    const successions = later.flatMap((root) => authority.successions.find((one) => one.root === root.did) ?? [])
-    return { envelope: genesis.envelope, chunk, successions }
   }
 
   return {
@@ -125,21 +107,7 @@ export async function createRecords(parts: RecordDeps): Promise<Records> {
   }
 }
 
-const selectGenesis = `SELECT e.envelope, e.position FROM event e JOIN device d ON d.account = e.account AND d.id = e.device
-  WHERE e.account = ? AND d.did = ? AND e.seq = 1`
 const selectNewest = 'SELECT max(position) AS position FROM authority WHERE account = ?'
-
-/** The grant chain from a device up to a root key. Throws `event-revoked` if any link is revoked. */
-function grantChain({ authority, devices }: DeviceListing, device: Did): Grant[] {
-  const roots = new Set(rootsOf(authority).map(({ did }) => did))
-  const line: Grant[] = []
-  for (let at = devices.get(device); at; at = devices.get(at.grant.issuer as Did)) {
-    if (at.revoked) throw new VivimError('event-revoked')
-    line.push(at.grant)
-    if (roots.has(at.grant.issuer as Did)) return line
-  }
-  throw new VivimError('storage-corrupt', 'This device’s grant does not chain to a root key.')
-}
 
 async function readPublished(file: string): Promise<z.output<typeof published>> {
   const text = await readFile(file, 'utf8').catch(() => undefined)

@@ -1,2 +1,3 @@
 /** The devices feature's interface for other features. */
 export { listDevices } from './listing.ts'
+export { eventProof, grantChain, rootsProof } from './proofs.ts'

@@ -16,7 +16,11 @@ interface ProofDeps {
 }
 
 /** A signed event with its first chunk. */
-export async function eventProof({ reader, keysOf }: ProofDeps, account: number, position: number): Promise<{ envelope: Uint8Array; chunk: Uint8Array }> {
+export async function eventProof(
+  { reader, keysOf }: ProofDeps,
+  account: number,
+  position: number,
+): Promise<{ envelope: Uint8Array; chunk: Uint8Array }> {
   const row = await reader.get<{ envelope: Uint8Array; digest: Uint8Array; sealed: Uint8Array }>(
     'SELECT e.envelope, k.digest, k.sealed FROM event e, chunk k WHERE e.account = ? AND e.position = ? AND k.id = ?',
     [account, position, chunkKeyOf(account, position, 0)],
@@ -26,7 +30,11 @@ export async function eventProof({ reader, keysOf }: ProofDeps, account: number,
 }
 
 /** Proof of root key rotations, or null if there were none. */
-export async function rootsProof(deps: ProofDeps, { id, did }: { id: number; did: Did }, { authority }: DeviceListing): Promise<AccountRecord['roots']> {
+export async function rootsProof(
+  deps: ProofDeps,
+  { id, did }: { id: number; did: Did },
+  { authority }: DeviceListing,
+): Promise<AccountRecord['roots']> {
   const later = rootsOf(authority).slice(1)
   if (later.length === 0) return null
   const genesis = await deps.reader.get<{ position: number }>(

@@ -3,7 +3,7 @@ import type { KeyObject } from 'node:crypto'
 import { decode, encode } from '@ipld/dag-cbor'
 import { type AccountRecord, accountRecordSchema, RECORD_BYTES } from '../../contract/account-record.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { eventTypes, type Grant } from '../../contract/events.ts'
+import { type Capability, eventTypes, type Grant } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import { verifyGrant, verifySuccession } from '../../crypto/grants.ts'
 import { signFor, verifyFor } from '../../crypto/signing.ts'
@@ -26,7 +26,7 @@ export function verifyRecord(bytes: Uint8Array, account: Did, now: number): Acco
   if (said.account !== account) throw new VivimError('record-invalid', 'The record belongs to another account.')
   if (!verifyFor('account-record', encode(said), sig, said.device as Did))
     throw new VivimError('record-invalid', 'The signature is invalid.')
-  if (!mayPublish(said, authorityOf(said), now))
+  if (!chainPermits(said, authorityOf(said), 'publish') || !said.grants.every((grant) => isValidAt(grant, now)))
     throw new VivimError('record-invalid', 'The signer is not authorized to publish.')
   if (said.expires <= now) throw new VivimError('record-expired')
   // A far-future sequence would outrank every later record.
@@ -57,10 +57,10 @@ function parse(bytes: Uint8Array): AccountRecord {
   }
 }
 
-type UnsignedRecord = Omit<AccountRecord, 'sig'>
+type Chain = Pick<AccountRecord, 'account' | 'device' | 'grants' | 'roots'>
 
 /** The account's roots, as far as the record proves them. Error: `record-invalid`. */
-function authorityOf({ account, roots }: UnsignedRecord): Authority {
+export function authorityOf({ account, roots }: Chain): Authority {
   const authority = newAuthority(account as Did)
   if (!roots) return authority
   try {
@@ -82,8 +82,8 @@ function authorityOf({ account, roots }: UnsignedRecord): Authority {
   return authority
 }
 
-/** Whether the grants form a valid chain from the signer to a root, none exceeding its issuer's rights. */
-function mayPublish({ account, device, grants }: UnsignedRecord, authority: Authority, now: number): boolean {
+/** Whether the grants form a valid chain from the signer to a root, none exceeding its issuer's rights. Ignores the time. */
+export function chainPermits({ account, device, grants }: Chain, authority: Authority, capability: Capability): boolean {
   const top = grants.at(-1)
   if (!top || grants[0]?.device !== device || cutoffForGrant(authority, top) !== undefined) return false
   return grants.every((grant, at) => {
@@ -91,14 +91,9 @@ function mayPublish({ account, device, grants }: UnsignedRecord, authority: Auth
     const led = above
       ? above.device === grant.issuer && above.capabilities.includes('grant') && isWithinGrant(grant, above)
       : true
-    return (
-      led &&
-      grant.account === account &&
-      verifyGrant(grant) &&
-      isValidAt(grant, now) &&
-      (at > 0 || grant.capabilities.includes('publish'))
-    )
+    return led && grant.account === account && verifyGrant(grant) && (at > 0 || grant.capabilities.includes(capability))
   })
 }
 
-const isValidAt = ({ notBefore, expires }: Grant, now: number): boolean => notBefore <= now && (expires === null || now < expires)
+export const isValidAt = ({ notBefore, expires }: Grant, now: number): boolean =>
+  notBefore <= now && (expires === null || now < expires)

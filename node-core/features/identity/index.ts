@@ -1,6 +1,6 @@
 /** The identity feature's interface for other features. */
 
-export { signRecord } from './account-record.ts'
+export { authorityOf, chainPermits, isValidAt, signRecord } from './account-record.ts'
 export { type AccountDeps, confirmPhrase, createAccount, type DeviceInfo, phraseOf, rootKeyOf, saveRootKey } from './accounts.ts'
 export { decodeBundle, keychainEntryName } from './bundle.ts'
 export { type FreshKeys, freshKeys } from './join-account.ts'

@@ -101,7 +101,7 @@ function partOf<T>(collection: Collection<T>, key: string, given: T): PartOf<'so
 }
 
 /** DAG-CBOR has neither `undefined` nor lone surrogates. */
-function encodable(value: unknown): unknown {
+export function encodable(value: unknown): unknown {
   if (typeof value === 'string') return value.toWellFormed()
   if (Array.isArray(value)) return value.map(encodable)
   if (value instanceof Uint8Array) return new Uint8Array(value)

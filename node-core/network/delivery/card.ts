@@ -88,7 +88,13 @@ function provenRevocation(account: Did, { envelope, chunk }: CardFields['revocat
   try {
     const event = parseEnvelope(envelope)
     const { owner, type, device, chunks } = event.envelope
-    if (owner !== account || type !== 'device.revoked' || !chunks[0] || !sha256(chunk).equals(chunks[0]) || !verifyEnvelope(event))
+    if (
+      owner !== account ||
+      type !== 'device.revoked' ||
+      !chunks[0] ||
+      !sha256(chunk).equals(chunks[0]) ||
+      !verifyEnvelope(event)
+    )
       throw new TypeError('not a revocation')
     return `${device} ${revocationSchema.parse(decodeChunk(chunk)).device}`
   } catch (cause) {

@@ -38,7 +38,12 @@ const savedCards = defineCollection({
 
 export type Contacts = ReturnType<typeof createContacts>
 
-export function createContacts(context: FeatureContext, identities: Identities, tasks: Tasks, grew: (account: Did, rows: number) => void) {
+export function createContacts(
+  context: FeatureContext,
+  identities: Identities,
+  tasks: Tasks,
+  grew: (account: Did, rows: number) => void,
+) {
   const { reader, writer, clock } = context
   const locked = keyedLock()
   const unsaved = new Map<Did, Set<Did>>()
@@ -51,7 +56,10 @@ export function createContacts(context: FeatureContext, identities: Identities, 
   }
   async function read(account: Did, who: Did): Promise<{ best: Card | undefined; saved: Card | undefined }> {
     const { id, name, sealer, associatedData } = rowOf(account, who)
-    const row = await reader.get<{ sealed: Uint8Array }>('SELECT sealed FROM delivery_contact WHERE account = ? AND name = ?', [id, name])
+    const row = await reader.get<{ sealed: Uint8Array }>('SELECT sealed FROM delivery_contact WHERE account = ? AND name = ?', [
+      id,
+      name,
+    ])
     const cached = row && fromStored(fromCbor(storedSchema, sealer.open(associatedData, row.sealed), 'storage-corrupt'))
     const record = await context.records(account).get(savedCards, who)
     const saved = record && fromStored(record)
@@ -59,7 +67,8 @@ export function createContacts(context: FeatureContext, identities: Identities, 
     const cards = [saved, cached, own].filter((card) => card !== undefined)
     return { saved, best: cards.length > 0 ? cards.reduce(mergeCards) : undefined }
   }
-  const get = async (account: Did, who: ActorId): Promise<Card | undefined> => (isDid(who) ? (await read(account, who)).best : undefined)
+  const get = async (account: Did, who: ActorId): Promise<Card | undefined> =>
+    isDid(who) ? (await read(account, who)).best : undefined
 
   /** Saves cards in the background. A change of multiaddrs alone is not worth a log event. */
   function save(account: Did, people: readonly ActorId[]): void {

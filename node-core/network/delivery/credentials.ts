@@ -25,7 +25,9 @@ export function createCredentials(context: FeatureContext): (account: Did) => Pr
   return async (did) => {
     const account = context.accountOf(did)
     const { id, device } = account
-    const newest = await reader.get<{ position: number }>('SELECT max(position) AS position FROM authority WHERE account = ?', [id])
+    const newest = await reader.get<{ position: number }>('SELECT max(position) AS position FROM authority WHERE account = ?', [
+      id,
+    ])
     const version = `${newest?.position} ${device}`
     const cached = cache.get(did)
     if (cached?.version === version) return cached
@@ -33,10 +35,14 @@ export function createCredentials(context: FeatureContext): (account: Did) => Pr
     const events = await readAuthorityEvents(reader, id, keysOf(id).sealer)
     const listing = listDevices(did, events)
     const { devices, authority } = listing
-    const endings = events.filter((event) => endsAccess.includes(event.envelope.type) && isEventValid(authority, { ...event.envelope, id: event.id }))
+    const endings = events.filter(
+      (event) => endsAccess.includes(event.envelope.type) && isEventValid(authority, { ...event.envelope, id: event.id }),
+    )
     const mayShare = (one: string | undefined): boolean => devices.get(one as Did)?.grant.capabilities.includes('share') === true
     const revocations = endings
-      .filter(({ envelope, value }) => envelope.type === 'device.revoked' && mayShare(revocationSchema.safeParse(value).data?.device))
+      .filter(
+        ({ envelope, value }) => envelope.type === 'device.revoked' && mayShare(revocationSchema.safeParse(value).data?.device),
+      )
       .slice(-cardLimits.revocations)
     const { grants, revoked } = grantChain(listing, device)
     const chain =

@@ -43,6 +43,7 @@ export function createCryptography(clock: Clock, identities: Identities, contact
       if (!card) throw new VivimError('not-found', 'No encryption key is known for that account.')
       return sealTo('wrapped-key', card.key, associatedData, plain)
     },
-    open: async (account, associatedData, sealed) => openWith('wrapped-key', (await identities.required(account)).keys, associatedData, sealed),
+    open: async (account, associatedData, sealed) =>
+      openWith('wrapped-key', (await identities.required(account)).keys, associatedData, sealed),
   }
 }

@@ -41,7 +41,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
   const filters: Filter[] = []
   const resolvers: Resolver[] = []
   const directories: Resolver[] = []
-  const providers: (() => Partial<Addresses>)[] = [() => ({ urls: [publicUrl() ?? []].flat() })]
+  const providers: Parameters<Delivery['addAddresses']>[0][] = [() => ({ urls: [publicUrl() ?? []].flat() })]
   let activityPub: Bridge | undefined
   let tunnelUrl: string | undefined
   let mode: NetworkMode = config.network ?? 'off'
@@ -50,10 +50,12 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
     const local = config.allowLoopbackPeers ? URL.parse(deps.localUrl() ?? '') : null
     return tunnelUrl ?? config.publicUrl ?? (local && isLoopbackHost(local.hostname) ? local.origin : undefined)
   }
-  function addresses(): Addresses {
-    const given = providers.map((provider) => provider())
+  async function addresses(): Promise<Addresses> {
+    const given = await Promise.all(providers.map((provider) => provider()))
     const all = (kind: keyof Addresses): string[] =>
-      [...new Set(given.flatMap((one) => one[kind] ?? []))].filter(({ length }) => length <= cardLimits.addressLength).slice(0, cardLimits[kind])
+      [...new Set(given.flatMap((one) => one[kind] ?? []))]
+        .filter(({ length }) => length <= cardLimits.addressLength)
+        .slice(0, cardLimits[kind])
     return { urls: all('urls'), peers: all('peers'), relays: all('relays') }
   }
   const enabled = (): boolean => mode !== 'off' || (identities.anyActive() && publicUrl() !== undefined)
@@ -101,7 +103,9 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
       for (const { did } of context.accounts()) {
         if (!(await identities.isHome(did))) continue
         if (!instance) await outbox.queue.retry(did)
-        else for (const to of await outbox.queue.unreachable(did)) if ((await contacts.get(did, to))?.instance === instance) await outbox.queue.retryRecipient(did, to)
+        else
+          for (const to of await outbox.queue.unreachable(did))
+            if ((await contacts.get(did, to))?.instance === instance) await outbox.queue.retryRecipient(did, to)
       }
     })
 
@@ -139,7 +143,8 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
     handlers: {
       ...domains.handlers,
       'delivery.invite': (_input, { account }) => identities.invite(account),
-      'delivery.diagnose': ({ host }, { signal }) => diagnose(context, { http, handshake, enabled, publicUrl, allowsHost }, host, signal),
+      'delivery.diagnose': ({ host }, { signal }) =>
+        diagnose(context, { http, handshake, enabled, publicUrl, allowsHost }, host, signal),
       'delivery.status': async (_input, { account }) => ({
         home: await identities.describeHome(account),
         enabled: enabled(),
@@ -150,7 +155,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
         await outbox.queue.retry(account)
         return {}
       },
-      async 'delivery.setHome'(_input, { account }) {
+      async 'delivery.set-home'(_input, { account }) {
         if (!(await identities.required(account)).here) await maintenance.claimHome(account)
         return identities.describeHome(account)
       },

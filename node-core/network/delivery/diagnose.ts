@@ -64,7 +64,8 @@ function checkClock({ headers: { date } }: HttpResponse, now: number): Check {
 async function checkWebFinger({ http, origin, name, signal }: Probe): Promise<{ check: Check; actor?: string }> {
   const remedy = 'Check the handle. The host’s proxy must pass /.well-known/webfinger, with its query, to the server.'
   try {
-    if (name) return { actor: await webFinger(http, origin, name, signal), check: ok('webfinger', 'The handle resolves to an actor.') }
+    if (name)
+      return { actor: await webFinger(http, origin, name, signal), check: ok('webfinger', 'The handle resolves to an actor.') }
     const { status, body } = await http.request(webFingerUrl(origin, origin.hostname), { limit, signal })
     if (status === 200 && parseObject(body)) return { check: ok('webfinger', 'WebFinger answers.') }
     if (status === 404 || status === 400) return { check: skipped('webfinger', 'Give handle@host to test a look-up.') }
@@ -92,9 +93,14 @@ async function checkInbox({ http, origin, signal }: Probe, actor: string | undef
 }
 
 async function checkHandshake({ handshake, origin, signal, publicUrl }: Probe, isVivim: boolean): Promise<Check> {
-  if (!isVivim && publicUrl()) return skipped('handshake', 'The host is not a federating VIVIM node. It can get only public posts.')
+  if (!isVivim && publicUrl())
+    return skipped('handshake', 'The host is not a federating VIVIM node. It can get only public posts.')
   if (!isVivim)
-    return failed('handshake', 'The host is not a VIVIM node, so it must be able to reach this one.', 'Give this node a public URL.')
+    return failed(
+      'handshake',
+      'The host is not a VIVIM node, so it must be able to reach this one.',
+      'Give this node a public URL.',
+    )
   try {
     await handshake.initiate(origin.origin, signal)
     return ok('handshake', 'Both nodes proved their instance keys.')
@@ -109,10 +115,18 @@ async function checkHandshake({ handshake, origin, signal, publicUrl }: Probe, i
 async function* runChecks(probe: Probe, now: () => number): AsyncGenerator<Check, unknown> {
   const { http, origin, signal } = probe
   if (!probe.enabled())
-    return yield failed('network', 'Networking is off.', 'Run “vivim serve --network internet”, or set a public URL and create a profile.')
+    return yield failed(
+      'network',
+      'Networking is off.',
+      'Run “vivim serve --network internet”, or set a public URL and create a profile.',
+    )
   yield ok('network', 'Networking is on.')
   if (!probe.allowsHost(origin.host))
-    return yield failed('domain', 'This node’s domain rules refuse the host.', 'See “vivim domain list”, then remove the block or allow the domain.')
+    return yield failed(
+      'domain',
+      'This node’s domain rules refuse the host.',
+      'See “vivim domain list”, then remove the block or allow the domain.',
+    )
   yield ok('domain', 'This node’s domain rules allow the host.')
   let response: HttpResponse
   try {
@@ -121,7 +135,9 @@ async function* runChecks(probe: Probe, now: () => number): AsyncGenerator<Check
     return yield connectionFailure(error)
   }
   yield ok('connection', 'The host answers.')
-  yield origin.protocol === 'https:' ? ok('certificate', 'The certificate is valid.') : skipped('certificate', 'Plain HTTP on this machine.')
+  yield origin.protocol === 'https:'
+    ? ok('certificate', 'The certificate is valid.')
+    : skipped('certificate', 'Plain HTTP on this machine.')
   yield checkClock(response, now())
   const isVivim = response.status === 200 && 'instance' in (parseObject(response.body) ?? {})
   const { check, actor } = await checkWebFinger(probe)
@@ -130,7 +146,12 @@ async function* runChecks(probe: Probe, now: () => number): AsyncGenerator<Check
   return yield await checkHandshake(probe, isVivim)
 }
 
-export async function diagnose({ clock, config }: FeatureContext, deps: DiagnoseDeps, host: string, signal: AbortSignal): Promise<Diagnosis> {
+export async function diagnose(
+  { clock, config }: FeatureContext,
+  deps: DiagnoseDeps,
+  host: string,
+  signal: AbortSignal,
+): Promise<Diagnosis> {
   const address = parseAddress(host.replace(/^https?:\/\/([^/]+)\/?$/, '$1'), config.allowLoopbackPeers)
   const checks: Check[] = []
   for await (const check of runChecks({ ...deps, ...address, signal }, () => clock.now())) checks.push(check)

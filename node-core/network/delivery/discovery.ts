@@ -15,7 +15,12 @@ import type { Resolved, Resolver } from './types.ts'
 
 export const CONTACTS_PATH = '/.well-known/vivim/contacts'
 const LOOKUP_TIMEOUT_MS = 20_000
-const linksSchema = z.array(z.object({ rel: z.string(), type: z.string(), href: z.string().max(2048) }).partial().catch({}))
+const linksSchema = z.array(
+  z
+    .object({ rel: z.string(), type: z.string(), href: z.string().max(2048) })
+    .partial()
+    .catch({}),
+)
 
 /** Splits `handle@host[:port]` or `host[:port]`. Error: `bad-request`. */
 export function parseAddress(text: string, allowLoopback: boolean): { name: string | undefined; origin: URL } {
@@ -35,7 +40,9 @@ export async function webFinger(http: HttpClient, origin: URL, name: string, sig
   const response = await http.request(webFingerUrl(origin, name), { headers, limit: 64 * 1024, signal })
   if (response.status !== 200) throw responseError(response)
   const { links } = parseObject(response.body) ?? {}
-  const self = linksSchema.safeParse(links).data?.find(({ rel, type = '' }) => rel === 'self' && /^application\/(activity|ld)\+json/.test(type))
+  const self = linksSchema
+    .safeParse(links)
+    .data?.find(({ rel, type = '' }) => rel === 'self' && /^application\/(activity|ld)\+json/.test(type))
   if (!self?.href) throw new VivimError('not-found', 'The WebFinger response names no ActivityPub actor.')
   await http.check(self.href)
   return self.href
@@ -81,7 +88,9 @@ export function createDiscovery({ clock, config }: FeatureContext, deps: Discove
     const by = (resolver: Resolver) => async () =>
       checked(who, await resolver(who, AbortSignal.any([outer, AbortSignal.timeout(LOOKUP_TIMEOUT_MS)])))
     for (const source of [...origins.map(at), ...deps.resolvers.map(by), ...config.directories.map(at)]) {
-      const best = await source().then((card) => contacts.learn(account, card)).catch(() => undefined)
+      const best = await source()
+        .then((card) => contacts.learn(account, card))
+        .catch(() => undefined)
       if (best && (!known || Buffer.compare(best.bytes, known.bytes) !== 0)) return best
     }
     return undefined
@@ -143,7 +152,10 @@ export function createDiscovery({ clock, config }: FeatureContext, deps: Discove
           confirmations.set(key, Promise.resolve(true), { ttl: HOUR })
           return true
         }
-        confirmations.set(key, confirm().catch(() => false))
+        confirmations.set(
+          key,
+          confirm().catch(() => false),
+        )
       }
       if (await confirmations.get(key)) return new URL(origin).host
     }

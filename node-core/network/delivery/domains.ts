@@ -38,7 +38,13 @@ async function parseCsv(csv: string, rule: DomainRule['rule']): Promise<{ rules:
   const { parse } = await import('csv-parse/sync')
   let rows: string[][]
   try {
-    rows = parse(csv, { bom: true, trim: true, skip_empty_lines: true, relax_column_count: true, record_delimiter: ['\r\n', '\n'] })
+    rows = parse(csv, {
+      bom: true,
+      trim: true,
+      skip_empty_lines: true,
+      relax_column_count: true,
+      record_delimiter: ['\r\n', '\n'],
+    })
   } catch (cause) {
     throw new VivimError('bad-request', 'The file is not valid CSV. Nothing was imported.', { cause })
   }

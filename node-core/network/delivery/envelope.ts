@@ -17,7 +17,11 @@ export const MAX_ENVELOPE_AGE_MS = 30 * DAY
 const ID_PREFIX = 'urn:vivim:envelope:'
 const CONTENT_PREFIX = 'encrypted:'
 const KEY_HINT_BYTES = 8
-const context = ['https://www.w3.org/ns/activitystreams', 'https://w3id.org/security/data-integrity/v1', 'https://vivim.social/vocab']
+const context = [
+  'https://www.w3.org/ns/activitystreams',
+  'https://w3id.org/security/data-integrity/v1',
+  'https://vivim.social/vocab',
+]
 
 const payloadSchema = z.object({
   id: z.string().min(1).max(64),
@@ -61,14 +65,25 @@ const keyFor = (keys: readonly X25519KeyPair[], sealed: Uint8Array): X25519KeyPa
   keys.find(({ publicKey }) => Buffer.compare(publicKey.subarray(0, KEY_HINT_BYTES), sealed.subarray(0, KEY_HINT_BYTES)) === 0)
 
 /** Error: `envelope-invalid`. */
-export async function openWith(purpose: Purpose, keys: readonly X25519KeyPair[], associatedData: string, sealed: Uint8Array): Promise<Uint8Array> {
+export async function openWith(
+  purpose: Purpose,
+  keys: readonly X25519KeyPair[],
+  associatedData: string,
+  sealed: Uint8Array,
+): Promise<Uint8Array> {
   const key = keyFor(keys, sealed)
-  const plain = key && (await hpkeOpen(purpose, associatedData, sealed.subarray(KEY_HINT_BYTES), key.privateKey).catch(() => undefined))
+  const plain =
+    key && (await hpkeOpen(purpose, associatedData, sealed.subarray(KEY_HINT_BYTES), key.privateKey).catch(() => undefined))
   if (!plain) throw new VivimError('envelope-invalid')
   return plain
 }
 
-export async function sealEnvelope(signer: Signer, to: Pick<Contact, 'account' | 'key'>, payload: Payload, now: number): Promise<Uint8Array> {
+export async function sealEnvelope(
+  signer: Signer,
+  to: Pick<Contact, 'account' | 'key'>,
+  payload: Payload,
+  now: number,
+): Promise<Uint8Array> {
   const actor = signer.card.account
   // Binding both accounts stops a third one from signing this ciphertext as its own.
   const sealed = await sealTo('envelope', to.key, `${actor} ${to.account}`, pad(toCbor(payload)))

@@ -19,11 +19,17 @@ export interface Gate {
   filter(traffic: Parameters<Filter>[0]): Promise<void>
 }
 
-const hostsOf = (peer: Card | ActorId): string[] => (typeof peer === 'string' ? [peer] : peer.urls).map((url) => URL.parse(url)?.hostname ?? '')
+const hostsOf = (peer: Card | ActorId): string[] =>
+  (typeof peer === 'string' ? [peer] : peer.urls).map((url) => URL.parse(url)?.hostname ?? '')
 
 export function createGate(
   { config }: FeatureContext,
-  { domains, discovery, filters, enabled }: { domains: Domains; discovery: Discovery; filters: readonly Filter[]; enabled(): boolean },
+  {
+    domains,
+    discovery,
+    filters,
+    enabled,
+  }: { domains: Domains; discovery: Discovery; filters: readonly Filter[]; enabled(): boolean },
 ): Gate {
   const counts = new LRUCache<string, number>({ max: 10_000, ttl: MINUTE, noUpdateTTL: true })
   return {

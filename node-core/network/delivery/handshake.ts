@@ -40,13 +40,16 @@ export function createHandshake(
   { instance, clock, random, config }: FeatureContext,
   deps: { http: HttpClient; publicUrl(): string | undefined; allowsHost(host: string): boolean },
 ): Handshake {
-  const sign = (role: Role, transcript: Transcript): string => toText(signFor('handshake', toCbor([role, transcript]), instance.privateKey))
+  const sign = (role: Role, transcript: Transcript): string =>
+    toText(signFor('handshake', toCbor([role, transcript]), instance.privateKey))
   const verify = (role: Role, transcript: Transcript, signature: string): boolean =>
     verifyFor('handshake', toCbor([role, transcript]), fromText(signature), transcript[role])
   // Derived from the instance key and the minute, so that issuing a nonce stores nothing.
   const secret = signFor('handshake', toCbor('nonce'), instance.privateKey)
   const nonce = (minutesAgo: number): string =>
-    createHmac('sha256', secret).update(String(Math.floor(clock.now() / MINUTE) - minutesAgo)).digest('base64url')
+    createHmac('sha256', secret)
+      .update(String(Math.floor(clock.now() / MINUTE) - minutesAgo))
+      .digest('base64url')
 
   async function ask<T>(schema: z.ZodType<T>, url: string, request: Omit<HttpRequest, 'limit'>): Promise<T> {
     const response = await deps.http.request(url, { ...request, limit: 16 * 1024 })
@@ -75,7 +78,11 @@ export function createHandshake(
         ...{ server: server.instance, serverUrl: origin, serverNonce: server.nonce, time: clock.now() },
       }
       const body = JSON.stringify({ ...transcript, signature: sign('client', transcript) })
-      const { signature } = await ask(signatureSchema, origin + HANDSHAKE_PATH, { body, signal, headers: { 'content-type': 'application/json' } })
+      const { signature } = await ask(signatureSchema, origin + HANDSHAKE_PATH, {
+        body,
+        signal,
+        headers: { 'content-type': 'application/json' },
+      })
       if (!verify('server', transcript, signature)) throw new VivimError('proof-invalid')
       return server.instance
     },

@@ -21,7 +21,9 @@ export function httpsTransport(http: HttpClient, handshake: Handshake): Transpor
     if (instances.get(origin) !== instance) instances.set(origin, await handshake.initiate(origin, signal).catch(unreachable))
     if (instances.get(origin) !== instance) throw new VivimError('not-home', 'A different node answers at that address.')
     const headers = { 'content-type': 'application/activity+json' }
-    const response = await http.request(`${origin}/inbox`, { body, headers, signal, limit: MAX_ENVELOPE_BYTES, timeout: MINUTE }).catch(unreachable)
+    const response = await http
+      .request(`${origin}/inbox`, { body, headers, signal, limit: MAX_ENVELOPE_BYTES, timeout: MINUTE })
+      .catch(unreachable)
     if (response.status === 202) return undefined
     // A parking page that says 200 to everything has not received the message.
     if (response.status === 200 && response.headers['content-type'] === 'application/octet-stream') return response.body

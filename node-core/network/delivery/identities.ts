@@ -36,7 +36,7 @@ interface Identity {
 }
 export type Identities = ReturnType<typeof createIdentities>
 
-export function createIdentities(context: FeatureContext, addresses: () => Addresses) {
+export function createIdentities(context: FeatureContext, addresses: () => Promise<Addresses>) {
   const { accountOf, clock, instance, reader, writer } = context
   const credentialsOf = createCredentials(context)
   const loaded = new Map<Did, Promise<Identity | undefined>>()
@@ -76,10 +76,12 @@ export function createIdentities(context: FeatureContext, addresses: () => Addre
       key = pair.publicKey
       batch.put(keyPairs, toText(key), pair)
     }
-    const { urls, relays } = addresses()
+    const { urls, relays } = await addresses()
     const term = nextTime(before?.term)
     batch.put(homes, HOME, { device, instance: instance.did, term, key, epoch, urls: [...urls], relays: [...relays] })
-    await writer.execute([{ sql: 'INSERT INTO delivery_home (account, device) VALUES (?, ?) ON CONFLICT DO NOTHING', parameters: [id, device] }])
+    await writer.execute([
+      { sql: 'INSERT INTO delivery_home (account, device) VALUES (?, ?) ON CONFLICT DO NOTHING', parameters: [id, device] },
+    ])
     batch.afterCommit(() => {
       loaded.delete(account)
       active.add(account)
@@ -99,8 +101,9 @@ export function createIdentities(context: FeatureContext, addresses: () => Addre
       const sql = 'SELECT 1 FROM delivery_home WHERE account = ? AND device = ?'
       return devices.get(home.device)?.revoked || (await reader.get(sql, [accountOf(account).id, home.device])) !== undefined
     }
+    const current = await addresses()
     // Only additions count, because tunnels and relays are missing for a moment after each start.
-    const added = (['urls', 'relays'] as const).some((kind) => addresses()[kind].some((one) => !home[kind].includes(one)))
+    const added = (['urls', 'relays'] as const).some((kind) => current[kind].some((one) => !home[kind].includes(one)))
     return added || home.epoch !== epoch || home.instance !== instance.did || isFuture(home.term)
   }
 
@@ -109,7 +112,7 @@ export function createIdentities(context: FeatureContext, addresses: () => Addre
     const { home, here } = await required(account)
     const { chain, version } = await credentialsOf(account)
     if (!chain) throw new VivimError('forbidden', 'This node’s device may not share.')
-    const { urls, peers, relays } = here ? addresses() : { ...home, peers: [] }
+    const { urls, peers, relays } = here ? await addresses() : { ...home, peers: [] }
     const inputs = JSON.stringify([version, home.device, home.term, urls, peers, relays])
     const before = signers.get(account)
     if (before?.inputs === inputs && !isFuture(before.card.sequence)) return before
@@ -129,7 +132,8 @@ export function createIdentities(context: FeatureContext, addresses: () => Addre
     anyActive: (): boolean => active.size > 0,
     invalidate: (account: Did): void => void loaded.delete(account),
     isHome: async (account: Did): Promise<boolean> => (await get(account))?.here === true,
-    canSign: async (account: Did): Promise<boolean> => (await get(account)) !== undefined && (await credentialsOf(account)).chain !== undefined,
+    canSign: async (account: Did): Promise<boolean> =>
+      (await get(account)) !== undefined && (await credentialsOf(account)).chain !== undefined,
     async activate(batch: RecordBatch, account: Did): Promise<void> {
       if (!(await batch.get(homes, HOME))) await claim(batch, account)
     },

@@ -51,7 +51,8 @@ export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
   /** A handler's trouble is logged here, and must not look like a network failure to the sender. */
   function handlerError(error: unknown): VivimError {
     if (isVivimError(error) && error.status < 499) return error
-    if (!deps.stopping.aborted && !isVivimError(error, 'peer-unreachable', 'peer-failed')) context.failed('handling a message')(error)
+    if (!deps.stopping.aborted && !isVivimError(error, 'peer-unreachable', 'peer-failed'))
+      context.failed('handling a message')(error)
     return new VivimError('peer-failed')
   }
 
@@ -156,7 +157,9 @@ export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
       handlers.set(kind.type, [...(handlers.get(kind.type) ?? []), (message) => handler(validated(kind, message))])
     },
     answer(kind, handler) {
-      responders.set(kind.type, async (request) => encodeBody(kind.reply, await handler(validated(kind, request)), MAX_REQUEST_BYTES))
+      responders.set(kind.type, async (request) =>
+        encodeBody(kind.reply, await handler(validated(kind, request)), MAX_REQUEST_BYTES),
+      )
     },
   }
 }

@@ -1,7 +1,8 @@
 /** Authenticated, encrypted, at-least-once messages between accounts. See docs/delivery.md. */
-export { type ActorId, defineMessage, defineRequest, type Incoming, isDid, type MessageKind } from './message.ts'
-export type { Bridge, Contact, Delivery, InboxRequest, NetworkMode, Outgoing, Resolver, Transport } from './types.ts'
+
 export { compareCards, verifyCard } from './card.ts'
 export { MAX_ENVELOPE_BYTES } from './envelope.ts'
 export { responseError } from './failures.ts'
+export { type ActorId, defineMessage, defineRequest, type Incoming, isDid, type MessageKind } from './message.ts'
 export { verifyDocument, verifyProof } from './proof.ts'
+export type { Bridge, Contact, Delivery, InboxRequest, NetworkMode, Outgoing, Resolver, Transport } from './types.ts'

@@ -12,11 +12,23 @@ export function createDeliveryMetrics({ metrics, reader }: FeatureContext): Deli
   new Gauge({
     ...{ registers, name: 'vivim_delivery_pending', help: 'Deliveries in the queue.' },
     async collect() {
-      this.set((await reader.get<{ count: number }>('SELECT count(*) AS count FROM delivery_queue WHERE due IS NOT NULL'))?.count ?? 0)
+      this.set(
+        (await reader.get<{ count: number }>('SELECT count(*) AS count FROM delivery_queue WHERE due IS NOT NULL'))?.count ?? 0,
+      )
     },
   })
   return {
-    sent: new Counter({ registers, name: 'vivim_delivery_sent_total', help: 'Attempts to send.', labelNames: ['transport', 'result'] }),
-    received: new Counter({ registers, name: 'vivim_delivery_received_total', help: 'Messages and requests received.', labelNames: ['result'] }),
+    sent: new Counter({
+      registers,
+      name: 'vivim_delivery_sent_total',
+      help: 'Attempts to send.',
+      labelNames: ['transport', 'result'],
+    }),
+    received: new Counter({
+      registers,
+      name: 'vivim_delivery_received_total',
+      help: 'Messages and requests received.',
+      labelNames: ['result'],
+    }),
   }
 }

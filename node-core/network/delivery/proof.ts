@@ -38,7 +38,12 @@ export function addProof<T extends object>(
 ): T & { contactCard: string; proof: object } {
   const secured = { ...document, contactCard: toText(card.bytes) }
   // Verifiers that parse and rewrite the date keep it intact only in whole seconds.
-  const options = { ...contextOf(document), ...suite, verificationMethod, created: `${new Date(now).toISOString().slice(0, 19)}Z` }
+  const options = {
+    ...contextOf(document),
+    ...suite,
+    verificationMethod,
+    created: `${new Date(now).toISOString().slice(0, 19)}Z`,
+  }
   return { ...secured, proof: { ...options, proofValue: `z${base58.encode(sign(signedBytes(options, secured), key))}` } }
 }
 
@@ -46,16 +51,19 @@ export function addProof<T extends object>(
 export function verifyProof(document: object, key: Did): boolean {
   if (!('proof' in document)) return false
   const { proof, ...secured } = document
-  return [proof].flat().slice(0, MAX_PROOFS).some((one) => {
-    if (!isObject(one) || !proofSchema.safeParse(one).success) return false
-    const { proofValue, ...options } = one
-    try {
-      return verify(signedBytes(options, secured), base58.decode(String(proofValue).slice(1)), key)
-    } catch {
-      // Lone surrogates and infinite numbers have no canonical form.
-      return false
-    }
-  })
+  return [proof]
+    .flat()
+    .slice(0, MAX_PROOFS)
+    .some((one) => {
+      if (!isObject(one) || !proofSchema.safeParse(one).success) return false
+      const { proofValue, ...options } = one
+      try {
+        return verify(signedBytes(options, secured), base58.decode(String(proofValue).slice(1)), key)
+      } catch {
+        // Lone surrogates and infinite numbers have no canonical form.
+        return false
+      }
+    })
 }
 
 /** Returns the card of the account that signed the document. Errors: `proof-invalid`, `record-expired`. */

@@ -51,9 +51,14 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
   let started = false
 
   const recipientName = (account: Did, to: ActorId): Uint8Array => keysOf(accountOf(account).id).keyed('delivery-recipient', to)
-  const associatedData = (account: Did, message: string, recipient: Uint8Array): string => `delivery_queue/${account}/${message}/${toText(recipient)}`
+  const associatedData = (account: Did, message: string, recipient: Uint8Array): string =>
+    `delivery_queue/${account}/${message}/${toText(recipient)}`
   const targetOf = (account: Did, row: QueueRow): Target =>
-    fromCbor(targetSchema, keysOf(row.account).sealer.open(associatedData(account, row.message, row.recipient), row.sealed), 'storage-corrupt')
+    fromCbor(
+      targetSchema,
+      keysOf(row.account).sealer.open(associatedData(account, row.message, row.recipient), row.sealed),
+      'storage-corrupt',
+    )
   const wake = (delay = 0): void => {
     if (started) tasks.later('queue', delay, startLanes)
   }
@@ -74,7 +79,10 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
         wake(lanes.size > 8 ? 20 : 0)
       })
     }
-    const next = await reader.get<{ due: number | null }>('SELECT min(due) AS due FROM delivery_queue WHERE due IS NOT NULL AND due > ?', [now])
+    const next = await reader.get<{ due: number | null }>(
+      'SELECT min(due) AS due FROM delivery_queue WHERE due IS NOT NULL AND due > ?',
+      [now],
+    )
     // Timers stand still while the machine sleeps, so long waits are taken in steps.
     if (next?.due) wake(Math.min(next.due - now, MINUTE))
   }
@@ -137,7 +145,10 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
       parameters: [now - GIVE_UP_MS, until, error, row.account, row[column], until],
     })
     const statements: Statement[] = [
-      { sql: `UPDATE delivery_queue SET attempts = attempts + 1 WHERE ${ofRow}`, parameters: [row.account, row.message, row.recipient] },
+      {
+        sql: `UPDATE delivery_queue SET attempts = attempts + 1 WHERE ${ofRow}`,
+        parameters: [row.account, row.message, row.recipient],
+      },
     ]
     let until = 0
     if (isVivimError(cause, 'peer-unreachable', 'too-many-requests', 'network-off')) {
@@ -168,7 +179,8 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
     async add(account: Did, messages: readonly { key: string; time: number; targets: readonly Target[] }[]): Promise<void> {
       const { id } = accountOf(account)
       const { keyed, sealer } = keysOf(id)
-      const inherited = (column: string): string => `coalesce((SELECT ${column} FROM delivery_queue WHERE ${pendingOf('recipient')} LIMIT 1), ?)`
+      const inherited = (column: string): string =>
+        `coalesce((SELECT ${column} FROM delivery_queue WHERE ${pendingOf('recipient')} LIMIT 1), ?)`
       const sql = `INSERT INTO delivery_queue (account, message, recipient, sealed, created, attempts, error, host, due)
         VALUES (?, ?, ?, ?, ?, 0, ?, ${inherited('host')}, ${inherited('due')}) ON CONFLICT DO NOTHING`
       const statements = messages.flatMap(({ key, time, targets }) =>

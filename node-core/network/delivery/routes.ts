@@ -25,9 +25,13 @@ export const deliveryRoutes =
   async (app) => {
     // HTTP signatures cover the exact bytes.
     app.removeAllContentTypeParsers()
-    app.addContentTypeParser(/^application\/(activity\+|ld\+)?json\s*(;|$)/, { parseAs: 'buffer' }, (_request, body, done) => done(null, body))
+    app.addContentTypeParser(/^application\/(activity\+|ld\+)?json\s*(;|$)/, { parseAs: 'buffer' }, (_request, body, done) =>
+      done(null, body),
+    )
     // A 404 would make senders drop their messages while a tunnel reconnects or networking is paused.
-    app.addHook('onRequest', (request, _reply, done) => done(enabled() || request.method === 'GET' ? undefined : new VivimError('not-home')))
+    app.addHook('onRequest', (request, _reply, done) =>
+      done(enabled() || request.method === 'GET' ? undefined : new VivimError('not-home')),
+    )
 
     const receive: RouteHandlerMethod = async (request, reply) => {
       const body = bytesIn(request.body)
@@ -42,7 +46,8 @@ export const deliveryRoutes =
       const answer = await inbox.receiveJson(json)
       return answer ? reply.type('application/octet-stream').send(answer) : reply.code(202).send()
     }
-    for (const path of ['/inbox', '/actor/:did/inbox', '/api/v1/federation/inbox']) app.post(path, { bodyLimit: MAX_ENVELOPE_BYTES }, receive)
+    for (const path of ['/inbox', '/actor/:did/inbox', '/api/v1/federation/inbox'])
+      app.post(path, { bodyLimit: MAX_ENVELOPE_BYTES }, receive)
 
     app.post(HANDSHAKE_PATH, { bodyLimit: 8192 }, async (request) => handshake.respond(parseObject(bytesIn(request.body))))
     app.get<{ Params: { did: string } }>(`${CONTACTS_PATH}/:did`, async ({ params: { did } }) => {

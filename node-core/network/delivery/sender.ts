@@ -67,7 +67,12 @@ export function createSender({ clock, random }: FeatureContext, deps: SenderDeps
     throw failure
   }
 
-  async function viaBridge(account: Did, to: ActorId, { id, type, time, body, replyKey }: Payload, signal: AbortSignal): Promise<undefined> {
+  async function viaBridge(
+    account: Did,
+    to: ActorId,
+    { id, type, time, body, replyKey }: Payload,
+    signal: AbortSignal,
+  ): Promise<undefined> {
     const bridge = deps.bridge()
     if (!bridge || replyKey) throw new VivimError('bad-request', 'That account is not on a VIVIM node.')
     await gate.checkHost(to)
@@ -97,7 +102,12 @@ export function createSender({ clock, random }: FeatureContext, deps: SenderDeps
       await identities.required(account)
       const replyKey = random(32)
       const body = encodeBody(schema, value, MAX_REQUEST_BYTES)
-      const sealed = await transmit(account, to, { id: toBase32(random(16)), type, time: clock.now(), body, replyKey }, signal).catch((cause: unknown) => {
+      const sealed = await transmit(
+        account,
+        to,
+        { id: toBase32(random(16)), type, time: clock.now(), body, replyKey },
+        signal,
+      ).catch((cause: unknown) => {
         // The first copy arrived but its reply was lost.
         throw isVivimError(cause, 'envelope-replayed') ? new VivimError('peer-unreachable', undefined, { cause }) : cause
       })

@@ -9,7 +9,11 @@ import type { Queue, QueueRow } from './queue.ts'
 type Status = Pick<Output<(typeof delivery)['delivery.status']>, 'pending' | 'failed' | 'items'>
 const conditions = { pending: 'due IS NOT NULL', failed: 'due IS NULL AND error IS NOT NULL' } as const
 
-export async function queueStatus({ reader, accountOf, records, clock }: FeatureContext, queue: Queue, account: Did): Promise<Status> {
+export async function queueStatus(
+  { reader, accountOf, records, clock }: FeatureContext,
+  queue: Queue,
+  account: Did,
+): Promise<Status> {
   const status: Status = { pending: 0, failed: 0, items: [] }
   const unfinished = await records(account).count(outboxMessages)
   for (const state of ['pending', 'failed'] as const) {
@@ -19,7 +23,15 @@ export async function queueStatus({ reader, accountOf, records, clock }: Feature
     for (const row of await reader.all<QueueRow>(`SELECT * ${from} ORDER BY created DESC LIMIT 100`, parameters)) {
       const { message, created, attempts, due, error } = row
       const nextAttempt = due === null ? null : Math.max(due, clock.now())
-      status.items.push({ ...queue.targetOf(account, row), id: message.replace(/\..*/, ''), state, created, attempts, nextAttempt, error })
+      status.items.push({
+        ...queue.targetOf(account, row),
+        id: message.replace(/\..*/, ''),
+        state,
+        created,
+        attempts,
+        nextAttempt,
+        error,
+      })
     }
   }
   // Messages have no rows until the home node has seen them.

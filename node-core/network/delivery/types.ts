@@ -91,7 +91,13 @@ export interface Messaging {
   /** Handlers of a kind run in order of registration and must be idempotent. A 4xx error that is not retryable is final. */
   on<Body>(kind: MessageKind<Body>, handler: (message: Incoming<Body>) => void | Promise<void>): void
   /** Never call it inside `records.update`. Errors: the handler's code, `peer-unreachable`, `network-off`, `profile-needed`. */
-  request<Body, Reply>(account: Did, to: ActorId, kind: RequestKind<Body, Reply>, body: Body, signal?: AbortSignal): Promise<Reply>
+  request<Body, Reply>(
+    account: Did,
+    to: ActorId,
+    kind: RequestKind<Body, Reply>,
+    body: Body,
+    signal?: AbortSignal,
+  ): Promise<Reply>
   answer<Body, Reply>(kind: RequestKind<Body, Reply>, handler: (request: Incoming<Body>) => Reply | Promise<Reply>): void
   addFilter(filter: Filter): void
   /**
@@ -121,7 +127,11 @@ export interface Cryptography {
    * Adds `contactCard` and a FEP-8b32 `proof` by this node's device key. `verificationMethod` defaults to the device's
    * did:key; an actor's key URL must end in `#<multibase key>`.
    */
-  prove<T extends object>(account: Did, document: T, verificationMethod?: string): Promise<T & { contactCard: string; proof: object }>
+  prove<T extends object>(
+    account: Did,
+    document: T,
+    verificationMethod?: string,
+  ): Promise<T & { contactCard: string; proof: object }>
   /** The account's current card. Error: `profile-needed`. */
   card(account: Did): Promise<Contact>
 }
@@ -143,7 +153,7 @@ export interface Network {
   /** Serves more cards at `/.well-known/vivim/contacts/{did}`, which makes this node a directory. */
   addDirectory(directory: Resolver): void
   /** Adds addresses to this node's cards. Call `addressesChanged` when the result changes. */
-  addAddresses(provider: () => Partial<Addresses>): void
+  addAddresses(provider: () => Partial<Addresses> | Promise<Partial<Addresses>>): void
   addressesChanged(): void
   /** Calls `listener` with each new card of an account whose home is this node, starting when the node starts. */
   onCard(listener: (card: Contact) => void): void

@@ -1,0 +1,85 @@
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { VivimError } from '../../node-core/contract/errors.ts'
+import { defineMessage } from '../../node-core/network/delivery/index.ts'
+import { echo, type MessagingNode, messagingNode, text } from '../kit/messaging.ts'
+import { patient } from '../kit/paired-nodes.ts'
+import { settled } from '../kit/social.ts'
+
+let alice: MessagingNode
+let bob: MessagingNode
+beforeAll(async () => {
+  ;[alice, bob] = await Promise.all([messagingNode({ handle: 'alice' }), messagingNode({ handle: 'bob' })])
+  await alice.resolve(await bob.invite())
+})
+beforeEach(() => {
+  for (const { received } of [alice, bob]) received.length = 0
+})
+afterAll(async () => {
+  await Promise.all([alice.close(), bob.close()])
+  expect([...alice.errors, ...bob.errors]).toEqual([])
+})
+
+it('delivers in order, locally and over HTTP, and lets the recipient answer', async () => {
+  const texts = Array.from({ length: 40 }, (_, n) => `text ${n}`)
+  await Promise.all(texts.map((one) => alice.send(one, bob.did, alice.did)))
+  await settled(alice)
+  await bob.send('answer', alice.did)
+  await settled(bob)
+  expect(bob.received).toEqual(texts)
+  expect(alice.received).toEqual([...texts, 'answer'])
+  expect(await alice.context.reader.all('SELECT 1 FROM delivery_queue')).toEqual([])
+  expect(await alice.context.metrics.metrics()).toContain('vivim_delivery_sent_total{transport="https",result="ok"} 40')
+})
+
+it('holds later messages behind a temporary failure, but not behind a rejection', async () => {
+  bob.failures.set('first', new VivimError('conflict')).set('second', new VivimError('not-found'))
+  for (const one of ['first', 'second', 'third']) await alice.send(one, bob.did)
+  await settled(alice)
+  expect(bob.received).toEqual(['first', 'third'])
+  expect(await alice.status()).toMatchObject({ failed: 1, items: [{ to: bob.did, host: bob.host, error: 'not-found' }] })
+})
+
+it('keeps messages across restarts while the recipient is down, except cancelled ones', async () => {
+  await bob.stop()
+  await alice.send('kept', bob.did)
+  const id = await alice.send('cancelled', bob.did)
+  await expect
+    .poll(async () => (await alice.status()).items[0], patient)
+    .toMatchObject({ id, state: 'pending', error: 'peer-unreachable' })
+  await alice.context.records(alice.did).update((batch) => alice.delivery.cancel(batch, id))
+  await alice.stop()
+  await Promise.all([alice.start(), bob.start()])
+  await alice.call('delivery.retry', {})
+  await settled(alice)
+  expect(bob.received).toEqual(['kept'])
+})
+
+it('carries requests up to the limit, and a handler’s error', async () => {
+  const ask = (body: string) => alice.delivery.request(alice.did, bob.did, echo, body)
+  expect((await ask('x'.repeat(700 * 1024 - 5))).length).toBe(700 * 1024 - 5)
+  await expect(ask('x'.repeat(700 * 1024))).rejects.toMatchObject({ code: 'too-large' })
+  await expect(ask('deny')).rejects.toMatchObject({ code: 'forbidden', detail: 'Not for you.' })
+  await expect(alice.send('x'.repeat(200 * 1024), bob.did)).rejects.toMatchObject({ code: 'too-large' })
+})
+
+it('binds statements to their kind, and wrapped keys to their associated data', async () => {
+  const statement = await alice.delivery.sign(alice.did, text, 'agreed')
+  expect(await bob.delivery.verify(bob.did, text, statement)).toMatchObject({ from: alice.did, body: 'agreed' })
+  const altered = Buffer.from(statement)
+  altered.write('denied', altered.indexOf('agreed'))
+  await expect(bob.delivery.verify(bob.did, text, altered)).rejects.toMatchObject({ code: 'proof-invalid' })
+  await expect(bob.delivery.verify(bob.did, defineMessage('test.other', text.schema), statement)).rejects.toMatchObject({
+    code: 'proof-invalid',
+  })
+  const sealed = await alice.delivery.seal(alice.did, bob.did, 'epoch 1', Uint8Array.of(7))
+  expect([...(await bob.delivery.open(bob.did, 'epoch 1', sealed))]).toEqual([7])
+  await expect(bob.delivery.open(bob.did, 'epoch 2', sealed)).rejects.toMatchObject({ code: 'envelope-invalid' })
+})
+
+it('tells contacts when the public URL changes', async () => {
+  const url = alice.url.replace('127.0.0.1', 'localhost')
+  alice.delivery.setPublicUrl(url)
+  await expect.poll(async () => (await bob.delivery.contact(bob.did, alice.did))?.urls, patient).toEqual([url])
+  expect(await bob.delivery.request(bob.did, alice.did, echo, 'moved')).toBe('moved')
+  expect(await bob.delivery.verifiedHost(bob.did, alice.did)).toBe(new URL(url).host)
+})
