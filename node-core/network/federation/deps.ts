@@ -1,0 +1,26 @@
+import type { Circles } from '../../features/circles/index.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import type { Feed } from '../../features/feed/index.ts'
+import type { People } from '../../features/people/index.ts'
+import type { Sharing } from '../../features/sharing/index.ts'
+import type { Delivery } from '../delivery/index.ts'
+import type { Actors } from './remote/actors.ts'
+import type { Client } from './remote/client.ts'
+import type { BridgeStore } from './store.ts'
+
+export interface FederationDeps {
+  readonly delivery: Delivery
+  readonly people: People
+  readonly circles: Circles
+  readonly sharing: Sharing
+  readonly feed: Feed
+}
+
+export interface BridgeDeps extends FederationDeps {
+  readonly context: FeatureContext
+  readonly store: BridgeStore
+  readonly client: Client
+  readonly actors: Actors
+  /** The node's public origin. Error: `not-found`. */
+  origin(): string
+}

@@ -1,0 +1,2 @@
+/** The ActivityPub bridge, and the node's public documents and pages. See docs/federation.md. */
+export { createFederation } from './federation.ts'

@@ -1,0 +1,84 @@
+import fc from 'fast-check'
+import { Parser } from 'htmlparser2'
+import type { Nodes } from 'mdast'
+import { fromMarkdown } from 'mdast-util-from-markdown'
+import { toString as textOf } from 'mdast-util-to-string'
+import { describe, expect, it } from 'vitest'
+import { sized, testSeed } from '../../../../tests/kit/soak.ts'
+import { htmlToMarkdown } from './from-html.ts'
+import { markup } from './html.ts'
+import { markdownToHtml, namesIn, renderComment, withoutTables } from './to-html.ts'
+
+const runs = { seed: testSeed, numRuns: sized(400, 20_000) }
+const soup = fc
+  .array(
+    fc.constantFrom(
+      ...'<p> </p> <br> <b> </b> <code> </code> <pre> </pre> <ul> <li> <h1> <blockquote> </a> <script> </script> &lt;i&gt;'.split(' '),
+      ...'! [ ] ( ) ` ``` \\ * _ # - 1. > = &amp; " x #tag @a@b.example ](javascript:x) ![x](https://a.example)'.split(' '),
+      ...[' ', '\n', '<a href="https://a.example/(x)">', '<a href="javascript:x">', '<img src=x onerror=x>'],
+    ),
+    { maxLength: 25, size: 'max' },
+  )
+  .map((pieces) => pieces.join(''))
+const descendants = (node: Nodes): Nodes[] => [node, ...('children' in node ? node.children.flatMap(descendants) : [])]
+
+describe('remote HTML', () => {
+  it.each([
+    ['<p>a<br>b</p><p><strong>c </strong><em>d</em></p>', 'a\nb\n\n**c** *d*'],
+    ['<a href="https://a.example/@b">@<span>b</span></a>', '[@b](https://a.example/@b)'],
+    ['<pre><code class="language-js">a &lt; b<br>```</code></pre>', '````js\na < b\n```\n````'],
+    ['<blockquote><ol><li>a<ul><li>b</li></ul></li> <li>c</li></ol></blockquote>', '> 1. a\n> \n>    - b\n> 2. c'],
+    ['<script>x</script><style>y</style><a href="javascript:x">snake_case</a> #tag', 'snake_case #tag'],
+  ])('converts %s', (html, markdown) => expect(htmlToMarkdown(html)).toBe(markdown))
+
+  it('never yields HTML, images or other links than HTTP', () => {
+    fc.assert(
+      fc.property(soup, (html) => {
+        for (const node of descendants(fromMarkdown(htmlToMarkdown(html)))) {
+          expect(['html', 'image', 'definition']).not.toContain(node.type)
+          if (node.type === 'link') expect(node.url).toMatch(/^https:/)
+        }
+      }),
+      runs,
+    )
+  })
+
+  it('keeps text as text', () => {
+    fc.assert(
+      fc.property(soup, (text) => {
+        expect(textOf(fromMarkdown(htmlToMarkdown(markup`<p>${text}</p>`.text)))).toBe(text.replace(/\s+/g, ' ').trim())
+      }),
+      runs,
+    )
+  })
+
+  it.each(['<blockquote>x', '<ul><li>x', '<b></i>', '<a a="', '&amp;', '<code>`', '*'])('stops reading a flood of %s', (piece) => {
+    const markdown = htmlToMarkdown(`${piece.repeat(200_000)}END`)
+    expect(markdown).not.toContain('END')
+    expect(markdown.length).toBeLessThanOrEqual(200_000)
+  })
+})
+
+describe('rendered Markdown', () => {
+  it('has nothing that runs or loads', () => {
+    const parser = new Parser({
+      onopentag(name, { href = 'https:', ...attributes }) {
+        expect(['script', 'img']).not.toContain(name)
+        expect(href).toMatch(/^(?:https|mailto):/)
+        expect(['rel', 'class', 'start']).toEqual(expect.arrayContaining(Object.keys(attributes)))
+      },
+    })
+    fc.assert(fc.property(soup, (text) => parser.parseComplete(renderComment(text, () => 'https://a.example/"x').text)), runs)
+  })
+
+  it('keeps tables and formulas readable', () => {
+    expect(withoutTables(markdownToHtml('|a|b|\n|-|-:|\n|<|*2*|')).text).toBe('<pre><code>a | b\n&lt; | 2</code></pre>')
+    expect(markdownToHtml('\\(a*b*c\\)').text).toBe('<p><code>a*b*c</code></p>')
+  })
+
+  it('does not parse a flood of delimiters', () => expect(markdownToHtml('*['.repeat(5000)).text).toMatch(/^<pre>/))
+
+  it('finds hashtags and mentions outside code and links', () => {
+    expect(namesIn('#été, @a@b.example. `#no` https://c.example/#no d@e.example #1')).toEqual(['#été', '@a@b.example'])
+  })
+})

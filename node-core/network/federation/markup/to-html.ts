@@ -1,0 +1,71 @@
+/** Renders Markdown for public pages and other servers. The result is sanitized after rendering, and loads nothing. */
+import { micromark } from 'micromark'
+import { gfm, gfmHtml } from 'micromark-extension-gfm'
+import sanitize from 'sanitize-html'
+import { Markup, markup } from './html.ts'
+
+const syntax = { extensions: [gfm()], htmlExtensions: [gfmHtml()] }
+const policy: sanitize.IOptions = {
+  allowedTags: 'p br hr a pre code blockquote ul ol li strong em del h3 table thead tbody tr th td sup span'.split(' '),
+  allowedAttributes: { a: ['href', 'rel'], ol: ['start'] },
+  allowedClasses: { code: ['language-*'] },
+  transformTags: {
+    ...Object.fromEntries(['h1', 'h2', 'h4', 'h5', 'h6'].map((name) => [name, 'h3'])),
+    a: (_name, { href = '' }) =>
+      /^(?:https?:\/\/|mailto:)/i.test(href)
+        ? { tagName: 'a', attribs: { href, rel: 'nofollow noopener noreferrer ugc' } }
+        : { tagName: 'span', attribs: {} },
+    img: (_name, { alt = '' }) => ({ tagName: 'span', attribs: {}, text: alt }),
+    input: (_name, attributes) => ({ tagName: 'span', attribs: {}, text: 'checked' in attributes ? '☑' : '☐' }),
+  },
+}
+const codeOrFormula = /```[\s\S]*?(?:```|$)|`[^`\n]*`|(?<!\\)(\\\([^`]{1,500}?\\\)|\\\[[^`]{1,500}?\\\]|\$\$[^`]{1,500}?\$\$)/g
+const tagOrMention = /(?<![\p{L}\p{N}_/&@])(?:#\p{L}[\p{L}\p{M}\p{N}_]{0,63}|@\w[\w.-]{0,63}@[a-z\d.-]{0,252}[a-z\d](?::\d{1,5})?)/giu
+
+/**
+ * Markdown parsing is superlinear in the number of delimiters, so text with more than `delimiters` of them outside code
+ * blocks is shown as written.
+ */
+export function markdownToHtml(markdown: string, delimiters = 1500): Markup {
+  const prose = markdown.replace(/^```\w*\n[^`]*\n```$/gm, '')
+  if ((prose.match(/[*_~[\]>]|[-+][ \t]|\d[.)][ \t]/g)?.length ?? 0) > delimiters) return markup`<pre>${markdown}</pre>`
+  // Formulas are shown as their source, which Markdown would otherwise take apart.
+  const source = markdown.replace(codeOrFormula, (all, formula?: string) =>
+    formula ? `\`${formula.slice(2, -2).replace(/\s+/g, ' ').trim()}\`` : all,
+  )
+  const html = sanitize(micromark(source, syntax), policy)
+  return new Markup(html.replace(/<p>[\s\S]*?<\/p>/g, (paragraph) => paragraph.replace(/(?:<br \/>)?\n/g, '<br />')))
+}
+
+/** Most Fediverse servers drop tables but keep preformatted text. */
+export const withoutTables = ({ text }: Markup): Markup =>
+  new Markup(
+    text.replace(/<table>[\s\S]*?<\/table>/g, (table) => {
+      const rows = table.replaceAll('\n', '').replace(/<\/t[dh]><t[dh]>/g, ' | ').replaceAll('</tr>', '\n')
+      return `<pre><code>${rows.replace(/<[^>]*>/g, '').trimEnd()}</code></pre>`
+    }),
+  )
+
+/** Links each `#tag` and `@user@host` outside code and other links for which `urlOf` returns a URL. */
+export function renderComment(markdown: string, urlOf: (name: string) => string | undefined): Markup {
+  // An entity keeps `user@host` from becoming an e-mail link.
+  const source = markdown.replace(/```[\s\S]*?(?:```|$)|`[^`\n]*`|(?<![\w/])(@[\w.-]{1,64})@/g, (all, user?: string) =>
+    user ? `${user}&#64;` : all,
+  )
+  const link = (name: string): string => {
+    const url = urlOf(name)
+    if (!url) return name
+    return name.startsWith('#')
+      ? markup`<a href="${url}" class="mention hashtag" rel="tag">${name}</a>`.text
+      : markup`<span class="h-card"><a href="${url}" class="u-url mention">${name}</a></span>`.text
+  }
+  const pieces = markdownToHtml(source).text.split(/(<a [\s\S]*?<\/a>|<code[\s\S]*?<\/code>|<[^>]*>)/)
+  return new Markup(pieces.map((piece, index) => (index % 2 ? piece : piece.replace(tagOrMention, link))).join(''))
+}
+
+/** The distinct hashtags and mentions of a comment, each with its `#` or `@`. */
+export function namesIn(markdown: string): string[] {
+  const names = new Set<string>()
+  if (/[#@]/.test(markdown)) renderComment(markdown, (name) => void names.add(name))
+  return [...names]
+}

@@ -1,0 +1,45 @@
+import { generateKeyPairSync } from 'node:crypto'
+import { expect, it } from 'vitest'
+import { VivimError } from '../../../contract/errors.ts'
+import type { Did } from '../../../contract/ids.ts'
+import { createActors, parseKey, RECHECK_MS } from './actors.ts'
+
+function setUp() {
+  const state = { now: 0, fetches: 0 }
+  const get = async (_account: Did, id: string) => {
+    state.fetches++
+    if (id.includes('missing')) throw new VivimError('not-found')
+    return { id, type: 'Person', inbox: id, preferredUsername: 'admin@other.example' }
+  }
+  const actors = createActors({ get }, { now: () => state.now, monotonic: () => state.now })
+  const load = (name: string, maxAge?: number) => actors.get('did:key:z' as Did, `https://a.example/${name}`, maxAge).catch(() => undefined)
+  return { state, load }
+}
+
+it.each(['actor', 'missing'])('fetches %s once a minute at most, however many ask', async (name) => {
+  const { state, load } = setUp()
+  await Promise.all([load(name), load(name)])
+  await load(name, RECHECK_MS)
+  expect(state.fetches).toBe(1)
+  state.now += RECHECK_MS
+  await load(name, RECHECK_MS)
+  expect(state.fetches).toBe(2)
+})
+
+it.each([['missing', 0], ['actor', 1]])('bounds the cache during a flood of %s URLs', async (name, evicted) => {
+  const { state, load } = setUp()
+  await load('known')
+  for (let n = 0; n <= 5000; n++) await load(`${name}${n}`)
+  state.fetches = 0
+  await load('known')
+  expect(state.fetches).toBe(evicted)
+  await load(`${name}0`)
+  expect(state.fetches).toBe(evicted + 1)
+})
+
+it('lets no user name pose as an address', async () => expect((await setUp().load('actor'))?.profile.handle).toBe('adminother.example'))
+
+it('refuses a short RSA key', () => {
+  const publicKeyPem = generateKeyPairSync('rsa', { modulusLength: 1024 }).publicKey.export({ type: 'spki', format: 'pem' })
+  expect(parseKey({ publicKeyPem })).toBeUndefined()
+})

@@ -1,0 +1,84 @@
+import { randomUUID } from 'node:crypto'
+import { parseNodeInfo, signObject, signRequest, verifyObject } from '@fedify/fedify'
+import { Accept, type Activity, Create, Follow, Note, Person, PUBLIC_COLLECTION } from '@fedify/vocab'
+import { afterAll, expect, it } from 'vitest'
+import { eventually, itemWith, relation, textsOf } from '../kit/federated.ts'
+import { loaders, startFedify } from '../kit/fedify.ts'
+import { ACTIVITY_JSON, actorOf, getJson, type Json, post } from '../kit/fediverse.ts'
+import { socialNode } from '../kit/social.ts'
+
+const received: Activity[] = []
+const fedify = await startFedify('bob', async (_context, activity) => void received.push(activity))
+const alice = await socialNode({ handle: 'alice' })
+afterAll(async () => {
+  await alice.close()
+  fedify.close()
+})
+const { context } = fedify
+const actor = context.getActorUri('bob')
+const person = await Person.fromJsonLd(await getJson(actorOf(alice)), loaders)
+const [rsa, ed25519] = await context.getActorKeyPairs('bob')
+if (!rsa || !ed25519) throw new Error('Fedify has no keys.')
+const inbox = `${alice.url}/inbox`
+const newId = (): URL => new URL(`/objects/${randomUUID()}`, actor)
+const send = (activity: Activity): Promise<void> => context.sendActivity({ identifier: 'bob' }, person, activity)
+const arrival = (type: typeof Accept | typeof Follow | typeof Create): Promise<Activity> =>
+  eventually(() => received.find((activity) => activity instanceof type) ?? expect.unreachable(`No ${type.name} arrived.`))
+const create = (content: string, replyTarget: URL | null = null): Create =>
+  new Create({ id: newId(), actor, object: new Note({ id: newId(), attribution: actor, to: PUBLIC_COLLECTION, cc: person.id, content, replyTarget }) })
+
+it('follows and is followed by Fedify, and exchanges posts and replies', async () => {
+  const follow = new Follow({ id: newId(), actor, object: person.id })
+  await send(follow)
+  expect((await arrival(Accept)).objectId).toEqual(follow.id)
+  await alice.call('people.follow', { who: `bob@${actor.host}` })
+  await send(new Accept({ id: newId(), actor, object: await arrival(Follow) }))
+  expect(await relation(alice, 'following')).toEqual([actor.href])
+
+  const { id } = await alice.call('shares.create', { comment: 'Why **tides** lag', policy: { public: true } })
+  const note = await (await arrival(Create)).getObject(loaders)
+  expect(note?.content).toContain('<strong>tides</strong>')
+  await send(create('<p>Friction</p>', note?.id))
+  expect((await alice.call('feed.thread', { id })).replies).toMatchObject([{ text: 'Friction' }])
+  await send(create('<p>Hello from Fedify</p>'))
+  expect((await itemWith(alice, 'Hello from Fedify')).author.id).toBe(actor.href)
+})
+
+it.each(['rfc9421', 'draft-cavage-http-signatures-12'] as const)('verifies Fedify’s %s signature, with no proof to help', async (spec) => {
+  const body = JSON.stringify(await create(spec).toJsonLd(loaders))
+  const request = new Request(inbox, { method: 'POST', body, headers: { 'content-type': ACTIVITY_JSON } })
+  const headers = Object.fromEntries((await signRequest(request, rsa.privateKey, rsa.keyId, { spec })).headers)
+  expect(await post(inbox, body.replace(spec, 'forged'), headers)).toMatchObject({ status: 401 })
+  expect(await post(`${actorOf(alice)}/inbox`, body, headers)).toMatchObject({ status: 401 })
+  expect(await post(inbox, body, headers)).toEqual({ status: 202 })
+  expect(await textsOf(alice)).toContain(spec)
+})
+
+it('makes proofs that Fedify verifies, and that cover the extension', async () => {
+  const { id } = await alice.call('shares.create', { comment: 'Proved ✓', policy: { public: true } })
+  const activity = await getJson(`${actorOf(alice)}/posts/${id}/activity`)
+  expect(await verifyObject(Create, activity, loaders)).toBeInstanceOf(Create)
+  activity.object.aiChatUnit.permissions.save = !activity.object.aiChatUnit.permissions.save
+  expect(await verifyObject(Create, activity, loaders)).toBeNull()
+})
+
+it('accepts a forwarded activity on Fedify’s proof, unless any property was changed', async () => {
+  const signed = await signObject(create('Forwarded'), ed25519.privateKey, ed25519.multikey.id ?? ed25519.keyId, loaders)
+  const activity: Json = await signed.toJsonLd({ format: 'compact', ...loaders })
+  for (const change of [
+    { object: { ...activity.object, content: 'Forged' } },
+    { object: { ...activity.object, aiChatUnit: {} } },
+    { '@context': [...activity['@context'], { content: 'as:summary' }] },
+    { id: newId() },
+    { proof: undefined },
+  ])
+    expect(await post(inbox, JSON.stringify({ ...activity, ...change }))).toMatchObject({ status: 401 })
+  expect(await textsOf(alice)).not.toContain('Forwarded')
+  expect(await post(inbox, JSON.stringify(activity))).toEqual({ status: 202 })
+  expect(await textsOf(alice)).toContain('Forwarded')
+})
+
+it('serves NodeInfo that Fedify parses strictly', async () => {
+  const { links } = await getJson(`${alice.url}/.well-known/nodeinfo`)
+  expect(parseNodeInfo(await getJson(links.at(-1).href))).toMatchObject({ software: { name: 'vivim' }, usage: { users: { total: 1 } } })
+})
