@@ -2,6 +2,7 @@
 import type { ServerResponse } from 'node:http'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { type Dialer, directDialer } from '../../node-core/adapters/web/connections.ts'
 import { follow, next, relation, textsOf } from '../kit/federated.ts'
 import { actorOf, type Json, newKeys, PUBLIC, post, signedHeaders, startFediverse } from '../kit/fediverse.ts'
 import { sized, testSeed } from '../kit/soak.ts'
@@ -135,12 +136,21 @@ describe('fetching', () => {
     await expect(alice.call('people.follow', { who: actor.address })).rejects.toMatchObject({ code: expect.stringMatching(/not-found|bad-request/) })
   })
 
-  it('contacts no private address that an activity names', async ({ onTestFinished }) => {
-    const guarded = await socialNode({ handle: 'guarded', settings: { allowLoopbackPeers: false } })
-    onTestFinished(() => guarded.close())
-    const internal = bystander.actor('internal')
-    expect(await internal.send(guarded, internal.activity('Follow', actorOf(guarded)))).toBe(401)
-    expect(bystander.requests).toEqual([])
+  it('dials no private address that an activity or a WebFinger link names', async () => {
+    const dialled: string[] = []
+    const dial: Dialer = async (target, signal) => {
+      dialled.push(...target.addresses)
+      if (target.addresses.join() === '127.0.0.1') return directDialer(target, signal)
+      throw new Error('not dialled')
+    }
+    const names = { addressesOf: async () => ['10.0.0.7'] }
+    await using node = await socialNode({ handle: 'guarded', outbound: { dial, names } })
+    for (const id of ['https://internal.example/a', 'https://192.168.0.7/a'])
+      expect(await mallory.send(node, mallory.activity('Follow', actorOf(node), { id, actor: id }), { keyId: id })).toBe(401)
+    const linked = hostile.actor('linked')
+    hostile.documents.get(`acct:${linked.address}`).links[0].href = 'https://internal.example/b'
+    await expect(node.call('people.follow', { who: linked.address })).rejects.toThrow()
+    expect([...new Set(dialled)]).toEqual(['127.0.0.1'])
   })
 })
 

@@ -97,7 +97,7 @@ function block(element: Element): string | undefined {
     return items
       .map((item, index) => {
         const marker = name === 'ul' ? '- ' : `${index + 1}. `
-        return marker + item.replaceAll('\n', `\n${' '.repeat(marker.length)}`)
+        return marker + item.replace(/\n(?!\n)/g, `\n${' '.repeat(marker.length)}`)
       })
       .join('\n')
   }

@@ -1,0 +1,146 @@
+/** What anyone can read without signing in. */
+import { DomUtils, parseDocument, parseFeed } from 'htmlparser2'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { follow, itemWith } from '../kit/federated.ts'
+import { ACTIVITY_JSON, actorOf, getJson, post, signedHeaders, startFediverse } from '../kit/fediverse.ts'
+import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+
+const alice = await socialNode({ handle: 'alice' })
+const carol = await socialNode({ handle: 'carol' })
+const server = await startFediverse()
+const bob = server.actor('bob')
+const me = actorOf(alice)
+const hostile = '"><script>alert(1)</script>'
+const get = (path: string, headers: Record<string, string> = {}): Promise<Response> => fetch(new URL(path, alice.url), { headers })
+const read = async (path: string): Promise<string> => (await get(path)).text()
+const publish = async (comment: string, fields = {}): Promise<string> =>
+  (await alice.call('shares.create', { comment, policy: { public: true }, ...fields })).id
+const meta = (html: string, property: string): string | undefined =>
+  DomUtils.findOne(({ attribs }) => attribs['property'] === property, parseDocument(html))?.attribs['content']
+
+beforeAll(() => alice.call('profile.set', { name: hostile, bio: hostile }))
+afterAll(async () => {
+  await Promise.all([alice.close(), carol.close()])
+  server.close()
+})
+
+describe('discovery', () => {
+  it('finds the actor by address, DID or URL, and nobody else', async () => {
+    const finger = (resource: string): string => `${alice.url}/.well-known/webfinger?${new URLSearchParams({ resource })}`
+    for (const resource of [`acct:${alice.address}`, 'acct:ALICE@127.0.0.1', alice.did, me, `${alice.url}/@alice`])
+      expect((await getJson(finger(resource))).links).toContainEqual({ rel: 'self', type: ACTIVITY_JSON, href: me })
+    for (const resource of ['acct:alice@other.example', `acct:nobody@${alice.host}`, carol.did]) expect((await get(finger(resource))).status).toBe(404)
+    expect((await get(finger(''))).status).toBe(400)
+  })
+
+  it('serves the same documents under the API prefix', async () => {
+    for (const path of ['/.well-known/did', `/actor/${alice.did}`, '/outbox'])
+      expect(await getJson(`${alice.url}/api/v1/federation${path}`)).toEqual({ ...(await getJson(alice.url + path)), id: expect.any(String) })
+  })
+
+  it('shows nothing of an account without a profile', async () => {
+    await using node = await socialNode()
+    expect((await fetch(actorOf(node))).status).toBe(404)
+  })
+})
+
+describe('posts', () => {
+  it('renders pages with preview tags, keeping text as text', async () => {
+    const id = await publish(`**Bold** #tides ${hostile} [x](javascript:alert(1)) ![x](https://a.example/x.png)`, { title: hostile })
+    for (const path of [`/acu/${id}`, '/@alice', '/public', '/hashtag/Tides']) {
+      const html = await read(path)
+      expect(html).toContain('<strong>Bold</strong>')
+      expect(html).not.toMatch(/<script|<img|javascript:/)
+    }
+    expect(meta(await read(`/acu/${id}`), 'og:title')).toBe(hostile)
+    expect((await getJson(`${alice.url}/@alice/${id}`)).id).toBe(`${me}/posts/${id}`)
+    expect(parseFeed(await read(`${me}/feed.atom`))).toMatchObject({ type: 'atom', items: [{ id: `${me}/posts/${id}`, title: hostile }] })
+  })
+
+  it('keeps text behind a content warning out of previews and feeds', async () => {
+    const html = await read(`/acu/${await publish('The butler', { title: 'The butler', warning: 'Spoiler' })}`)
+    expect(html.split('<details>').map((part) => part.includes('butler'))).toEqual([false, true])
+    expect(await read(`${me}/feed.atom`)).not.toContain('butler')
+  })
+
+  it('lets caches keep a page until it changes, and shows only public replies', async () => {
+    const id = await publish('Cached')
+    const { headers } = await get(`/@alice/${id}`)
+    expect(headers.get('cache-control')).toBe('public, max-age=60, must-revalidate')
+    const again = () => get(`/@alice/${id}`, { 'if-none-match': `W/${headers.get('etag')}` })
+    const inReplyTo = `${me}/posts/${id}`
+    expect(await bob.send(alice, bob.activity('Create', bob.note('Whispered', { inReplyTo, to: me })))).toBe(202)
+    expect((await again()).status).toBe(304)
+    await bob.send(alice, bob.activity('Create', bob.note('Spoken', { inReplyTo })))
+    expect(await (await again()).text()).toContain('Spoken')
+  })
+
+  it('lets no cache keep a post beyond its expiry', async () => {
+    const id = await publish('Brief', { policy: { public: true, expires: Date.now() + 50_000 } })
+    for (const path of [`/@alice/${id}`, '/@alice', `${me}/posts/${id}`]) expect((await get(path)).headers.get('cache-control')).toMatch(/max-age=[1-4]?\d,/)
+    await alice.call('shares.revoke', { share: id })
+  })
+
+  it('shows no link share, direct share, draft or revoked share', async () => {
+    const revoked = await publish('Hidden')
+    const lists = ['/@alice', '/public', '/outbox', '/feed', `${me}/outbox?page=first`, `${me}/feed.atom`]
+    for (const path of [...lists, `/acu/${revoked}`]) expect(await read(path)).toContain('Hidden')
+    await alice.call('shares.revoke', { share: revoked })
+    const others = [{ policy: { link: true } }, { policy: { people: [carol.address] } }, { draft: true }]
+    for (const id of [revoked, ...(await Promise.all(others.map((fields) => publish('Hidden', fields))))])
+      for (const path of [`/acu/${id}`, `/@alice/${id}`, `${me}/posts/${id}`]) expect((await get(path)).status).toBe(404)
+    for (const path of lists) expect(await read(path)).not.toContain('Hidden')
+    expect((await get('/inbox')).status).toBe(401)
+    expect((await get('/feed', { accept: 'text/html' })).headers.get('content-type')).not.toContain(ACTIVITY_JSON)
+  })
+
+  it('pages through the outbox', async () => {
+    await Promise.all(Array.from({ length: 21 }, (_, n) => publish(`Post ${n}`)))
+    const { first, totalItems } = await getJson(`${me}/outbox`)
+    const page = await getJson(first)
+    const items = [...page.orderedItems, ...(await getJson(page.next)).orderedItems]
+    expect(new Set(items.map(({ id }) => id)).size).toBe(totalItems)
+    expect((await get(`${me}/outbox?page=%00`)).status).toBe(400)
+  })
+
+  it('shows a VIVIM post that a Fediverse account boosted under its author’s DID', async () => {
+    const id = await publish('Boosted across')
+    await using reader = await socialNode({ handle: 'reader' })
+    await follow(reader, server, bob)
+    expect(await bob.send(reader, bob.activity('Announce', `${me}/posts/${id}`, { to: 'as:Public' }))).toBe(202)
+    expect(await itemWith(reader, 'Boosted across')).toMatchObject({ id, author: { id: alice.did } })
+  })
+})
+
+describe('circles', () => {
+  const as = (node: SocialNode, url: string, body?: string, keyId = node.did) =>
+    signedHeaders(url, body, { keyId, key: node.context.accountOf(node.did).deviceKey, algorithm: 'hs2019' })
+
+  it('shows outsiders only what the visibility allows', async () => {
+    const view = async (visibility: 'secret' | 'private' | 'visible') =>
+      getJson(`${alice.url}/circle/${(await alice.call('circles.create', { name: visibility, visibility })).id}`)
+    expect(await view('secret')).toMatchObject({ status: 404 })
+    expect({ items: null, ...(await view('private')) }).toMatchObject({ name: 'private', items: null })
+    expect(await view('visible')).toMatchObject({ items: [alice.did] })
+  })
+
+  it('lets a member read a secret circle, and only an admin invite', async () => {
+    await using dave = await socialNode({ handle: 'dave' })
+    await carol.call('people.follow', { who: alice.address })
+    const { id: circle } = await alice.call('circles.create', { name: 'Team' })
+    await alice.call('circles.invite', { circle, who: carol.address })
+    await settled(alice, carol)
+    await carol.call('circles.accept', { circle })
+    await settled(alice, carol)
+    const url = `${alice.url}/circle/${circle}`
+    expect(await (await get(url, as(carol, url))).json()).toMatchObject({ totalItems: 2 })
+    expect((await get(url, as(dave, url, undefined, carol.did))).status).toBe(404)
+
+    const body = JSON.stringify({ id: `${actorOf(carol)}/activities/add`, type: 'Add', object: dave.address })
+    const add = async (signer: SocialNode) => (await post(`${url}/members`, body, as(signer, `${url}/members`, body, carol.did))).status
+    expect(await add(carol)).toBe(403)
+    await alice.call('circles.set-role', { circle, who: carol.did, role: 'admin' })
+    expect([await add(dave), await add(carol), await add(carol)]).toEqual([401, 202, 409])
+    expect(JSON.stringify(await alice.call('circles.get', { circle }))).toContain(dave.did)
+  })
+})
