@@ -39,8 +39,17 @@ function activity(): Json {
   const href = `${server.origin}/tags/tides`
   const content = `<p>${'The tide follows the moon. '.repeat(10)}<a href="${href}" rel="tag">#<span>tides</span></a></p>`
   const audience = { to: [PUBLIC], cc: [author.document.followers] }
-  const note = author.note(content, { ...audience, sensitive: false, contentMap: { en: content }, tag: [{ type: 'Hashtag', name: '#tides', href }] })
-  note.replies = { id: `${note.id}/replies`, type: 'Collection', first: { type: 'CollectionPage', partOf: `${note.id}/replies`, items: [] } }
+  const note = author.note(content, {
+    ...audience,
+    sensitive: false,
+    contentMap: { en: content },
+    tag: [{ type: 'Hashtag', name: '#tides', href }],
+  })
+  note.replies = {
+    id: `${note.id}/replies`,
+    type: 'Collection',
+    first: { type: 'CollectionPage', partOf: `${note.id}/replies`, items: [] },
+  }
   return author.activity('Create', note, { '@context': [STREAMS, terms], published: note.published, ...audience })
 }
 
@@ -57,17 +66,28 @@ async function measure(origin: string, pid: number, count: number): Promise<{ ra
     }
   }
   const before = processorTime(pid)
-  const { milliseconds } = await timed(() => Promise.all(Array.from({ length: CONNECTIONS }, sendAll))).finally(() => pool.destroy())
+  const { milliseconds } = await timed(() => Promise.all(Array.from({ length: CONNECTIONS }, sendAll))).finally(() =>
+    pool.destroy(),
+  )
   return { rate: rounded((count / milliseconds) * 1000), cpuMs: rounded(((processorTime(pid) - before) / count) * 1000) }
 }
 
 let hostileHtmlMs = 0
-for (const piece of ['<blockquote>x', '<ul><li>x', '<b></i>', '<a a="', '&amp;', '<code>`', '*', `<blockquote>${'_ '.repeat(4000)}`]) {
+for (const piece of [
+  '<blockquote>x',
+  '<ul><li>x',
+  '<b></i>',
+  '<a a="',
+  '&amp;',
+  '<code>`',
+  '*',
+  `<blockquote>${'_ '.repeat(4000)}`,
+]) {
   const html = piece.repeat(250_000 / piece.length)
   hostileHtmlMs = Math.max(hostileHtmlMs, (await timed(() => htmlToMarkdown(html))).milliseconds)
 }
 
-Object.assign(process.env, { VIVIM_ALLOW_LOOPBACK_PEERS: 'true', RATELIMITS })
+Object.assign(process.env, { VIVIM_ALLOW_LOOPBACK_PEERS: 'true' })
 const folder = await runFolder('federate-in')
 const node = await serve(folder)
 const fedify = fork(join(import.meta.dirname, 'kit/fedify-inbox.ts'))
@@ -88,7 +108,10 @@ try {
   const results = []
   for (let round = 0; round <= rounds; round++) {
     say(round === 0 ? 'Warming up …' : `Round ${round} …`)
-    const result = { ours: await measure(node.origin, node.pid, size), fedify: await measure(fedifyOrigin, fedify.pid ?? 0, fedifySize) }
+    const result = {
+      ours: await measure(node.origin, node.pid, size),
+      fedify: await measure(fedifyOrigin, fedify.pid ?? 0, fedifySize),
+    }
     if (round > 0) results.push(result)
   }
   const { stored } = await call('GET', 'retention')

@@ -13,7 +13,9 @@ export const relation = async (node: SocialNode, name: 'followers' | 'following'
 
 /** Waits for the feed item that contains `text`. */
 export const itemWith = (node: SocialNode, text: string) =>
-  eventually(async () => (await feedOf(node)).find((item) => item.text.includes(text)) ?? expect.unreachable(`No post says “${text}”.`))
+  eventually(
+    async () => (await feedOf(node)).find((item) => item.text.includes(text)) ?? expect.unreachable(`No post says “${text}”.`),
+  )
 
 /** Waits for an activity of `type`, and takes it out of the server's inbox. */
 export const next = ({ received }: Fediverse, type: string): Promise<Json> =>

@@ -10,10 +10,15 @@ import { getDocumentLoader, preloadedContexts } from '@fedify/vocab-runtime'
 const load = getDocumentLoader({ allowPrivateAddress: true })
 /** Loads bundled contexts and loopback URLs only. */
 const loader: typeof load = (url, options) =>
-  url in preloadedContexts || url.startsWith('http://127.0.0.1:') ? load(url, options) : Promise.reject(new Error(`Refused ${url}`))
+  url in preloadedContexts || url.startsWith('http://127.0.0.1:')
+    ? load(url, options)
+    : Promise.reject(new Error(`Refused ${url}`))
 export const loaders = { documentLoader: loader, contextLoader: loader }
 
-export async function startFedify(identifier: string, onActivity: (context: InboxContext<void>, activity: Activity) => Promise<void>) {
+export async function startFedify(
+  identifier: string,
+  onActivity: (context: InboxContext<void>, activity: Activity) => Promise<void>,
+) {
   const rsa = { name: 'RSASSA-PKCS1-v1_5', modulusLength: 2048, publicExponent: new Uint8Array([1, 0, 1]), hash: 'SHA-256' }
   const keys = [await crypto.subtle.generateKey(rsa, true, ['sign', 'verify']), await generateCryptoKeyPair('Ed25519')]
   const federation = createFederation<void>({ kv: new MemoryKvStore(), allowPrivateAddress: true })

@@ -13,7 +13,8 @@ export const ACTIVITY_JSON = 'application/activity+json'
 
 export const newKeys = () => generateKeyPairSync('rsa', { modulusLength: 2048 })
 export const pemOf = (key: KeyObject): string => key.export({ type: 'spki', format: 'pem' }).toString()
-export const getJson = async (url: string, accept = ACTIVITY_JSON): Promise<Json> => (await fetch(url, { headers: { accept } })).json()
+export const getJson = async (url: string, accept = ACTIVITY_JSON): Promise<Json> =>
+  (await fetch(url, { headers: { accept } })).json()
 export const actorOf = ({ url, did }: { url: string; did: string }): string => `${url}/actor/${did}`
 
 export interface Signing {
@@ -41,7 +42,11 @@ export function signedHeaders(url: string, body: string | undefined, signing: Si
   return { ...headers, signature: `keyId="${keyId}",algorithm="${algorithm}",headers="${names}",signature="${value}"` }
 }
 
-export async function post(url: string, body: string, headers: Record<string, string> = {}): Promise<{ status: number; code?: string }> {
+export async function post(
+  url: string,
+  body: string,
+  headers: Record<string, string> = {},
+): Promise<{ status: number; code?: string }> {
   const response = await fetch(url, { method: 'POST', body, headers: { 'content-type': ACTIVITY_JSON, ...headers } })
   return { ...JSON.parse((await response.text()) || '{}'), status: response.status }
 }
@@ -58,7 +63,9 @@ export async function startFediverse({ open = false } = {}) {
   const publicKeys = new Map<string, Json>()
 
   async function signerOf({ method, url, headers }: IncomingMessage, body: string): Promise<string | undefined> {
-    const fields = Object.fromEntries([...String(headers['signature']).matchAll(/(\w+)="([^"]*)"/g)].map((match) => match.slice(1)))
+    const fields = Object.fromEntries(
+      [...String(headers['signature']).matchAll(/(\w+)="([^"]*)"/g)].map((match) => match.slice(1)),
+    )
     if (fields.algorithm !== 'rsa-sha256' || fields.headers !== `(request-target) host date${body && ' digest'}`) return undefined
     const key = publicKeys.get(fields.keyId) ?? (await getJson(fields.keyId)).publicKey
     publicKeys.set(fields.keyId, key)
@@ -83,7 +90,9 @@ export async function startFediverse({ open = false } = {}) {
     if (!document) return response.writeHead(404).end()
     if (typeof document === 'function') return document(response)
     if (!open && !resource && !(await signerOf(request, ''))) return response.writeHead(401).end()
-    return response.writeHead(200, { 'content-type': resource ? 'application/jrd+json' : ACTIVITY_JSON }).end(JSON.stringify(document))
+    return response
+      .writeHead(200, { 'content-type': resource ? 'application/jrd+json' : ACTIVITY_JSON })
+      .end(JSON.stringify(document))
   }
   const server = createServer((request, response) => void respond(request, response).catch(() => response.writeHead(500).end()))
   await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -111,10 +120,25 @@ export async function startFediverse({ open = false } = {}) {
       address,
       document,
       signing,
-      activity: (type: string, object: Json, fields: Json = {}): Json => ({ '@context': STREAMS, id: `${id}/activities/${randomUUID()}`, type, actor: id, object, ...fields }),
+      activity: (type: string, object: Json, fields: Json = {}): Json => ({
+        '@context': STREAMS,
+        id: `${id}/activities/${randomUUID()}`,
+        type,
+        actor: id,
+        object,
+        ...fields,
+      }),
       note(content: string, fields: Json = {}): Json {
         const published = new Date().toISOString()
-        const note = { id: `${id}/notes/${randomUUID()}`, type: 'Note', attributedTo: id, to: [PUBLIC], published, content, ...fields }
+        const note = {
+          id: `${id}/notes/${randomUUID()}`,
+          type: 'Note',
+          attributedTo: id,
+          to: [PUBLIC],
+          published,
+          content,
+          ...fields,
+        }
         documents.set(note.id, note)
         return note
       },

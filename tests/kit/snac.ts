@@ -33,7 +33,10 @@ export async function startSnac(user: string) {
     log: (): string => log.join(''),
     async api(method: string, path: string, body?: object): Promise<Json> {
       token ??= eventually(async () => {
-        const form = { body: `${new URLSearchParams({ login: user, passwd })}`, headers: { 'content-type': 'application/x-www-form-urlencoded' } }
+        const form = {
+          body: `${new URLSearchParams({ login: user, passwd })}`,
+          headers: { 'content-type': 'application/x-www-form-urlencoded' },
+        }
         return (await fetch(`http://${host}/oauth/x-snac-get-token`, { method: 'POST', ...form })).text()
       })
       const headers = { 'authorization': `Bearer ${await token}`, 'content-type': 'application/json' }
@@ -43,8 +46,16 @@ export async function startSnac(user: string) {
     },
     /** Submits a form of the web interface. */
     async submit(path: string, fields: Record<string, string>): Promise<void> {
-      const headers = { 'authorization': `Basic ${btoa(`${user}:${passwd}`)}`, 'content-type': 'application/x-www-form-urlencoded' }
-      await fetch(`http://${host}/${user}/admin/${path}`, { method: 'POST', headers, body: `${new URLSearchParams(fields)}`, redirect: 'manual' })
+      const headers = {
+        'authorization': `Basic ${btoa(`${user}:${passwd}`)}`,
+        'content-type': 'application/x-www-form-urlencoded',
+      }
+      await fetch(`http://${host}/${user}/admin/${path}`, {
+        method: 'POST',
+        headers,
+        body: `${new URLSearchParams(fields)}`,
+        redirect: 'manual',
+      })
     },
     async [Symbol.asyncDispose](): Promise<void> {
       child.kill()

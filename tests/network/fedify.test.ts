@@ -25,7 +25,11 @@ const send = (activity: Activity): Promise<void> => context.sendActivity({ ident
 const arrival = (type: typeof Accept | typeof Follow | typeof Create): Promise<Activity> =>
   eventually(() => received.find((activity) => activity instanceof type) ?? expect.unreachable(`No ${type.name} arrived.`))
 const create = (content: string, replyTarget: URL | null = null): Create =>
-  new Create({ id: newId(), actor, object: new Note({ id: newId(), attribution: actor, to: PUBLIC_COLLECTION, cc: person.id, content, replyTarget }) })
+  new Create({
+    id: newId(),
+    actor,
+    object: new Note({ id: newId(), attribution: actor, to: PUBLIC_COLLECTION, cc: person.id, content, replyTarget }),
+  })
 
 it('follows and is followed by Fedify, and exchanges posts and replies', async () => {
   const follow = new Follow({ id: newId(), actor, object: person.id })
@@ -44,15 +48,18 @@ it('follows and is followed by Fedify, and exchanges posts and replies', async (
   expect((await itemWith(alice, 'Hello from Fedify')).author.id).toBe(actor.href)
 })
 
-it.each(['rfc9421', 'draft-cavage-http-signatures-12'] as const)('verifies Fedify’s %s signature, with no proof to help', async (spec) => {
-  const body = JSON.stringify(await create(spec).toJsonLd(loaders))
-  const request = new Request(inbox, { method: 'POST', body, headers: { 'content-type': ACTIVITY_JSON } })
-  const headers = Object.fromEntries((await signRequest(request, rsa.privateKey, rsa.keyId, { spec })).headers)
-  expect(await post(inbox, body.replace(spec, 'forged'), headers)).toMatchObject({ status: 401 })
-  expect(await post(`${actorOf(alice)}/inbox`, body, headers)).toMatchObject({ status: 401 })
-  expect(await post(inbox, body, headers)).toEqual({ status: 202 })
-  expect(await textsOf(alice)).toContain(spec)
-})
+it.each(['rfc9421', 'draft-cavage-http-signatures-12'] as const)(
+  'verifies Fedify’s %s signature, with no proof to help',
+  async (spec) => {
+    const body = JSON.stringify(await create(spec).toJsonLd(loaders))
+    const request = new Request(inbox, { method: 'POST', body, headers: { 'content-type': ACTIVITY_JSON } })
+    const headers = Object.fromEntries((await signRequest(request, rsa.privateKey, rsa.keyId, { spec })).headers)
+    expect(await post(inbox, body.replace(spec, 'forged'), headers)).toMatchObject({ status: 401 })
+    expect(await post(`${actorOf(alice)}/inbox`, body, headers)).toMatchObject({ status: 401 })
+    expect(await post(inbox, body, headers)).toEqual({ status: 202 })
+    expect(await textsOf(alice)).toContain(spec)
+  },
+)
 
 it('makes proofs that Fedify verifies, and that cover the extension', async () => {
   const { id } = await alice.call('shares.create', { comment: 'Proved ✓', policy: { public: true } })
@@ -80,5 +87,8 @@ it('accepts a forwarded activity on Fedify’s proof, unless any property was ch
 
 it('serves NodeInfo that Fedify parses strictly', async () => {
   const { links } = await getJson(`${alice.url}/.well-known/nodeinfo`)
-  expect(parseNodeInfo(await getJson(links.at(-1).href))).toMatchObject({ software: { name: 'vivim' }, usage: { users: { total: 1 } } })
+  expect(parseNodeInfo(await getJson(links.at(-1).href))).toMatchObject({
+    software: { name: 'vivim' },
+    usage: { users: { total: 1 } },
+  })
 })

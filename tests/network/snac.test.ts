@@ -14,14 +14,22 @@ it('exchanges follows, posts, replies, likes, boosts, edits and deletions with s
   context.onTestFinished(() => alice.close())
   const timeline = (): Promise<Json[]> => snac.api('GET', 'v1/timelines/home')
   const statusWith = (text: string): Promise<Json> =>
-    eventually(async () => (await timeline()).find(({ content }) => content.includes(text)) ?? expect.unreachable(`snac lacks “${text}”.`))
+    eventually(
+      async () => (await timeline()).find(({ content }) => content.includes(text)) ?? expect.unreachable(`snac lacks “${text}”.`),
+    )
 
   await timeline()
   await snac.submit('action', { action: 'Follow', actor: alice.address })
   await alice.call('people.follow', { who: snac.address })
-  await eventually(async () => expect([await relation(alice, 'followers'), await relation(alice, 'following')]).toEqual([[snac.id], [snac.id]]))
+  await eventually(async () =>
+    expect([await relation(alice, 'followers'), await relation(alice, 'following')]).toEqual([[snac.id], [snac.id]]),
+  )
 
-  const { id } = await alice.call('shares.create', { comment: 'Why **tides** lag #physics', warning: 'Long', policy: { public: true } })
+  const { id } = await alice.call('shares.create', {
+    comment: 'Why **tides** lag #physics',
+    warning: 'Long',
+    policy: { public: true },
+  })
   const written = await snac.api('POST', 'v1/statuses', { status: 'Hello from snac', visibility: 'public' })
   const ours = await statusWith('<strong>tides</strong>')
   expect(ours).toMatchObject({ uri: `${actorOf(alice)}/posts/${id}`, spoiler_text: 'Long' })

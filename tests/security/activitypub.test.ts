@@ -46,8 +46,15 @@ describe('signatures', () => {
   })
 
   it('refuses a changed body, a request meant for another host, and a Linked Data signature', async () => {
-    const body = JSON.stringify({ ...forged(), signature: { type: 'RsaSignature2017', creator: bob.signing.keyId, signatureValue: 'AA' } })
-    for (const headers of [signedHeaders(inbox, '{}', bob.signing), signedHeaders(`${hostile.origin}/inbox`, body, bob.signing), {}])
+    const body = JSON.stringify({
+      ...forged(),
+      signature: { type: 'RsaSignature2017', creator: bob.signing.keyId, signatureValue: 'AA' },
+    })
+    for (const headers of [
+      signedHeaders(inbox, '{}', bob.signing),
+      signedHeaders(`${hostile.origin}/inbox`, body, bob.signing),
+      {},
+    ])
       expect(await post(inbox, body, headers)).toMatchObject({ status: 401, code: 'signature-invalid' })
     await expectUnchanged()
   })
@@ -106,10 +113,13 @@ describe('fetching', () => {
     ['foreign-owner', (document) => ({ ...document, publicKey: { ...document.publicKey, owner: bob.id } })],
     ['uploaded-file', (document) => serving('application/json', document)],
     ['redirect-loop', (document) => redirecting(document.id)],
-    ['open-redirect', (document) => {
-      server.documents.set(`${server.origin}/copy`, document)
-      return redirecting(`${server.origin}/copy`)
-    }],
+    [
+      'open-redirect',
+      (document) => {
+        server.documents.set(`${server.origin}/copy`, document)
+        return redirecting(`${server.origin}/copy`)
+      },
+    ],
   ])('takes no key from a document with %s, and asks only once', async (name, change) => {
     const actor = hostile.actor(name)
     hostile.documents.set(actor.id, change(actor.document))
@@ -124,7 +134,10 @@ describe('fetching', () => {
     expect(await post(inbox, JSON.stringify(bystander.actor('unsigned').activity('Follow', me)))).toMatchObject({ status: 401 })
     for (const context of [bait, [{ '@import': bait }], undefined]) {
       const body = JSON.stringify(bob.activity('Create', { ...genuine, cc: bait }, { '@context': context }))
-      const headers = { ...signedHeaders(inbox, body, bob.signing), 'collection-synchronization': `collectionId="${bait}", url="${bait}", digest="0"` }
+      const headers = {
+        ...signedHeaders(inbox, body, bob.signing),
+        'collection-synchronization': `collectionId="${bait}", url="${bait}", digest="0"`,
+      }
       expect(await post(inbox, body, headers)).toEqual({ status: 202 })
     }
     expect(bystander.requests).toEqual([])
@@ -132,8 +145,11 @@ describe('fetching', () => {
 
   it('refuses a WebFinger link to a data: URL', async () => {
     const actor = hostile.actor('inline')
-    hostile.documents.get(`acct:${actor.address}`).links[0].href = `data:application/activity+json,${JSON.stringify(actor.document)}`
-    await expect(alice.call('people.follow', { who: actor.address })).rejects.toMatchObject({ code: expect.stringMatching(/not-found|bad-request/) })
+    hostile.documents.get(`acct:${actor.address}`).links[0].href =
+      `data:application/activity+json,${JSON.stringify(actor.document)}`
+    await expect(alice.call('people.follow', { who: actor.address })).rejects.toMatchObject({
+      code: expect.stringMatching(/not-found|bad-request/),
+    })
   })
 
   it('dials no private address that an activity or a WebFinger link names', async () => {
@@ -158,17 +174,32 @@ describe('malformed activities', () => {
   it('refuses oversized, deeply nested and reshaped documents', async () => {
     expect(await bob.send(alice, { ...forged(), padding: 'x'.repeat(300_000) })).toBe(413)
     expect(await bob.send(alice, { ...forged(), nested: JSON.parse('['.repeat(28) + ']'.repeat(28)) })).toBe(400)
-    for (const keyword of ['@graph', '@included', '@reverse']) expect(await bob.send(alice, { ...forged(), [keyword]: [] })).toBe(400)
+    for (const keyword of ['@graph', '@included', '@reverse'])
+      expect(await bob.send(alice, { ...forged(), [keyword]: [] })).toBe(400)
     await expectUnchanged()
   })
 
   it('accepts each mutated activity or names the error', async () => {
     const { id } = await alice.call('shares.create', { comment: 'Target', policy: { public: true } })
-    const urls = fc.constantFrom(me, `${me}/posts/${id}`, `${me}/posts/x`, `${me}/replies/${id}`, genuine.id, `${bob.id}/${'x'.repeat(2000)}`)
-    const value = fc.oneof(urls, fc.jsonValue({ maxDepth: 2 }), fc.constantFrom('\ud800', '\0', '-1', '9999-01-01', 'x'.repeat(30_000), [{}]))
-    const names = 'id type object target to cc tag content contentMap summary name url attachment inReplyTo published updated proof oneOf'
+    const urls = fc.constantFrom(
+      me,
+      `${me}/posts/${id}`,
+      `${me}/posts/x`,
+      `${me}/replies/${id}`,
+      genuine.id,
+      `${bob.id}/${'x'.repeat(2000)}`,
+    )
+    const value = fc.oneof(
+      urls,
+      fc.jsonValue({ maxDepth: 2 }),
+      fc.constantFrom('\ud800', '\0', '-1', '9999-01-01', 'x'.repeat(30_000), [{}]),
+    )
+    const names =
+      'id type object target to cc tag content contentMap summary name url attachment inReplyTo published updated proof oneOf'
     const changes = fc.dictionary(fc.constantFrom(...names.split(' ')), value, { maxKeys: 2 })
-    const types = fc.constantFrom(...'Create Create Update Delete Like Announce Undo Follow Accept Flag Move constructor'.split(' '))
+    const types = fc.constantFrom(
+      ...'Create Create Update Delete Like Announce Undo Follow Accept Flag Move constructor'.split(' '),
+    )
     await fc.assert(
       fc.asyncProperty(types, changes, fc.oneof(urls, changes), async (type, outer, inner) => {
         const body = JSON.stringify(bob.activity(type, typeof inner === 'string' ? inner : bob.note('Fuzz', inner), outer))

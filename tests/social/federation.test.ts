@@ -2,7 +2,16 @@
 import type { ServerResponse } from 'node:http'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { feedOf, follow, itemWith, next, relation, textsOf } from '../kit/federated.ts'
-import { ACTIVITY_JSON, actorOf, type FediverseActor, getJson, type Json, PUBLIC, STREAMS, startFediverse } from '../kit/fediverse.ts'
+import {
+  ACTIVITY_JSON,
+  actorOf,
+  type FediverseActor,
+  getJson,
+  type Json,
+  PUBLIC,
+  STREAMS,
+  startFediverse,
+} from '../kit/fediverse.ts'
 import { settled, socialNode } from '../kit/social.ts'
 
 const server = await startFediverse()
@@ -45,13 +54,16 @@ describe('interoperability', () => {
     expect((await next(server, 'Accept')).object).toEqual({ id: activity.id, type: 'Follow', actor: actor.id, object: me })
   })
 
-  it.each([ACTIVITY_JSON, `application/ld+json; profile="${STREAMS}"`, 'application/json'])('serves a plain Person for %s', async (accept) => {
-    const response = await fetch(me, { headers: { accept } })
-    expect(response.headers.get('content-type')).toContain(ACTIVITY_JSON)
-    const actor: Json = await response.json()
-    expect(actor).toMatchObject({ id: me, type: 'Person', preferredUsername: 'alice' })
-    expect(actor.inbox + actor.endpoints.sharedInbox).not.toContain('%')
-  })
+  it.each([ACTIVITY_JSON, `application/ld+json; profile="${STREAMS}"`, 'application/json'])(
+    'serves a plain Person for %s',
+    async (accept) => {
+      const response = await fetch(me, { headers: { accept } })
+      expect(response.headers.get('content-type')).toContain(ACTIVITY_JSON)
+      const actor: Json = await response.json()
+      expect(actor).toMatchObject({ id: me, type: 'Person', preferredUsername: 'alice' })
+      expect(actor.inbox + actor.endpoints.sharedInbox).not.toContain('%')
+    },
+  )
 })
 
 describe('outgoing', () => {
@@ -61,14 +73,24 @@ describe('outgoing', () => {
     const { id, note } = await publish(`Ask @${bob.address} about #Tides, not \`#code\``)
     await settled(alice)
     expect(server.received.filter(({ type }) => type === 'Create')).toEqual([])
-    expect(note).toMatchObject({ type: 'Note', to: [PUBLIC], cc: [`${me}/followers`, bob.id], aiChatUnit: { type: 'AIChatUnit' } })
+    expect(note).toMatchObject({
+      type: 'Note',
+      to: [PUBLIC],
+      cc: [`${me}/followers`, bob.id],
+      aiChatUnit: { type: 'AIChatUnit' },
+    })
     expect(note.tag).toEqual([
       { type: 'Mention', name: `@${bob.address}`, href: bob.id },
       { type: 'Hashtag', name: '#Tides', href: `${alice.url}/hashtag/tides` },
     ])
     expect(note.content).toContain(`<a href="${bob.id}" class="u-url mention">`)
     await alice.call('shares.edit', { share: id, comment: 'Edited', warning: 'Spoiler' })
-    expect((await next(server, 'Update')).object).toMatchObject({ id: note.id, updated: expect.any(String), summary: 'Spoiler', sensitive: true })
+    expect((await next(server, 'Update')).object).toMatchObject({
+      id: note.id,
+      updated: expect.any(String),
+      summary: 'Spoiler',
+      sensitive: true,
+    })
     await alice.call('shares.revoke', { share: id })
     expect((await next(server, 'Delete')).object.id).toBe(note.id)
   })
@@ -76,7 +98,10 @@ describe('outgoing', () => {
   it('sends replies, likes, reshares and reports, and takes them back by id', async () => {
     const { object: note } = await send(bob, 'Create', bob.note('React to me'))
     const { id } = await itemWith(alice, 'React to me')
-    for (const [type, method] of [['Like', 'like'], ['Announce', 'reshare']] as const) {
+    for (const [type, method] of [
+      ['Like', 'like'],
+      ['Announce', 'reshare'],
+    ] as const) {
       await alice.call(`feed.${method}`, { id })
       const activity = await next(server, type)
       await alice.call(`feed.un${method}`, { id })
@@ -123,10 +148,16 @@ describe('outgoing', () => {
 describe('incoming', () => {
   it('stores a post with its warning, hashtags and images, and applies edits and deletion', async () => {
     const attachment = [{ type: 'Document', mediaType: 'image/png', url: `${server.origin}/chart.png`, name: 'A chart' }]
-    const note = bob.note(`<p>High <b>water</b> <a href="${server.origin}/tags/sea">#<span>Sea</span></a></p>`, { summary: 'Floods', attachment })
+    const note = bob.note(`<p>High <b>water</b> <a href="${server.origin}/tags/sea">#<span>Sea</span></a></p>`, {
+      summary: 'Floods',
+      attachment,
+    })
     await send(bob, 'Create', note)
     const item = await itemWith(alice, 'High **water**')
-    expect(item).toMatchObject({ tags: ['sea'], content: { warning: 'Floods', attachments: [{ kind: 'image', alt: 'A chart' }] } })
+    expect(item).toMatchObject({
+      tags: ['sea'],
+      content: { warning: 'Floods', attachments: [{ kind: 'image', alt: 'A chart' }] },
+    })
     await send(bob, 'Update', { ...note, content: 'Low water' })
     expect((await itemWith(alice, 'Low water')).id).toBe(item.id)
     await send(bob, 'Delete', note.id)
@@ -166,7 +197,8 @@ describe('incoming', () => {
     const actor = server.actor(type.toLowerCase())
     const ours = await follow(alice, server, actor)
     const theirs = await send(actor, 'Follow', me)
-    const ties = async () => [...(await relation(alice, 'followers')), ...(await relation(alice, 'following'))].filter((id) => id === actor.id)
+    const ties = async () =>
+      [...(await relation(alice, 'followers')), ...(await relation(alice, 'following'))].filter((id) => id === actor.id)
     expect(await ties()).toHaveLength(2)
     if (type === 'Undo') await send(actor, 'Reject', ours)
     await send(actor, type, { Undo: theirs.id, Block: me, Delete: actor.id }[type])

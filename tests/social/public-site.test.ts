@@ -11,7 +11,8 @@ const server = await startFediverse()
 const bob = server.actor('bob')
 const me = actorOf(alice)
 const hostile = '"><script>alert(1)</script>'
-const get = (path: string, headers: Record<string, string> = {}): Promise<Response> => fetch(new URL(path, alice.url), { headers })
+const get = (path: string, headers: Record<string, string> = {}): Promise<Response> =>
+  fetch(new URL(path, alice.url), { headers })
 const read = async (path: string): Promise<string> => (await get(path)).text()
 const publish = async (comment: string, fields = {}): Promise<string> =>
   (await alice.call('shares.create', { comment, policy: { public: true }, ...fields })).id
@@ -29,13 +30,17 @@ describe('discovery', () => {
     const finger = (resource: string): string => `${alice.url}/.well-known/webfinger?${new URLSearchParams({ resource })}`
     for (const resource of [`acct:${alice.address}`, 'acct:ALICE@127.0.0.1', alice.did, me, `${alice.url}/@alice`])
       expect((await getJson(finger(resource))).links).toContainEqual({ rel: 'self', type: ACTIVITY_JSON, href: me })
-    for (const resource of ['acct:alice@other.example', `acct:nobody@${alice.host}`, carol.did]) expect((await get(finger(resource))).status).toBe(404)
+    for (const resource of ['acct:alice@other.example', `acct:nobody@${alice.host}`, carol.did])
+      expect((await get(finger(resource))).status).toBe(404)
     expect((await get(finger(''))).status).toBe(400)
   })
 
   it('serves the same documents under the API prefix', async () => {
     for (const path of ['/.well-known/did', `/actor/${alice.did}`, '/outbox'])
-      expect(await getJson(`${alice.url}/api/v1/federation${path}`)).toEqual({ ...(await getJson(alice.url + path)), id: expect.any(String) })
+      expect(await getJson(`${alice.url}/api/v1/federation${path}`)).toEqual({
+        ...(await getJson(alice.url + path)),
+        id: expect.any(String),
+      })
   })
 
   it('shows nothing of an account without a profile', async () => {
@@ -46,7 +51,9 @@ describe('discovery', () => {
 
 describe('posts', () => {
   it('renders pages with preview tags, keeping text as text', async () => {
-    const id = await publish(`**Bold** #tides ${hostile} [x](javascript:alert(1)) ![x](https://a.example/x.png)`, { title: hostile })
+    const id = await publish(`**Bold** #tides ${hostile} [x](javascript:alert(1)) ![x](https://a.example/x.png)`, {
+      title: hostile,
+    })
     for (const path of [`/acu/${id}`, '/@alice', '/public', '/hashtag/Tides']) {
       const html = await read(path)
       expect(html).toContain('<strong>Bold</strong>')
@@ -54,7 +61,10 @@ describe('posts', () => {
     }
     expect(meta(await read(`/acu/${id}`), 'og:title')).toBe(hostile)
     expect((await getJson(`${alice.url}/@alice/${id}`)).id).toBe(`${me}/posts/${id}`)
-    expect(parseFeed(await read(`${me}/feed.atom`))).toMatchObject({ type: 'atom', items: [{ id: `${me}/posts/${id}`, title: hostile }] })
+    expect(parseFeed(await read(`${me}/feed.atom`))).toMatchObject({
+      type: 'atom',
+      items: [{ id: `${me}/posts/${id}`, title: hostile }],
+    })
   })
 
   it('keeps text behind a content warning out of previews and feeds', async () => {
@@ -77,7 +87,8 @@ describe('posts', () => {
 
   it('lets no cache keep a post beyond its expiry', async () => {
     const id = await publish('Brief', { policy: { public: true, expires: Date.now() + 50_000 } })
-    for (const path of [`/@alice/${id}`, '/@alice', `${me}/posts/${id}`]) expect((await get(path)).headers.get('cache-control')).toMatch(/max-age=[1-4]?\d,/)
+    for (const path of [`/@alice/${id}`, '/@alice', `${me}/posts/${id}`])
+      expect((await get(path)).headers.get('cache-control')).toMatch(/max-age=[1-4]?\d,/)
     await alice.call('shares.revoke', { share: id })
   })
 
@@ -137,7 +148,8 @@ describe('circles', () => {
     expect((await get(url, as(dave, url, undefined, carol.did))).status).toBe(404)
 
     const body = JSON.stringify({ id: `${actorOf(carol)}/activities/add`, type: 'Add', object: dave.address })
-    const add = async (signer: SocialNode) => (await post(`${url}/members`, body, as(signer, `${url}/members`, body, carol.did))).status
+    const add = async (signer: SocialNode) =>
+      (await post(`${url}/members`, body, as(signer, `${url}/members`, body, carol.did))).status
     expect(await add(carol)).toBe(403)
     await alice.call('circles.set-role', { circle, who: carol.did, role: 'admin' })
     expect([await add(dave), await add(carol), await add(carol)]).toEqual([401, 202, 409])

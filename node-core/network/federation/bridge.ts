@@ -50,6 +50,11 @@ export function createBridge(context: FeatureContext, features: FederationDeps):
     profile: async (account, actor) => (await actors.get(account, actor, RECHECK_MS)).profile,
     deliver: createSender(deps),
     receive: createInbox(deps, post),
-    site: { ...discoveryEndpoints(deps), ...documentEndpoints(deps, render), ...pageEndpoints(deps, render), ...circleEndpoints(deps) },
+    site: {
+      ...discoveryEndpoints(deps),
+      ...documentEndpoints(deps, render),
+      ...pageEndpoints(deps, render),
+      ...circleEndpoints(deps),
+    },
   }
 }

@@ -8,10 +8,10 @@ import { postIdOf } from '../../features/sharing/index.ts'
 import { isDid } from '../delivery/index.ts'
 import type { BridgeDeps } from './deps.ts'
 import { fenceFor } from './markup/from-html.ts'
-import { webUrl } from './vocabulary.ts'
 import { originsOf } from './moves.ts'
 import type { PostView, ProfileView, TurnView } from './pages/view.ts'
 import { actorUrl, type ObjectKind, objectUrl, parseUrl } from './urls.ts'
+import { webUrl } from './vocabulary.ts'
 
 export interface Author {
   readonly account: Did
@@ -26,7 +26,11 @@ export function found<T>(value: T | undefined): T {
 }
 
 /** An account is public on its home node only, and only with a profile. */
-export async function findAuthor(deps: BridgeDeps, account: string | undefined, origin = deps.origin()): Promise<Author | undefined> {
+export async function findAuthor(
+  deps: BridgeDeps,
+  account: string | undefined,
+  origin = deps.origin(),
+): Promise<Author | undefined> {
   if (!account || !isDid(account) || !(await deps.delivery.isHome(account))) return undefined
   const profile = await deps.people.profileOf(account)
   if (!profile) return undefined
@@ -66,7 +70,12 @@ export async function urlOfActor(deps: BridgeDeps, account: Did, id: string): Pr
   return origin && actorUrl(origin, id)
 }
 
-export async function urlOfPost(deps: BridgeDeps, account: Did, ref: PostRef, kind: ObjectKind = 'posts'): Promise<string | undefined> {
+export async function urlOfPost(
+  deps: BridgeDeps,
+  account: Did,
+  ref: PostRef,
+  kind: ObjectKind = 'posts',
+): Promise<string | undefined> {
   if (!isDid(ref.author)) return webUrl(ref.url)
   const actor = await urlOfActor(deps, account, ref.author)
   return actor && objectUrl(actor, kind, ref.id)
@@ -84,7 +93,12 @@ export async function postView(deps: BridgeDeps, { account, view }: Author, post
     warning: content.warning ?? '',
     turns: turnsOf(content.units, content.model),
     truncated: post.truncated,
-    files: content.attachments.map(({ name, mime, alt = '' }, index) => ({ url: `${id}/files/${index}`, name, mediaType: mime, alt })),
+    files: content.attachments.map(({ name, mime, alt = '' }, index) => ({
+      url: `${id}/files/${index}`,
+      name,
+      mediaType: mime,
+      alt,
+    })),
     published,
     updated,
     quote: content.quote && (await urlOfPost(deps, account, content.quote)),
@@ -116,7 +130,9 @@ function turnsOf(units: readonly PostUnit[], model = 'Assistant'): TurnView[] {
     const label = { user: 'Prompt', assistant: unit.model ?? model, system: 'System', tool: unit.name ?? 'Tool' }[unit.role]
     const before = unit.role === role && !unit.first ? turns.pop() : undefined
     const markdown = markdownOf(unit)
-    turns.push(before ? { ...before, markdown: `${before.markdown}\n\n${markdown}` } : { prompt: unit.role === 'user', label, markdown })
+    turns.push(
+      before ? { ...before, markdown: `${before.markdown}\n\n${markdown}` } : { prompt: unit.role === 'user', label, markdown },
+    )
     role = unit.role
   }
   return turns

@@ -29,12 +29,18 @@ export function createBridgeStore({ accountOf, keysOf, reader, writer, clock }: 
     const place = `actor_key/${account}/sealed`
     const row = await reader.get<{ sealed: Uint8Array }>('SELECT sealed FROM actor_key WHERE account = ?', [id])
     if (row) {
-      const privateKey = createPrivateKey({ key: Buffer.from(keysOf(id).sealer.open(place, row.sealed)), format: 'der', type: 'pkcs8' })
+      const privateKey = createPrivateKey({
+        key: Buffer.from(keysOf(id).sealer.open(place, row.sealed)),
+        format: 'der',
+        type: 'pkcs8',
+      })
       return { privateKey, publicKeyPem: createPublicKey(privateKey).export({ format: 'pem', type: 'spki' }).toString() }
     }
     const { privateKey } = await promisify(generateKeyPair)('rsa', { modulusLength: 2048 })
     const sealed = keysOf(id).sealer.seal(place, privateKey.export({ format: 'der', type: 'pkcs8' }))
-    await writer.execute([{ sql: 'INSERT INTO actor_key (account, sealed) VALUES (?, ?) ON CONFLICT DO NOTHING', parameters: [id, sealed] }])
+    await writer.execute([
+      { sql: 'INSERT INTO actor_key (account, sealed) VALUES (?, ?) ON CONFLICT DO NOTHING', parameters: [id, sealed] },
+    ])
     return loadKey(account)
   }
   const keys = new LRUCache<Did, ActorKey>({ max: 1000, fetchMethod: loadKey, ignoreFetchAbort: true })
@@ -66,7 +72,10 @@ export function createBridgeStore({ accountOf, keysOf, reader, writer, clock }: 
     },
     async recall(account, direction, name) {
       const { id, sealer, hashed, place } = locate(account, direction, name)
-      const row = await reader.get<{ sealed: Uint8Array }>('SELECT sealed FROM activity_ref WHERE account = ? AND name = ?', [id, hashed])
+      const row = await reader.get<{ sealed: Uint8Array }>('SELECT sealed FROM activity_ref WHERE account = ? AND name = ?', [
+        id,
+        hashed,
+      ])
       return row && (JSON.parse(Buffer.from(sealer.open(place, row.sealed)).toString()) as ActivityRef)
     },
   }

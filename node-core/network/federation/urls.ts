@@ -9,7 +9,8 @@ export const objectUrl = (actor: string, kind: ObjectKind, key: string): string 
 
 /** Parses an actor or object URL of any VIVIM node. The URL alone does not prove that the origin hosts the account. */
 export function parseUrl(url: string): { origin: string; account: Did; kind?: ObjectKind; key?: string } | undefined {
-  const [, origin, account, kind, key] = /^(https?:\/\/[^/]+)\/actor\/([\w:]+)(?:\/(posts|replies)\/([\w-]{1,64}))?$/.exec(url) ?? []
+  const [, origin, account, kind, key] =
+    /^(https?:\/\/[^/]+)\/actor\/([\w:]+)(?:\/(posts|replies)\/([\w-]{1,64}))?$/.exec(url) ?? []
   if (!origin || !account || !didPattern.test(account)) return undefined
   return { origin, account: account as Did, ...(key && { kind: kind as ObjectKind, key }) }
 }

@@ -16,7 +16,13 @@ import { type Document, documentsOf, idOf, sameOrigin, timeOf, webUrl } from '..
 const MAX_PROOF_AGE_MS = 24 * 3_600_000
 
 /** Accepts the actor's HTTP signature or, on a forwarded activity, its FEP-8b32 proof. Error: `signature-invalid`. */
-export async function authenticate(deps: BridgeDeps, account: Did, id: string, request: SignedRequest, activity: Document): Promise<RemoteActor> {
+export async function authenticate(
+  deps: BridgeDeps,
+  account: Did,
+  id: string,
+  request: SignedRequest,
+  activity: Document,
+): Promise<RemoteActor> {
   const now = deps.context.clock.now()
   const proof = documentsOf(activity['proof']).find(({ verificationMethod, created }) => {
     const method = idOf(verificationMethod)
@@ -34,7 +40,9 @@ export async function authenticate(deps: BridgeDeps, account: Did, id: string, r
   // The second round picks up a rotated key.
   for (const maxAge of [undefined, RECHECK_MS]) {
     const actor = await deps.actors.get(account, id, maxAge).catch((error: unknown) => {
-      throw isVivimError(error) && error.code !== 'too-many-requests' ? badSignature('The actor could not be fetched.', error) : error
+      throw isVivimError(error) && error.code !== 'too-many-requests'
+        ? badSignature('The actor could not be fetched.', error)
+        : error
     })
     const key = signature && keyOf(actor, signature.keyId)
     if (key && signature?.madeBy(key)) return actor
@@ -46,5 +54,8 @@ export async function authenticate(deps: BridgeDeps, account: Did, id: string, r
 
 /** Older servers name the account rather than its key. */
 function keyOf({ id, keys, profile }: RemoteActor, keyId: string): KeyObject | undefined {
-  return keys.get(keyId) ?? (keyId === id || keyId === `acct:${profile.handle}@${new URL(id).host}` ? keys.values().next().value : undefined)
+  return (
+    keys.get(keyId) ??
+    (keyId === id || keyId === `acct:${profile.handle}@${new URL(id).host}` ? keys.values().next().value : undefined)
+  )
 }

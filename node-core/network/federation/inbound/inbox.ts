@@ -4,6 +4,7 @@ import type { Bridge } from '../../delivery/index.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { found, homeAccounts } from '../local.ts'
 import { originsOf } from '../moves.ts'
+import { Gone } from '../remote/client.ts'
 import { checkDocument, documentsOf, hasType, idOf, sameOrigin } from '../vocabulary.ts'
 import { authenticate } from './authenticate.ts'
 import type { FetchPost } from './notes.ts'
@@ -57,7 +58,7 @@ export function createInbox(deps: BridgeDeps, fetchPost: FetchPost): Bridge['rec
     const request = { method: 'POST', url: origin + url, headers, body }
     const actor = await authenticate(deps, fetcher, from, request, activity).catch((error: unknown) => {
       // A deleted account has no key left to check. Its server's 410 confirms the deletion instead.
-      const gone = isVivimError(error) && isVivimError(error.cause) && error.cause.cause === 410
+      const gone = isVivimError(error) && error.cause instanceof Gone
       if (!gone || !hasType(activity, 'Delete') || idOf(activity['object']) !== from) throw error
     })
     if (!actor) return forgetActor(deps, from, id)

@@ -61,7 +61,8 @@ function attachmentOf(file: Document): PostAttachment[] {
   const url = idOf(file['url'])
   if (!url) return []
   const mime = textOf(file, 'mediaType', 100) || 'application/octet-stream'
-  const kind = (['image', 'audio', 'video'] as const).find((one) => mime.startsWith(one)) ?? (hasType(file, 'Image') ? 'image' : 'file')
+  const kind =
+    (['image', 'audio', 'video'] as const).find((one) => mime.startsWith(one)) ?? (hasType(file, 'Image') ? 'image' : 'file')
   const alt = textOf(file, 'name', 1500) || textOf(file, 'summary', 1500)
   return [{ kind, mime, url, size: 0, name: new URL(url).pathname.split('/').at(-1)?.slice(0, 200) || kind, ...(alt && { alt }) }]
 }

@@ -2,7 +2,14 @@
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { PostContent } from '../../../contract/post.ts'
-import { type Feed, likeMessage, type PostRef, replyDeleteMessage, replyMessage, reshareMessage } from '../../../features/feed/index.ts'
+import {
+  type Feed,
+  likeMessage,
+  type PostRef,
+  replyDeleteMessage,
+  replyMessage,
+  reshareMessage,
+} from '../../../features/feed/index.ts'
 import { postDelete, postIdOf, postPublish, postUpdate } from '../../../features/sharing/index.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { homeAccounts, ownersOf } from '../local.ts'
@@ -21,7 +28,8 @@ const locate = ({ feed }: BridgeDeps, account: Did, url: string): ReturnType<Fee
 /** The accounts that have stored a post or reply by the actor. Edits and deletions are often not addressed to them. */
 async function holdersOf({ deps, actor }: Received, url: string): Promise<Did[]> {
   const holders: Did[] = []
-  for (const account of await homeAccounts(deps)) if (await deps.feed.locate(account, postIdOf(actor.id, url))) holders.push(account)
+  for (const account of await homeAccounts(deps))
+    if (await deps.feed.locate(account, postIdOf(actor.id, url))) holders.push(account)
   return holders
 }
 
@@ -123,6 +131,7 @@ async function discover({ deps, fetchPost }: Received, account: Did, url: string
   }
   if (vivim.kind !== 'posts' || !vivim.key) return undefined
   // The feed asks a VIVIM author directly, and needs their contact card for that.
-  if (!(await deps.delivery.contact(account, vivim.account))) await deps.delivery.resolve(account, actorUrl(vivim.origin, vivim.account))
+  if (!(await deps.delivery.contact(account, vivim.account)))
+    await deps.delivery.resolve(account, actorUrl(vivim.origin, vivim.account))
   return { id: vivim.key, author: vivim.account }
 }

@@ -19,8 +19,12 @@ export interface Received {
   readonly fetcher: Did
 }
 
-export const accept = <Body>({ deps, actor, id, time }: Received, account: Did, kind: MessageKind<Body>, body: Body): Promise<void> =>
-  deps.delivery.accept(kind, { account, from: actor.id, id, time, body })
+export const accept = <Body>(
+  { deps, actor, id, time }: Received,
+  account: Did,
+  kind: MessageKind<Body>,
+  body: Body,
+): Promise<void> => deps.delivery.accept(kind, { account, from: actor.id, id, time, body })
 
 /** Runs `handle` once per account. A temporary failure makes the sender retry; a refusal counts only if all refuse. */
 export async function forEachAccount(accounts: readonly Did[], handle: (account: Did) => Promise<void>): Promise<void> {
@@ -38,5 +42,10 @@ export function requiredId(document: Document, name: string): string {
 
 /** Stores an activity, because some servers undo it by its id alone. */
 export function rememberForUndo({ deps, actor, activity, id }: Received, account: Did, type: string): Promise<void> {
-  return deps.store.remember(account, 'in', `${actor.id} ${id}`, { id, type, actor: actor.id, object: requiredId(activity, 'object') })
+  return deps.store.remember(account, 'in', `${actor.id} ${id}`, {
+    id,
+    type,
+    actor: actor.id,
+    object: requiredId(activity, 'object'),
+  })
 }

@@ -1,7 +1,16 @@
 /** Incoming activities about accounts. */
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
-import { acceptMessage, blockMessage, followMessage, moveMessage, profileMessage, rejectMessage, reportMessage, unfollowMessage } from '../../../features/people/index.ts'
+import {
+  acceptMessage,
+  blockMessage,
+  followMessage,
+  moveMessage,
+  profileMessage,
+  rejectMessage,
+  reportMessage,
+  unfollowMessage,
+} from '../../../features/people/index.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { found, homeAccounts, ownersOf } from '../local.ts'
 import { RECHECK_MS } from '../remote/actors.ts'
@@ -37,7 +46,8 @@ export async function onAnswer(received: Received, accepted: boolean): Promise<v
   const { deps, activity, actor } = received
   const [embedded] = documentsOf(activity['object'])
   if (embedded?.['type'] && !hasType(embedded, 'Follow')) return
-  if ((idOf(embedded?.['object']) ?? actor.id) !== actor.id) throw new VivimError('forbidden', 'The Follow was for another actor.')
+  if ((idOf(embedded?.['object']) ?? actor.id) !== actor.id)
+    throw new VivimError('forbidden', 'The Follow was for another actor.')
   const follower = idOf(embedded?.['actor']) ?? requiredId(activity, 'object').replace(/\/activities\/[\w-]+$/, '')
   const account = found((await ownersOf(deps, [follower]))[0])
   await accept(received, account, accepted ? acceptMessage : rejectMessage, { profile: actor.profile })
@@ -49,7 +59,10 @@ export async function onFlag(received: Received): Promise<void> {
   if (accounts.length === 0) throw new VivimError('not-found', 'The report names nobody on this node.')
   await forEachAccount(accounts, (account) => {
     const posts = urls.map(parseUrl).flatMap((url) => (url?.account === account && url.key) || [])
-    return accept(received, account, reportMessage, { posts: posts.slice(0, 20), comment: textOf(received.activity, 'content', 2000) })
+    return accept(received, account, reportMessage, {
+      posts: posts.slice(0, 20),
+      comment: textOf(received.activity, 'content', 2000),
+    })
   })
 }
 
@@ -71,7 +84,9 @@ export async function onProfile(received: Received): Promise<void> {
   const profile = document?.['inbox']
     ? deps.actors.updateProfile(actor, document)
     : (await deps.actors.get(fetcher, actor.id, RECHECK_MS)).profile
-  await forEachAccount(await deps.people.localFollowersOf(actor.id), (account) => accept(received, account, profileMessage, profile))
+  await forEachAccount(await deps.people.localFollowersOf(actor.id), (account) =>
+    accept(received, account, profileMessage, profile),
+  )
 }
 
 /** Ends the follows of a deleted account and removes its posts. */

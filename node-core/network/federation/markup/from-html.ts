@@ -23,7 +23,9 @@ export function htmlToMarkdown(html: string): string {
 }
 
 export function htmlToText(html: string): string {
-  return plain(parse(html)).replace(/\n{3,}/g, '\n\n').trim()
+  return plain(parse(html))
+    .replace(/\n{3,}/g, '\n\n')
+    .trim()
 }
 
 function parse(html: string): Element {
@@ -143,7 +145,10 @@ const escapeText = (text: string): string =>
   text.replace(/\s+/g, ' ').replace(/[\\`*\]<~|$]|&(?=#?\w{1,32};)|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])/gu, '\\$&')
 
 const escapeLineStart = (line: string): string =>
-  line.trim().replace(/^(?:[>+=-]|#(?=#{0,5}(?: |$)))/, '\\$&').replace(/^(\d{1,9})([.)](?: |$))/, '$1\\$2')
+  line
+    .trim()
+    .replace(/^(?:[>+=-]|#(?=#{0,5}(?: |$)))/, '\\$&')
+    .replace(/^(\d{1,9})([.)](?: |$))/, '$1\\$2')
 
 export const fenceFor = (text: string, least: number): string =>
   '`'.repeat((text.match(/`+/g) ?? []).reduce((longest, run) => Math.max(longest, run.length + 1), least))

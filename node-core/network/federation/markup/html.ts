@@ -22,4 +22,9 @@ export const markup = (strings: TemplateStringsArray, ...values: Value[]): Marku
 
 /** Cuts `text` to at most `limit` characters, ending with an ellipsis if it was longer. */
 export const excerpt = (text: string, limit: number): string =>
-  text.length <= limit ? text : `${text.slice(0, Math.max(0, limit - 1)).replace(/[\uD800-\uDBFF]$/, '').trimEnd()}…`
+  text.length <= limit
+    ? text
+    : `${text
+        .slice(0, Math.max(0, limit - 1))
+        .replace(/[\uD800-\uDBFF]$/, '')
+        .trimEnd()}…`

@@ -13,7 +13,9 @@ const runs = { seed: testSeed, numRuns: sized(400, 20_000) }
 const soup = fc
   .array(
     fc.constantFrom(
-      ...'<p> </p> <br> <b> </b> <code> </code> <pre> </pre> <ul> <li> <h1> <blockquote> </a> <script> </script> &lt;i&gt;'.split(' '),
+      ...'<p> </p> <br> <b> </b> <code> </code> <pre> </pre> <ul> <li> <h1> <blockquote> </a> <script> </script> &lt;i&gt;'.split(
+        ' ',
+      ),
       ...'! [ ] ( ) ` ``` \\ * _ # - 1. > = &amp; " x #tag @a@b.example ](javascript:x) ![x](https://a.example)'.split(' '),
       ...[' ', '\n', '<a href="https://a.example/(x)">', '<a href="javascript:x">', '<img src=x onerror=x>'],
     ),
@@ -52,11 +54,14 @@ describe('remote HTML', () => {
     )
   })
 
-  it.each(['<blockquote>x', '<ul><li>x', '<b></i>', '<a a="', '&amp;', '<code>`', '*'])('stops reading a flood of %s', (piece) => {
-    const markdown = htmlToMarkdown(`${piece.repeat(200_000)}END`)
-    expect(markdown).not.toContain('END')
-    expect(markdown.length).toBeLessThanOrEqual(200_000)
-  })
+  it.each(['<blockquote>x', '<ul><li>x', '<b></i>', '<a a="', '&amp;', '<code>`', '*'])(
+    'stops reading a flood of %s',
+    (piece) => {
+      const markdown = htmlToMarkdown(`${piece.repeat(200_000)}END`)
+      expect(markdown).not.toContain('END')
+      expect(markdown.length).toBeLessThanOrEqual(200_000)
+    },
+  )
 })
 
 describe('rendered Markdown', () => {
@@ -68,7 +73,10 @@ describe('rendered Markdown', () => {
         expect(['rel', 'class', 'start']).toEqual(expect.arrayContaining(Object.keys(attributes)))
       },
     })
-    fc.assert(fc.property(soup, (text) => parser.parseComplete(renderComment(text, () => 'https://a.example/"x').text)), runs)
+    fc.assert(
+      fc.property(soup, (text) => parser.parseComplete(renderComment(text, () => 'https://a.example/"x').text)),
+      runs,
+    )
   })
 
   it('keeps tables and formulas readable', () => {

@@ -20,7 +20,8 @@ const policy: sanitize.IOptions = {
   },
 }
 const codeOrFormula = /```[\s\S]*?(?:```|$)|`[^`\n]*`|(?<!\\)(\\\([^`]{1,500}?\\\)|\\\[[^`]{1,500}?\\\]|\$\$[^`]{1,500}?\$\$)/g
-const tagOrMention = /(?<![\p{L}\p{N}_/&@])(?:#\p{L}[\p{L}\p{M}\p{N}_]{0,63}|@\w[\w.-]{0,63}@[a-z\d.-]{0,252}[a-z\d](?::\d{1,5})?)/giu
+const tagOrMention =
+  /(?<![\p{L}\p{N}_/&@])(?:#\p{L}[\p{L}\p{M}\p{N}_]{0,63}|@\w[\w.-]{0,63}@[a-z\d.-]{0,252}[a-z\d](?::\d{1,5})?)/giu
 
 /**
  * Markdown parsing is superlinear in the number of delimiters, so text with more than `delimiters` of them outside code
@@ -41,7 +42,10 @@ export function markdownToHtml(markdown: string, delimiters = 1500): Markup {
 export const withoutTables = ({ text }: Markup): Markup =>
   new Markup(
     text.replace(/<table>[\s\S]*?<\/table>/g, (table) => {
-      const rows = table.replaceAll('\n', '').replace(/<\/t[dh]><t[dh]>/g, ' | ').replaceAll('</tr>', '\n')
+      const rows = table
+        .replaceAll('\n', '')
+        .replace(/<\/t[dh]><t[dh]>/g, ' | ')
+        .replaceAll('</tr>', '\n')
       return `<pre><code>${rows.replace(/<[^>]*>/g, '').trimEnd()}</code></pre>`
     }),
   )

@@ -1,7 +1,15 @@
 /** Translates the features' messages to activities. Any other message has no translation and never leaves this way. */
 import { hash } from 'node:crypto'
 import { likeMessage, replyDeleteMessage, replyMessage, reshareMessage } from '../../../features/feed/index.ts'
-import { acceptMessage, blockMessage, followMessage, profileMessage, rejectMessage, reportMessage, unfollowMessage } from '../../../features/people/index.ts'
+import {
+  acceptMessage,
+  blockMessage,
+  followMessage,
+  profileMessage,
+  rejectMessage,
+  reportMessage,
+  unfollowMessage,
+} from '../../../features/people/index.ts'
 import { postDelete, postIdOf, postPublish, postUpdate } from '../../../features/sharing/index.ts'
 import type { MessageKind, Outgoing } from '../../delivery/index.ts'
 import type { BridgeDeps } from '../deps.ts'
@@ -24,10 +32,11 @@ interface Translation {
 }
 type Built = Document | undefined | Promise<Document | undefined>
 
-const translation = <Body>(kind: MessageKind<Body>, scope: Translation['scope'], build: (body: Body, draft: Draft) => Built): [string, Translation] => [
-  kind.type,
-  { scope, build: (draft) => build(kind.schema.parse(draft.message.body), draft) },
-]
+const translation = <Body>(
+  kind: MessageKind<Body>,
+  scope: Translation['scope'],
+  build: (body: Body, draft: Draft) => Built,
+): [string, Translation] => [kind.type, { scope, build: (draft) => build(kind.schema.parse(draft.message.body), draft) }]
 
 const activityId = ({ author, message }: Draft, id = message.id): string => `${author.view.actor}/activities/${id}`
 const activity = (draft: Draft, type: string, object: unknown, audience: Document = { to: [draft.to] }): Document => ({
@@ -38,16 +47,31 @@ const activity = (draft: Draft, type: string, object: unknown, audience: Documen
   published: isoTime(draft.message.time),
   ...audience,
 })
-const broadcast = (draft: Draft, type: string, object: unknown): Document => activity(draft, type, object, toEveryone(draft.author.view.actor))
+const broadcast = (draft: Draft, type: string, object: unknown): Document =>
+  activity(draft, type, object, toEveryone(draft.author.view.actor))
 
 const answer = (draft: Draft, type: string, follow: string | undefined): Document =>
-  activity(draft, type, { ...(webUrl(follow) && { id: follow }), type: 'Follow', actor: draft.to, object: draft.author.view.actor })
+  activity(draft, type, {
+    ...(webUrl(follow) && { id: follow }),
+    type: 'Follow',
+    actor: draft.to,
+    object: draft.author.view.actor,
+  })
 
 const deletion = (draft: Draft, kind: ObjectKind, key: string): Document =>
-  broadcast(draft, 'Delete', { id: objectUrl(draft.author.view.actor, kind, postIdOf(draft.author.account, key)), type: 'Tombstone' })
+  broadcast(draft, 'Delete', {
+    id: objectUrl(draft.author.view.actor, kind, postIdOf(draft.author.account, key)),
+    type: 'Tombstone',
+  })
 
 /** An activity or its Undo. Each repetition needs a new id, so the last one is stored for the Undo to name. */
-async function toggle(draft: Draft, active: boolean, type: string, object: string | undefined, audience?: Document): Promise<Document | undefined> {
+async function toggle(
+  draft: Draft,
+  active: boolean,
+  type: string,
+  object: string | undefined,
+  audience?: Document,
+): Promise<Document | undefined> {
   if (!object) return undefined
   const { account, view } = draft.author
   const name = `${type} ${object}`
@@ -56,7 +80,10 @@ async function toggle(draft: Draft, active: boolean, type: string, object: strin
     await draft.deps.store.remember(account, 'out', name, { id: activityId(draft), ...fields })
     return activity(draft, type, object, audience)
   }
-  const undone = (await draft.deps.store.recall(account, 'out', name)) ?? { id: activityId(draft, hash('sha256', name)), ...fields }
+  const undone = (await draft.deps.store.recall(account, 'out', name)) ?? {
+    id: activityId(draft, hash('sha256', name)),
+    ...fields,
+  }
   return activity(draft, 'Undo', undone, audience)
 }
 
@@ -73,7 +100,9 @@ export const translations: ReadonlyMap<string, Translation> = new Map([
     const urls = located.flatMap((item, index) => (item?.parent ?? item?.post)?.url ?? webUrl(posts[index]) ?? [])
     return { ...activity(draft, 'Flag', [draft.to, ...urls], {}), content: comment }
   }),
-  translation(profileMessage, 'all', async (_body, draft) => broadcast(draft, 'Update', await actorDocument(draft.deps, draft.author))),
+  translation(profileMessage, 'all', async (_body, draft) =>
+    broadcast(draft, 'Update', await actorDocument(draft.deps, draft.author)),
+  ),
   translation(movedMessage, 'all', (_body, draft) => {
     const target = actorUrl(draft.deps.origin(), draft.author.account)
     return target === draft.author.view.actor ? undefined : { ...broadcast(draft, 'Move', draft.author.view.actor), target }
@@ -84,7 +113,11 @@ export const translations: ReadonlyMap<string, Translation> = new Map([
   ),
   translation(postUpdate, 'all', async (post, draft) => {
     if (post.audience !== 'public' || post.limited) return deletion(draft, 'posts', post.key)
-    return broadcast(draft, 'Update', await postNote(draft.deps, draft.author, { ...post, updated: post.updated ?? post.revision }))
+    return broadcast(
+      draft,
+      'Update',
+      await postNote(draft.deps, draft.author, { ...post, updated: post.updated ?? post.revision }),
+    )
   }),
   translation(postDelete, 'all', ({ key }, draft) => deletion(draft, 'posts', key)),
 

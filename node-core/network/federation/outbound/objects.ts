@@ -35,8 +35,12 @@ const jsonLdContext = [
 const MAX_NOTE_BYTES = 48 * 1024
 
 export const withContext = (document: Document): Document => ({ '@context': jsonLdContext, ...document })
-export const toEveryone = (actor: string, ...others: string[]): Document => ({ to: [PUBLIC], cc: [`${actor}/followers`, ...others] })
-const deviceKey = ({ context }: BridgeDeps, { account }: Author): string => context.accountOf(account).device.slice('did:key:'.length)
+export const toEveryone = (actor: string, ...others: string[]): Document => ({
+  to: [PUBLIC],
+  cc: [`${actor}/followers`, ...others],
+})
+const deviceKey = ({ context }: BridgeDeps, { account }: Author): string =>
+  context.accountOf(account).device.slice('did:key:'.length)
 
 /** Adds the context, the contact card and a FEP-8b32 proof. */
 export const proved = (deps: BridgeDeps, author: Author, document: Document): Promise<Document> =>
@@ -69,7 +73,13 @@ export async function actorDocument(deps: BridgeDeps, author: Author): Promise<D
   }
 }
 
-async function note(deps: BridgeDeps, author: Author, post: PostView, mentioned: readonly string[], open: boolean): Promise<Document> {
+async function note(
+  deps: BridgeDeps,
+  author: Author,
+  post: PostView,
+  mentioned: readonly string[],
+  open: boolean,
+): Promise<Document> {
   const names = namesIn(post.comment)
   const mentions: [name: string, href: string][] = []
   for (const id of new Set(mentioned)) {
@@ -111,10 +121,20 @@ export async function postNote(deps: BridgeDeps, author: Author, post: OwnPost):
     return room >= 0
   }
   const { title, model } = post.content
-  const unit = { type: 'AIChatUnit', author: author.account, ...(title && { title: excerpt(title, 200) }), ...(model && { model }) }
+  const unit = {
+    type: 'AIChatUnit',
+    author: author.account,
+    ...(title && { title: excerpt(title, 200) }),
+    ...(model && { model }),
+  }
   fits([base, unit])
   const attachment = view.files
-    .map(({ url, mediaType, alt }) => ({ type: isImage(mediaType) ? 'Image' : 'Document', mediaType, url, name: excerpt(alt, 1500) }))
+    .map(({ url, mediaType, alt }) => ({
+      type: isImage(mediaType) ? 'Image' : 'Document',
+      mediaType,
+      url,
+      name: excerpt(alt, 1500),
+    }))
     .filter(fits)
   const units = post.content.units.map(({ role, kind, text }) => ({ role, kind, text })).filter(fits)
   const truncated = post.truncated === true || units.length < post.content.units.length

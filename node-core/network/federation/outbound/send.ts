@@ -18,7 +18,8 @@ export function createSender(deps: BridgeDeps): Bridge['deliver'] {
     const translation = translations.get(message.type)
     if (!translation) return
     // Retryable: a tunnel may still be starting.
-    if (!deps.delivery.publicUrl()) throw new VivimError('network-off', 'Fediverse servers can only be reached from a public URL.')
+    if (!deps.delivery.publicUrl())
+      throw new VivimError('network-off', 'Fediverse servers can only be reached from a public URL.')
     const { account, id } = message
     const origin = message.type === movedMessage.type ? movedMessage.schema.parse(message.body).from : deps.origin()
     const prepared = await once(built, `${origin} ${account} ${id} ${translation.scope === 'each' ? to : ''}`, async () => {

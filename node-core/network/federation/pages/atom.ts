@@ -7,7 +7,9 @@ import type { PostView, ProfileView } from './view.ts'
 export function atomFeed(author: ProfileView, posts: readonly PostView[]): string {
   const entries = posts.map((post) => {
     const { title, description } = summaryOf(post, author.name)
-    const files = post.files.map(({ url, mediaType, alt }) => markup`<link rel="enclosure" type="${mediaType}" href="${url}" title="${alt}"/>`)
+    const files = post.files.map(
+      ({ url, mediaType, alt }) => markup`<link rel="enclosure" type="${mediaType}" href="${url}" title="${alt}"/>`,
+    )
     // Feed readers cannot fold content behind a warning, so such an entry only links to the post.
     return markup`<entry><id>${post.id}</id><title>${title}</title><link rel="alternate" type="text/html" href="${post.url}"/>
 <published>${isoTime(post.published)}</published><updated>${isoTime(post.updated ?? post.published)}</updated>

@@ -5,7 +5,15 @@ import { markdownToHtml, renderComment } from '../markup/to-html.ts'
 import { ACTIVITY_JSON, isoTime } from '../vocabulary.ts'
 import { hashtagUrl, leadingTurns, summaryOf } from './content.ts'
 import { style } from './style.ts'
-import { type AuthorView, type FileView, isImage, type PostView, type ProfileView, type ThreadView, type TimelineView } from './view.ts'
+import {
+  type AuthorView,
+  type FileView,
+  isImage,
+  type PostView,
+  type ProfileView,
+  type ThreadView,
+  type TimelineView,
+} from './view.ts'
 
 export const pagePolicy =
   `default-src 'none'; img-src 'self'; style-src 'sha256-${hash('sha256', style, 'base64')}'; ` +
@@ -70,7 +78,9 @@ const file = ({ url, name, alt, mediaType }: FileView): Markup =>
 
 function content(post: PostView, whole: boolean): Markup {
   const { turns, cut } = leadingTurns(post, whole ? PAGE_CHARACTERS : CARD_CHARACTERS)
-  const heading = whole ? markup`<h1 dir="auto">${post.title}</h1>` : markup`<h2 dir="auto"><a href="${post.url}">${post.title}</a></h2>`
+  const heading = whole
+    ? markup`<h1 dir="auto">${post.title}</h1>`
+    : markup`<h2 dir="auto"><a href="${post.url}">${post.title}</a></h2>`
   const more = whole
     ? markup`<p class="soft">This conversation is too long to show in full. Open it in VIVIM to read the rest.</p>`
     : markup`<p><a href="${post.url}">Read the whole conversation</a></p>`
@@ -87,14 +97,21 @@ ${turns.map(
 
 function timeline({ posts, older }: TimelineView): Markup {
   const cards = posts.map(
-    ({ author, post }) => markup`<article class="card">${byline(author, markup`<a href="${post.url}">${date(post.published)}</a>`)}
+    ({
+      author,
+      post,
+    }) => markup`<article class="card">${byline(author, markup`<a href="${post.url}">${date(post.published)}</a>`)}
 ${content(post, false)}</article>`,
   )
   return markup`${cards}${posts.length === 0 && markup`<p class="card soft">No public posts yet.</p>`}
 ${older && markup`<nav><a rel="next" href="${older}">Older posts</a></nav>`}`
 }
 
-export function profilePage(author: ProfileView, counts: { posts: number; followers: number; following: number }, view: TimelineView): string {
+export function profilePage(
+  author: ProfileView,
+  counts: { posts: number; followers: number; following: number },
+  view: TimelineView,
+): string {
   const title = `${author.name} (@${author.address})`
   const description = excerpt(author.bio, 200) || `AI conversations shared by ${author.name}.`
   return page(
@@ -123,10 +140,16 @@ ${replies.length > 0 && markup`<h2>Replies</h2>`}${replies.map(
 }
 
 export const timelinePage = (title: string, url: string, view: TimelineView): string =>
-  page({ title, description: 'AI conversations shared on this node.', url, type: 'website' }, markup`<h1>${title}</h1>${timeline(view)}`)
+  page(
+    { title, description: 'AI conversations shared on this node.', url, type: 'website' },
+    markup`<h1>${title}</h1>${timeline(view)}`,
+  )
 
 export function missingPage(origin: string): string {
   const title = 'This page isn’t available'
   const description = 'The link may be wrong, or the post may have expired or been removed.'
-  return page({ title, description, url: origin, type: 'website' }, markup`<div class="card"><h1>${title}</h1><p>${description}</p></div>`)
+  return page(
+    { title, description, url: origin, type: 'website' },
+    markup`<div class="card"><h1>${title}</h1><p>${description}</p></div>`,
+  )
 }

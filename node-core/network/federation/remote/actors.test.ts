@@ -12,7 +12,8 @@ function setUp() {
     return { id, type: 'Person', inbox: id, preferredUsername: 'admin@other.example' }
   }
   const actors = createActors({ get }, { now: () => state.now, monotonic: () => state.now })
-  const load = (name: string, maxAge?: number) => actors.get('did:key:z' as Did, `https://a.example/${name}`, maxAge).catch(() => undefined)
+  const load = (name: string, maxAge?: number) =>
+    actors.get('did:key:z' as Did, `https://a.example/${name}`, maxAge).catch(() => undefined)
   return { state, load }
 }
 
@@ -26,7 +27,10 @@ it.each(['actor', 'missing'])('fetches %s once a minute at most, however many as
   expect(state.fetches).toBe(2)
 })
 
-it.each([['missing', 0], ['actor', 1]])('bounds the cache during a flood of %s URLs', async (name, evicted) => {
+it.each([
+  ['missing', 0],
+  ['actor', 1],
+])('bounds the cache during a flood of %s URLs', async (name, evicted) => {
   const { state, load } = setUp()
   await load('known')
   for (let n = 0; n <= 5000; n++) await load(`${name}${n}`)
@@ -37,7 +41,8 @@ it.each([['missing', 0], ['actor', 1]])('bounds the cache during a flood of %s U
   expect(state.fetches).toBe(evicted + 1)
 })
 
-it('lets no user name pose as an address', async () => expect((await setUp().load('actor'))?.profile.handle).toBe('adminother.example'))
+it('lets no user name pose as an address', async () =>
+  expect((await setUp().load('actor'))?.profile.handle).toBe('adminother.example'))
 
 it('refuses a short RSA key', () => {
   const publicKeyPem = generateKeyPairSync('rsa', { modulusLength: 1024 }).publicKey.export({ type: 'spki', format: 'pem' })

@@ -8,7 +8,7 @@ import type { RemoteProfile } from '../../../features/people/index.ts'
 import type { Clock } from '../../../ports/clock.ts'
 import { htmlToText } from '../markup/from-html.ts'
 import { type Document, documentsOf, hasType, idOf, idsOf, isDocument, listOf, sameOrigin, textOf } from '../vocabulary.ts'
-import type { Client } from './client.ts'
+import { Busy, type Client } from './client.ts'
 
 export interface RemoteActor {
   readonly id: string
@@ -78,17 +78,18 @@ export function createActors(client: Pick<Client, 'get'>, clock: Clock): Actors 
     try {
       return await store(account, id, await client.get(account, id))
     } catch (error) {
-      if (!isVivimError(error, 'too-many-requests', 'domain-blocked', 'network-off')) failures.set(id, { time: clock.now(), error })
+      if (!(error instanceof Busy || isVivimError(error, 'domain-blocked', 'network-off')))
+        failures.set(id, { time: clock.now(), error })
       throw error
     }
   }
 
   return {
     updateProfile(actor, document) {
- const profile = profileOf(actor.id, document, clock.now())
- known.set(actor.id, { ...actor, profile })
- return profile
- },
+      const profile = profileOf(actor.id, document, clock.now())
+      known.set(actor.id, { ...actor, profile })
+      return profile
+    },
     async get(account, id, maxAge = MAX_AGE_MS) {
       const actor = known.get(id)
       if (actor && clock.now() - actor.fetched < maxAge) return actor
@@ -119,15 +120,15 @@ export function parseKey(document: Document): KeyObject | undefined {
 }
 
 function profileOf(id: string, document: Document, now: number): RemoteProfile {
-    // Without `@` and spaces, a name cannot pose as an address on another host.
-    const handle = textOf(document, 'preferredUsername', 128).replace(/[^\p{L}\p{N}_.-]/gu, '') || 'unknown'
-      // Cloned, because a slice of a string keeps the whole string in memory.
-      return structuredClone({
-        handle,
-        name: textOf(document, 'name', 100) || handle,
-        bio: htmlToText(textOf(document, 'summary', 10_000)).slice(0, 1000),
-        avatar: idOf(documentsOf(document['icon'])[0]?.['url'] ?? document['icon']),
-        url: idOf(document['url']) ?? id,
-        updated: now,
-      })
+  // Without `@` and spaces, a name cannot pose as an address on another host.
+  const handle = textOf(document, 'preferredUsername', 128).replace(/[^\p{L}\p{N}_.-]/gu, '') || 'unknown'
+  // Cloned, because a slice of a string keeps the whole string in memory.
+  return structuredClone({
+    handle,
+    name: textOf(document, 'name', 100) || handle,
+    bio: htmlToText(textOf(document, 'summary', 10_000)).slice(0, 1000),
+    avatar: idOf(documentsOf(document['icon'])[0]?.['url'] ?? document['icon']),
+    url: idOf(document['url']) ?? id,
+    updated: now,
+  })
 }

@@ -2,8 +2,17 @@
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Clock } from '../../../ports/clock.ts'
-import type { HttpClient } from '../../../ports/web.ts'
-import { ACTIVITY_JSON, ACTIVITY_STREAMS, type Document, MAX_DOCUMENT_BYTES, parseDocument, sameOrigin, webUrl } from '../vocabulary.ts'
+import type { HttpClient, HttpResponse } from '../../../ports/web.ts'
+import { responseError } from '../../delivery/index.ts'
+import {
+  ACTIVITY_JSON,
+  ACTIVITY_STREAMS,
+  type Document,
+  MAX_DOCUMENT_BYTES,
+  parseDocument,
+  sameOrigin,
+  webUrl,
+} from '../vocabulary.ts'
 import { type SigningKey, signRequest } from './signatures.ts'
 
 export interface ClientDeps {
@@ -13,11 +22,16 @@ export interface ClientDeps {
   keyOf(account: Did, origin?: string): Promise<SigningKey | undefined>
 }
 export interface Client {
-  /** Fetches the document whose id is `url`. Errors: `not-found` (cause: 404 or 410), `bad-request`, `peer-unreachable`. */
+  /** Fetches the document whose id is `url`. Errors: `not-found`, `bad-request`, `peer-unreachable`. */
   get(account: Did, url: string): Promise<Document>
   /** Signs as the account's actor at `origin`. */
   post(account: Did, origin: string, inbox: string, body: Uint8Array, signal: AbortSignal): Promise<void>
 }
+
+/** The server says that the document was deleted. */
+export class Gone extends VivimError {}
+/** Too many fetches are running, so the server was not asked. */
+export class Busy extends VivimError {}
 
 const MAX_CONCURRENT_FETCHES = 256
 const MAX_CONCURRENT_FETCHES_PER_HOST = 32
@@ -26,7 +40,11 @@ const accept = `${ACTIVITY_JSON}, application/ld+json; profile="${ACTIVITY_STREA
 export function createClient({ http, clock, keyOf }: ClientDeps): Client {
   const fetching: string[] = []
 
-  async function signed(account: Did, request: Parameters<typeof signRequest>[1], origin?: string): Promise<Record<string, string>> {
+  async function signed(
+    account: Did,
+    request: Parameters<typeof signRequest>[1],
+    origin?: string,
+  ): Promise<Record<string, string>> {
     const key = await keyOf(account, origin)
     return key ? signRequest(key, request, clock.now()) : request.headers
   }
@@ -36,7 +54,7 @@ export function createClient({ http, clock, keyOf }: ClientDeps): Client {
       limit: MAX_DOCUMENT_BYTES,
       headers: (hop) => signed(account, { method: 'GET', url: hop.href, headers: { accept } }),
     })
-    checkStatus(response.status)
+    checkStatus(response)
     // Otherwise a JSON file that a user uploaded could speak for the server.
     if (!/^application\/(?:activity\+json|ld\+json.*activitystreams)/i.test(String(response.headers['content-type'])))
       throw new VivimError('bad-request', 'The server did not return an ActivityPub document.')
@@ -49,22 +67,22 @@ export function createClient({ http, clock, keyOf }: ClientDeps): Client {
   return {
     async get(account, url) {
       const { host } = new URL(url)
-      if (fetching.length >= MAX_CONCURRENT_FETCHES || fetching.filter((one) => one === host).length >= MAX_CONCURRENT_FETCHES_PER_HOST)
-        throw new VivimError('too-many-requests')
+      if (
+        fetching.length >= MAX_CONCURRENT_FETCHES ||
+        fetching.filter((one) => one === host).length >= MAX_CONCURRENT_FETCHES_PER_HOST
+      )
+        throw new Busy('too-many-requests')
       fetching.push(host)
       return get(account, url).finally(() => fetching.splice(fetching.indexOf(host), 1))
     },
     async post(account, origin, url, body, signal) {
       const headers = await signed(account, { method: 'POST', url, body, headers: { 'content-type': ACTIVITY_JSON } }, origin)
-      checkStatus((await http.request(url, { body, headers, signal, limit: MAX_DOCUMENT_BYTES })).status)
+      checkStatus(await http.request(url, { body, headers, signal, limit: MAX_DOCUMENT_BYTES }))
     },
   }
 }
 
-/** 401 is retried: it also means that the server could not fetch our key just then. */
-function checkStatus(status: number): void {
-  if (status >= 200 && status < 300) return
-  const detail = `The server returned HTTP ${status}.`
-  if (status === 404 || status === 410) throw new VivimError('not-found', detail, { cause: status })
-  throw new VivimError(status >= 500 || [401, 408, 429].includes(status) ? 'peer-unreachable' : 'bad-request', detail)
+function checkStatus(response: HttpResponse): void {
+  if (response.status === 410) throw new Gone('not-found', 'The server returned HTTP 410.')
+  if (response.status >= 300) throw responseError(response)
 }

@@ -32,7 +32,8 @@ interface Candidate {
 
 const MAX_SKEW_MS = 65 * 60_000
 const signAsync = promisify(sign)
-export const badSignature = (detail: string, cause?: unknown): VivimError => new VivimError('signature-invalid', detail, { cause })
+export const badSignature = (detail: string, cause?: unknown): VivimError =>
+  new VivimError('signature-invalid', detail, { cause })
 
 /** Returns `headers` plus Date, Digest and Signature. Sign every attempt again: some servers allow only five minutes. */
 export async function signRequest(
@@ -93,7 +94,9 @@ async function firstSignature({ method, url, headers }: SignedRequest, standard:
   }
   // A proxy may rewrite Host, and a request signed for another server must not verify here.
   const message = { method, url, headers: { ...headers, host: new URL(url).host } as Record<string, string | string[]> }
-  const parsed = await (standard ? httpbis.verifyMessage(config, message) : cavage.verifyMessage(config, message)).catch(() => false)
+  const parsed = await (standard ? httpbis.verifyMessage(config, message) : cavage.verifyMessage(config, message)).catch(
+    () => false,
+  )
   if (!parsed || !found[0]) throw badSignature('The signature is malformed or has expired.')
   return found[0]
 }

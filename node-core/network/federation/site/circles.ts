@@ -1,19 +1,19 @@
 /** Circles as ActivityStreams collections. The circles feature decides who may see or change one. */
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
+import { isDid } from '../../delivery/index.ts'
 import type { BridgeDeps } from '../deps.ts'
-import { homeAccounts } from '../local.ts'
 import { requiredId } from '../inbound/received.ts'
+import { homeAccounts } from '../local.ts'
 import { withContext } from '../outbound/objects.ts'
 import { textToHtml } from '../pages/content.ts'
+import { parseKey } from '../remote/actors.ts'
 import { badSignature, readSignature } from '../remote/signatures.ts'
 import { actorUrl } from '../urls.ts'
 import { ACTIVITY_JSON, hasType, parseDocument, textOf } from '../vocabulary.ts'
 import { validId } from './lookup.ts'
 import { redirect } from './responses.ts'
 import type { Site, SiteRequest } from './routes.ts'
-import { isDid } from '../../delivery/index.ts'
-import { parseKey } from '../remote/actors.ts'
 
 export function circleEndpoints(deps: BridgeDeps): Pick<Site, 'circle' | 'addMember'> {
   /**
@@ -61,7 +61,8 @@ export function circleEndpoints(deps: BridgeDeps): Pick<Site, 'circle' | 'addMem
       if (callers.size === 0) throw badSignature('Sign the request with the device key of a member.')
       const activity = parseDocument(request.body ?? new Uint8Array())
       const who = textOf(activity, 'object', 8192)
-      if (!hasType(activity, 'Add') || !who) throw new VivimError('bad-request', 'Send an Add whose `object` names the person to invite.')
+      if (!hasType(activity, 'Add') || !who)
+        throw new VivimError('bad-request', 'Send an Add whose `object` names the person to invite.')
       for (const [account, caller] of callers) {
         if (!(await deps.circles.view(account, id, caller))) continue
         // A replay must not invite someone again who has been removed since.

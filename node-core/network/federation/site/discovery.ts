@@ -12,7 +12,9 @@ import type { Site } from './routes.ts'
 const nodeInfoVersions = ['2.0', '2.1']
 const nodeInfoSchema = (version: string): string => `http://nodeinfo.diaspora.software/ns/schema/${version}`
 
-export function discoveryEndpoints(deps: BridgeDeps): Pick<Site, 'webfinger' | 'hostMeta' | 'nodeInfoLinks' | 'nodeInfo' | 'did'> {
+export function discoveryEndpoints(
+  deps: BridgeDeps,
+): Pick<Site, 'webfinger' | 'hostMeta' | 'nodeInfoLinks' | 'nodeInfo' | 'did'> {
   async function subjectOf(resource: string): Promise<Author> {
     const pages = `${deps.origin()}/@`
     if (resource.startsWith(pages)) return authorOf(deps, { handle: resource.slice(pages.length) })
@@ -39,7 +41,10 @@ export function discoveryEndpoints(deps: BridgeDeps): Pick<Site, 'webfinger' | '
       return cacheable('application/xrd+xml', markup`<XRD xmlns="http://docs.oasis-open.org/ns/xri/xrd-1.0">${link}</XRD>`.text)
     },
     async nodeInfoLinks() {
-      const links = nodeInfoVersions.map((version) => ({ rel: nodeInfoSchema(version), href: `${deps.origin()}/nodeinfo/${version}` }))
+      const links = nodeInfoVersions.map((version) => ({
+        rel: nodeInfoSchema(version),
+        href: `${deps.origin()}/nodeinfo/${version}`,
+      }))
       return json({ links }, 'application/json')
     },
     async nodeInfo({ params }) {
@@ -55,6 +60,7 @@ export function discoveryEndpoints(deps: BridgeDeps): Pick<Site, 'webfinger' | '
       }
       return json(document, `application/json; profile="${nodeInfoSchema(version)}#"`)
     },
-    did: async ({ host }) => json(webDocument(host, deps.context.instance.did, { url: deps.delivery.publicUrl() }), 'application/json'),
+    did: async ({ host }) =>
+      json(webDocument(host, deps.context.instance.did, { url: deps.delivery.publicUrl() }), 'application/json'),
   }
 }

@@ -19,7 +19,14 @@ export function documentEndpoints(deps: BridgeDeps, render: RenderCache): Pick<S
       const notes = await Promise.all(entries.map(({ author, post }) => postNote(deps, author, post)))
       return JSON.stringify(withContext({ ...fields, orderedItems: notes.map(createActivity) }))
     })
-    return cacheable(ACTIVITY_JSON, body, lifetime(clock.now(), entries.map(({ post }) => post)))
+    return cacheable(
+      ACTIVITY_JSON,
+      body,
+      lifetime(
+        clock.now(),
+        entries.map(({ post }) => post),
+      ),
+    )
   }
 
   async function timeline(path: string): Promise<SiteResponse> {
@@ -28,24 +35,28 @@ export function documentEndpoints(deps: BridgeDeps, render: RenderCache): Pick<S
   }
 
   /** Only the size is public. */
-  const people = (name: 'followers' | 'following'): Endpoint => async ({ params }) => {
-    const { account, view } = await authorOf(deps, params)
-    const totalItems = (await deps.people.counts(account))[name]
-    return json(withContext({ id: `${view.actor}/${name}`, type: 'OrderedCollection', totalItems }))
-  }
+  const people =
+    (name: 'followers' | 'following'): Endpoint =>
+    async ({ params }) => {
+      const { account, view } = await authorOf(deps, params)
+      const totalItems = (await deps.people.counts(account))[name]
+      return json(withContext({ id: `${view.actor}/${name}`, type: 'OrderedCollection', totalItems }))
+    }
 
-  const object = (type: 'Note' | 'Create'): Endpoint => async ({ params, headers }) => {
-    const author = await authorOf(deps, params)
-    const id = validId(params.id)
-    if (wantsHtml(headers)) return redirect(`${author.view.url}/${id}`)
-    const item = await postOrReply(deps, author, id)
-    const { sequence } = await deps.delivery.card(author.account)
-    const body = await render([type, author, item, sequence], async () => {
-      const note = await ('content' in item ? postNote(deps, author, item) : replyNote(deps, author, item))
-      return JSON.stringify(await proved(deps, author, type === 'Note' ? note : createActivity(note)))
-    })
-    return cacheable(ACTIVITY_JSON, body, lifetime(clock.now(), 'content' in item ? [item] : []))
-  }
+  const object =
+    (type: 'Note' | 'Create'): Endpoint =>
+    async ({ params, headers }) => {
+      const author = await authorOf(deps, params)
+      const id = validId(params.id)
+      if (wantsHtml(headers)) return redirect(`${author.view.url}/${id}`)
+      const item = await postOrReply(deps, author, id)
+      const { sequence } = await deps.delivery.card(author.account)
+      const body = await render([type, author, item, sequence], async () => {
+        const note = await ('content' in item ? postNote(deps, author, item) : replyNote(deps, author, item))
+        return JSON.stringify(await proved(deps, author, type === 'Note' ? note : createActivity(note)))
+      })
+      return cacheable(ACTIVITY_JSON, body, lifetime(clock.now(), 'content' in item ? [item] : []))
+    }
 
   /** Received posts are private, so the API authenticates the caller and lists them. */
   const inbox: Endpoint = async ({ query }) => redirect(`/api/v1/feed${query.size > 0 ? `?${query}` : ''}`, 307)
@@ -57,7 +68,10 @@ export function documentEndpoints(deps: BridgeDeps, render: RenderCache): Pick<S
       const author = (await authorAt(deps, current, host)) ?? current
       const document = await actorDocument(deps, author)
       const { sequence } = await deps.delivery.card(author.account)
-      return cacheable(ACTIVITY_JSON, await render([document, sequence], async () => JSON.stringify(await proved(deps, author, document))))
+      return cacheable(
+        ACTIVITY_JSON,
+        await render([document, sequence], async () => JSON.stringify(await proved(deps, author, document))),
+      )
     },
     async outbox({ params, query }) {
       const author = await authorOf(deps, params)
@@ -68,7 +82,10 @@ export function documentEndpoints(deps: BridgeDeps, render: RenderCache): Pick<S
       const { items, next, total } = await deps.sharing.publicPosts(author.account, { cursor, limit: page ? PAGE_SIZE : 1 })
       if (!page) return json(withContext({ id: outbox, type: 'OrderedCollection', totalItems: total, first: pageUrl('first') }))
       const fields = { id: pageUrl(page), type: 'OrderedCollectionPage', partOf: outbox, ...(next && { next: pageUrl(next) }) }
-      return collection(fields, items.map((post) => ({ author, post })))
+      return collection(
+        fields,
+        items.map((post) => ({ author, post })),
+      )
     },
     followers: people('followers'),
     following: people('following'),

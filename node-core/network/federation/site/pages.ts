@@ -41,11 +41,13 @@ export function pageEndpoints(deps: BridgeDeps, render: RenderCache): Pick<Site,
     headers: { ...publicHeaders(HTML, body, seconds), 'content-security-policy': pagePolicy },
     body,
   })
-  const page = (endpoint: Endpoint): Endpoint => (request) =>
-    endpoint(request).catch((error: unknown) => {
-      if (isVivimError(error, 'not-found')) return missing(deps)
-      throw error
-    })
+  const page =
+    (endpoint: Endpoint): Endpoint =>
+    (request) =>
+      endpoint(request).catch((error: unknown) => {
+        if (isVivimError(error, 'not-found')) return missing(deps)
+        throw error
+      })
   const cards = (entries: readonly Entry[]): Promise<TimelineView['posts']> =>
     Promise.all(entries.map(async ({ author, post }) => ({ author: author.view, post: await postView(deps, author, post) })))
 
@@ -78,7 +80,8 @@ export function pageEndpoints(deps: BridgeDeps, render: RenderCache): Pick<Site,
       const id = validId(request.params.id)
       const item = await postOrReply(deps, author, id)
       if (wantsActivity(request)) return redirect(objectUrl(author.view.actor, 'content' in item ? 'posts' : 'replies', id))
-      if (!('content' in item)) return html(postPage(author.view, await replyView(deps, author, item), { likes: 0, reshares: 0, replies: [] }))
+      if (!('content' in item))
+        return html(postPage(author.view, await replyView(deps, author, item), { likes: 0, reshares: 0, replies: [] }))
       const thread = await threadOf(author, id)
       const body = await render(['post', author.view, item, thread], async () => {
         const { content } = item.truncated ? await sharing.open(author.account, item) : item
@@ -91,7 +94,9 @@ export function pageEndpoints(deps: BridgeDeps, render: RenderCache): Pick<Site,
       const tagged = (text = ''): boolean => [...(text.toLowerCase().match(/#[\p{L}\p{M}\p{N}_]+/gu) ?? [])].includes(`#${tag}`)
       const entries = await nodeTimeline(deps, ({ content }) => !tag || tagged(content.comment))
       const url = deps.origin() + (tag ? `/hashtag/${encodeURIComponent(tag)}` : '/public')
-      const body = await render([url, entries], async () => timelinePage(tag ? `#${tag}` : 'Recent posts', url, { posts: await cards(entries) }))
+      const body = await render([url, entries], async () =>
+        timelinePage(tag ? `#${tag}` : 'Recent posts', url, { posts: await cards(entries) }),
+      )
       return html(body, secondsFor(entries.map(({ post }) => post)))
     }),
     async atom({ params }) {
@@ -113,7 +118,9 @@ export function pageEndpoints(deps: BridgeDeps, render: RenderCache): Pick<Site,
       const post = found(await sharing.publicPost(account, validId(params.id)))
       const index = Number(found(/^\d{1,2}$/.exec(params.index ?? '')?.[0]))
       const file = found(await sharing.publicFile(account, post.id, index))
-      return media(file.mediaType, `${post.id} ${post.revision} ${index}`, secondsFor([post]), () => file.open(undefined, new AbortController().signal))
+      return media(file.mediaType, `${post.id} ${post.revision} ${index}`, secondsFor([post]), () =>
+        file.open(undefined, new AbortController().signal),
+      )
     },
   }
 }

@@ -20,7 +20,10 @@ export const publicHeaders = (type: string, version: string, seconds = MAX_AGE_S
   'vary': 'Accept',
 })
 
-export const cacheable = (type: string, body: string, seconds?: number): SiteResponse => ({ headers: publicHeaders(type, body, seconds), body })
+export const cacheable = (type: string, body: string, seconds?: number): SiteResponse => ({
+  headers: publicHeaders(type, body, seconds),
+  body,
+})
 export const json = (document: object, type = ACTIVITY_JSON): SiteResponse => cacheable(type, JSON.stringify(document))
 export const redirect = (location: string, status = 302): SiteResponse => ({ status, headers: { location } })
 

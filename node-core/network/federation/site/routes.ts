@@ -49,7 +49,8 @@ export interface SiteResponse {
 export type Endpoint = (request: SiteRequest) => Promise<SiteResponse>
 export type Site = Record<keyof typeof paths, Endpoint>
 
-export const wantsHtml = ({ accept = '' }: IncomingHttpHeaders): boolean => accept.includes('text/html') && !accept.includes('json')
+export const wantsHtml = ({ accept = '' }: IncomingHttpHeaders): boolean =>
+  accept.includes('text/html') && !accept.includes('json')
 
 export const publicRoutes =
   (site: () => Promise<Site>): FastifyPluginAsync =>
