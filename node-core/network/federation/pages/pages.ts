@@ -68,7 +68,7 @@ const count = (amount: number, one: string, many = `${one}s`): Markup =>
 function byline(author: AuthorView, when: Markup): Markup {
   const name = markup`<b dir="auto">${author.name}</b>`
   return markup`<div class="byline">${avatar(author)}<div>${author.url ? markup`<a href="${author.url}">${name}</a>` : name}
-<div class="soft">@${author.address}</div></div><span class="soft">${when}</span></div>`
+<span class="soft when">${when}</span><div class="soft">@${author.address}</div></div></div>`
 }
 
 const file = ({ url, name, alt, mediaType }: FileView): Markup =>
@@ -89,7 +89,7 @@ ${post.inReplyTo && markup`<p class="soft">In reply to <a href="${post.inReplyTo
 <div dir="auto">${renderComment(post.comment, (name) => hashtagUrl(post, name))}</div>
 ${post.quote && markup`<p class="soft">Quoting <a href="${post.quote}">this post</a></p>`}
 ${turns.map(
-  ({ prompt, label, markdown }) => markup`<div class="turn${prompt && ' prompt'}"><div class="label">${label}</div>
+  ({ prompt, label, markdown }) => markup`<div class="turn${prompt && ' prompt'}"><h2 class="label">${label}</h2>
 <div dir="auto">${markdownToHtml(markdown)}</div></div>`,
 )}${(whole ? post.files : post.files.slice(0, 1)).map(file)}${cut && more}`
   return post.warning ? markup`<details><summary>Content warning: <bdi>${post.warning}</bdi></summary>${body}</details>` : body
@@ -128,7 +128,8 @@ export function postPage(author: ProfileView, post: PostView, { likes, reshares,
   const image = post.warning ? undefined : post.files.find(({ mediaType }) => isImage(mediaType))
   return page(
     { ...summaryOf(post, author.name), url: post.url, type: 'article', author, object: post.id, image },
-    markup`<article class="card">${byline(author, date(post.published))}${content(post, true)}
+    markup`${(post.warning || !post.title) && markup`<h1 class="unseen">Post by ${author.name}</h1>`}
+<article class="card">${byline(author, date(post.published))}${content(post, true)}
 <div class="counts soft">${count(likes, 'like')}${count(reshares, 'reshare')}
 ${post.updated !== undefined && markup`<span>Edited ${date(post.updated)}</span>`}
 <span>To reply, follow <span class="address">@${author.address}</span></span></div></article>

@@ -29,7 +29,8 @@ summary { margin-top: 1rem; padding: .6rem 1rem; border-radius: .5rem; backgroun
 .card > :last-child { margin-bottom: 0 }
 .byline { display: flex; gap: .75rem; align-items: center; line-height: 1.35 }
 .byline > div { flex: 1 }
-.byline time { white-space: nowrap }
+.when { float: right }
+.unseen { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }
 .avatar { display: grid; flex: none; place-items: center; width: 2.4em; height: 2.4em; border-radius: 50%; object-fit: cover;
   background: var(--accent); color: var(--card); font-size: 1.1rem; font-weight: 600 }
 .profile { background: linear-gradient(var(--tint) 4.5rem, var(--card) 0) }
@@ -39,7 +40,7 @@ summary { margin-top: 1rem; padding: .6rem 1rem; border-radius: .5rem; backgroun
 .address { user-select: all }
 .turn { margin-top: 1.1rem }
 .prompt { padding: .7rem 1rem .2rem; border-radius: .7rem; background: var(--tint) }
-.label { margin-bottom: -.35rem; color: var(--accent); font-size: .8125rem; font-weight: 600 }
+.label { margin: .2rem 0 -.25rem; color: var(--accent); font-family: inherit; font-size: .8125rem; font-weight: 600 }
 .counts { display: flex; flex-wrap: wrap; gap: .25rem 1.25rem; margin-top: 1.1rem; padding-top: .9rem; border-top: 1px solid var(--line) }
 .counts b { color: var(--ink) }
 `
