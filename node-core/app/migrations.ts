@@ -12,6 +12,7 @@ import { acknowledgedMigration } from '../features/sync/acknowledged.ts'
 import { nodesMigration } from '../features/sync/nodes/known-nodes.ts'
 import { logMigration } from '../log/tables.ts'
 import { deliveryMigration } from '../network/delivery/tables.ts'
+import { federationMigration } from '../network/federation/tables.ts'
 import type { Migration } from '../ports/storage.ts'
 
 const tables = [
@@ -31,6 +32,7 @@ const networkTables = [
   deliveryMigration,
   cacheMigration,
   formerDevicesMigration,
+  federationMigration,
 ]
 
 export const migrations: readonly Migration[] = [

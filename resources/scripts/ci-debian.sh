@@ -12,6 +12,8 @@ command -v google-chrome >/dev/null || ! grep -qx 'ID=debian' /etc/os-release ||
 # Other browser engines, and the TLS library that Electron uses. Ubuntu's CI runners include Firefox.
 packages="$packages xauth webkit2gtk-driver android-boringssl"
 command -v firefox >/dev/null || ! grep -qx 'ID=debian' /etc/os-release || packages="$packages firefox-esr"
+# A real ActivityPub server.
+packages="$packages snac2"
 missing=''
 for package in $packages; do
   dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing="$missing $package"
@@ -25,6 +27,10 @@ as_root=''
 [ "$(id -u)" -eq 0 ] || as_root='sudo'
 export DEBIAN_FRONTEND=noninteractive
 echo "Installing:$missing"
+# Debian 12 has snac2 only in backports.
+if grep -qx 'VERSION_CODENAME=bookworm' /etc/os-release && ! grep -rqs '^[^#]*bookworm-backports' /etc/apt/sources.list*; then
+  echo 'deb http://deb.debian.org/debian bookworm-backports main' | $as_root tee /etc/apt/sources.list.d/vivim-backports.list
+fi
 $as_root apt-get update -q
 # shellcheck disable=SC2086 # a list of words
 $as_root apt-get install -q -y --no-install-recommends $missing

@@ -30,6 +30,7 @@ const requirements = {
   'firefox': async () => (has('firefox') ? undefined : 'no Firefox on this machine'),
   'webkit': async () => (has('WebKitWebDriver') && has('xvfb-run') ? undefined : 'no WebKitGTK driver or Xvfb on this machine'),
   'boringssl': async () => (has('bssl-tool') ? undefined : 'no BoringSSL tool on this machine'),
+  'snac': async () => (has('snac') ? undefined : 'no snac2 server on this machine'),
   'terminal': async () => terminalMissing(),
   'posix': async () => (process.platform === 'win32' ? 'tests POSIX permissions and signals' : undefined),
 } as const satisfies Record<string, () => Promise<string | undefined>>
