@@ -1,6 +1,8 @@
 /** The list of features, each created after the ones it depends on. */
 import { createBackups } from '../features/backup/handlers.ts'
 import type { FeatureContext, FeatureHooks } from '../features/feature.ts'
+import { createNotifications } from '../features/notifications/index.ts'
+import { createPeople } from '../features/people/index.ts'
 import { createDelivery, type DeliveryDeps } from '../network/delivery/delivery.ts'
 import type { CleanupStack } from './cleanup.ts'
 import type { Content } from './content.ts'
@@ -28,9 +30,13 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
   const backups = await createBackups({ ...core.store, onError: context.failed('backing up') })
   add({ stop: () => backups.close() })
   const delivery = add(await createDelivery(context, core.outbound))
+  const notifications = add(createNotifications(context))
+  const people = add(createPeople(context, { delivery, notifications }))
 
   const handlers = {
     ...backups.handlers,
+    ...people.handlers,
+    ...notifications.handlers,
     ...delivery.handlers,
   }
   return { hooks, handlers, delivery }

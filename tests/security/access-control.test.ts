@@ -105,6 +105,30 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'nodes.add': 'admin',
   'nodes.sync': 'write',
   'nodes.remove': 'admin',
+  'notifications.list': 'read',
+  'notifications.read': 'share',
+  'notifications.stream': 'read',
+  'profile.get': 'read',
+  'profile.set': 'share',
+  'profile.set-avatar': 'share',
+  'profile.remove-avatar': 'share',
+  'people.list': 'read',
+  'people.get': 'read',
+  'people.avatar': 'read',
+  'people.lookup': 'share',
+  'people.follow': 'share',
+  'people.unfollow': 'share',
+  'people.remove-follower': 'share',
+  'people.mute': 'share',
+  'people.unmute': 'share',
+  'people.block': 'share',
+  'people.unblock': 'share',
+  'requests.list': 'read',
+  'requests.accept': 'share',
+  'requests.decline': 'share',
+  'reports.create': 'share',
+  'reports.list': 'admin',
+  'reports.resolve': 'admin',
   'doctor.verify': 'admin',
   'doctor.rebuild': 'admin',
   'doctor.redate': 'admin',
@@ -115,6 +139,9 @@ const message = `${id}-${'a'.repeat(13)}`
 /** A right value for every field that some method needs. */
 const values: Record<string, unknown> = {
   conversation: id,
+  person: `did:key:z6Mk${'A'.repeat(44)}`,
+  who: 'bob@example.org',
+  id,
   message,
   unit: `${message}-0`,
   note: id,
@@ -231,7 +258,7 @@ describe('every door, every caller', () => {
     const key = generateKeyPairSync('ed25519').privateKey
     const device = await door.signInDevice(a, ['read', 'write', 'share'], key)
     const asDevice = () => reachedBy(door.ask(path, { ...options, headers: header, token: device.accessToken }))
-    const deviceMay = who === 'any session' || who === 'read' || who === 'write'
+    const deviceMay = who === 'any session' || who === 'read' || who === 'write' || who === 'share'
     const refused = open ? null : 403
     expect(await asDevice()).toBe(deviceMay ? a : refused)
     door.grants.set(device.device, [])

@@ -15,6 +15,7 @@ import { listCommand } from './list.ts'
 import { nodeCommands } from './nodes.ts'
 import { noteCommands } from './notes.ts'
 import { pairCommand } from './pair.ts'
+import { peopleCommands } from './people.ts'
 import { restoreCommand } from './restore.ts'
 import { rootCommands } from './roots.ts'
 import { searchCommand } from './search.ts'
@@ -37,6 +38,7 @@ export const commands: readonly Command[] = [
   captureCommand,
   ...noteCommands,
   deleteCommand,
+  ...peopleCommands,
   exportCommand,
   ...backupCommands,
   restoreCommand,

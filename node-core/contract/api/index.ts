@@ -10,7 +10,9 @@ import { imports } from './imports.ts'
 import { liveNotes } from './live-notes.ts'
 import { nodes } from './nodes.ts'
 import { notes } from './notes.ts'
+import { notifications } from './notifications.ts'
 import { pairings } from './pairings.ts'
+import { people } from './people.ts'
 import { records } from './records.ts'
 import { roots } from './roots.ts'
 import { search } from './search.ts'
@@ -40,5 +42,7 @@ export const api = {
   ...sync,
   ...syncStream,
   ...delivery,
+  ...notifications,
+  ...people,
 }
 export type Api = typeof api
