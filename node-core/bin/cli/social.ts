@@ -37,7 +37,7 @@ export const pageLines =
 export async function printResult<T extends object>(
   { connect, terminal, signal }: Context,
   ask: (node: NodeClient, signal: AbortSignal) => Promise<T>,
-  linesOf: (result: NoInfer<T>) => string | string[],
+  linesOf: (result: T) => string | string[],
 ): Promise<0> {
   await using node = await connect()
   const result = await ask(node, signal)

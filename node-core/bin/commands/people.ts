@@ -51,7 +51,7 @@ const set = command({
     'handle': {
       type: 'string',
       value: 'NAME',
-      takes: { what: 'up to 30 letters, digits or underscores', accepts: (text) => handle.safeParse(text).success },
+      takes: { what: 'up to 30 letters, digits or underscores', accepts: (text: string) => handle.safeParse(text).success },
       summary: 'the name in your address, NAME@host',
     },
     'name': { type: 'string', value: 'TEXT', takes: textUpTo(MAX_NAME_LENGTH), summary: 'your display name' },
@@ -61,7 +61,7 @@ const set = command({
     'approve': {
       type: 'string',
       value: 'on|off',
-      takes: { what: '“on” or “off”', accepts: (text) => text === 'on' || text === 'off' },
+      takes: { what: '“on” or “off”', accepts: (text: string) => text === 'on' || text === 'off' },
       summary: 'whether new followers need your approval',
     },
   },
