@@ -1,0 +1,48 @@
+/** The built node on a real file system that another program fills completely. */
+import { spawnSync } from 'node:child_process'
+import { appendFile, cp, mkdir, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { signIn } from '../kit/plain-http.ts'
+import { newMachine } from '../kit/product.ts'
+import { leaveOut } from '../kit/requires.ts'
+import { writeExport } from '../kit/written-exports.ts'
+
+it('reads, exports, backs up and deletes on a full disk, running or stopped', async (test) => {
+  await using machine = await newMachine()
+  const disk = join(machine.folder, 'disk')
+  const backups = join(machine.folder, 'backups')
+  for (const folder of [disk, backups]) await mkdir(folder)
+  if (spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=32m', 'vivim-test', disk]).status !== 0)
+    leaveOut(test, 'mounting needs root')
+  using _mounted = { [Symbol.dispose]: () => void spawnSync('umount', ['--lazy', disk]) }
+  const on = { data: join(disk, 'data') }
+  await cp(machine.data, on.data, { recursive: true })
+  const filler = join(disk, 'filler')
+  const fill = () => expect(appendFile(filler, Buffer.alloc(32 << 20))).rejects.toMatchObject({ code: 'ENOSPC' })
+
+  await machine.done(['import', writeExport(machine.folder, 'deepseek', { seed: 1, conversations: 20 }).path], on)
+  const node = await machine.serve([], on)
+  const http = await signIn(node.link)
+  const [first, second] = await http.all('conversations.list')
+  const [job] = await http.all('imports.list')
+  await fill()
+  expect(await (await fetch(`${node.origin}/readyz`)).json()).toMatchObject({ status: 503, detail: 'The disk is full.' })
+  await machine.done(['backup', backups], on)
+  expect((await http.bytes('backups.get')).length).toBeGreaterThan(100_000)
+  expect(await http.json('conversations.delete', { conversation: first.id })).toEqual({})
+  expect(await http.json('notes.create', { text: 'would use up the reserve' })).toMatchObject({ code: 'storage-full' })
+  expect(await node.stop()).toBe(0)
+
+  await fill()
+  expect((await machine.done(['list', '--json'], on)).json().items).toHaveLength(19)
+  await machine.done(['export', join(machine.folder, 'export.zip')], on)
+  await using restarted = await machine.serve([], on)
+  const again = await signIn(restarted.link)
+  expect(await again.json('conversations.delete', { conversation: second.id })).toEqual({})
+  expect((await again.ask('imports.undo', { import: job.id })).status).toBe(200)
+
+  await rm(filler)
+  expect((await fetch(`${restarted.origin}/readyz`)).status).toBe(200)
+  expect(await again.json('notes.create', { text: 'room again' })).toMatchObject({ text: 'room again' })
+})

@@ -1,0 +1,99 @@
+/** The built node as an operator runs it: configured by variables, with its output logged. */
+import { spawnSync } from 'node:child_process'
+import { X509Certificate } from 'node:crypto'
+import { once } from 'node:events'
+import { existsSync, writeFileSync } from 'node:fs'
+import { request } from 'node:http'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { authorityAt, trustOnly } from '../../node-core/adapters/peer-http/authority.ts'
+import { httpPeer } from '../../node-core/adapters/peer-http/transport.ts'
+import { commandOptions } from '../../node-core/app/command-options.ts'
+import { patient } from '../kit/paired-nodes.ts'
+import { type PlainHttp, signIn } from '../kit/plain-http.ts'
+import { type Machine, newMachine } from '../kit/product.ts'
+import { requires } from '../kit/requires.ts'
+import { atTerminal } from '../kit/terminal.ts'
+
+let machine: Machine
+let http: PlainHttp
+let origin: string
+let output = ''
+beforeAll(async () => {
+  machine = await newMachine()
+  Object.assign(machine.environment, { VIVIM_PORT: '0', VIVIM_LOCAL_TLS: 'true', VIVIM_PASSPHRASE_FILE: machine.passphraseFile })
+  const { stdout, stderr } = machine.start(['serve', '--no-link'], { passphraseFile: null })
+  for (const stream of [stdout, stderr]) stream?.on('data', (text) => (output += text))
+  await vi.waitFor(() => expect(output).toContain('Write down your recovery phrase'), patient)
+  const link = (await machine.done(['link'])).stdout.trim()
+  origin = new URL(link).origin
+  http = await signIn(link)
+})
+afterAll(() => machine[Symbol.asyncDispose]())
+
+it('logs and counts failures, without content or a sign-in link', async () => {
+  writeFileSync(join(machine.folder, 'walnut.json'), '{"walnut":1}')
+  await machine.vivim(['import', 'walnut.json'])
+  await machine.vivim(['backup', machine.data])
+  await signIn(`${origin}/#link=${'A'.repeat(43)}`).catch(() => undefined)
+  const metrics = await (await fetch(`${origin}/metrics`)).text()
+  for (const operation of ['import', 'backup', 'sign-in']) {
+    await expect.poll(() => output).toContain(`"operation":"${operation}","code":`)
+    expect(metrics).toMatch(new RegExp(`vivim_operations_total{operation="${operation}",result="(?!ok)[a-z-]+"} 1`))
+  }
+  expect(metrics).toMatch(/vivim_storage_database_bytes [1-9].*vivim_storage_full 0.*vivim_sync_lag_events 0/s)
+  expect(output).not.toMatch(/walnut|did:key|#link=/)
+})
+
+it('names the node in suggested commands, and creates no account to show a phrase', async (test) => {
+  await requires(test, 'terminal')
+  expect((await http.json('status.get')).commandOptions).toBe(` --data ${machine.data}`)
+  const awkward = "/srv/it's $HOME"
+  const options = commandOptions({ dataDirectory: awkward, platform: 'linux' })
+  expect(spawnSync('sh', ['-c', `printf '%s|'${options}`]).stdout.toString()).toBe(`--data|${awkward}|`)
+
+  const phrase = (data: string) => atTerminal(machine.line(['account', 'phrase'], { data }), machine.environment)
+  expect((await phrase(machine.data)).screen).toContain(`${http.account}\nData directory: ${machine.data}`)
+  const other = join(machine.folder, 'other')
+  expect(await phrase(other)).toMatchObject({ code: 1, screen: expect.stringContaining(`no account in ${other}`) })
+  expect(existsSync(other)).toBe(false)
+})
+
+it.each([
+  { declared: { 'content-length': 300 << 20 }, sent: 1 },
+  { declared: {}, sent: (16 << 20) + 1 },
+])('refuses an oversized sync request after $sent bytes', async ({ declared, sent }) => {
+  const headers = { 'authorization': `Bearer ${http.token}`, 'content-type': 'application/cbor', ...declared }
+  const unfinished = request(`${origin}/api/v1/sync`, { method: 'POST', headers })
+  unfinished.write(Buffer.alloc(sent))
+  const [response] = await once(unfinished, 'response')
+  unfinished.destroy()
+  expect(response.statusCode).toBe(413)
+})
+
+it('prints no bidirectional overrides, and keeps them in JSON as escapes', async () => {
+  const text = 'invoice \u202egpj.exe'
+  const { id } = await http.json('library.capture', { text, title: text })
+  for (const args of [['list'], ['show', id], ['search', 'invoice']]) {
+    const { stdout } = await machine.done(args)
+    expect(stdout).toContain('gpj.exe')
+    expect(stdout).not.toContain('\u202e')
+  }
+  expect((await machine.done(['list', '--json'])).stdout).toContain('invoice \\u202egpj.exe')
+})
+
+it('serves a certificate that BoringSSL, which Electron uses, accepts', async (test) => {
+  await requires(test, 'boringssl')
+  const secure = origin.replace('http:', 'https:')
+  const { certificate = new Uint8Array() } = (await authorityAt(secure, test.signal)) ?? {}
+  const root = join(machine.folder, 'root.pem')
+  writeFileSync(root, new X509Certificate(certificate).toString())
+  const connect = (...args: string[]) =>
+    spawnSync('bssl-tool', ['client', '-connect', new URL(origin).host, '-root-certs', root, ...args], {
+      input: '',
+      timeout: 20_000,
+    }).stderr.toString()
+  expect(connect()).toContain('CERTIFICATE_VERIFY_FAILED')
+  expect(connect('-server-name', trustOnly(secure, certificate).servername ?? '')).toContain('Connected.')
+  expect((await httpPeer(secure, certificate).post('/api/v1/sync', '{}', test.signal)).status).toBe(401)
+})

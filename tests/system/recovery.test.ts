@@ -1,0 +1,48 @@
+/** Recovery and restore on the built node. */
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { socketClient } from '../../node-core/bin/client/socket.ts'
+import { followNode, patient } from '../kit/paired-nodes.ts'
+import { type Machine, newMachine } from '../kit/product.ts'
+import { socketOf } from '../kit/socket-of.ts'
+
+const local = (machine: Machine) => socketClient(socketOf(machine), undefined)
+async function phraseOption(machine: Machine): Promise<string[]> {
+  const path = join(machine.folder, 'phrase')
+  await writeFile(path, (await local(machine).call('account.phrase', {})).phrase, { mode: 0o600 })
+  return ['--phrase-file', path]
+}
+
+it('keeps what a node wrote before it learned of its revocation and of a deletion', async () => {
+  await using home = await newMachine()
+  await using laptop = await newMachine()
+  const { origin } = await home.serve()
+  const { id } = await local(home).call('library.capture', { text: 'quince' })
+  await followNode(laptop, home, origin)
+  const { device, devices } = await local(home).call('account.get', {})
+  for (const { did } of devices) if (did !== device.did) await local(home).call('devices.revoke', { device: did })
+  await local(home).call('conversations.delete', { conversation: id })
+
+  await laptop.done(['capture', 'walnut', '--title', 'walnut'])
+  await laptop.done(['note', id, 'hazel'])
+  await laptop.done(['account', 'recover', '--changes', 'bring', ...(await phraseOption(home))])
+  await laptop.serve()
+  for (const { call } of [local(home), local(laptop)]) {
+    await expect.poll(() => call('conversations.list', {}), patient).toMatchObject({ items: [{ title: 'walnut' }] })
+    await expect.poll(() => call('notes.list', {}), patient).toMatchObject({ items: [{ text: 'hazel', target: null }] })
+  }
+})
+
+it('asks for the second account’s own phrase after a restore', async () => {
+  await using lost = await newMachine()
+  await using restored = await newMachine()
+  await lost.serve()
+  const phrase = await phraseOption(lost)
+  const { did } = await local(lost).call('accounts.create', {})
+  const { path } = await local(lost).call('backups.create', { path: join(lost.folder, 'both.backup') })
+  await restored.done(['restore', path, ...phrase])
+  expect((await restored.vivim(['list', '--account', did])).stderr).toContain('its own recovery phrase')
+  await restored.serve()
+  await expect(socketClient(socketOf(restored), did).call('status.get', {})).rejects.toMatchObject({ code: 'keys-missing' })
+})
