@@ -93,7 +93,7 @@ const target = z.object({
   conversation: entity,
   /**
    * The conversation's incarnation; defaults to the first. Deleting it also deletes its notes and tags, even concurrent
-   * ones.
+   * ones. Nodes copy a concurrently created note to a standalone note first.
    */
   incarnation: z.int().min(1).optional(),
   /** 8 bytes inside the conversation; absent: the conversation itself. */
