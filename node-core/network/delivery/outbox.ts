@@ -139,6 +139,7 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
   async function strike(batch: RecordBatch, account: Did, key: string): Promise<boolean> {
     const parameters = [accountOf(account).id, key]
     const rows = 'FROM delivery_queue WHERE account = ? AND message = ?'
+    // Adding zero keeps the query on the primary key.
     if (await reader.get(`SELECT 1 ${rows} AND due + 0 = 0 AND error IS NULL LIMIT 1`, parameters)) return false
     const message = await batch.get(outboxMessages, key)
     if (!message) return true

@@ -17,6 +17,8 @@ import type { Tasks } from './tasks.ts'
 const MAX_LANES = 128
 const RECIPIENTS_PER_LANE = 4
 const ROWS_PER_TURN = 32
+/** About an hour of retries. A laptop that wakes up offline after weeks must not drop its messages at once. */
+const FAILURES_BEFORE_GIVING_UP = 12
 
 const targetSchema = z.object({ to: z.string(), type: z.string(), host: z.string().nullable() })
 export type Target = z.infer<typeof targetSchema>
@@ -139,10 +141,10 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
     const error = toProblem(cause).code
     const now = clock.now()
     const after = (failures: number): number => now + backoff(failures, context.random(1)[0] ?? 0, cause)
-    const postpone = (column: 'host' | 'recipient', until: number): Statement => ({
+    const postpone = (column: 'host' | 'recipient', until: number, failures: number): Statement => ({
       sql: `UPDATE delivery_queue SET due = CASE WHEN created >= ? THEN CAST(? AS BIGINT) END, error = ?
         WHERE ${pendingOf(column)} AND due < ? RETURNING message`,
-      parameters: [now - GIVE_UP_MS, until, error, row.account, row[column], until],
+      parameters: [failures < FAILURES_BEFORE_GIVING_UP ? 0 : now - GIVE_UP_MS, until, error, row.account, row[column], until],
     })
     const statements: Statement[] = [
       {
@@ -157,10 +159,10 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
       const failures = before && before.until > now ? before.failures : (before?.failures ?? 0) + 1
       until = after(failures)
       hosts.set(toText(row.host), { failures, until, error })
-      statements.push(postpone('host', until))
+      statements.push(postpone('host', until, failures))
     }
     // This recipient goes last, so that one broken address cannot starve the others on its host.
-    statements.push(postpone('recipient', Math.max(until + 1, after(row.attempts + 1))))
+    statements.push(postpone('recipient', Math.max(until + 1, after(row.attempts + 1)), row.attempts + 1))
     for (const { rows } of await writer.execute(statements)) for (const { message } of rows) progressed(account, String(message))
   }
 
