@@ -2,7 +2,7 @@
 import { systemClock, systemRandom } from '../adapters/clock.ts'
 import { parsePeerUrl } from '../contract/peer-url.ts'
 import { privateKeyOf } from '../crypto/ed25519.ts'
-import { cardChecker } from '../network/p2p/delivery-link.ts'
+import { cardRules } from '../network/p2p/delivery-link.ts'
 import type { Peer } from '../ports/p2p.ts'
 import type { Peers } from '../ports/peer-transport.ts'
 import { syncPeers } from './peer-sync.ts'
@@ -18,7 +18,7 @@ export function joinPeers(link: string): Peers & AsyncDisposable {
         listen: [],
         internet: true,
         trusted,
-        checkRecord: cardChecker(systemClock),
+        records: cardRules(systemClock),
       }),
     )
     return started

@@ -10,7 +10,7 @@ import { didOf, privateKeyOf } from '../crypto/ed25519.ts'
 import type { FeatureContext } from '../features/feature.ts'
 import { listenForProbes } from '../http/probes.ts'
 import type { Logger } from '../http/problems.ts'
-import { cardChecker } from '../network/p2p/delivery-link.ts'
+import { cardRules } from '../network/p2p/delivery-link.ts'
 import { createPeerHost, type PeerHost } from '../network/p2p/host.ts'
 import { isMember, serveRelay } from '../network/relay/server.ts'
 import { createRelayStore, relayMigrations } from '../network/relay/store.ts'
@@ -37,7 +37,7 @@ export function createHost({ config, clock, failed, instance }: RoleContext & Pi
     settings: config,
     startPeer: async (options) => (await import('../adapters/libp2p/peer.ts')).startPeer(options),
     options: {
-      checkRecord: cardChecker(clock),
+      records: cardRules(clock),
       stunServers: () => findStunServers(host),
       relayFor: config.roles.includes('relay') ? (peer) => isMember(config, peer) : undefined,
     },

@@ -23,8 +23,15 @@ export interface PeerOptions {
   readonly relayFor?: ((peer: string) => boolean) | undefined
   /** STUN URLs for hole punching. */
   stunServers?(): Promise<string[]>
-  /** Verifies a DHT record and returns its sequence number. Throws if it is invalid. */
-  checkRecord(name: string, value: Uint8Array): number
+  readonly records: RecordRules
+}
+
+/** The rules for DHT records. */
+export interface RecordRules {
+  /** Throws if the record is invalid or too large. */
+  check(name: string, value: Uint8Array): void
+  /** Orders two valid records of one name. Positive if `a` is newer. */
+  compare(a: Uint8Array, b: Uint8Array): number
 }
 
 export interface PeerTarget {
@@ -45,7 +52,7 @@ export interface PeerConnection {
 export interface Dht {
   /** Error: `record-invalid`. */
   put(name: string, value: Uint8Array, signal: AbortSignal): Promise<void>
-  /** The valid record with the highest sequence number that was found before `signal` aborted. */
+  /** The newest valid record that was found before `signal` aborted. */
   get(name: string, signal: AbortSignal): Promise<Uint8Array | undefined>
   provide(blob: BlobId, signal: AbortSignal): Promise<void>
   providers(blob: BlobId, signal: AbortSignal): AsyncIterable<PeerTarget>

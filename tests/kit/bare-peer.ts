@@ -11,7 +11,7 @@ export async function barePeer(options: Partial<PeerOptions> = {}): Promise<Bare
   const peer = await startPeer({
     key: generateKeyPairSync('ed25519').privateKey,
     listen: [LOOPBACK],
-    checkRecord: () => 0,
+    records: { check() {}, compare: () => 0 },
     ...options,
   })
   return { ...peer, target: { id: peer.id, addresses: peer.addresses() }, [Symbol.asyncDispose]: peer.stop }

@@ -53,7 +53,8 @@ export function toDuplex(stream: Stream): Duplex {
     }),
   )
   const end = (): void => {
-    if (stream.status !== 'reset' && stream.status !== 'aborted') duplex.push(null)
+    if (stream.status === 'reset' || stream.status === 'aborted') duplex.destroy(lost(undefined))
+    else duplex.push(null)
   }
   if (stream.readableEnded) end()
   else stream.addEventListener('end', end)

@@ -49,7 +49,7 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
     id: `${stack.peerId}`,
     stopped,
     missingTransports: missing,
-    dht: createDht(stack.services.dht, options.checkRecord),
+    dht: createDht(stack.services.dht, options.records),
     gossip: createGossip(stack.services.pubsub),
     addresses,
     hasPublicAddress: () => addresses().some((one) => (isPublic(one) || one.startsWith('/dns')) && !one.includes('/p2p-circuit')),

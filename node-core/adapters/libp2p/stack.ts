@@ -10,7 +10,7 @@ import { type Connection, FaultTolerance, type Libp2p, type Listener, type PeerD
 import { type KadDHT, kadDHT, passthroughMapper } from '@libp2p/kad-dht'
 import { mdns } from '@libp2p/mdns'
 import { noise, pureJsCrypto } from '@libp2p/noise'
-import { ping } from '@libp2p/ping'
+import { type Ping, ping } from '@libp2p/ping'
 import { tcp } from '@libp2p/tcp'
 import { webSockets } from '@libp2p/websockets'
 import { yamux } from '@libp2p/yamux'
@@ -117,7 +117,7 @@ export async function createStack(
       identifyPush: identifyPush(),
       ping: ping(),
       dcutr: dcutr(),
-      dht: dhtService(options.checkRecord),
+      dht: dhtService(options.records),
       pubsub: gossipService(),
       ...(options.mdns ? { mdns: mdns({ serviceTag: '_vivim._udp.local' }) } : {}),
       ...(upnp ? { upnp: upnp.uPnPNAT({ autoConfirmAddress: true, portMappingDescription: 'VIVIM' }) } : {}),
@@ -127,6 +127,6 @@ export async function createStack(
         : {}),
       ...(relayFor ? { relay: circuitRelayServer({ reservations: { maxReservations: 1024, applyDefaultLimit: false } }) } : {}),
     },
-  } as Libp2pOptions)) as Stack
+  } as Libp2pOptions<{ ping: Ping }>)) as unknown as Stack
   return { stack, missing, hasWebRtc }
 }

@@ -4,8 +4,8 @@ import type { Did } from '../../contract/ids.ts'
 import { instanceOfPeer, peerIdOf } from '../../crypto/peer-id.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import type { Clock } from '../../ports/clock.ts'
-import type { PeerOptions, PeerTarget } from '../../ports/p2p.ts'
-import { type Contact, type Delivery, verifyCard } from '../delivery/index.ts'
+import type { RecordRules, PeerTarget } from '../../ports/p2p.ts'
+import { type Contact, type Delivery, compareCards, verifyCard } from '../delivery/index.ts'
 import type { PeerHost } from './host.ts'
 import { bytes, callRpc, defineRpc, ENVELOPE_FRAME_BYTES, serveRpc } from './rpc.ts'
 import { activeRelays } from './settings.ts'
@@ -23,13 +23,12 @@ const MAX_CONTACTS_DIALLED = 48
 const FEW_PEERS = 3
 
 /** A DHT record is the contact card of the account that it is named after. */
-export const cardChecker =
-  (clock: Clock): PeerOptions['checkRecord'] =>
-  (name, value) => {
-    const { account, sequence } = verifyCard(value, clock.now())
-    if (account !== name) throw new VivimError('record-invalid', 'It belongs to another account.')
-    return sequence
-  }
+export const cardRules = (clock: Clock): RecordRules => ({
+  check(name, value) {
+    if (verifyCard(value, clock.now()).account !== name) throw new VivimError('record-invalid', 'It belongs to another account.')
+  },
+  compare: (a, b) => compareCards(verifyCard(a, clock.now()), verifyCard(b, clock.now())),
+})
 
 export const targetOfContact = ({ instance, peers, relays }: Contact): PeerTarget => ({
   id: peerIdOf(instance),

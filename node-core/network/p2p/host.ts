@@ -30,7 +30,7 @@ export interface PeerHost {
 interface HostDeps extends Pick<FeatureContext, 'instance' | 'failed'> {
   readonly settings: PeerSettings
   readonly startPeer: StartPeer
-  readonly options: Pick<PeerOptions, 'checkRecord' | 'relayFor' | 'stunServers'>
+  readonly options: Pick<PeerOptions, 'records' | 'relayFor' | 'stunServers'>
 }
 
 export function createPeerHost({ instance, failed, startPeer, options, settings: initial }: HostDeps): PeerHost {

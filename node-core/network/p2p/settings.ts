@@ -49,7 +49,7 @@ function defaultListen({ roles }: PeerSettings, instance: Did): string[] {
   return sockets.flatMap((socket) => [`/ip4/0.0.0.0/${socket}`, `/ip6/::/${socket}`])
 }
 
-export function peerOptionsOf(settings: PeerSettings, instance: Did): Omit<PeerOptions, 'key' | 'checkRecord'> {
+export function peerOptionsOf(settings: PeerSettings, instance: Did): Omit<PeerOptions, 'key' | 'records'> {
   const mode = modeOf(settings)
   return {
     listen: settings.p2pListen.length > 0 ? settings.p2pListen : defaultListen(settings, instance),
