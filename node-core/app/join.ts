@@ -3,7 +3,7 @@
  * dependencies. An interrupted join resumes, and the store cannot be used until the join completes.
  */
 import { z } from 'zod'
-import { httpPeers } from '../adapters/peer-http/transport.ts'
+import { joinPeers } from './join-peers.ts'
 import { openSqliteStorage } from '../adapters/storage-sqlite/storage.ts'
 import type { syncResponse } from '../contract/api/sync.ts'
 import { VivimError } from '../contract/errors.ts'
@@ -25,7 +25,7 @@ import { peerTokens } from '../features/sync/peer-session.ts'
 import type { Writer } from '../features/writer.ts'
 import { decodeChunk } from '../log/chunk.ts'
 import { parseEnvelope } from '../log/envelope.ts'
-import type { LivePeerTransport } from '../ports/peer-transport.ts'
+import type { LivePeerTransport, Peers } from '../ports/peer-transport.ts'
 import type { Reader } from '../ports/storage.ts'
 import { openBlobs, readWholeBlob } from './files.ts'
 import { migrations } from './migrations.ts'
@@ -48,6 +48,7 @@ export interface JoinedAccount {
 interface JoinContext extends JoinDeps {
   reader: Reader
   writer: Writer
+  peers: Peers
 }
 
 /**
@@ -83,7 +84,8 @@ export async function joinStore(
       await core.open(account)
     },
   }
-  const composed = { ...parts, reader: storage, writer }
+  await using peers = joinPeers(text)
+  const composed = { ...parts, peers, reader: storage, writer }
   const begun = await unfinishedJoin(composed)
   if (!begun && (await storage.get('SELECT id FROM account LIMIT 1', []))) return undefined
   const account = begun ?? (await pairAndCreateAccount(composed, text, code, signal))
@@ -108,7 +110,7 @@ async function pairAndCreateAccount(
   const { clock, random, device } = parts
   const { url, secret } = parsePairingTarget(text, code)
   const authority = await confirmPeerCa(parts, url, signal)
-  const peer = httpPeers.at(url, authority)
+  const peer = parts.peers.at(url, authority)
   const keys = freshKeys(random)
   const claimed = await claimPairing(peer, secret, { ...keys, ...device }, signal)
   parts.onFingerprint(fingerprintOf(keys.device, Buffer.from(keys.encryption).toString('base64url')))
@@ -125,17 +127,17 @@ async function pairAndCreateAccount(
 }
 
 async function confirmPeerCa(parts: JoinContext, url: string, signal: AbortSignal): Promise<Uint8Array | undefined> {
-  const vouching = await resolvePeerCa(httpPeers, url, undefined, signal)
+  const vouching = await resolvePeerCa(parts.peers, url, undefined, signal)
   if (vouching.unknown === undefined) return vouching.authority
   if (!(await parts.agree(vouching.unknown))) throw new VivimError('certificate-unknown', 'Nothing was changed.')
-  const agreed = await resolvePeerCa(httpPeers, url, vouching.unknown, signal)
+  const agreed = await resolvePeerCa(parts.peers, url, vouching.unknown, signal)
   return agreed.unknown === undefined ? agreed.authority : undefined
 }
 
 /** Downloads all events, starts this device's chain and pushes it to the other node. */
 async function downloadAccount(parts: JoinContext, account: OpenAccount, node: KnownNode, signal: AbortSignal): Promise<number> {
   const { reader, writer, clock } = parts
-  const peer = httpPeers.at(node.url, node.authority)
+  const peer = parts.peers.at(node.url, node.authority)
   const door = peer.transport(peerTokens(peer, { ...account, account: account.did, instance: node.instance }, clock, signal))
   let events = 0
   const outbound = {

@@ -1,6 +1,7 @@
 /** Wires up sync with the user's other nodes and devices. */
 
-import { httpPeers } from '../adapters/peer-http/transport.ts'
+import type { PeerHost } from '../network/p2p/index.ts'
+import { syncPeers } from './peer-sync.ts'
 import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import { listDevices } from '../features/devices/listing.ts'
@@ -54,11 +55,13 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
     const found = listDevices(store.accountAt(account).did, said).devices.get(device)
     return found && (found.revoked ? 'revoked' : 'stands')
   }
+  let peerHost: PeerHost | undefined
+  const peers = syncPeers(() => peerHost)
   const following = createReplication({
     ...{ reader, keysOf, clock, clocks, random, write, accept, filler, after },
     changed: wakeups.next,
     pace: store.pace,
-    ...{ peers: httpPeers, channels },
+    ...{ peers, channels },
     onForked: (account, by) => {
       for (const listener of ofForks) listener(account, by)
     },
@@ -78,6 +81,10 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
     following,
     /** Calls `listener` when another node reports that this device's chain has forked. */
     onForked: (listener: (account: number, by: Did) => void): void => void ofForks.push(listener),
+    /** Lets sync use libp2p. */
+    usePeer: (host: PeerHost): void => {
+      peerHost = host
+    },
     /** Adds a live channel to future replication connections. */
     speak: (channel: ReplicationChannel): void => void channels.push(channel),
     /** Sets the handler that switches this device to a new key authorized by another node. */
@@ -93,7 +100,7 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
       ...syncing,
       ...streamHandlers(news),
       ...nodeHandlers({
-        ...{ reader, keysOf, following, accountOf, keychain, clock, random, accept, standingOf, peers: httpPeers, after },
+        ...{ reader, keysOf, following, accountOf, keychain, clock, random, accept, standingOf, peers, after },
         device: accountDeps.device,
         letInAnew: (...asked) => letInAnew(...asked),
       }),

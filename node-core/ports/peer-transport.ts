@@ -1,3 +1,5 @@
+import type { Did } from '../contract/ids.ts'
+
 /** An authenticated HTTP client for another node. Error: `unavailable` if it is unreachable. */
 export interface PeerTransport {
   /** Sends one request: a CBOR POST with `body`, otherwise a GET. Does not follow redirects. */
@@ -35,8 +37,11 @@ export interface PeerAuthority {
 }
 
 export interface Peers {
-  /** `url` is an origin. If `authority` is given, it is the only trusted root certificate. */
-  at(url: string, authority?: Uint8Array): PeerAddress
+  /**
+   * `url` is an origin or a peer URL. If `authority` is given, it is the only trusted root certificate. With `instance`,
+   * the node is also looked for over libp2p.
+   */
+  at(url: string, authority?: Uint8Array, instance?: Did): PeerAddress
   /**
    * Fetches a node's untrusted root certificate without sending a request. Returns undefined for trusted certificates and
    * plain HTTP. Errors: `unavailable`; `certificate-unknown` if no root is presented.

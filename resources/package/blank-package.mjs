@@ -1,7 +1,7 @@
 // @ts-check
 // Stubs a native package for another architecture, so that all targets can be staged and packed on one machine.
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 
 /**
  * Creates the stub under `folder` and returns its path.
@@ -11,7 +11,7 @@ import { join } from 'node:path'
  */
 export function blankPackage(folder, name, version) {
   const own = join(folder, name)
-  const main = `${name.replace('@napi-rs/keyring-', 'keyring.')}.node`
+  const main = `${basename(name).replace('keyring-', 'keyring.')}.node`
   mkdirSync(own, { recursive: true })
   writeFileSync(join(own, 'package.json'), JSON.stringify({ name, version, license: 'MIT', main }))
   writeFileSync(join(own, main), 'blank')

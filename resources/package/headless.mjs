@@ -6,12 +6,14 @@ import { dirname, join } from 'node:path'
 import { root } from '../scripts/runtime.mjs'
 import { licenceTexts } from './licences.mjs'
 import { lockedPackage } from './lock.mjs'
-import { natives } from './product.mjs'
+import { natives, optionalNatives } from './product.mjs'
 import { filesIn } from './stage.mjs'
 
 /** Selects node and renderer output, without source maps or the desktop child process. */
 const part = (/** @type {string} */ path) =>
   /^(node|renderer)\//.test(path) && !/\.map$|(^|\/)\.[^/]*$/.test(path) && path !== 'node/child.js'
+
+const versionsOf = (/** @type {string[]} */ names) => Object.fromEntries(names.map((name) => [name, lockedPackage(name).version]))
 
 /**
  * Stages and packs the package. Returns the path of `vivim-<version>.tgz`, next to `folder`.
@@ -35,9 +37,9 @@ export function packHeadless(folder) {
     type: 'module',
     engines,
     bin,
-    optionalDependencies,
+    optionalDependencies: { ...optionalDependencies, ...versionsOf(optionalNatives) },
     files: ['out', 'deploy', 'THIRD-PARTY-LICENSES.txt'],
-    dependencies: Object.fromEntries(natives.map((name) => [name, lockedPackage(name).version])),
+    dependencies: versionsOf(natives),
   }
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
   mkdirSync(dirname(join(folder, bin.vivim)), { recursive: true })

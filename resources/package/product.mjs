@@ -17,6 +17,13 @@ export const product = {
 export const natives = ['better-sqlite3', '@napi-rs/keyring']
 
 /**
+ * The binaries for QUIC and WebRTC. Their JavaScript is bundled and loads them by name. The peer also runs without them.
+ * @param {string[]} platforms
+ */
+const peerBinaries = (...platforms) =>
+  platforms.flatMap((platform) => [`@chainsafe/libp2p-quic-${platform}`, `@node-datachannel/${platform}`])
+
+/**
  * Architectures and native packages per platform. Architectures are staged together, because a universal app needs both.
  * @typedef {{ architectures: readonly string[], prebuilt: readonly string[], packages: readonly string[] }} Target
  * @type {Readonly<Record<'linux' | 'darwin' | 'win32', Target>>}
@@ -25,19 +32,25 @@ export const targets = {
   linux: {
     architectures: ['x64', 'arm64'],
     prebuilt: ['linux-x64.node', 'linux-arm64.node'],
-    packages: ['@napi-rs/keyring-linux-x64-gnu', '@napi-rs/keyring-linux-arm64-gnu'],
+    packages: ['@napi-rs/keyring-linux-x64-gnu', '@napi-rs/keyring-linux-arm64-gnu', ...peerBinaries('linux-x64-gnu', 'linux-arm64-gnu')],
   },
   darwin: {
     architectures: ['x64', 'arm64'],
     prebuilt: ['darwin-x64.node', 'darwin-arm64.node'],
-    packages: ['@napi-rs/keyring-darwin-x64', '@napi-rs/keyring-darwin-arm64'],
+    packages: ['@napi-rs/keyring-darwin-x64', '@napi-rs/keyring-darwin-arm64', ...peerBinaries('darwin-x64', 'darwin-arm64')],
   },
   win32: {
     architectures: ['x64'],
     prebuilt: ['win32-x64.node'],
-    packages: ['@napi-rs/keyring-win32-x64-msvc'],
+    packages: ['@napi-rs/keyring-win32-x64-msvc', ...peerBinaries('win32-x64-msvc')],
   },
 }
+
+/** npm installs only those that fit the machine. */
+export const optionalNatives = peerBinaries(
+  ...['x64', 'arm64'].flatMap((arch) => [`linux-${arch}-gnu`, `linux-${arch}-musl`, `darwin-${arch}`]),
+  'win32-x64-msvc',
+)
 
 /**
  * Electron fuse settings, using electron-builder's names. See SECURITY.md.

@@ -4,6 +4,7 @@
  */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { existsSync } from 'node:fs'
 
 export interface Host {
   readonly address: string
@@ -11,6 +12,8 @@ export interface Host {
   readonly address6?: string
   /** Wraps a command line so that it runs on this host. Pass it to `newMachine` as `place`. */
   place(line: readonly string[]): string[]
+  /** The open TCP and UDP sockets that are not on loopback. */
+  sockets(): string[]
   /** Starts a program that ends with the internet. */
   start(line: readonly string[], env?: NodeJS.ProcessEnv): ChildProcess
 }
@@ -23,6 +26,9 @@ export interface Internet extends AsyncDisposable {
   /** A symmetric NAT picks a new port for each destination, which defeats hole punching. */
   home(nat?: 'cone' | 'symmetric'): Home
 }
+
+const INSTALLED_KUBO = '/opt/vivim-tools/kubo/bin/ipfs'
+export const kuboProgram = existsSync(INSTALLED_KUBO) ? INSTALLED_KUBO : 'ipfs'
 
 let namespaces = 0
 
@@ -68,6 +74,10 @@ export function newInternet(): Internet {
       name,
       address,
       place,
+      sockets: () =>
+        execFileSync('ip', place(['ss', '-Hantup']).slice(1), { encoding: 'utf8' })
+          .split('\n')
+          .filter((line) => line.includes('pid=') && !line.includes('127.0.0.1')),
       start(line, env) {
         const child = spawn('ip', place(line).slice(1), { env: { ...process.env, ...env } })
         child.stdout.resume()

@@ -1,4 +1,5 @@
 /** WebSocket client for a live connection to another node. */
+import type { Agent } from 'node:http'
 import WebSocket from 'ws'
 import { VivimError } from '../../contract/errors.ts'
 import type { PeerLink } from '../../ports/peer-transport.ts'
@@ -31,6 +32,7 @@ export function openLink(
   url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:'
   const socket = new WebSocket(url, PROTOCOL, {
     headers: { authorization: `Bearer ${token}` },
+    agent,
     perMessageDeflate: false,
     maxPayload: MAX_MESSAGE_BYTES,
     handshakeTimeout: HANDSHAKE_TIMEOUT_MS,

@@ -9,7 +9,7 @@ import { openLink } from './link.ts'
 /** Maximum response size in bytes, enough for the largest event. */
 const MAX_RESPONSE_BYTES = 272 * 1024 * 1024
 /** Keep-alive timeout in milliseconds, shorter than the server's. */
-const KEEP_ALIVE_MS = 15_000
+export const KEEP_ALIVE_MS = 15_000
 
 interface HttpResponse {
   status: number
@@ -25,13 +25,13 @@ type SendRequest = (path: string, question: HttpRequest, signal: AbortSignal) =>
 
 export const httpPeers: Peers = { at: (url, authority) => httpPeer(url, authority), authorityAt }
 
-/** `origin` is `http://host:port`. `authority` is the only trusted root certificate, as DER. */
-export function httpPeer(origin: string, authority?: Uint8Array): PeerAddress {
-  const ask = createRequester(origin, authority)
+/** `origin` is `http://host:port`. `authority` is the only trusted root certificate, as DER. `via` replaces TCP. */
+export function httpPeer(origin: string, authority?: Uint8Array, via?: PlainAgent): PeerAddress {
+  const ask = createRequester(origin, authority, via)
   return {
     post: (path, json, signal) =>
       ask(path, { method: 'POST', body: json, headers: { 'content-type': 'application/json' } }, signal),
-    transport: (token) => createTransport(origin, authority, ask, token),
+    transport: (token) => createTransport(origin, authority, ask, token, via),
   }
 }
 
@@ -44,6 +44,7 @@ const createTransport = (
   authority: Uint8Array | undefined,
   ask: SendRequest,
   token: (refused?: string) => Promise<string>,
+  via?: PlainAgent,
 ): LivePeerTransport => ({
   async ask(path, body, signal) {
     const once = (present: string): Promise<HttpResponse> => {
@@ -59,10 +60,10 @@ const createTransport = (
   connect: async (signal) => openLink(origin, await token(), signal, authority),
 })
 
-function createRequester(origin: string, authority: Uint8Array | undefined): SendRequest {
+function createRequester(origin: string, authority: Uint8Array | undefined, via?: PlainAgent): SendRequest {
   const secure = new URL(origin).protocol === 'https:'
   const kept = { keepAlive: true, timeout: KEEP_ALIVE_MS }
-  const agent = secure ? new Agent({ ...kept, ...trustOnly(origin, authority) }) : new PlainAgent(kept)
+  const agent = via ?? (secure ? new Agent({ ...kept, ...trustOnly(origin, authority) }) : new PlainAgent(kept))
   return (path, { method, headers, body }, signal) =>
     new Promise((resolve, reject) => {
       const fail = (cause: unknown): void => reject(cause instanceof VivimError ? cause : connectionError(cause, signal))

@@ -73,7 +73,7 @@ export function createReplication(parts: ReplicationDeps) {
       ...{ state: unknownPeer(), nudge: new AbortController(), round: new AbortController(), asked: [] },
       ...{ live: false, lastSynced: null, trouble: null },
     }
-    const peer = peers.at(node.url, node.authority)
+    const peer = peers.at(node.url, node.authority, node.instance)
     const first = () => readFirst(reader, accountIn(account.id), account.device)
     const own = {
       ...{ reader, account: accountIn(account.id), accept },

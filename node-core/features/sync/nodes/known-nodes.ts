@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { did } from '../../../contract/api/fields.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { type Did, fromBase32, toBase32 } from '../../../contract/ids.ts'
+import { parsePeerUrl, peerUrlOf } from '../../../contract/peer-url.ts'
 import type { Sealer } from '../../../ports/sealer.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
 
@@ -70,10 +71,11 @@ export function parseNodeAddress(text: string): { url: string; secret: string | 
     throw new VivimError('bad-request', 'Invalid node address. Example: http://192.168.1.5:4747.', { cause })
   }
   const plain = (url.protocol === 'http:' || url.protocol === 'https:') && url.username === '' && url.password === ''
-  if (!plain || url.pathname !== '/' || url.search !== '')
+  const peer = parsePeerUrl(text)
+  if (!peer && (!plain || url.pathname !== '/' || url.search !== ''))
     throw new VivimError('bad-request', 'A node address has only a scheme, host and port, like http://192.168.1.5:4747.')
   const secret = /^#pair=([A-Za-z0-9_-]{43})$/.exec(url.hash)?.[1]
   if (url.hash !== '' && secret === undefined)
     throw new VivimError('bad-request', 'Invalid pairing link. Run “vivim pair” on the other node to get one.')
-  return { url: url.origin, secret }
+  return { url: peer ? peerUrlOf(peer.id, peer.addresses) : url.origin, secret }
 }

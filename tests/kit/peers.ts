@@ -1,0 +1,90 @@
+/** The built product and other servers, started on hosts of a test internet (`internet.ts`). */
+import { execFile } from 'node:child_process'
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { ChildProcess } from 'node:child_process'
+import { promisify } from 'node:util'
+import { expect } from 'vitest'
+import { changeSettings } from '../../node-core/bin/change-settings.ts'
+import { socketClient } from '../../node-core/bin/client/socket.ts'
+import type { Settings } from '../../node-core/config.ts'
+import { type Host, kuboProgram } from './internet.ts'
+import { newMachine } from './product.ts'
+import { socketOf } from './socket-of.ts'
+
+export const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 60_000, interval: 200 })
+
+/** The first match of `pattern` in a program's output. Rejects if the program ends first. */
+const printed = (child: ChildProcess, pattern: RegExp): Promise<string> =>
+  new Promise((resolve, reject) => {
+    let output = ''
+    for (const stream of [child.stdout, child.stderr])
+      stream?.on('data', (chunk: Buffer) => {
+        output += chunk.toString()
+        const match = pattern.exec(output)
+        if (match) resolve(match[0])
+      })
+    child.once('close', (code) => reject(new Error(`The program ended with ${code}:\n${output}`)))
+  })
+
+export type NodeOnHost = Awaited<ReturnType<typeof nodeOn>>
+
+/** Runs `vivim serve` with a profile. `call` uses the local socket, which is reachable from outside the namespace. */
+export async function nodeOn(host: Host, handle: string, args: readonly string[], settings: Partial<Settings> = {}) {
+  const machine = await newMachine({ place: host.place })
+  await changeSettings(machine.data, settings)
+  let serving = await machine.serve(args)
+  const { call } = socketClient(socketOf(machine), undefined)
+  await call('profile.set', { handle })
+  return {
+    machine,
+    call,
+    did: (await call('account.get', {})).did,
+    peerId: (await call('network.status', {})).peerId,
+    invite: async () => (await call('delivery.invite', {})).link,
+    peer: async (id: string) => (await call('network.peers', {})).items.find((peer) => peer.id === id),
+    output: () => serving.output(),
+    stop: () => serving.stop(),
+    async start(): Promise<void> {
+      serving = await machine.serve(args)
+    },
+    [Symbol.asyncDispose]: machine[Symbol.asyncDispose],
+  }
+}
+
+/** Runs `vivim serve --role relay`. `address` is its IPv4 TCP address. */
+export async function relayOn(host: Host, args: readonly string[] = []) {
+  const machine = await newMachine({ place: host.place, bare: true })
+  const child = machine.start(['serve', '--role', 'relay', '--port', '0', '--json', ...args], { passphraseFile: null })
+  const { addresses }: { addresses: string[] } = JSON.parse(await printed(child, /^\{"url".*\}$/m))
+  const address = addresses.find((one) => /^\/ip4\/.*\/tcp\/\d+\/p2p/.test(one)) ?? ''
+  return { machine, address, addresses, [Symbol.asyncDispose]: machine[Symbol.asyncDispose] }
+}
+
+/** Runs coturn as a STUN server on port 3478. */
+export function stunOn(host: Host): void {
+  host.start(['turnserver', '-n', '--stun-only', '--no-cli', '--no-tls', '--no-dtls', '--log-file=stdout', '--pidfile=', '--db=:memory:', '-L', host.address])
+}
+
+/** Runs kubo as a circuit relay and IPFS DHT server, without bootstrap peers or telemetry. */
+export async function kuboOn(host: Host): Promise<{ address: string } & AsyncDisposable> {
+  const folder = await mkdtemp(join(tmpdir(), 'vivim-kubo-'))
+  const env = { ...process.env, IPFS_PATH: folder, IPFS_TELEMETRY: 'off' }
+  await promisify(execFile)('ip', host.place([kuboProgram, 'init', '-p', 'test,autoconf-off']).slice(1), { env })
+  const listen = `/ip4/${host.address}/tcp/4001`
+  const config = JSON.parse(await readFile(join(folder, 'config'), 'utf8'))
+  config.Addresses.Swarm = [listen]
+  config.Routing = { Type: 'dhtserver' }
+  config.Internal = { Libp2pForceReachability: 'public' }
+  await writeFile(join(folder, 'config'), JSON.stringify(config))
+  const daemon = host.start([kuboProgram, 'daemon'], env)
+  await printed(daemon, /Daemon is ready/)
+  return {
+    address: `${listen}/p2p/${config.Identity.PeerID}`,
+    async [Symbol.asyncDispose]() {
+      daemon.kill('SIGKILL')
+      await rm(folder, { recursive: true, force: true, maxRetries: 5 })
+    },
+  }
+}

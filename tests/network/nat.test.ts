@@ -1,0 +1,141 @@
+/** The built product on LANs and behind NAT routers, with coturn and kubo. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeEach, expect, it, vi } from 'vitest'
+import { newInternet } from '../kit/internet.ts'
+import { eventually, kuboOn, type NodeOnHost, nodeOn, relayOn, stunOn } from '../kit/peers.ts'
+import { requires } from '../kit/requires.ts'
+
+vi.setConfig({ testTimeout: 240_000 })
+beforeEach(async (test) => {
+  await requires(test, 'network')
+  await requires(test, 'nat')
+})
+
+const status = (node: NodeOnHost) => node.call('network.status', {})
+const feedText = async (node: NodeOnHost): Promise<string> => JSON.stringify(await node.call('feed.list', {}))
+
+async function formCircle(owner: NodeOnHost, member: NodeOnHost, who: string): Promise<string> {
+  const { id: circle } = await owner.call('circles.create', { name: 'Friends' })
+  await owner.call('circles.invite', { circle, who })
+  await eventually(() => member.call('circles.get', { circle })).toMatchObject({ state: 'invited' })
+  await member.call('circles.accept', { circle })
+  await eventually(() => member.call('circles.get', { circle })).toMatchObject({ state: 'active' })
+  return circle
+}
+async function share(author: NodeOnHost, circle: string, text: string): Promise<void> {
+  const { id } = await author.call('library.capture', { text })
+  await author.call('shares.create', { items: [id], policy: { circles: [circle] } })
+}
+async function expectSharing(author: NodeOnHost, reader: NodeOnHost, who: string): Promise<string> {
+  const circle = await formCircle(author, reader, who)
+  await share(author, circle, 'Sourdough needs patience')
+  await eventually(() => feedText(reader)).toContain('Sourdough needs patience')
+  return circle
+}
+
+it('connects two NATs through a relay, upgrades to a direct path, and uses the mailbox when one side is away', async () => {
+  await using internet = newInternet()
+  const server = internet.publicHost()
+  stunOn(server)
+  await using relay = await relayOn(server, ['--stun-port', '3478'])
+  expect(existsSync(join(relay.machine.data, 'store.db'))).toBe(false)
+  // Alice has no relay. She learns Bob's from his invite link.
+  await using alice = await nodeOn(internet.home().host(), 'alice', ['--network', 'internet'])
+  await using bob = await nodeOn(internet.home().host(), 'bob', ['--network', 'internet', '--relay', relay.address])
+  await eventually(() => status(bob)).toMatchObject({ reachability: 'relay', relays: [{ mailbox: true }], diagnosis: [] })
+  expect((await status(alice)).diagnosis[0]).toMatchObject({ code: 'not-reachable' })
+
+  const circle = await formCircle(alice, bob, await bob.invite())
+  await eventually(() => alice.peer(bob.peerId)).toMatchObject({ path: 'direct', contacts: [bob.did] })
+  await share(alice, circle, 'Over the direct path')
+  await eventually(() => feedText(bob)).toContain('Over the direct path')
+
+  expect(await bob.stop()).toBe(0)
+  await eventually(() => alice.peer(bob.peerId)).toBeUndefined()
+  await share(alice, circle, 'While you were away')
+  await eventually(() => alice.call('delivery.status', {})).toMatchObject({ pending: 0, failed: 0 })
+  expect(await alice.stop()).toBe(0)
+  await bob.start()
+  await eventually(() => feedText(bob)).toContain('While you were away')
+})
+
+it('stays on the relay between symmetric NATs', async () => {
+  await using internet = newInternet()
+  const server = internet.publicHost()
+  stunOn(server)
+  await using relay = await relayOn(server, ['--stun-port', '3478'])
+  const args = ['--network', 'internet', '--relay', relay.address]
+  await using alice = await nodeOn(internet.home('symmetric').host(), 'alice', args)
+  await using bob = await nodeOn(internet.home('symmetric').host(), 'bob', args)
+  await expectSharing(alice, bob, await bob.invite())
+  expect(await alice.peer(bob.peerId)).toMatchObject({ path: 'relay' })
+  expect(await alice.stop()).toBe(0)
+})
+
+it('finds a neighbour on the LAN, but only once networking is turned on', async () => {
+  await using internet = newInternet()
+  const home = internet.home()
+  const laptop = home.host()
+  await using alice = await nodeOn(home.host(), 'alice', ['--network', 'lan'])
+  await using bob = await nodeOn(laptop, 'bob', [])
+  expect(await status(bob)).toMatchObject({ mode: 'off', chosen: false })
+  expect(laptop.sockets()).toEqual([])
+
+  await bob.call('network.configure', { mode: 'lan' })
+  await eventually(() => alice.peer(bob.peerId)).toMatchObject({ path: 'lan' })
+  expect((await alice.machine.done(['peers'])).stdout).toContain(`${bob.peerId} (lan, `)
+  await eventually(() => alice.call('people.follow', { who: bob.did })).toBeDefined()
+  await expectSharing(alice, bob, bob.did)
+
+  await bob.call('network.configure', { mode: 'off' })
+  await eventually(() => alice.peer(bob.peerId)).toBeUndefined()
+  await eventually(laptop.sockets).toEqual([])
+})
+
+it('connects with every transport over IPv4 and IPv6', async () => {
+  await using internet = newInternet()
+  await using relay = await relayOn(internet.publicHost())
+  await using node = await nodeOn(internet.publicHost(), 'alice', [])
+  const used: string[] = []
+  for (const address of relay.addresses) {
+    await node.call('network.configure', { mode: 'internet', relays: [address] })
+    await eventually(() => status(node)).toMatchObject({ relays: [{ address, state: 'connected', mailbox: true }] })
+    const [peer] = (await node.call('network.peers', {})).items
+    used.push(`${peer?.address.slice(1, 4)} ${peer?.transport}`)
+  }
+  expect(used.sort()).toEqual(['ip4', 'ip6'].flatMap((ip) => ['quic', 'tcp', 'webrtc', 'websocket'].map((name) => `${ip} ${name}`)))
+})
+
+it('finds one of 20 nodes by DID alone', async () => {
+  await using internet = newInternet()
+  await using chain = new AsyncDisposableStack()
+  const host = internet.publicHost()
+  const listen = ['--p2p-listen', '/ip4/127.0.0.1/tcp/0']
+  // Each node is told only about the previous one.
+  let args = listen
+  for (let count = 0; count < 9; count++) args = [...listen, '--bootstrap', chain.use(await relayOn(host, args)).address]
+  await using alice = await nodeOn(host, 'alice', args)
+  for (let count = 0; count < 9; count++) args = [...listen, '--bootstrap', chain.use(await relayOn(host, args)).address]
+  await using bob = await nodeOn(host, 'bob', args)
+  await expectSharing(bob, alice, alice.did)
+})
+
+it('uses kubo as a relay, and its DHT to find a contact who moved', async (test) => {
+  await requires(test, 'kubo')
+  await using internet = newInternet()
+  await using kubo = await kuboOn(internet.publicHost())
+  const ipfsBootstrap = [kubo.address]
+  await using alice = await nodeOn(internet.home().host(), 'alice', ['--network', 'internet'], { ipfsBootstrap, ipfs: true })
+  await using bob = await nodeOn(internet.home().host(), 'bob', ['--network', 'internet'], { ipfsBootstrap })
+  // The link holds only Bob's private address.
+  const link = await bob.invite()
+  expect(await status(bob)).toMatchObject({ peers: 0, reachability: 'lan' })
+  await bob.call('network.configure', { ipfs: true })
+  await eventually(() => status(bob)).toMatchObject({ reachability: 'relay' })
+  await expectSharing(alice, bob, link)
+  expect((await alice.peer(bob.peerId))?.address).toContain(`${kubo.address}/p2p-circuit`)
+
+  await bob.call('network.configure', { ipfs: false, relays: [kubo.address] })
+  await eventually(() => status(bob)).toMatchObject({ reachability: 'relay', relays: [{ state: 'connected', mailbox: false }] })
+})

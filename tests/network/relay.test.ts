@@ -1,0 +1,140 @@
+/** A relay's mailboxes, access list, directory and DHT, on loopback. */
+import { generateKeyPairSync, randomBytes } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, it, vi } from 'vitest'
+import { systemClock } from '../../node-core/adapters/clock.ts'
+import { readSettings } from '../../node-core/config.ts'
+import { didOf } from '../../node-core/crypto/ed25519.ts'
+import { peerIdOf } from '../../node-core/crypto/peer-id.ts'
+import { callRpc } from '../../node-core/network/p2p/index.ts'
+import { collect, deposit, lookUp, register } from '../../node-core/network/relay/protocol.ts'
+import { type BarePeer, barePeer } from '../kit/bare-peer.ts'
+import { loopbackRelay, peerNode } from '../kit/peer-nodes.ts'
+import { eventually } from '../kit/peers.ts'
+import { type SocialNode, settled } from '../kit/social.ts'
+
+const fromStart = { after: 0, done: [] }
+const relayOf = async (node: SocialNode) => (await node.call('network.status', {})).relays[0]
+
+it('limits a mailbox per sender, per mailbox and in total, and frees room on collection and expiry', async () => {
+  await using relay = await loopbackRelay({ mailboxBytes: 16_384, mailboxTotalBytes: 20_480 })
+  await using peers = new AsyncDisposableStack()
+  const newPeer = async (): Promise<BarePeer> => peers.use(await barePeer())
+  const [owner, other] = [await newPeer(), await newPeer()]
+  const send = (from: BarePeer, to: BarePeer): Promise<string> =>
+    callRpc(from, relay.target, deposit, { to: to.id, message: randomBytes(100) }).then(() => 'stored', ({ code }) => code)
+  expect(await send(other, owner)).toBe('not-found')
+  for (const peer of [owner, other]) await callRpc(peer, relay.target, register, { cards: [] })
+
+  expect([await send(other, owner), await send(other, owner)]).toEqual(['stored', 'mailbox-full'])
+  for (const outcome of ['stored', 'stored', 'stored', 'mailbox-full']) expect(await send(await newPeer(), owner)).toBe(outcome)
+  expect(await callRpc(other, relay.target, collect, { after: 0, done: [1, 2] })).toEqual([])
+  expect([await send(owner, other), await send(other, other)]).toEqual(['stored', 'mailbox-full'])
+
+  expect(await callRpc(owner, relay.target, collect, { after: 0, done: [1] })).toHaveLength(3)
+  expect(await send(other, owner)).toBe('stored')
+
+  using _later = vi.spyOn(systemClock, 'now').mockReturnValue(Date.now() + 31 * 86_400_000)
+  expect(await callRpc(owner, relay.target, collect, fromStart)).toEqual([])
+  await relay.restart()
+  await eventually(() => callRpc(owner, relay.target, register, { cards: [] })).toBeNull()
+  await eventually(() => send(other, owner)).toBe('stored')
+})
+
+it('keeps mail across a restart without learning the accounts, and a full mailbox loses nothing', async () => {
+  await using relay = await loopbackRelay({ mailboxBytes: 65_536 })
+  await using alice = await peerNode('alice')
+  await using bob = await peerNode('bob', { relays: [relay.address] })
+  await using stranger = await barePeer()
+  await eventually(() => relayOf(bob)).toMatchObject({ mailbox: true })
+  const who = await bob.invite()
+  await bob.stop()
+  await callRpc(stranger, relay.target, deposit, { to: peerIdOf(bob.context.instance.did), message: randomBytes(99) })
+  for (let index = 0; index < 5; index++) {
+    const { id: circle } = await alice.call('circles.create', { name: `Circle ${index}` })
+    await alice.call('circles.invite', { circle, who })
+  }
+  await eventually(async () => (await alice.call('delivery.status', {})).items.map(({ error }) => error)).toContain('mailbox-full')
+  await alice.stop()
+  await relay.restart()
+  const stored = await readFile(join(relay.data, 'relay/store.db'), 'latin1')
+  expect([peerIdOf(alice.context.instance.did), alice.did, bob.did].map((id) => stored.includes(id))).toEqual([true, false, false])
+
+  const invitations = async (): Promise<number> => (await bob.call('circles.list', {})).items.length
+  await bob.start()
+  await eventually(invitations).toBeGreaterThan(0)
+  await alice.start()
+  await settled(alice)
+  await eventually(invitations).toBe(5)
+})
+
+it('serves only the peers on its access list, but lets anyone reach them', async () => {
+  const { privateKey: key } = generateKeyPairSync('ed25519')
+  await using relay = await loopbackRelay({ relayAllow: [peerIdOf(didOf(key))] })
+  await using member = await barePeer({ key })
+  await using stranger = await barePeer()
+  await member.reserve(relay.address)
+  await expect(stranger.reserve(relay.address)).rejects.toMatchObject({ code: 'forbidden' })
+  await expect(callRpc(stranger, relay.target, register, { cards: [] })).rejects.toMatchObject({ code: 'forbidden' })
+  await callRpc(member, relay.target, register, { cards: [] })
+  await callRpc(stranger, relay.target, deposit, { to: member.id, message: randomBytes(1) })
+  expect(await callRpc(member, relay.target, collect, fromStart)).toHaveLength(1)
+  expect((await fetch(`${relay.url}/readyz`)).status).toBe(200)
+})
+
+it('lists an account only at its own node’s request, and is reconnected to after a restart', async () => {
+  await using relay = await loopbackRelay({ relayDirectory: true })
+  await using alice = await peerNode('alice')
+  await using stranger = await barePeer()
+  const listing = () => callRpc(stranger, relay.target, lookUp, alice.did)
+  await expect(alice.call('network.configure', { relays: ['relay.example.org'] })).rejects.toMatchObject({ code: 'bad-request' })
+  await alice.call('network.configure', { relays: [relay.address] })
+  await eventually(() => relayOf(alice)).toMatchObject({ mailbox: true })
+  const cards = [(await alice.delivery.card(alice.did)).bytes]
+  await expect(callRpc(stranger, relay.target, register, { cards })).rejects.toMatchObject({ code: 'forbidden' })
+  expect(await listing()).toBeNull()
+
+  await alice.call('network.configure', { listed: true })
+  await eventually(listing).toBeInstanceOf(Uint8Array)
+  expect(readSettings(alice.data)).toEqual({ relays: [relay.address], listed: true })
+  await alice.call('network.configure', { listed: false })
+  await eventually(listing).toBeNull()
+
+  await relay.restart()
+  await eventually(() => alice.call('network.status', {})).toMatchObject({ reachability: 'relay' })
+})
+
+it('does not let a stale, altered or foreign DHT record replace the current one', async () => {
+  await using relay = await loopbackRelay()
+  await using alice = await peerNode('alice')
+  await using mallory = await peerNode('mallory')
+  const cardOf = async (node: SocialNode): Promise<Buffer> => Buffer.from((await node.delivery.card(node.did)).bytes)
+  const stale = await cardOf(alice)
+  await alice.call('network.configure', { listed: true })
+  const current = await cardOf(alice)
+  await mallory.call('network.configure', { listed: true })
+  expect(current).not.toEqual(stale)
+  const altered = current.map((byte, index) => (index === current.length - 1 ? byte ^ 1 : byte))
+
+  /** Separate short-lived peers write and read, so only the relay can have the answer. */
+  async function storedAfter(value: Uint8Array): Promise<Buffer> {
+    await using writer = await barePeer()
+    await writer.connect(relay.target)
+    await writer.dht.put(alice.did, value, writer.stopped)
+    await writer.stop()
+    await using reader = await barePeer()
+    await reader.connect(relay.target)
+    return Buffer.from((await reader.dht.get(alice.did, reader.stopped)) ?? [])
+  }
+  expect(await storedAfter(stale)).toEqual(stale)
+  for (const value of [current, stale, altered, await cardOf(mallory)]) expect(await storedAfter(value)).toEqual(current)
+})
+
+it('opens no connection in mode off, and reports an address that is in use', async () => {
+  await using relay = await loopbackRelay()
+  await using off = await peerNode('alice', { network: 'off', relays: [relay.address], bootstrap: [relay.address] })
+  expect(await off.call('network.status', {})).toMatchObject({ state: 'off', chosen: true, peers: 0, addresses: [] })
+  await using blocked = await peerNode('bob', { p2pListen: [relay.address.replace(/\/p2p\/.*/, '')] })
+  expect(await blocked.call('network.status', {})).toMatchObject({ state: 'failed', diagnosis: [{ code: 'start-failed' }] })
+})
