@@ -8,6 +8,7 @@ import type { CleanupStack } from './cleanup.ts'
 import type { Content } from './content.ts'
 import type { Devices } from './devices.ts'
 import type { Nodes } from './nodes.ts'
+import { createP2p } from './p2p.ts'
 import type { OpenedStore } from './store.ts'
 
 /** The parts of the node that exist before any feature. */
@@ -30,6 +31,7 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
   const backups = await createBackups({ ...core.store, onError: context.failed('backing up') })
   add({ stop: () => backups.close() })
   const delivery = add(await createDelivery(context, core.outbound))
+  const p2p = add(createP2p(context, { delivery, owner: core.store.first.did }))
   const notifications = add(createNotifications(context))
   const people = add(createPeople(context, { delivery, notifications }))
 
@@ -38,6 +40,7 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
     ...people.handlers,
     ...notifications.handlers,
     ...delivery.handlers,
+    ...p2p.handlers,
   }
-  return { hooks, handlers, delivery }
+  return { hooks, handlers, p2p, delivery }
 }

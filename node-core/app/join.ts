@@ -3,7 +3,6 @@
  * dependencies. An interrupted join resumes, and the store cannot be used until the join completes.
  */
 import { z } from 'zod'
-import { joinPeers } from './join-peers.ts'
 import { openSqliteStorage } from '../adapters/storage-sqlite/storage.ts'
 import type { syncResponse } from '../contract/api/sync.ts'
 import { VivimError } from '../contract/errors.ts'
@@ -28,6 +27,7 @@ import { parseEnvelope } from '../log/envelope.ts'
 import type { LivePeerTransport, Peers } from '../ports/peer-transport.ts'
 import type { Reader } from '../ports/storage.ts'
 import { openBlobs, readWholeBlob } from './files.ts'
+import { joinPeers } from './join-peers.ts'
 import { migrations } from './migrations.ts'
 import { createWriter } from './workers/writer-core.ts'
 

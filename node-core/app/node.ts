@@ -34,6 +34,7 @@ import { keychainEntries } from './keychain-entries.ts'
 import { assertWritable, registerMetrics, trackCalls } from './monitoring.ts'
 import { createNodes } from './nodes.ts'
 import { createOutbound, type OutboundAdapters } from './outbound.ts'
+import { serveSync } from './peer-sync.ts'
 import { createRenewal } from './renewal.ts'
 import { openStore, type StoreOptions } from './store.ts'
 
@@ -148,6 +149,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       metrics,
     })
     closing.push(() => http.close())
+    nodes.setPeerHost(features.p2p.host)
+    serveSync(features.p2p.host, http.acceptPeer)
 
     await sweepStaged(reader, staging, opened, keysOf)
     for (const account of opened) {
@@ -172,10 +175,10 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         const local = await publishLocalAddress(config, random)
         closing.push(() => withdrawLocalAddress(config))
         await http.listenLocal(local)
-        nodes.following.begin()
         renewal.begin()
         watching.begin()
         for (const feature of features.hooks) await feature.start?.()
+        nodes.following.begin()
         return { url, local }
       },
       get addresses() {

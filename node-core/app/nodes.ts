@@ -1,7 +1,5 @@
 /** Wires up sync with the user's other nodes and devices. */
 
-import type { PeerHost } from '../network/p2p/index.ts'
-import { syncPeers } from './peer-sync.ts'
 import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import { listDevices } from '../features/devices/listing.ts'
@@ -20,9 +18,11 @@ import { createReplication } from '../features/sync/replication.ts'
 import { createStalledDevices } from '../features/sync/stalled-devices.ts'
 import { streamHandlers } from '../features/sync/stream.ts'
 import { readAuthorityEvents } from '../log/stored-authority.ts'
+import type { PeerHost } from '../network/p2p/index.ts'
 import type { ReplicationChannel } from '../ports/live.ts'
 import type { CleanupStack } from './cleanup.ts'
 import type { Content } from './content.ts'
+import { syncPeers } from './peer-sync.ts'
 import type { OpenedStore } from './store.ts'
 
 export type Nodes = ReturnType<typeof createNodes>
@@ -82,7 +82,7 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
     /** Calls `listener` when another node reports that this device's chain has forked. */
     onForked: (listener: (account: number, by: Did) => void): void => void ofForks.push(listener),
     /** Lets sync use libp2p. */
-    usePeer: (host: PeerHost): void => {
+    setPeerHost: (host: PeerHost): void => {
       peerHost = host
     },
     /** Adds a live channel to future replication connections. */

@@ -4,6 +4,7 @@ import type { network } from '../contract/api/network.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Feature, FeatureContext } from '../features/feature.ts'
 import type { Delivery } from '../network/delivery/index.ts'
+import { type BlobTransfer, createBlobTransfer } from '../network/p2p/blob-transfer.ts'
 import { linkDelivery } from '../network/p2p/delivery-link.ts'
 import { networkHandlers } from '../network/p2p/handlers.ts'
 import type { PeerHost } from '../network/p2p/host.ts'
@@ -14,6 +15,7 @@ import { createHost, openRelayServices } from './relay.ts'
 
 export interface P2p extends Feature<typeof network> {
   readonly host: PeerHost
+  readonly transfer: BlobTransfer
 }
 
 export function createP2p(context: FeatureContext, { delivery, owner }: { delivery: Delivery; owner: Did }): P2p {
@@ -25,6 +27,7 @@ export function createP2p(context: FeatureContext, { delivery, owner }: { delive
   const relays = createRelayClient(context, host, delivery)
   return {
     host,
+    transfer: createBlobTransfer(context, host, delivery),
     handlers: networkHandlers({
       host,
       delivery,

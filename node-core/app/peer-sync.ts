@@ -12,8 +12,11 @@ import type { PeerAddress, Peers } from '../ports/peer-transport.ts'
 
 const PROTOCOL = '/vivim/sync/1.0.0'
 
+/** The peer id stands in for the client address, so rate limits apply per peer. */
 export function serveSync(host: PeerHost, accept: (socket: Duplex) => void): void {
-  host.use((peer) => handleLimited(peer, PROTOCOL, (stream) => accept(asSocket(stream))))
+  host.use((peer) =>
+    handleLimited(peer, PROTOCOL, (stream, from) => accept(Object.assign(asSocket(stream), { remoteAddress: from }))),
+  )
 }
 
 export function syncPeers(host: () => Pick<PeerHost, 'peer' | 'current'> | undefined): Peers {

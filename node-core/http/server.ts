@@ -7,6 +7,7 @@ import { chmod } from 'node:fs/promises'
 import type { IncomingMessage, Server } from 'node:http'
 import type { Server as SecureServer } from 'node:https'
 import type { Server as NetServer, Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
 import fastify, { type FastifyPluginAsync, type FastifyRequest } from 'fastify'
 import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
@@ -22,6 +23,7 @@ import { listening, newSecureServer, newServer, newSharedPort, refuseMalformed }
 import { createLive } from './live.ts'
 import { prepareLocal } from './local.ts'
 import { createMetrics, type Metrics } from './metrics.ts'
+import { newPeerServer } from './peer-server.ts'
 import { type Logger, sendProblem } from './problems.ts'
 import { addressList, clientViewOf } from './proxies.ts'
 import { addPublicRoutes } from './public.ts'
@@ -91,6 +93,8 @@ export interface Http extends AsyncDisposable {
   listen(): Promise<{ url: string; port: number }>
   /** Also listens on the local socket ({@link localAddress}). */
   listenLocal(address: string): Promise<void>
+  /** Serves the sync routes on a libp2p stream. */
+  acceptPeer(socket: Duplex): void
   /** Stops accepting requests, ends streams and gives other requests `grace` milliseconds to finish. */
   close(grace?: number): Promise<void>
 }
@@ -249,6 +253,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
   await app.ready()
 
   const servers: (Server | SecureServer)[] = []
+  let peerServer: Server | undefined
   const ports: NetServer[] = []
   const close = async (grace = 2000) => {
     stopping.abort(new VivimError('unavailable'))
@@ -298,6 +303,19 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
       }
       const here = isEveryAddress(config.host) || isLoopbackAddress(config.host)
       return { url: `${secure && !here ? 'https' : 'http'}://${hosts.own}`, port }
+    },
+    acceptPeer(socket) {
+      if (stopping.signal.aborted) return void socket.destroy()
+      if (!peerServer) {
+        peerServer = newPeerServer({
+          route: app.routing,
+          upgrade: live.upgrade,
+          host: () => hosts.own,
+          stopping: stopping.signal,
+        })
+        servers.push(peerServer)
+      }
+      peerServer.emit('connection', socket)
     },
     async listenLocal(address) {
       await prepareLocal(address)

@@ -32,7 +32,11 @@ export const targets = {
   linux: {
     architectures: ['x64', 'arm64'],
     prebuilt: ['linux-x64.node', 'linux-arm64.node'],
-    packages: ['@napi-rs/keyring-linux-x64-gnu', '@napi-rs/keyring-linux-arm64-gnu', ...peerBinaries('linux-x64-gnu', 'linux-arm64-gnu')],
+    packages: [
+      '@napi-rs/keyring-linux-x64-gnu',
+      '@napi-rs/keyring-linux-arm64-gnu',
+      ...peerBinaries('linux-x64-gnu', 'linux-arm64-gnu'),
+    ],
   },
   darwin: {
     architectures: ['x64', 'arm64'],

@@ -15,7 +15,8 @@ export const peerNode = (handle: string, settings: Partial<Settings> = {}): Prom
 
 export async function loopbackRelay(settings: Partial<Settings> = {}) {
   const data = await mkdtemp(join(tmpdir(), 'vivim-relay-'))
-  const start = (listen: string) => startRelay(readConfig({ data, port: 0, roles: ['relay'], p2pListen: [listen], ...settings }), console)
+  const start = (listen: string) =>
+    startRelay(readConfig({ data, port: 0, roles: ['relay'], p2pListen: [listen], ...settings }), console)
   let relay = await start(LOOPBACK)
   const [address = ''] = relay.addresses
   return {

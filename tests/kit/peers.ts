@@ -1,9 +1,10 @@
 /** The built product and other servers, started on hosts of a test internet (`internet.ts`). */
+
+import type { ChildProcess } from 'node:child_process'
 import { execFile } from 'node:child_process'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { ChildProcess } from 'node:child_process'
 import { promisify } from 'node:util'
 import { expect } from 'vitest'
 import { changeSettings } from '../../node-core/bin/change-settings.ts'
@@ -64,7 +65,19 @@ export async function relayOn(host: Host, args: readonly string[] = []) {
 
 /** Runs coturn as a STUN server on port 3478. */
 export function stunOn(host: Host): void {
-  host.start(['turnserver', '-n', '--stun-only', '--no-cli', '--no-tls', '--no-dtls', '--log-file=stdout', '--pidfile=', '--db=:memory:', '-L', host.address])
+  host.start([
+    'turnserver',
+    '-n',
+    '--stun-only',
+    '--no-cli',
+    '--no-tls',
+    '--no-dtls',
+    '--log-file=stdout',
+    '--pidfile=',
+    '--db=:memory:',
+    '-L',
+    host.address,
+  ])
 }
 
 /** Runs kubo as a circuit relay and IPFS DHT server, without bootstrap peers or telemetry. */

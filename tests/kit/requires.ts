@@ -7,6 +7,7 @@ import type { TestContext } from 'vitest'
 import { chromiumMissing } from './chromium.ts'
 import { excuse } from './counts-reporter.ts'
 import { desktopMissing } from './desktop.ts'
+import { kuboProgram } from './internet.ts'
 import { networkMissing } from './network.ts'
 import { terminalMissing } from './terminal.ts'
 import { screenMissing } from './windowed.ts'
@@ -31,6 +32,8 @@ const requirements = {
   'webkit': async () => (has('WebKitWebDriver') && has('xvfb-run') ? undefined : 'no WebKitGTK driver or Xvfb on this machine'),
   'boringssl': async () => (has('bssl-tool') ? undefined : 'no BoringSSL tool on this machine'),
   'snac': async () => (has('snac') ? undefined : 'no snac2 server on this machine'),
+  'nat': async () => (has('nft') && has('turnserver') ? undefined : 'no nftables or coturn on this machine'),
+  'kubo': async () => (has(kuboProgram) ? undefined : 'no kubo on this machine'),
   'terminal': async () => terminalMissing(),
   'posix': async () => (process.platform === 'win32' ? 'tests POSIX permissions and signals' : undefined),
 } as const satisfies Record<string, () => Promise<string | undefined>>

@@ -104,7 +104,9 @@ it('connects with every transport over IPv4 and IPv6', async () => {
     const [peer] = (await node.call('network.peers', {})).items
     used.push(`${peer?.address.slice(1, 4)} ${peer?.transport}`)
   }
-  expect(used.sort()).toEqual(['ip4', 'ip6'].flatMap((ip) => ['quic', 'tcp', 'webrtc', 'websocket'].map((name) => `${ip} ${name}`)))
+  expect(used.sort()).toEqual(
+    ['ip4', 'ip6'].flatMap((ip) => ['quic', 'tcp', 'webrtc', 'websocket'].map((name) => `${ip} ${name}`)),
+  )
 })
 
 it('finds one of 20 nodes by DID alone', async () => {

@@ -38,7 +38,8 @@ it.for([
   const second = socketClient(socketOf(machine), undefined)
   await eventually(() => second.call('nodes.list', {})).toMatchObject({ items: [{ state: 'live' }] })
   for (const node of [first, second]) await node.call('library.capture', { text: 'Written on one node' })
-  for (const node of [first, second]) await eventually(async () => (await node.call('conversations.list', {})).items).toHaveLength(2)
+  for (const node of [first, second])
+    await eventually(async () => (await node.call('conversations.list', {})).items).toHaveLength(2)
 })
 
 it('gives a stream only the sync routes, and none of loopback’s privileges', async () => {
@@ -51,6 +52,7 @@ it('gives a stream only the sync routes, and none of loopback’s privileges', a
     return (await text(stream)).split(' ')[1]
   }
   expect((await fetch(`${node.url}/metrics`)).status).toBe(200)
-  for (const path of ['/metrics', '/healthz', '/.well-known/vivim', '/api/v1/account/phrase']) expect(await statusOf(path)).toBe('404')
+  for (const path of ['/metrics', '/healthz', '/.well-known/vivim', '/api/v1/account/phrase'])
+    expect(await statusOf(path)).toBe('404')
   expect(await statusOf('/api/v1/account')).toBe('401')
 })

@@ -23,7 +23,10 @@ it('limits a mailbox per sender, per mailbox and in total, and frees room on col
   const newPeer = async (): Promise<BarePeer> => peers.use(await barePeer())
   const [owner, other] = [await newPeer(), await newPeer()]
   const send = (from: BarePeer, to: BarePeer): Promise<string> =>
-    callRpc(from, relay.target, deposit, { to: to.id, message: randomBytes(100) }).then(() => 'stored', ({ code }) => code)
+    callRpc(from, relay.target, deposit, { to: to.id, message: randomBytes(100) }).then(
+      () => 'stored',
+      ({ code }) => code,
+    )
   expect(await send(other, owner)).toBe('not-found')
   for (const peer of [owner, other]) await callRpc(peer, relay.target, register, { cards: [] })
 
@@ -55,11 +58,17 @@ it('keeps mail across a restart without learning the accounts, and a full mailbo
     const { id: circle } = await alice.call('circles.create', { name: `Circle ${index}` })
     await alice.call('circles.invite', { circle, who })
   }
-  await eventually(async () => (await alice.call('delivery.status', {})).items.map(({ error }) => error)).toContain('mailbox-full')
+  await eventually(async () => (await alice.call('delivery.status', {})).items.map(({ error }) => error)).toContain(
+    'mailbox-full',
+  )
   await alice.stop()
   await relay.restart()
   const stored = await readFile(join(relay.data, 'relay/store.db'), 'latin1')
-  expect([peerIdOf(alice.context.instance.did), alice.did, bob.did].map((id) => stored.includes(id))).toEqual([true, false, false])
+  expect([peerIdOf(alice.context.instance.did), alice.did, bob.did].map((id) => stored.includes(id))).toEqual([
+    true,
+    false,
+    false,
+  ])
 
   const invitations = async (): Promise<number> => (await bob.call('circles.list', {})).items.length
   await bob.start()

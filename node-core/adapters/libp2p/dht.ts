@@ -34,7 +34,8 @@ export function dhtService(rules: RecordRules): ReturnType<typeof kadDHT> {
         const name = nameOf(key)
         rules.check(name, value)
         const known = newest.get(name)
-        if (known && isValid(rules, name, known) && rules.compare(known, value) > 0) throw new VivimError('record-expired', 'A newer record is known.')
+        if (known && isValid(rules, name, known) && rules.compare(known, value) > 0)
+          throw new VivimError('record-expired', 'A newer record is known.')
         newest.set(name, new Uint8Array(value))
       },
     },

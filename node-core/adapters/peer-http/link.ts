@@ -27,6 +27,7 @@ export function openLink(
   token: string,
   signal: AbortSignal,
   authority: Uint8Array | undefined,
+  agent?: Agent,
 ): Promise<PeerLink> {
   const url = new URL(PATH, origin)
   url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:'

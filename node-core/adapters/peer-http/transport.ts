@@ -57,7 +57,7 @@ const createTransport = (
     const next = await token(present)
     return next === present ? answer : await once(next)
   },
-  connect: async (signal) => openLink(origin, await token(), signal, authority),
+  connect: async (signal) => openLink(origin, await token(), signal, authority, via),
 })
 
 function createRequester(origin: string, authority: Uint8Array | undefined, via?: PlainAgent): SendRequest {

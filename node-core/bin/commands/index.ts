@@ -15,6 +15,7 @@ import { listCommand } from './list.ts'
 import { nodeCommands } from './nodes.ts'
 import { noteCommands } from './notes.ts'
 import { pairCommand } from './pair.ts'
+import { peersCommand } from './peers.ts'
 import { peopleCommands } from './people.ts'
 import { restoreCommand } from './restore.ts'
 import { rootCommands } from './roots.ts'
@@ -48,6 +49,7 @@ export const commands: readonly Command[] = [
   ...rootCommands,
   ...deviceCommands,
   ...nodeCommands,
+  peersCommand,
   ...tlsCommands,
   ...configCommands,
 ]

@@ -37,13 +37,23 @@ export const pairCommand = command({
     const { addresses } = await node.call('pairings.list', {}, signal)
     const [address = ''] = addresses
     const link = `${address}${opened.link ?? ''}`
+    const { peerUrl } = await node.call('network.status', {}, signal)
+    const peerLink = peerUrl && peerUrl + link.slice(link.indexOf('#'))
     if (terminal.json) {
-      terminal.printJson({ pairing: opened.pairing, link, code: opened.code, expiresAt: opened.expiresAt, addresses })
+      terminal.printJson({
+        pairing: opened.pairing,
+        link,
+        ...(peerLink ? { peerLink } : {}),
+        code: opened.code,
+        expiresAt: opened.expiresAt,
+        addresses,
+      })
       return 0
     }
     const { items } = await node.call('devices.list', {}, signal)
     if (items.some(({ current, capabilities }) => current && !capabilities.includes('grant'))) terminal.say(onlyKnown)
     show(terminal, opened, link, address)
+    if (peerLink) terminal.say(`On another computer, from any network: vivim device add-node "${peerLink}"`)
     if (!terminal.interactive) {
       terminal.say('Confirm the device in the app, under Settings → Devices.')
       return 0

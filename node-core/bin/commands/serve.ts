@@ -11,6 +11,7 @@ import type { NodeClient } from '../client/client.ts'
 import { runningNode } from '../client/connect.ts'
 import { inProcessClient } from '../client/in-process.ts'
 import { collectWhileIdle } from '../idle-gc.ts'
+import { networkOptions, networkOverrides, serveRelayOnly } from './serve-network.ts'
 
 export const serveCommand = command({
   name: 'serve',
@@ -50,6 +51,7 @@ export const serveCommand = command({
       takes: validators.proxy,
       summary: 'a proxy whose X-Forwarded headers are trusted',
     },
+    ...networkOptions,
     'allow-loopback-peers': { type: 'boolean', summary: 'allow plain HTTP to peers on this machine, for demos and tests' },
     'no-link': { type: 'boolean', summary: 'prints no sign-in link, for services whose output is logged' },
     'open': { type: 'boolean', summary: 'opens the link in the browser' },
@@ -61,6 +63,8 @@ export const serveCommand = command({
   examples: [
     ['serve', 'on http://127.0.0.1:4747'],
     ['serve --open', 'also opens the browser'],
+    ['serve --network lan', 'shares with people on your local network'],
+    ['serve --role relay', 'a relay without an account'],
     ['serve --port 0 --data /srv/vivim --passphrase-file /run/keys/vivim', 'on a server'],
     ['serve --public-url https://vivim.example.org --trusted-proxy 10.0.0.2', 'behind a proxy that terminates TLS'],
     ['serve --host 0.0.0.0 --tls-cert cert.pem --tls-key key.pem', 'with a certificate of your own'],
@@ -69,6 +73,7 @@ export const serveCommand = command({
   async run({ values, context }) {
     const { terminal, signal } = context
     const config = context.config({
+      ...networkOverrides(values),
       host: values.host,
       port: values.port,
       publicUrl: values['public-url'],
@@ -78,6 +83,7 @@ export const serveCommand = command({
       ...(values['trusted-proxy'].length > 0 ? { trustedProxies: values['trusted-proxy'] } : {}),
       ...(values['public-name'].length > 0 ? { names: values['public-name'] } : {}),
     })
+    if (!config.roles.includes('pds')) return await serveRelayOnly(context, config)
     const running = await runningNode(config, context.account)
     if (running) return await alreadyRunning(context, running, config.dataDirectory, values.open)
     await using node = await context.open(config, { generate: values['generate-passphrase'] })

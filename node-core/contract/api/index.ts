@@ -8,6 +8,7 @@ import { delivery } from './delivery.ts'
 import { devices } from './devices.ts'
 import { imports } from './imports.ts'
 import { liveNotes } from './live-notes.ts'
+import { network } from './network.ts'
 import { nodes } from './nodes.ts'
 import { notes } from './notes.ts'
 import { notifications } from './notifications.ts'
@@ -30,6 +31,7 @@ export const api = {
   ...devices,
   ...pairings,
   ...nodes,
+  ...network,
   ...conversations,
   ...snippets,
   ...notes,
