@@ -13,7 +13,7 @@ import type { PeerAddress, Peers } from '../ports/peer-transport.ts'
 const PROTOCOL = '/vivim/sync/1.0.0'
 
 /** The peer id stands in for the client address, so rate limits apply per peer. */
-export function serveSync(host: PeerHost, accept: (socket: Duplex) => void): void {
+export function serveSync(host: Pick<PeerHost, 'use'>, accept: (socket: Duplex) => void): void {
   host.use((peer) =>
     handleLimited(peer, PROTOCOL, (stream, from) => accept(Object.assign(asSocket(stream), { remoteAddress: from }))),
   )

@@ -14,6 +14,23 @@ packages="$packages xauth webkit2gtk-driver android-boringssl"
 command -v firefox >/dev/null || ! grep -qx 'ID=debian' /etc/os-release || packages="$packages firefox-esr"
 # A real ActivityPub server.
 packages="$packages snac2"
+# NAT routers and STUN for the peer-to-peer tests.
+packages="$packages nftables coturn"
+
+as_root=''
+[ "$(id -u)" -eq 0 ] || as_root='sudo'
+
+# Installs a conda-forge package that Debian lacks in /opt/vivim-tools/PACKAGE. Usage: from_conda PACKAGE PROGRAM
+from_conda() {
+  if [ -x "/opt/vivim-tools/$1/bin/$2" ] || command -v "$2" >/dev/null; then return; fi
+  if micromamba=$(command -v micromamba); then
+    $as_root "$micromamba" create -q -y -p "/opt/vivim-tools/$1" -c conda-forge "$1"
+  else
+    echo "Some tests need $1. Install it, or install micromamba and run this script again."
+  fi
+}
+from_conda kubo ipfs
+
 missing=''
 for package in $packages; do
   dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing="$missing $package"
@@ -23,8 +40,6 @@ if [ -z "$missing" ]; then
   exit 0
 fi
 
-as_root=''
-[ "$(id -u)" -eq 0 ] || as_root='sudo'
 export DEBIAN_FRONTEND=noninteractive
 echo "Installing:$missing"
 # Debian 12 has snac2 only in backports.

@@ -31,7 +31,10 @@ const run = (publish: () => Promise<unknown>) => () =>
   timed(async () => {
     for (let sent = 0; sent < size; sent += IN_FLIGHT) {
       outstanding = Math.min(IN_FLIGHT, size - sent)
-      await Promise.all([once(events, 'drained', { signal: AbortSignal.timeout(60_000) }), ...Array.from({ length: outstanding }, publish)])
+      await Promise.all([
+        once(events, 'drained', { signal: AbortSignal.timeout(60_000) }),
+        ...Array.from({ length: outstanding }, publish),
+      ])
     }
   })
 await compareRates(

@@ -26,7 +26,10 @@ try {
     if (!measured.result.equal) throw new Error('The nodes differ after the sync.')
     return measured
   }
-  await compareRates({ name: 'peer-sync', size, rounds, unit: 'events/s', atLeast: 0.7 }, { ours: run(await source.startPeer()), limit: run(source.origin) })
+  await compareRates(
+    { name: 'peer-sync', size, rounds, unit: 'events/s', atLeast: 0.7 },
+    { ours: run(await source.startPeer()), limit: run(source.origin) },
+  )
 } finally {
   await rm(folder, { recursive: true, force: true })
 }

@@ -7,7 +7,9 @@
 import { encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
 import { systemClock, systemRandom } from '../../../node-core/adapters/clock.ts'
+import { serveSync } from '../../../node-core/app/peer-sync.ts'
 import { did } from '../../../node-core/contract/api/fields.ts'
+import { peerUrlOf } from '../../../node-core/contract/peer-url.ts'
 import { signGrant } from '../../../node-core/crypto/grants.ts'
 import { createKeyring } from '../../../node-core/features/identity/keyring.ts'
 import { createScopes } from '../../../node-core/features/library/scopes.ts'
@@ -59,12 +61,20 @@ const { accessToken: token } = await door.signIn(account.did)
 process.send?.({ origin: `http://127.0.0.1:${door.port}`, token, account: account.did })
 
 const order = z.union([
+  z.object({ peer: z.literal(true) }),
   z.object({ tag: z.string() }),
   z.object({ await: z.string(), seq: z.number() }),
   z.object({ admit: did, encryption: z.string() }),
 ])
 process.on('message', async (message: unknown) => {
   const asked = order.parse(message)
+  if ('peer' in asked) {
+    const peer = await (await import('../../kit/bare-peer.ts')).barePeer()
+    process.once('disconnect', peer.stop)
+    serveSync({ use: (attach) => void attach(peer) }, door.http.acceptPeer)
+    process.send?.(peerUrlOf(peer.id, peer.addresses()))
+    return
+  }
   if ('tag' in asked) {
     const began = process.hrtime.bigint()
     await writer.append(account.id, [tagChange(account.did, asked.tag)])

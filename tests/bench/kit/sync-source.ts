@@ -10,6 +10,8 @@ const said = z.object({ origin: z.string(), token: z.string(), account: did })
 const moment = z.object({ nanoseconds: z.string() })
 const admitted = z.object({ grant: z.string() })
 export interface SyncSource extends z.output<typeof said>, AsyncDisposable {
+  /** Also serves sync over libp2p. Returns the peer URL. */
+  startPeer(): Promise<string>
   /** Lets a device in; answers its grant, DAG-CBOR. */
   admit(device: Did, encryption: Uint8Array): Promise<Uint8Array>
   /** Makes a tag there; answers when that began, in nanoseconds of the machine's own clock. */
@@ -37,6 +39,7 @@ export async function startSource(folder: string, size: number, seed: number): P
   const timeOf = async (order: object): Promise<bigint> => BigInt(moment.parse(await ask(order)).nanoseconds)
   return {
     ...said.parse(message),
+    startPeer: async () => z.string().parse(await ask({ peer: true })),
     tag: (name) => timeOf({ tag: name }),
     arrival: (device, seq) => timeOf({ await: device, seq }),
     async admit(device, encryption) {
