@@ -1,0 +1,18 @@
+/** Lets the HTTP server accept API tokens wherever it accepts session tokens. */
+import { VivimError } from '../contract/errors.ts'
+import { API_TOKEN_SESSION, type SessionId } from '../contract/method.ts'
+import { TOKEN_PREFIX, type Tokens } from '../features/tokens/tokens.ts'
+import type { TokenCheck, VerifiedSession } from '../http/callers.ts'
+
+export function bearerTokens(sessions: TokenCheck, tokens: Tokens): TokenCheck {
+  async function verifyApiToken(secret: string): Promise<VerifiedSession> {
+    const { account, token, revoked } = await tokens.verify(secret)
+    if (token.tags.length + token.projects.length > 0)
+      throw new VivimError('forbidden', 'A token that is limited to tags or projects works only with MCP.')
+    return { account, session: (API_TOKEN_SESSION + token.id) as SessionId, capabilities: token.scopes, ended: revoked }
+  }
+  return {
+    verify: (secret) => (secret.startsWith(TOKEN_PREFIX) ? verifyApiToken(secret) : sessions.verify(secret)),
+    lasts: (session) => (session.startsWith(API_TOKEN_SESSION) ? tokens.isValid(session.slice(API_TOKEN_SESSION.length)) : sessions.lasts(session)),
+  }
+}

@@ -1,0 +1,86 @@
+/** API tokens, and access by AI assistants. */
+import { z } from 'zod'
+import { entityPattern } from '../ids.ts'
+import { defineMethods } from '../method.ts'
+import { cursor, label, limitOf, nothing, pageOf, time } from './fields.ts'
+
+/** There is no admin scope: a token must not create credentials that outlive it. */
+export const tokenScopes = ['read', 'write', 'share'] as const
+export const assistantToolNames = ['search', 'read_conversation', 'save_snippet', 'draft_share'] as const
+
+const tokenId = z.string().regex(entityPattern)
+const access = z.object({
+  name: label,
+  scopes: z.array(z.enum(tokenScopes)).min(1).max(3).default(['read']),
+  tags: z.array(label).max(20).default([]).describe('Only conversations with one of these tags. Restricts the token to MCP.'),
+  projects: z.array(label).max(20).default([]).describe('Only conversations in one of these projects. Restricts the token to MCP.'),
+})
+export type Access = z.output<typeof access>
+
+const apiToken = access.extend({ id: tokenId, created: time, expires: time.nullable(), lastUsed: time.nullable() }).meta({ id: 'ApiToken' })
+export type ApiToken = z.output<typeof apiToken>
+
+const activity = z.object({
+  id: z.string(),
+  time,
+  client: z.string(),
+  tool: z.enum(assistantToolNames),
+  subject: z.string().describe('The search query, or the id of the conversation or draft.'),
+  error: z.string().nullable(),
+})
+export type AssistantActivity = z.output<typeof activity>
+
+export const tokens = defineMethods({
+  'tokens.create': {
+    http: 'POST /api/v1/tokens',
+    summary: 'Creates an API token. The secret is returned only once. Every scope includes reading.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({ ...access.shape, expires: time.nullable().default(null) }),
+    output: apiToken.extend({ token: z.string() }),
+    errors: [],
+  },
+  'tokens.list': {
+    http: 'GET /api/v1/tokens',
+    summary: 'Lists API tokens, newest first.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({}),
+    output: pageOf(apiToken),
+    errors: [],
+  },
+  'tokens.revoke': {
+    http: 'DELETE /api/v1/tokens/{token}',
+    summary: 'Revokes an API token and closes its open streams.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({ token: tokenId }),
+    output: nothing,
+    errors: ['not-found'],
+  },
+})
+
+export const assistant = defineMethods({
+  'assistant.call': {
+    http: 'POST /api/v1/assistant/calls',
+    summary: 'Runs an MCP tool for “vivim mcp”.',
+    kind: 'json',
+    callers: 'local',
+    input: z.strictObject({ ...access.shape, tool: z.enum(assistantToolNames), input: z.record(z.string(), z.unknown()).default({}) }),
+    output: z.record(z.string(), z.unknown()),
+    errors: ['not-found'],
+  },
+  'assistant.activity': {
+    http: 'GET /api/v1/assistant/activity',
+    summary: 'Lists recent MCP tool calls, newest first.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({ cursor: cursor.optional(), limit: limitOf(50) }),
+    output: pageOf(activity),
+    errors: [],
+  },
+})

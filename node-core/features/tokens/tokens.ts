@@ -1,0 +1,99 @@
+/** Long-lived API tokens. They belong to one node: they are neither synced nor restored from backups. */
+import { hash } from 'node:crypto'
+import type { ApiToken, tokens } from '../../contract/api/tokens.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import { openCell, sealCell } from '../../log/cells.ts'
+import type { Feature, FeatureContext } from '../feature.ts'
+
+export interface Tokens extends Feature<typeof tokens> {
+  /** `revoked` aborts on revocation. Error: `unauthenticated`, with the reason. */
+  verify(secret: string): Promise<{ account: Did; token: ApiToken; revoked: AbortSignal }>
+  /** Whether a token that was verified is still valid. */
+  isValid(id: string): boolean
+  revokeAll(account: Did): Promise<void>
+}
+interface Row {
+  id: string
+  did: Did
+  used: number | null
+  sealed: Uint8Array
+}
+
+export const TOKEN_PREFIX = 'vivim_'
+const MAX_TOKENS = 100
+/** The last-used time is written, and expiry applied to open streams, at this resolution. */
+const MINUTE = 60_000
+const select = 'SELECT t.id, a.did, t.used, t.sealed FROM api_token t JOIN account a ON a.id = t.account'
+const hashOf = (secret: string): Uint8Array => hash('sha256', secret, 'buffer')
+
+export function createTokens({ reader, writer, accountOf, keysOf, clock, random, after, failed }: FeatureContext): Tokens {
+  const inUse = new Map<string, { revocation: AbortController; used: number }>()
+  const open = ({ id, did, used, sealed }: Row): ApiToken => ({
+    ...openCell<ApiToken>(keysOf(accountOf(did).id), `api_token/${did}/${id}`, sealed),
+    lastUsed: inUse.get(id)?.used ?? used,
+  })
+  const list = async (account: Did): Promise<ApiToken[]> =>
+    (await reader.all<Row>(`${select} WHERE a.did = ?`, [account])).map(open).sort((a, b) => b.created - a.created)
+
+  function endStreams(id: string): void {
+    inUse.get(id)?.revocation.abort(new VivimError('unauthenticated', 'The API token has expired or was revoked.'))
+    inUse.delete(id)
+  }
+  function watchExpiry(id: string, expires: number): void {
+    if (clock.now() >= expires) endStreams(id)
+    else if (inUse.has(id)) after(MINUTE, () => watchExpiry(id, expires))
+  }
+  async function revoke(account: Did, id: string): Promise<void> {
+    const [deleted] = await writer.execute([{ sql: 'DELETE FROM api_token WHERE account = ? AND id = ?', parameters: [accountOf(account).id, id] }])
+    if (!deleted?.count) throw new VivimError('not-found', 'There is no such token.')
+    endStreams(id)
+  }
+
+  return {
+    async verify(secret) {
+      const row = await reader.get<Row>(`${select} WHERE t.hash = ?`, [hashOf(secret)])
+      if (!row) throw new VivimError('unauthenticated', 'The API token is unknown or was revoked.')
+      const token = open(row)
+      const now = clock.now()
+      if (token.expires !== null && now >= token.expires) throw new VivimError('unauthenticated', 'The API token has expired.')
+      let use = inUse.get(token.id)
+      if (!use) {
+        use = { revocation: new AbortController(), used: 0 }
+        inUse.set(token.id, use)
+        if (token.expires !== null) watchExpiry(token.id, token.expires)
+      }
+      if (now - use.used >= MINUTE) {
+        use.used = now
+        writer
+          .execute([{ sql: 'UPDATE api_token SET used = ? WHERE account = ? AND id = ?', parameters: [now, accountOf(row.did).id, token.id] }])
+          .catch(failed('recording the use of a token'))
+      }
+      return { account: row.did, token, revoked: use.revocation.signal }
+    },
+    isValid: (id) => inUse.has(id),
+    async revokeAll(account) {
+      for (const { id } of await list(account)) await revoke(account, id)
+    },
+    stop: () => inUse.clear(),
+    handlers: {
+      async 'tokens.create'(input, { account: did, capabilities }) {
+        const scopes = [...new Set(['read' as const, ...input.scopes])]
+        if (scopes.some((scope) => !capabilities.includes(scope))) throw new VivimError('forbidden', 'A token cannot grant more than you have.')
+        if (input.expires !== null && input.expires <= clock.now()) throw new VivimError('bad-request', 'expires: must be in the future.')
+        if ((await list(did)).length >= MAX_TOKENS) throw new VivimError('bad-request', `An account can have ${MAX_TOKENS} tokens. Revoke one first.`)
+        const created: ApiToken = { ...input, scopes, id: toBase32(random(16)), created: clock.now(), lastUsed: null }
+        const secret = TOKEN_PREFIX + toBase32(random(32))
+        const account = accountOf(did).id
+        const sealed = sealCell(keysOf(account), `api_token/${did}/${created.id}`, created)
+        await writer.execute([{ sql: 'INSERT INTO api_token (account, id, hash, sealed) VALUES (?, ?, ?, ?)', parameters: [account, created.id, hashOf(secret), sealed] }])
+        return { ...created, token: secret }
+      },
+      'tokens.list': async (_, { account }) => ({ items: await list(account), next: null }),
+      async 'tokens.revoke'({ token }, { account }) {
+        await revoke(account, token)
+        return {}
+      },
+    },
+  }
+}
