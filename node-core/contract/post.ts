@@ -46,7 +46,6 @@ export const postContent = z
   .object({
     title: shortText.optional(),
     comment: z.string().max(100_000).optional().describe('The author’s own text.'),
-    html: z.string().max(100_000).optional().describe('Fediverse posts only: `comment` as sanitized HTML.'),
     warning: shortText.optional().describe('A content warning. The rest starts collapsed.'),
     model: shortText.optional(),
     units: z.array(postUnit).max(postLimits.units),

@@ -68,8 +68,8 @@ export function parseJson<T>(schema: z.ZodType<T>, bytes: Uint8Array): T {
   }
 }
 
-/** Drops the HTML and the file URLs, which only this node's ActivityPub bridge may set. */
-export const withoutBridgeFields = ({ html: _html, ...content }: PostContent): PostContent => ({
+/** Drops file URLs, which only this node's ActivityPub bridge may set. */
+export const withoutFileUrls = (content: PostContent): PostContent => ({
   ...content,
   attachments: content.attachments.map(({ url: _url, ...attachment }) => attachment),
 })
@@ -110,7 +110,7 @@ export async function openPackage(id: string, key: Key, bytes: Uint8Array): Prom
     return plain.subarray(at - length, at)
   }
   const { content, ...rest } = parseJson(manifest, take(new DataView(take(4).buffer).getUint32(0)))
-  return { ...rest, content: withoutBridgeFields(content), files: content.attachments.map(({ size }) => take(size)) }
+  return { ...rest, content: withoutFileUrls(content), files: content.attachments.map(({ size }) => take(size)) }
 }
 
 /** Wrapping the package key lets a link outlive edits, each of which has a new key. */

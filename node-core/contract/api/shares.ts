@@ -103,7 +103,7 @@ const share = z
   .meta({ id: 'Share' })
 export type Share = z.output<typeof share>
 
-const consentRequest = z
+export const consentRequest = z
   .object({
     id: postId,
     author: person,
@@ -173,7 +173,7 @@ export const shares = defineMethods({
       source: shareSource,
       digest,
       content: postContent.nullable().describe('Null once revoked.'),
-      history: z.array(z.object({ person, answer: consentAnswer, time, statement: z.unknown() })),
+      history: z.array(z.object({ person, answer: consentAnswer, time, statement: z.base64url() })),
     }),
     errors: ['not-found'],
   },

@@ -1,2 +1,5 @@
 /** Circles: membership, roles and epoch keys. */
+
+export { resolveVivimAccount } from './handlers.ts'
+export { createOffers, type Offers, pageThrough } from './offers.ts'
 export type { Circles, Roster } from './types.ts'

@@ -7,7 +7,7 @@ export interface Roster {
   id: string
   name: string
   history: boolean
-  /** The circle's logical clock. A member's `since` is its value when they joined. */
+  /** The number of the current epoch. A member's `since` is its value when they joined. */
   version: number
   members: ReadonlyMap<string, { role: CircleRole; since: number }>
   /** The current key's id. Absent while no key belongs to exactly these members. */
@@ -19,7 +19,9 @@ export interface Circles {
   rosters(account: Did): Promise<Roster[]>
   /** True if the account accepted an invitation and the owner's answer has not arrived. */
   isJoining(account: Did, circle: string): Promise<boolean>
-  epochKey(account: Did, circle: string, epoch: string): Promise<Uint8Array | undefined>
+  epochKey(account: Did, circle: string, epoch: string): Promise<string | undefined>
+  /** Calls `listener` after this node changes a circle's members or settings. Not called for changes that sync brings in. */
+  onChange(listener: (account: Did) => Promise<unknown>): void
   /** A circle that `account` owns, as `viewer` (undefined: anonymous) may see it. */
   view(
     account: Did,

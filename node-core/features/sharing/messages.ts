@@ -1,9 +1,11 @@
 /** The messages that carry posts between accounts. */
 import { z } from 'zod'
-import { count } from '../../contract/api/fields.ts'
-import { postKey, storedPost } from '../../contract/post.ts'
+import { blobId, count } from '../../contract/api/fields.ts'
+import { consentRequest } from '../../contract/api/shares.ts'
+import { circleId, consentAnswer } from '../../contract/policy.ts'
+import { packageRef, postId, postKey, storedPost } from '../../contract/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
-import { defineMessage } from '../../network/delivery/index.ts'
+import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
 
 export const postIdOf = (author: string, key: string): string => scopedId('post', author, key)
 
@@ -15,3 +17,33 @@ export const postPublish = defineMessage('post.publish', wirePost)
 /** A new revision for someone who was sent the post before. */
 export const postUpdate = defineMessage('post.update', wirePost)
 export const postDelete = defineMessage('post.delete', z.object({ key: postKey, revision: count }))
+
+export const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
+/** A post for named people. Delivery's HPKE protects it and its package key. A small package travels along as `inline`. */
+export const postDirect = defineMessage('post.direct', z.object({ post: wirePost, inline: bytes.optional() }))
+/** A post for a circle. `sealed` is the post and its package key, encrypted under the epoch key. */
+export const postGroup = defineMessage(
+  'post.group',
+  z.object({ circle: circleId, epoch: circleId, epochNumber: count, sealed: bytes, inline: bytes.optional() }),
+)
+export const groupPurpose = (circle: string, author: string): string => `circle-post/${circle}/${author}`
+
+export const postFetch = defineRequest('post.fetch', z.object({ id: postId }), wirePost)
+/** Uses up one view, in exchange for the package key. */
+export const postView = defineRequest('post.view', z.object({ id: postId }), packageRef)
+export const postPiece = defineRequest('post.piece', z.object({ id: postId, blob: blobId, offset: count }), z.object({ bytes }))
+
+export const consentAskBody = consentRequest
+  .pick({ reason: true, rule: true, audience: true, content: true, truncated: true })
+  .extend({ key: postKey, terms: postId, revision: count, package: packageRef })
+export const consentAsk = defineMessage('consent.ask', consentAskBody)
+export const consentCancel = defineMessage('consent.cancel', z.object({ key: postKey, revision: count }))
+/** Signed by the stakeholder, so that the author can show it to others. */
+export const consentStatement = defineMessage(
+  'consent.statement',
+  z.object({ share: postId, terms: postId, answer: consentAnswer }),
+)
+export const consentReply = defineMessage(
+  'consent.reply',
+  z.object({ statement: bytes.refine(({ length }) => length <= 16_384) }),
+)

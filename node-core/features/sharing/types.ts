@@ -5,7 +5,7 @@ import type { Action, Decision } from '../../contract/policy.ts'
 import type { PostContent, StoredPost } from '../../contract/post.ts'
 import type { ActorId } from '../../network/delivery/index.ts'
 
-/** Stores the account's own and received posts. The feed implements it. Never called inside a record batch. */
+/** Stores the account's own and received posts. The feed implements it. Only `get` is called inside a record batch. */
 export interface PostStore {
   /**
    * Stores a verified, decrypted post, unless a higher revision was stored or removed before. Returns true if the post is
@@ -29,7 +29,7 @@ export interface Sharing {
   recipients(account: Did, id: string): Promise<ActorId[]>
   /** A post's whole content and files, fetched from the author if necessary. */
   open(account: Did, post: StoredPost): Promise<{ content: PostContent; files: Uint8Array[] }>
-  /** Asks a VIVIM author for a post that is public or may be reshared. Error: `not-found`. */
+  /** Asks a VIVIM author for a post that the account may view. Error: `not-found`. */
   fetchPost(account: Did, author: Did, id: string): Promise<StoredPost>
   /** Active public shares, newest first, with excerpts of at most 20 KB. */
   publicPosts(

@@ -1,0 +1,83 @@
+/** Assembles the circles feature. */
+import type { circles as methods } from '../../contract/api/circles.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Feature, FeatureContext } from '../feature.ts'
+import { createHomeTask } from '../home-task.ts'
+import { circleHandlers, resolveVivimAccount } from './handlers.ts'
+import { receiveFromOwners } from './member.ts'
+import { createOffers } from './offers.ts'
+import { createOwner } from './owner.ts'
+import { activeMembers, can, findMember, type StoredCircle } from './rules.ts'
+import {
+  type CirclesDeps,
+  circles,
+  epochKeys,
+  epochName,
+  hasCurrentKey,
+  invitations,
+  joinedCircle,
+  joinedCircles,
+} from './store.ts'
+import type { Circles, Roster } from './types.ts'
+
+const rosterOf = (circle: StoredCircle): Roster => ({
+  id: circle.id,
+  name: circle.settings.name,
+  history: circle.settings.history,
+  version: circle.epoch.number,
+  members: new Map(activeMembers(circle.members).map((member) => [member.id, member])),
+  epoch: hasCurrentKey(circle) ? circle.epoch.id : undefined,
+})
+
+export function createCircles(context: FeatureContext, deps: CirclesDeps): Circles & Feature<typeof methods> {
+  const { delivery, people } = deps
+  const listeners: ((account: Did) => Promise<unknown>)[] = []
+  async function changed(account: Did): Promise<void> {
+    for (const listener of listeners) await listener(account).catch(context.failed('applying a circle change'))
+  }
+  const offers = createOffers(context, people, invitations)
+  const owner = createOwner(context, deps, changed)
+  receiveFromOwners(context, deps, offers, changed)
+
+  async function visibleCircle(account: Did, id: string, viewer: string | undefined): Promise<StoredCircle | undefined> {
+    const circle = await context.records(account).get(circles, id)
+    if (circle?.owner !== account) return undefined
+    return circle.settings.visibility !== 'secret' || can(findMember(circle, viewer), 'view') ? circle : undefined
+  }
+
+  return {
+    ...createHomeTask(context, {
+      name: 'rotating circle keys',
+      isHome: (account) => delivery.isHome(account),
+      run: owner.rotateDue,
+    }),
+    handlers: circleHandlers(context, { ...deps, owner, offers, changed }),
+    onChange: (listener) => void listeners.push(listener),
+    async roster(account, id) {
+      const circle = await joinedCircle(context.records(account), account, id)
+      return circle && rosterOf(circle)
+    },
+    rosters: async (account) => (await joinedCircles(context.records(account), account)).map(rosterOf),
+    isJoining: async (account, id) => (await context.records(account).get(invitations, id))?.accepted ?? false,
+    epochKey: async (account, id, epoch) => (await context.records(account).get(epochKeys, epochName(id, epoch)))?.key,
+    async view(account, id, viewer) {
+      const circle = await visibleCircle(account, id, viewer)
+      if (!circle) return undefined
+      const { name, description, visibility } = circle.settings
+      const listed = visibility === 'visible' || can(findMember(circle, viewer), 'view')
+      return { id, name, description, ...(listed && { members: activeMembers(circle.members).map((member) => member.id) }) }
+    },
+    async inviteAs(account, id, actor, who) {
+      const circle = await visibleCircle(account, id, actor)
+      if (!circle) throw new VivimError('not-found')
+      // Checked before resolving, so that outsiders cannot make this node send requests.
+      if (!can(findMember(circle, actor), 'invite')) throw new VivimError('forbidden')
+      await owner.execute(account, id, actor, {
+        action: 'invite',
+        who: await resolveVivimAccount(people, account, who),
+        role: 'member',
+      })
+    },
+  }
+}

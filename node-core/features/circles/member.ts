@@ -1,0 +1,90 @@
+/** A member's side of a circle. Each handler derives the circle's id from the sender, so only the owner can affect it. */
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import type { FeatureContext } from '../feature.ts'
+import type { RecordReader } from '../records/index.ts'
+import { circleCards, circleInvite, circleRefresh, circleRemoved, circleUpdate } from './messages.ts'
+import type { Offers } from './offers.ts'
+import { can, findMember, mergeCircles, storedCircle } from './rules.ts'
+import {
+  type CirclesDeps,
+  circleIdOf,
+  circles,
+  epochKeys,
+  epochName,
+  forgetCircle,
+  hasCurrentKey,
+  type Invitation,
+  invitations,
+} from './store.ts'
+
+const hasAccepted = async (records: RecordReader, id: string): Promise<boolean> =>
+  Boolean((await records.get(invitations, id))?.accepted || (await records.get(circles, id)))
+
+export function receiveFromOwners(
+  context: FeatureContext,
+  { delivery, people, notifications }: CirclesDeps,
+  offers: Offers<Invitation>,
+  changed: (account: Did) => Promise<void>,
+): void {
+  /** The version of the account's own register, or 0. */
+  async function knownVersion(account: Did, id: string): Promise<number> {
+    const circle = await context.records(account).get(circles, id)
+    return (circle && findMember(circle, account)?.version) ?? (await offers.get(account, id))?.version ?? 0
+  }
+  async function forget(account: Did, id: string): Promise<void> {
+    await offers.delete(account, id)
+    await context.records(account).update((batch) => forgetCircle(batch, id))
+    await changed(account)
+  }
+
+  delivery.on(circleInvite, async ({ account, from, body }) => {
+    if (!isDid(from) || (await people.isBlocked(account, from))) return
+    const id = circleIdOf(from, body.nonce)
+    if (body.version <= (await knownVersion(account, id)) || (await offers.get(account, id))?.accepted) return
+    // The invitation overtook the removal that came before it.
+    if (await context.records(account).get(circles, id)) await forget(account, id)
+    await offers.put(account, { ...body, id, from, time: context.clock.now(), accepted: false })
+    await notifications.notify(account, { kind: 'circle-invite', from, subject: id, text: body.settings.name })
+    notifications.refresh(account, 'circles')
+  })
+
+  delivery.on(circleCards, async ({ account, from, body }) => {
+    if (!(await hasAccepted(context.records(account), circleIdOf(from, body.nonce)))) return
+    for (const card of body.cards)
+      await delivery.learn(account, card).catch((error: unknown) => {
+        if (!isVivimError(error, 'record-invalid', 'record-expired')) throw error
+      })
+  })
+
+  delivery.on(circleUpdate, async ({ account, from, body: { key, complete, ...state } }) => {
+    const id = circleIdOf(from, state.nonce)
+    const joined = await context.records(account).update(async (batch) => {
+      if (!isDid(from) || !(await hasAccepted(batch, id))) return false
+      const received = { ...state, id, owner: from }
+      const known = await batch.get(circles, id)
+      const replaces = !known || (complete && state.epoch.number > known.epoch.number)
+      const circle = mergeCircles(replaces ? received : known, received)
+      if (!storedCircle.safeParse(circle).success) throw new VivimError('too-large')
+      batch.put(circles, id, circle)
+      batch.put(epochKeys, epochName(id, state.epoch.id), { circle: id, key })
+      if (!complete && !hasCurrentKey(circle)) delivery.send(batch, account, circleRefresh, { circle: id }, [from])
+      return can(findMember(circle, account), 'view')
+    })
+    if (!joined) return
+    await offers.delete(account, id)
+    await changed(account)
+  })
+
+  delivery.on(circleRemoved, async ({ account, from, body }) => {
+    const id = circleIdOf(from, body.nonce)
+    const version = await knownVersion(account, id)
+    if (version === 0 || body.version < version) return
+    const circle = await context.records(account).get(circles, id)
+    await notifications.retractAll(account, id)
+    if (circle) await notifications.notify(account, { kind: 'circle-removed', from, subject: id, text: circle.settings.name })
+    await forget(account, id)
+    notifications.refresh(account, 'circles')
+  })
+}

@@ -1,0 +1,150 @@
+/** The owner's side of a circle: it applies every change, makes the keys and informs the members. */
+import { VivimError } from '../../contract/errors.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import type { FeatureContext } from '../feature.ts'
+import type { RecordBatch } from '../records/index.ts'
+import {
+  CARDS_PER_MESSAGE,
+  circleCards,
+  circleCommand,
+  circleInvite,
+  circleRefresh,
+  circleRemoved,
+  circleUpdate,
+} from './messages.ts'
+import {
+  activeMembers,
+  applyCommand,
+  type Command,
+  can,
+  findMember,
+  type Member,
+  mergeMembers,
+  type StoredCircle,
+} from './rules.ts'
+import { type CirclesDeps, circles, epochKeys, epochName, hasCurrentKey, joinedCircles, rosterHash } from './store.ts'
+
+const DAY = 86_400_000
+const idsOf = (members: readonly Member[]): Did[] => members.map(({ id }) => id)
+const othersIn = ({ members, owner }: StoredCircle): Member[] => activeMembers(members).filter(({ id }) => id !== owner)
+const rotationTime = (circle: StoredCircle): number =>
+  hasCurrentKey(circle) ? circle.epoch.created + circle.settings.rotateDays * DAY : 0
+
+export interface Owner {
+  /** Stores the circle under a new key, and sends all of it to the members. */
+  rotate(batch: RecordBatch, circle: Omit<StoredCircle, 'epoch'> & Partial<StoredCircle>): Promise<void>
+  /** Applies a command by `from`. Errors: those of `applyCommand`. */
+  execute(account: Did, circle: string, from: string, command: Command, card?: Uint8Array): Promise<void>
+  /** Replaces keys that are too old or were made for other members. Returns when the next one is due. */
+  rotateDue(account: Did): Promise<number>
+}
+
+export function createOwner(
+  context: FeatureContext,
+  { delivery, notifications }: CirclesDeps,
+  changed: (account: Did) => Promise<void>,
+): Owner {
+  function withNewEpoch(batch: RecordBatch, circle: Parameters<Owner['rotate']>[1]): StoredCircle {
+    const id = toBase32(context.random(16))
+    batch.put(epochKeys, epochName(circle.id, id), {
+      circle: circle.id,
+      key: Buffer.from(context.random(32)).toString('base64url'),
+    })
+    const number = (circle.epoch?.number ?? 0) + 1
+    return { ...circle, epoch: { id, number, created: context.clock.now(), roster: rosterHash(circle.members) } }
+  }
+
+  async function sendUpdate(batch: RecordBatch, circle: StoredCircle, to: readonly Member[], only?: Member): Promise<void> {
+    if (to.length === 0) return
+    const { id, owner, nonce, settings, epoch, members } = circle
+    const stored = await batch.get(epochKeys, epochName(id, epoch.id))
+    if (!stored) throw new VivimError('unavailable', 'The circle’s key has not synced yet.')
+    const body = { nonce, settings, epoch, key: stored.key, members: only ? [only] : members, complete: !only }
+    delivery.send(batch, owner, circleUpdate, body, idsOf(to))
+  }
+
+  async function sendCards(
+    batch: RecordBatch,
+    { owner, nonce }: StoredCircle,
+    of: readonly Member[],
+    to: readonly Member[],
+  ): Promise<void> {
+    if (to.length === 0) return
+    for (let at = 0; at < of.length; at += CARDS_PER_MESSAGE) {
+      const contacts = await Promise.all(of.slice(at, at + CARDS_PER_MESSAGE).map(({ id }) => delivery.contact(owner, id)))
+      delivery.send(
+        batch,
+        owner,
+        circleCards,
+        { nonce, cards: contacts.flatMap((contact) => (contact ? [contact.bytes] : [])) },
+        idsOf(to),
+      )
+    }
+  }
+
+  async function rotate(batch: RecordBatch, before: Parameters<Owner['rotate']>[1]): Promise<void> {
+    const circle = withNewEpoch(batch, before)
+    batch.put(circles, circle.id, circle)
+    await sendUpdate(batch, circle, othersIn(circle))
+  }
+
+  async function saveMember(batch: RecordBatch, before: StoredCircle, member: Member): Promise<void> {
+    const merged = { ...before, members: mergeMembers(before.members, [member]) }
+    const circle = hasCurrentKey(before) && hasCurrentKey(merged) ? merged : withNewEpoch(batch, merged)
+    batch.put(circles, circle.id, circle)
+    const { owner, nonce, settings } = circle
+    const { id, role, state, version } = member
+    const others = othersIn(circle).filter((other) => other.id !== id)
+    // Only members who can cancel an invitation need to hear of it.
+    const informed = circle === merged ? others.filter((other) => can(other, 'remove')) : others
+    if (state !== 'removed') await sendCards(batch, circle, [member], informed)
+    await sendUpdate(batch, circle, informed, member)
+    if (state === 'active') {
+      await sendCards(batch, circle, others, [member])
+      await sendUpdate(batch, circle, [member])
+    } else if (state === 'removed') delivery.send(batch, owner, circleRemoved, { nonce, version }, [id])
+    else if (role !== 'owner')
+      delivery.send(batch, owner, circleInvite, { nonce, settings, role, version, memberCount: others.length + 1 }, [id])
+  }
+
+  const execute: Owner['execute'] = async (account, id, from, command, card) => {
+    const { settings } = await context.records(account).update(async (batch) => {
+      const circle = await batch.get(circles, id)
+      if (circle?.owner !== account) throw new VivimError('not-found')
+      const member = applyCommand(circle, from, command)
+      if (card) await delivery.learn(account, card)
+      if (member) await saveMember(batch, circle, member)
+      return circle
+    })
+    if (command.action === 'accept')
+      await notifications.notify(account, { kind: 'circle-joined', from, subject: id, text: settings.name })
+    await changed(account)
+  }
+
+  delivery.on(circleCommand, ({ account, from, body }) => execute(account, body.circle, from, body.command, body.card))
+  delivery.on(circleRefresh, ({ account, from, body }) =>
+    context.records(account).update(async (batch) => {
+      const circle = await batch.get(circles, body.circle)
+      const member = circle && findMember(circle, from)
+      if (circle?.owner !== account || member?.state !== 'active') throw new VivimError('not-found')
+      await sendCards(batch, circle, othersIn(circle), [member])
+      await sendUpdate(batch, circle, [member])
+    }),
+  )
+
+  return {
+    rotate,
+    execute,
+    async rotateDue(account) {
+      const records = context.records(account)
+      const owned = (await joinedCircles(records, account)).filter(({ owner }) => owner === account)
+      const isDue = (circle: StoredCircle): boolean => rotationTime(circle) <= context.clock.now()
+      for (const { id } of owned.filter(isDue))
+        await records.update(async (batch) => {
+          const circle = await batch.get(circles, id)
+          if (circle && isDue(circle)) await rotate(batch, circle)
+        })
+      return Math.min(...owned.map(rotationTime))
+    },
+  }
+}

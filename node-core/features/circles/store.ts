@@ -1,0 +1,60 @@
+/** The records of circles, their keys and invitations. */
+import { z } from 'zod'
+import { did, time } from '../../contract/api/fields.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { circleId } from '../../contract/policy.ts'
+import { symmetricKey } from '../../contract/post.ts'
+import { scopedId } from '../../crypto/scoped-id.ts'
+import type { Delivery } from '../../network/delivery/index.ts'
+import type { Notifications } from '../notifications/index.ts'
+import type { People } from '../people/index.ts'
+import { defineCollection, type RecordBatch, type RecordReader } from '../records/index.ts'
+import { invitationBody } from './messages.ts'
+import { activeMembers, can, findMember, type Member, mergeCircles, type StoredCircle, storedCircle } from './rules.ts'
+
+export interface CirclesDeps {
+  delivery: Delivery
+  people: People
+  notifications: Notifications
+}
+
+export const circles = defineCollection({ name: 'circles.circle', schema: storedCircle, merge: mergeCircles })
+
+/** Old keys are kept, because a post may arrive days after it was encrypted. */
+export const epochKeys = defineCollection({
+  name: 'circles.key',
+  schema: z.object({ circle: circleId, key: symmetricKey }),
+  group: ({ circle }) => circle,
+})
+export const epochName = (circle: string, epoch: string): string => `${circle}/${epoch}`
+
+const invitation = invitationBody.extend({ id: circleId, from: did, time, accepted: z.boolean() })
+export type Invitation = z.output<typeof invitation>
+export const invitations = defineCollection({ name: 'circles.invitation', schema: invitation })
+
+export const circleIdOf = (owner: string, nonce: string): string => scopedId('circle', owner, nonce)
+export const rosterHash = (members: readonly Member[]): string =>
+  scopedId('circle-roster', ...activeMembers(members).map(({ id, role }) => `${id} ${role}`))
+/** False after concurrent changes on two of the owner's devices, or while a member lacks an update. */
+export const hasCurrentKey = ({ epoch, members }: StoredCircle): boolean => epoch.roster === rosterHash(members)
+
+export async function joinedCircle(records: RecordReader, account: Did, id: string): Promise<StoredCircle | undefined> {
+  const circle = await records.get(circles, id)
+  return circle && can(findMember(circle, account), 'view') ? circle : undefined
+}
+export const joinedCircles = async (records: RecordReader, account: Did): Promise<StoredCircle[]> =>
+  (await records.all(circles)).map(({ value }) => value).filter((circle) => can(findMember(circle, account), 'view'))
+
+export async function ownedCircle(records: RecordReader, account: Did, id: string): Promise<StoredCircle> {
+  const circle = await joinedCircle(records, account, id)
+  if (!circle) throw new VivimError('not-found')
+  if (circle.owner !== account) throw new VivimError('forbidden', 'Only the circle’s owner can do that.')
+  return circle
+}
+
+export async function forgetCircle(batch: RecordBatch, id: string): Promise<void> {
+  batch.delete(circles, id)
+  batch.delete(invitations, id)
+  for (const { key } of await batch.all(epochKeys, id)) batch.delete(epochKeys, key)
+}

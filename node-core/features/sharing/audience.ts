@@ -1,0 +1,103 @@
+/** Turns the names in a request into a policy and a list of stakeholders. May use the network. */
+import type { PolicyInput, SharePreview, ShareSource } from '../../contract/api/shares.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { defaultPermissions, type Policy } from '../../contract/policy.ts'
+import { type PostContent, textOf } from '../../contract/post.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { resolveVivimAccount } from '../circles/index.ts'
+import { mayShareTo } from './access.ts'
+import type { SharingContext } from './deps.ts'
+import { canonicalPolicy, mapActions } from './rules.ts'
+
+const MAX_MENTIONS = 20
+const mentionPattern =
+  /(?<![\w@/])@\w[\w.-]{0,127}@(?:(?:[a-z\d-]{1,63}\.){1,8}[a-z]{2,24}(?::\d{1,5})?|[a-z\d.-]{1,63}:\d{1,5})/gi
+
+export const ownerOnly: Policy = {
+  ...{ public: false, link: false, circles: [], people: [], except: [] },
+  ...{ permissions: defaultPermissions(false), starts: null, expires: null, maxViews: null },
+}
+export const hasAudience = (policy: Policy): boolean =>
+  policy.public || policy.link || policy.circles.length + policy.people.length > 0
+
+/** Applies `given` to `old`. Errors: `bad-request`, and those of looking a person up. */
+export async function resolvePolicy(
+  { people, clock }: SharingContext,
+  account: Did,
+  old: Policy,
+  given: PolicyInput = {},
+): Promise<Policy> {
+  const { public: isPublic = old.public, link = old.link, circles = old.circles } = given
+  const { starts = old.starts, expires = old.expires, maxViews = old.maxViews } = given
+  if (isPublic && (given.circles?.length || given.people?.length))
+    throw new VivimError('bad-request', 'A public share cannot be limited to circles or people.')
+  if (isPublic && maxViews !== null) throw new VivimError('bad-request', 'A public share cannot have a view limit.')
+  if (expires !== null && expires !== old.expires && expires <= clock.now())
+    throw new VivimError('bad-request', 'The expiry time is in the past.')
+  if (expires !== null && starts !== null && expires <= starts)
+    throw new VivimError('bad-request', 'The share would expire before it starts.')
+  const named = given.people?.map((who) => old.people.find((id) => id === who) ?? resolveVivimAccount(people, account, who))
+  const recipients = named ? await Promise.all(named) : old.people
+  const except = await Promise.all(
+    (given.except ?? old.except).map((who) => (isDid(who) || old.except.includes(who) ? who : people.resolve(account, who))),
+  )
+  const [before, after] = [defaultPermissions(old.public), defaultPermissions(isPublic)]
+  // A permission that the user never changed follows the default of the new audience.
+  const permissions = mapActions(
+    (action) => given.permissions?.[action] ?? (old.permissions[action] === before[action] ? after : old.permissions)[action],
+  )
+  return canonicalPolicy({ public: isPublic, link, circles, people: recipients, except, permissions, starts, expires, maxViews })
+}
+
+/** The epoch number for each circle, new ones checked against the author's role. Errors: `not-found`, `forbidden`. */
+export async function circleEpochs(
+  { circles }: SharingContext,
+  account: Did,
+  policy: Policy,
+  known: Record<string, number>,
+): Promise<Record<string, number>> {
+  async function current(id: string): Promise<number> {
+    const roster = await circles.roster(account, id)
+    if (!roster) throw new VivimError('not-found', 'You are not a member of that circle.')
+    if (!mayShareTo(roster, account)) throw new VivimError('forbidden', 'Your role in that circle does not allow sharing.')
+    return roster.version
+  }
+  return Object.fromEntries(await Promise.all(policy.circles.map(async (id) => [id, known[id] ?? (await current(id))] as const)))
+}
+
+/** Mentions are read from the redacted content, so a redacted person is not a stakeholder. */
+export async function findStakeholders(
+  { people }: SharingContext,
+  account: Did,
+  source: ShareSource,
+  content: PostContent,
+  options = { lookUp: true },
+): Promise<SharePreview['stakeholders']> {
+  const mentions = [...new Set(textOf(content).match(mentionPattern))]
+  if (mentions.length > MAX_MENTIONS) throw new VivimError('too-large', `A share can mention ${MAX_MENTIONS} people.`)
+  const lookUp = (mention: string): Promise<string | undefined> =>
+    people.resolve(account, mention.slice(1)).catch((error: unknown) => {
+      if (isVivimError(error)) return undefined
+      throw error
+    })
+  const found = await Promise.all([
+    ...(source.stakeholders ?? []).map(async (who) => ({
+      who,
+      reason: 'co-owner' as const,
+      id: await resolveVivimAccount(people, account, who),
+    })),
+    ...(content.quote ? [{ who: content.quote.author, reason: 'quoted' as const, id: content.quote.author }] : []),
+    ...mentions.map(async (who) => ({ who, reason: 'mentioned' as const, id: options.lookUp ? await lookUp(who) : undefined })),
+  ])
+  const distinct = found.filter(
+    ({ id }, index) => !id || (id !== account && found.findIndex((other) => other.id === id) === index),
+  )
+  return Promise.all(
+    distinct.map(async ({ id, ...rest }) => ({
+      ...rest,
+      reachable: !!id && isDid(id),
+      ...(id && { person: await people.person(account, id) }),
+    })),
+  )
+}

@@ -1,0 +1,138 @@
+/** Builds a share's content. The preview and the package both come from here, so they cannot differ. */
+import { createHash } from 'node:crypto'
+import type { SharePreview, ShareSource } from '../../../contract/api/shares.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import type { BlobId } from '../../../contract/ids.ts'
+import { type PostAttachment, type PostContent, type PostUnit, postContent, postLimits } from '../../../contract/post.ts'
+import { prepareFile, stripEmbeddedImages } from './attachments.ts'
+import { type Field, redact } from './redact.ts'
+import type { Unit } from './select.ts'
+
+export interface Composed extends Pick<SharePreview, 'content' | 'digest' | 'redactions' | 'files'> {
+  /** One for each of `content.attachments`. */
+  bodies: Uint8Array[]
+}
+interface Material {
+  units: readonly Unit[]
+  title: string | undefined
+  quote: PostContent['quote']
+  readBlob(id: BlobId): Promise<Buffer | undefined>
+}
+
+/** ChatGPT's citation markers mean nothing without the provider's data. */
+const citationMarker = /\ue200(?:file)?cite[^\ue200\ue201]*\ue201/g
+/** Names are cut after redaction, because half a secret would not be detected. */
+const SHORT_TEXT = 2000
+
+/** A field that reads and writes a property, or none if the property is empty. */
+function fieldOf<Key extends string>(
+  holder: { [K in Key]?: string | undefined },
+  key: Key,
+  options: Partial<Field> = {},
+): Field[] {
+  if (!holder[key]) return []
+  const limit = ['text', 'code', 'comment'].includes(key) ? Infinity : SHORT_TEXT
+  return [
+    {
+      ...options,
+      get text() {
+        return holder[key] ?? ''
+      },
+      set text(text) {
+        holder[key] = text.slice(0, limit).toWellFormed()
+      },
+    },
+  ]
+}
+
+function postUnitOf({ role, kind, text, code, language, name, title, data }: Unit): PostUnit {
+  const shown = text || (data === undefined ? '' : JSON.stringify(data, null, 2))
+  return {
+    role,
+    kind,
+    text: stripEmbeddedImages(shown.replaceAll(citationMarker, '')),
+    code: code && stripEmbeddedImages(code),
+    language,
+    name,
+    title,
+  }
+}
+
+async function collect({ units: chosen, readBlob }: Material, source: ShareSource) {
+  const units: PostUnit[] = []
+  const files: SharePreview['files'] = []
+  const attached: { attachment: PostAttachment; report: SharePreview['files'][number]; bytes: Uint8Array | undefined }[] = []
+  let message: string | undefined
+  let total = 0
+
+  async function attach(unit: Unit, { blob, mime, kind }: NonNullable<Unit['file']>): Promise<PostUnit | undefined> {
+    if (source.attachments === false) return undefined
+    const original = blob && (await readBlob(blob))
+    const file = prepareFile(original, mime, unit.text)
+    const report: SharePreview['files'][number] = { unit: unit.id, name: unit.name ?? '', status: file.status }
+    files.push(report)
+    if (!('mime' in file)) return undefined
+    total += original?.length ?? 0
+    if (total > postLimits.packageBytes || attached.length === postLimits.attachments)
+      throw new VivimError('too-large', `A share can hold ${postLimits.attachments} files and 32 MiB.`)
+    report.attachment = attached.length
+    if ('text' in file) report.text = stripEmbeddedImages(file.text)
+    const attachment: PostAttachment = {
+      kind: ({ stripped: 'image', scanned: 'file', unchecked: kind } as const)[file.status],
+      name: original || report.name.endsWith('.txt') ? report.name : `${report.name || 'attachment'}.txt`,
+      mime: file.mime,
+      size: 0,
+      alt: source.alt?.find((alt) => alt.unit === unit.id)?.text,
+    }
+    attached.push({ attachment, report, bytes: 'bytes' in file ? file.bytes : undefined })
+    return { role: unit.role, kind: 'attachment', text: '', attachment: report.attachment }
+  }
+
+  for (const unit of chosen) {
+    const shared = unit.file ? await attach(unit, unit.file) : postUnitOf(unit)
+    if (!shared) continue
+    units.push(unit.message === message ? shared : { ...shared, first: true, model: unit.model })
+    message = unit.message
+  }
+  return { units, files, attached }
+}
+
+/** Error: `too-large`. */
+export async function compose(material: Material, source: ShareSource): Promise<Composed> {
+  const { units, files, attached } = await collect(material, source)
+  const draft: PostContent = {
+    title: (source.title ?? material.title)?.trim() || undefined,
+    comment: source.comment?.trim() || undefined,
+    warning: source.warning?.trim() || undefined,
+    units,
+    attachments: attached.map(({ attachment }) => attachment),
+    quote: material.quote && { ...material.quote },
+  }
+  const redactions = await redact(
+    [
+      ...fieldOf(draft, 'title'),
+      ...fieldOf(draft, 'comment', { hasMentions: true }),
+      ...fieldOf(draft, 'warning'),
+      ...(draft.quote ? fieldOf(draft.quote, 'text') : []),
+      ...units.flatMap((unit) => fieldOf(unit, 'text', { continues: !unit.first })),
+      ...units.flatMap((unit) => fieldOf(unit, 'code', { isCopy: true })),
+      ...units.flatMap((unit) => (['name', 'title', 'language', 'model'] as const).flatMap((key) => fieldOf(unit, key))),
+      ...attached.flatMap(({ attachment, report }) => [
+        ...fieldOf(attachment, 'name'),
+        ...fieldOf(attachment, 'alt'),
+        ...fieldOf(report, 'text'),
+      ]),
+    ],
+    source,
+  )
+  draft.model = units.findLast(({ model }) => model)?.model
+  const bodies = attached.map(({ attachment, report, bytes = Buffer.from(report.text ?? '') }) => {
+    attachment.size = bytes.length
+    return bytes
+  })
+  const json = JSON.stringify(draft)
+  const parsed = postContent.safeParse(JSON.parse(json))
+  if (!parsed.success) throw new VivimError('too-large', 'The redacted text is too long.')
+  const digest = bodies.reduce((hash, body) => hash.update(body), createHash('sha256').update(json)).digest('base64url')
+  return { content: parsed.data, digest, redactions, files, bodies }
+}

@@ -1,0 +1,93 @@
+/** Finds secrets, email addresses and phone numbers in text. Every pattern is anchored or bounded, to run in linear time. */
+import type { Redaction } from '../../../contract/api/shares.ts'
+import { VivimError } from '../../../contract/errors.ts'
+
+export interface Span {
+  kind: Redaction['kind']
+  start: number
+  end: number
+}
+
+const secretName = String.raw`(?:password|passwd|passphrase|pwd|_pass|secret|token|(?:api|access|secret|private|account)[_ -]?key)`
+const assigned = String.raw`${secretName}\\?["'*]{0,2}(?:[ \t]{0,20}(?:=>|:=|[:=])| is:?)\*{0,2}[ \t]{0,20}`
+
+/** Secrets that secretlint misses. If a pattern has a group, only the group is redacted. */
+const secretPatterns = [
+  /\b(?:AKIA|ASIA)[A-Z0-9]{16}\b/dg,
+  /\bAIza[\w-]{35,}/dg,
+  /(?<![\w-])eyJ[\w-]{8,}\.[\w-]{2,}\.[\w-]*/dg,
+  /(?<![\w-])(?:sk-|[sr]k_(?:live|test)_|gh[opusr]_|github_pat_|glpat-|xox[a-z]-|xai-|pplx-|gsk_|ya29\.)[\w-]{16,}/dg,
+  /\b(?:Bearer|Authorization: (?:Basic|Token)) ([\w.~+/=-]{16,})/dgi,
+  /:\/\/[^\s:/@]{0,100}:([^\s/@]{1,200})@/dg,
+  // A key without its last line is redacted to the end of its field.
+  /-----BEGIN [A-Z ]{0,20}PRIVATE KEY(?: BLOCK)?-----(?:(?:(?!-----)[^\0]){0,20000}-----END [A-Z ]{1,40}-----|[\w+/=\\\s]*)/dg,
+  // The keys of VIVIM's own share links.
+  /\/s\/[a-z2-7]{26}#([\w-]{43})/dg,
+  new RegExp(String.raw`${assigned}\\?["'\`](?![$<{])([^"'\`\n\0]{4,500}?)\\?["'\`]`, 'dgi'),
+  // An unquoted value needs a digit or symbol, which tells it from prose and identifiers.
+  new RegExp(String.raw`${assigned}(?![$<{=])(?=[\w.-]{0,200}[\d!@#$%^&+/])([^\s\0"'\`,;()]{5,}[^\s\0"'\`,;().])`, 'dgi'),
+  /(?:PASSWORD|PASSWD|_PASS|SECRET|TOKEN|_KEY)=(?![$<{=])([^\s\0"'`]{4,})/dg,
+  /(?:password|passphrase): {1,20}(?!string\b|String\b|required\b)([A-Za-z_-]{6,200})(?=[\r\n\0]|$)/dgi,
+]
+/** Scripts without word spaces are excluded, or the whole sentence around an address would match. */
+const letter = String.raw`\p{sc=Latin}\p{sc=Cyrillic}\p{sc=Greek}`
+const emailPattern = new RegExp(
+  String.raw`(?<![${letter}\d])[${letter}\d][${letter}\d._%+'\\-]{0,63}(?:@|%40)(?:[${letter}\d-]{1,63}\.){1,8}[${letter}]{2,24}`,
+  'dgu',
+)
+/** Catches numbers in a familiar layout that libphonenumber considers unassigned. */
+const phonePattern = /(?<![\w.-])(?:\+1[ .-]?)?(?:\(\d{3}\) ?|\d{3}[.-])\d{3}[.-]\d{4}(?![\w-])/dg
+
+export const matchSpans = (text: string, pattern: RegExp, kind: Span['kind']): Span[] =>
+  Array.from(text.matchAll(pattern), (match) => {
+    const [start, end] = match.indices?.[1] ?? [match.index, match.index + match[0].length]
+    return { kind, start, end }
+  })
+
+async function lintSecrets(content: string): Promise<Span[]> {
+  const [{ lintSource }, preset, { secretLintProfiler }] = await Promise.all([
+    import('@secretlint/core'),
+    import('@secretlint/secretlint-rule-preset-recommend'),
+    import('@secretlint/profiler'),
+  ])
+  // The profiler would keep the timing marks of every run.
+  secretLintProfiler.setEnabled(false)
+  // The preset's filter rule would let a "secretlint-disable" comment in the text turn scanning off.
+  const rules = preset.rules.filter(({ meta }) => meta.type === 'scanner').map((rule) => ({ id: rule.meta.id, rule }))
+  const { messages } = await lintSource({
+    source: { content, filePath: 'share.txt', ext: '.txt', contentType: 'text' },
+    options: { config: { rules }, noPhysicFilePath: true },
+  })
+  // Some rules report a range that ends inside the secret.
+  return messages.map(({ range: [start, end] }) => ({
+    kind: 'secret',
+    start,
+    end: end + (/^[\w+/=-]*/.exec(content.slice(end, end + 500))?.[0].length ?? 0),
+  }))
+}
+
+async function findPhones(text: string, region: string | undefined): Promise<Span[]> {
+  const { findPhoneNumbersInText, isSupportedCountry } = await import('libphonenumber-js')
+  const country = region ?? new Intl.Locale(new Intl.DateTimeFormat().resolvedOptions().locale).region ?? 'US'
+  if (region && !isSupportedCountry(region)) throw new VivimError('bad-request', 'region: not a known country code.')
+  const found = findPhoneNumbersInText(text, { ...(isSupportedCountry(country) && { defaultCountry: country }), extended: true })
+  return found
+    .filter(({ number, startsAt, endsAt }) => {
+      const written = text.slice(startsAt, endsAt)
+      // Digits alone, such as 2147483647, are a phone number only with a trunk prefix or a label.
+      const labelled = /(?:phone|tel|call|mobile|cell|fax|whatsapp)\D{0,20}$/i.test(
+        text.slice(Math.max(0, startsAt - 30), startsAt),
+      )
+      return labelled || written.startsWith('+') || (number.isValid() && !/^(?:[1-9]\d*|\d+\.\d+)$/.test(written))
+    })
+    .map(({ startsAt, endsAt }) => ({ kind: 'phone', start: startsAt, end: endsAt }))
+}
+
+/** Spans may overlap. `region` defaults to the system's country. */
+export const detect = async (text: string, region: string | undefined): Promise<Span[]> => [
+  ...(await lintSecrets(text.replaceAll('\0', '\n'))),
+  ...secretPatterns.flatMap((pattern) => matchSpans(text, pattern, 'secret')),
+  ...matchSpans(text, emailPattern, 'email'),
+  ...(await findPhones(text, region)),
+  ...matchSpans(text, phonePattern, 'phone'),
+]

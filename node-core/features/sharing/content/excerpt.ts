@@ -1,0 +1,43 @@
+/** The start of a post, small enough to travel in a message and to list in a feed. */
+import type { PostContent, PostUnit } from '../../../contract/post.ts'
+
+const EXCERPT_BYTES = 20_000
+const sizeOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value))
+export const clip = (text: string, length: number): string =>
+  text.length <= length ? text : `${text.slice(0, length).replace(/[\ud800-\udbff]$/, '')}…`
+
+function shortened({ title, comment, warning, model, quote, attachments }: PostContent, length: number): PostContent {
+  return {
+    ...(title && { title: clip(title, length) }),
+    ...(comment && { comment: clip(comment, length * 10) }),
+    ...(warning && { warning: clip(warning, length) }),
+    ...(model && { model: clip(model, length) }),
+    ...(quote && { quote: { ...quote, text: clip(quote.text, length) } }),
+    units: [],
+    attachments: attachments.map((file) => ({
+      ...file,
+      name: clip(file.name, length),
+      ...(file.alt && { alt: clip(file.alt, length) }),
+    })),
+  }
+}
+
+const clipUnit = (unit: PostUnit): PostUnit => ({
+  ...unit,
+  text: clip(unit.text, 1000),
+  ...(unit.code && { code: clip(unit.code, 1000) }),
+})
+
+export function excerptOf(whole: PostContent): { content: PostContent; truncated: boolean } {
+  if (sizeOf(whole) <= EXCERPT_BYTES) return { content: whole, truncated: false }
+  let content: PostContent = { ...whole, units: [] }
+  for (let length = 1024; length >= 1 && sizeOf(content) > EXCERPT_BYTES; length /= 2) content = shortened(whole, length)
+  let left = EXCERPT_BYTES - sizeOf(content)
+  for (const unit of whole.units) {
+    const fitting = [unit, clipUnit(unit)].find((candidate) => sizeOf(candidate) < left)
+    if (fitting) content.units.push(fitting)
+    if (fitting !== unit) break
+    left -= sizeOf(unit) + 1
+  }
+  return { content, truncated: true }
+}

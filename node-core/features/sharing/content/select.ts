@@ -1,0 +1,101 @@
+/** Reads the chosen units from the library as the reader shows them, with the user's edits. */
+import type { z } from 'zod'
+import type { unit } from '../../../contract/api/conversations.ts'
+import type { Api } from '../../../contract/api/index.ts'
+import type { ShareSource } from '../../../contract/api/shares.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import type { ConversationId, Cursor, MessageId, UnitId } from '../../../contract/ids.ts'
+import { type Call, Encoded, type Handlers, type Output } from '../../../contract/method.ts'
+import { postLimits } from '../../../contract/post.ts'
+import { versionOf, withTrailingSpaceOf } from '../../../contract/unit-version.ts'
+
+export type Unit = z.output<typeof unit>
+export type LibraryReads = Pick<Handlers<Api>, 'conversations.get' | 'conversations.units' | 'units.get' | 'notes.list'>
+export type AccountCall = Call<Api['units.get']>
+type Note = Output<Api['notes.list']>['items'][number]
+
+const decoded = <T>(answer: T | Encoded): T =>
+  answer instanceof Encoded ? JSON.parse(Buffer.from(answer.json).toString()) : answer
+const conversationOf = (id: string): ConversationId => id.slice(0, 26) as ConversationId
+
+async function* pages<T>(
+  read: (cursor: Cursor | undefined) => Promise<{ items: T[]; next: Cursor | null } | Encoded>,
+): AsyncIterable<T> {
+  let cursor: Cursor | undefined
+  do {
+    const page = decoded(await read(cursor))
+    yield* page.items
+    cursor = page.next ?? undefined
+  } while (cursor)
+}
+
+/** The choices that a unit needs. `head` is the first unit of its message. */
+function requiredChoices({ role, kind, file }: Unit, head: Unit): NonNullable<ShareSource['include']> {
+  const choices: ShareSource['include'] = []
+  if (role === 'system') choices.push('system')
+  if (kind === 'reasoning') choices.push('reasoning')
+  // Generated images arrive as tool messages, but are part of the answer.
+  else if (['tool-call', 'tool-result', 'unknown'].includes(kind) || (role === 'tool' && file?.kind !== 'image'))
+    choices.push('tools')
+  else if (head.folded && role !== 'system' && role !== 'tool') choices.push(role === 'user' ? 'system' : 'tools')
+  if (head.hidden) choices.push('hidden')
+  return choices
+}
+
+/** Errors: `not-found`, `too-large`. */
+export async function selectUnits(
+  library: LibraryReads,
+  call: AccountCall,
+  { items = [], leaf, include = [] }: ShareSource,
+): Promise<{ units: Unit[]; omitted: number; title: string | undefined }> {
+  const chosen = new Map<string, Unit>()
+  let omitted = 0
+  const add = (one: Unit, { model }: Unit): void => {
+    chosen.set(one.id, { ...one, model })
+    if (chosen.size > postLimits.units) throw new VivimError('too-large', `A share can hold ${postLimits.units} units.`)
+  }
+  const getUnit = async (id: string): Promise<Unit> => decoded(await library['units.get']({ unit: id as UnitId }, call))
+
+  async function addPath(conversation: ConversationId, message: MessageId | undefined): Promise<void> {
+    const path = {
+      conversation,
+      limit: 200,
+      start: message,
+      leaf: message ?? (leaf?.startsWith(conversation) ? leaf : undefined),
+    }
+    let head: Unit | undefined
+    for await (const one of pages((cursor) => library['conversations.units']({ ...path, cursor }, call))) {
+      if (message && one.message !== message) return
+      if (head?.message !== one.message) head = one
+      if (requiredChoices(one, head).every((choice) => include.includes(choice))) add(one, head)
+      else omitted++
+    }
+  }
+
+  for (const item of new Set(items)) {
+    const [conversation, message, index] = item.split('-')
+    if (index) add(await getUnit(item), await getUnit(`${conversation}-${message}-0`))
+    else await addPath(conversationOf(item), message ? (item as MessageId) : undefined)
+  }
+  const conversations = [...new Set(items.map(conversationOf))]
+  const notes: Note[] = []
+  for (const target of conversations)
+    for await (const note of pages((cursor) => library['notes.list']({ target, cursor, limit: 200 }, call)))
+      if (note.edits) notes.push(note)
+  const edits = Map.groupBy(notes, ({ target }) => target)
+  const units = [...chosen.values()].map((one): Unit => {
+    const version = versionOf(one.text, edits.get(one.id) ?? [])
+    if (!version) return one
+    // `code` still holds the original. An edited block is rendered from its Markdown, fences included.
+    const code = one.code === one.text ? version.text : undefined
+    return {
+      ...one,
+      text: withTrailingSpaceOf(one.text, version.text),
+      code,
+      kind: one.kind === 'code' && !code ? 'prose' : one.kind,
+    }
+  })
+  const [conversation] = conversations
+  const title = conversation && decoded(await library['conversations.get']({ conversation }, call)).title
+  return { units, omitted, title: title ?? undefined }
+}

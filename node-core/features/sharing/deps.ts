@@ -1,0 +1,20 @@
+import type { Delivery } from '../../network/delivery/index.ts'
+import type { Circles } from '../circles/index.ts'
+import type { FeatureContext } from '../feature.ts'
+import type { Notifications } from '../notifications/index.ts'
+import type { People } from '../people/index.ts'
+import type { LibraryReads } from './content/select.ts'
+import type { PostStore } from './types.ts'
+
+export interface SharingDeps {
+  delivery: Delivery
+  people: People
+  notifications: Notifications
+  circles: Circles
+  library: LibraryReads
+}
+
+/** Shared by the modules of this feature. */
+export interface SharingContext extends FeatureContext, SharingDeps {
+  posts(): PostStore
+}

@@ -1,0 +1,177 @@
+/** Creates and changes the account's shares. Nothing here sends anything: the publisher does. */
+import { isDeepStrictEqual } from 'node:util'
+import type { PolicyInput, ShareSource } from '../../contract/api/shares.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import type { ConsentRule, Policy } from '../../contract/policy.ts'
+import { type PostContent, textOf } from '../../contract/post.ts'
+import { scopedId } from '../../crypto/scoped-id.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { circleEpochs, findStakeholders, hasAudience, ownerOnly, resolvePolicy } from './audience.ts'
+import { type Composed, compose } from './content/compose.ts'
+import { clip, excerptOf } from './content/excerpt.ts'
+import { type AccountCall, selectUnits } from './content/select.ts'
+import type { SharingContext } from './deps.ts'
+import { postIdOf } from './messages.ts'
+import { newKey, type OpenPackage, readBlob, storePackage } from './packages.ts'
+import { markDue } from './publisher.ts'
+import { isWithin } from './rules.ts'
+import { type Snapshot, type StoredShare, shares } from './store.ts'
+
+const MAX_DRAFTS = 200
+
+export interface ShareChange extends ShareSource {
+  policy?: PolicyInput | undefined
+  rule?: ConsentRule | undefined
+  digest?: string | undefined
+  draft: boolean
+}
+
+const definedFields = (source: ShareSource): ShareSource =>
+  Object.fromEntries(Object.entries(source).filter(([, value]) => value !== undefined))
+
+async function quoteOf(context: SharingContext, account: Did, id: string): Promise<PostContent['quote']> {
+  const post = await context.posts().get(account, id)
+  if (!post) throw new VivimError('not-found', 'The quoted post is gone.')
+  if (post.author !== account && !post.permissions.quote) throw new VivimError('forbidden', 'The author does not allow quoting.')
+  return {
+    id,
+    author: post.author,
+    text: clip(post.content.warning ?? textOf(post.content), 500),
+    ...(post.url && { url: post.url }),
+  }
+}
+
+/** Builds the content for `given`, or for an edit of `old`. An edit keeps the same units unless it selects again. */
+export async function prepare(
+  context: SharingContext,
+  call: AccountCall,
+  given: ShareSource,
+  old?: Snapshot,
+): Promise<Composed & Pick<Snapshot, 'source' | 'selection'> & { omitted: number }> {
+  const source = { ...old?.source, ...definedFields(given) }
+  const pinned = given.items || given.leaf || given.include ? undefined : old?.selection
+  const selected = await selectUnits(context.library, call, source)
+  const units = selected.units.slice(0, pinned?.count)
+  const hash = scopedId('selection', ...units.map(({ id, text, file }) => `${id} ${file?.blob} ${text}`))
+  if (pinned && pinned.hash !== hash) throw new VivimError('conflict', 'The conversation has changed. Select the content again.')
+  const { title } = pinned ?? selected
+  const quote =
+    source.quote === old?.source.quote || !source.quote ? old?.content.quote : await quoteOf(context, call.account, source.quote)
+  const composed = await compose({ units, title, quote, readBlob: (id) => readBlob(context, call.account, id) }, source)
+  return { ...composed, source, selection: { count: units.length, hash, title }, omitted: selected.omitted }
+}
+
+async function takeSnapshot(
+  context: SharingContext,
+  call: AccountCall,
+  { id, created, snapshot: old }: StoredShare,
+  given: ShareSource,
+): Promise<Snapshot> {
+  if (old && Object.keys(definedFields(given)).length === 0) return old
+  const { content, bodies, digest, source, selection } = await prepare(context, call, given, old)
+  if (content.units.length === 0 && !content.comment) throw new VivimError('bad-request', 'There is nothing to share.')
+  if (old?.digest === digest) return { ...old, source, selection }
+  const profile = await context.people.profileOf(call.account)
+  const author = profile && { name: profile.name, handle: profile.handle }
+  const ref = await storePackage(context, call.account, id, { content, files: bodies, author, published: created })
+  return {
+    time: Math.max(context.clock.now(), (old?.time ?? 0) + 1),
+    source,
+    selection,
+    digest,
+    ...excerptOf(content),
+    package: ref,
+  }
+}
+
+async function partiesOf(
+  context: SharingContext,
+  account: Did,
+  source: ShareSource,
+  content: PostContent,
+  rule: ConsentRule,
+  old: StoredShare,
+): Promise<Pick<StoredShare, 'stakeholders' | 'mentions'>> {
+  const found = await findStakeholders(context, account, source, content)
+  const unreachable = found.find(({ reachable }) => !reachable)
+  if (unreachable && rule !== 'author')
+    throw new VivimError(
+      'conflict',
+      `${unreachable.who} has no reachable VIVIM node and cannot consent. Redact that person instead.`,
+    )
+  const stakeholders = found.flatMap(({ person, reason }) => (person && isDid(person.id) ? { id: person.id, reason } : []))
+  // A failed look-up may be an earlier stakeholder whose node is offline. Their objection must not vanish.
+  const unconfirmed = found.some(({ person }) => !person) ? old.stakeholders.filter(({ reason }) => reason === 'mentioned') : []
+  return {
+    stakeholders: [...stakeholders, ...unconfirmed.filter(({ id }) => !stakeholders.some((one) => one.id === id))],
+    mentions: found.flatMap(({ person, reason }) => (person && reason !== 'co-owner' ? person.id : [])),
+  }
+}
+
+function blankShare(context: SharingContext, account: Did): StoredShare {
+  const key = toBase32(context.random(16))
+  return {
+    ...{ id: postIdOf(account, key), key, created: context.clock.now(), draft: true, linkKey: newKey(context) },
+    ...{ policy: ownerOnly, askedPolicy: ownerOnly, epochs: {}, rule: 'author', stakeholders: [], mentions: [] },
+  }
+}
+
+async function checkSendable(context: SharingContext, account: Did, policy: Policy): Promise<void> {
+  await context.people.requireProfile(account)
+  if (!hasAudience(policy)) throw new VivimError('bad-request', 'Choose an audience: the public, a circle, a person or a link.')
+  if ((policy.expires ?? Infinity) <= context.clock.now()) throw new VivimError('bad-request', 'The expiry time is in the past.')
+}
+
+/** Creates a share, or changes `existing`. Returns its id. */
+export async function saveShare(
+  context: SharingContext,
+  open: OpenPackage,
+  call: AccountCall,
+  change: ShareChange,
+  existing?: StoredShare,
+): Promise<string> {
+  const { account } = call
+  const { policy: givenPolicy, rule: givenRule, digest, draft, ...source } = change
+  const records = context.records(account)
+  const old = existing ?? blankShare(context, account)
+  const { id } = old
+  if (!existing && draft && (await records.count(shares, 'draft')) >= MAX_DRAFTS)
+    throw new VivimError('too-large', `There are ${MAX_DRAFTS} drafts. Send or discard some.`)
+  const policy = await resolvePolicy(context, account, old.policy, givenPolicy)
+  if (old.draft && !draft) await checkSendable(context, account, policy)
+  const epochs = await circleEpochs(context, account, policy, old.draft ? {} : old.epochs)
+  const snapshot = await takeSnapshot(context, call, old, source)
+  if (digest && digest !== snapshot.digest)
+    throw new VivimError('conflict', 'The content differs from the preview. Preview it again.')
+  const rule = givenRule ?? (source.stakeholders?.length && !old.snapshot?.source.stakeholders?.length ? 'unanimous' : old.rule)
+  const sameTerms = !old.draft && snapshot.digest === old.snapshot?.digest && rule === old.rule
+  const share: StoredShare = {
+    ...{ ...old, draft, policy, epochs, snapshot, rule },
+    askedPolicy: sameTerms && isWithin(policy, old.askedPolicy) ? old.askedPolicy : policy,
+    // Turning a link off and on again must not revive the old link.
+    linkKey: old.policy.link ? old.linkKey : newKey(context),
+  }
+  // A draft's mentions are not looked up: the look-up itself would send text to a host that the draft's writer chose.
+  if (!draft && (!sameTerms || source.stakeholders)) {
+    const { content } = snapshot.truncated ? await open(account, { id, author: account }, snapshot.package) : snapshot
+    Object.assign(share, await partiesOf(context, account, snapshot.source, content, rule, old))
+  }
+  await records.update(async (batch) => {
+    if (!isDeepStrictEqual(await batch.get(shares, id), existing))
+      throw new VivimError('conflict', 'The share was changed meanwhile.')
+    batch.put(shares, id, share)
+    if (!draft) markDue(context, batch, id)
+  })
+  return id
+}
+
+/** Erases the content and its key. The rest stays, so that the revocation wins over a concurrent edit. */
+export const revokeShare = (context: SharingContext, account: Did, id: string): Promise<void> =>
+  context.records(account).update(async (batch) => {
+    const share = await batch.get(shares, id)
+    if (!share) throw new VivimError('not-found')
+    if (share.draft) return batch.delete(shares, id)
+    batch.put(shares, id, { ...share, snapshot: undefined })
+    markDue(context, batch, id)
+  })

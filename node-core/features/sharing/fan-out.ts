@@ -1,0 +1,117 @@
+/** Compares who should have a share with who was sent it, and queues the difference. */
+import { VivimError } from '../../contract/errors.ts'
+import { actions, type Permissions } from '../../contract/policy.ts'
+import { NONCE_BYTES, sealBox } from '../../contract/share-package.ts'
+import { scopedId } from '../../crypto/scoped-id.ts'
+import type { Roster } from '../circles/index.ts'
+import type { RecordBatch, RecordReader } from '../records/index.ts'
+import { type Access, ignoringViews, postOf, stateOf, viewerOf } from './access.ts'
+import type { SharingContext } from './deps.ts'
+import { groupPurpose, postDelete, postDirect, postGroup, postPublish, postUpdate, wirePost } from './messages.ts'
+import { needsPackage, readBlob } from './packages.ts'
+import { canonicalPolicy, permissionsOf } from './rules.ts'
+import { type Progress, type Snapshot, sentPages } from './store.ts'
+
+/** Fits a record even if every recipient has the longest possible id. */
+const RECIPIENTS_PER_PAGE = 100
+const INLINE_PACKAGE_BYTES = 128 * 1024
+const MAX_TRACKED_MESSAGES = 2000
+
+interface Recipient {
+  id: string
+  /** The circle through which the recipient gets the post, if any. */
+  roster: Roster | undefined
+  permissions: Permissions
+  /** Recipients with the same variant get the same message. */
+  variant: string
+}
+
+export const sentTo = async (records: RecordReader, share: string): Promise<Map<string, string>> =>
+  new Map((await records.all(sentPages, share)).flatMap(({ value }) => value.recipients))
+
+async function saveSent(batch: RecordBatch, share: string, sent: ReadonlyMap<string, string>): Promise<void> {
+  for (const { key } of await batch.all(sentPages, share)) batch.delete(sentPages, key)
+  const entries = [...sent]
+  for (let at = 0; at < entries.length; at += RECIPIENTS_PER_PAGE)
+    batch.put(sentPages, `${share}/${at}`, { share, recipients: entries.slice(at, at + RECIPIENTS_PER_PAGE) })
+}
+
+async function audienceOf(context: SharingContext, access: Access, sent: Iterable<string>): Promise<Recipient[]> {
+  const { account, share, rosters } = access
+  const candidates = new Set<string>(
+    share.policy.public
+      ? [...(await context.people.followers(account)), ...share.mentions, ...sent]
+      : [...share.policy.people, ...rosters.flatMap(({ members }) => [...members.keys()])],
+  )
+  candidates.delete(account)
+  const audience: Recipient[] = []
+  for (const id of candidates) {
+    const permissions = permissionsOf(ignoringViews(access), await viewerOf(context, access, id))
+    const roster = rosters.find(({ members }) => members.has(id))
+    const variant = `${roster?.id ?? ''}:${actions.map((action) => Number(permissions[action])).join('')}`
+    if (permissions.view) audience.push({ id, roster, permissions, variant })
+  }
+  return audience
+}
+
+async function sendPost(
+  context: SharingContext,
+  batch: RecordBatch,
+  access: Access,
+  snapshot: Snapshot,
+  { roster, permissions, to, isUpdate }: Recipient & { to: string[]; isUpdate: boolean },
+): Promise<string> {
+  const { delivery } = context
+  const { account } = access
+  const post = wirePost.parse(postOf(access, snapshot, permissions))
+  if (post.audience === 'public') return delivery.send(batch, account, isUpdate ? postUpdate : postPublish, post, to)
+  const fits = post.package && needsPackage(post) && post.package.size <= INLINE_PACKAGE_BYTES
+  const inline = fits ? await readBlob(context, account, snapshot.package.blob) : undefined
+  if (!roster) return delivery.send(batch, account, postDirect, { post, ...(inline && { inline }) }, to)
+  const { id: circle, epoch, version: epochNumber } = roster
+  const key = epoch && (await context.circles.epochKey(account, circle, epoch))
+  if (!epoch || !key) throw new VivimError('unavailable', 'The circle’s key has not synced yet.')
+  const sealed = await sealBox(key, groupPurpose(circle, account), Buffer.from(JSON.stringify(post)), context.random(NONCE_BYTES))
+  return delivery.send(batch, account, postGroup, { circle, epoch, epochNumber, sealed, ...(inline && { inline }) }, to)
+}
+
+/** Returns the new progress. `revision` is used if anything is sent. */
+export async function fanOut(context: SharingContext, batch: RecordBatch, access: Access, revision: number): Promise<Progress> {
+  const { account, share, progress: before } = access
+  const { policy } = share
+  const snapshot = stateOf(access) === 'active' ? share.snapshot : undefined
+  const edition = snapshot ? scopedId('edition', snapshot.package.blob, JSON.stringify(canonicalPolicy(policy))) : ''
+  const edited = edition !== before.edition
+  const sent = await sentTo(batch, share.id)
+  const audience = snapshot ? await audienceOf(context, access, sent.keys()) : []
+  const staying = new Set(audience.map(({ id }) => id))
+  const dropped = [...sent.keys()].filter((id) => !staying.has(id))
+  if (edited) for (const id of sent.keys()) sent.set(id, '')
+  // A circle without a current key waits: its member list may lack a removal.
+  const due = audience.filter(({ id, variant, roster }) => sent.get(id) !== variant && (!roster || roster.epoch))
+  if (!edited && dropped.length + due.length === 0) return before
+
+  const isPublic = !!snapshot && policy.public && policy.permissions.view
+  const staysPublic = isPublic && before.isPublic
+  // Fediverse servers ignore an update to a post that they never got, so a public post's first message stays queued.
+  const cancels = edited && !staysPublic
+  if (cancels) for (const message of before.messages) await context.delivery.cancel(batch, message)
+  const progress: Progress = {
+    ...before,
+    ...{ revision, edition, isPublic },
+    published: before.published ?? access.facts.now,
+    circles: snapshot ? policy.circles : [],
+    messages: cancels ? [] : before.messages.slice(-MAX_TRACKED_MESSAGES),
+  }
+  if (dropped.length > 0) context.delivery.send(batch, account, postDelete, { key: share.key, revision }, dropped)
+  for (const group of Map.groupBy(due, ({ id, variant }) => `${variant} ${sent.has(id)}`).values()) {
+    const [first] = group
+    if (!first || !snapshot) continue
+    const message = { ...first, to: group.map(({ id }) => id), isUpdate: staysPublic && sent.has(first.id) }
+    progress.messages.push(await sendPost(context, batch, { ...access, progress }, snapshot, message))
+  }
+  for (const id of dropped) sent.delete(id)
+  for (const { id, variant } of due) sent.set(id, variant)
+  await saveSent(batch, share.id, sent)
+  return progress
+}

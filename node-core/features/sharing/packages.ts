@@ -1,0 +1,102 @@
+/** Stores, fetches and opens packages. A fetched package is an unreferenced blob, which is swept after a day unless it is kept. */
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { LRUCache } from 'lru-cache'
+import { inertTypes } from '../../contract/api/store.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { BlobId, Did } from '../../contract/ids.ts'
+import type { Download } from '../../contract/method.ts'
+import { type PackageRef, postLimits, type StoredPost } from '../../contract/post.ts'
+import { NONCE_BYTES, openPackage, type SharePackage, sealPackage } from '../../contract/share-package.ts'
+import { createLocks } from '../cache/index.ts'
+import type { SharingContext } from './deps.ts'
+import { postPiece } from './messages.ts'
+
+export const PIECE_BYTES = 512 * 1024
+
+export const needsPackage = ({ truncated, content }: Pick<StoredPost, 'truncated' | 'content'>): boolean =>
+  !!truncated || content.attachments.length > 0
+export const newKey = ({ random }: SharingContext): string => Buffer.from(random(32)).toString('base64url')
+
+/** Error: `too-large` for a blob that no share could hold. */
+export async function readBlob({ blobs }: SharingContext, account: Did, id: BlobId): Promise<Buffer | undefined> {
+  const size = await blobs.size(account, id)
+  if (size === undefined) return undefined
+  if (size > postLimits.packageBytes) throw new VivimError('too-large', 'A share can hold 32 MiB. Leave out the attachments.')
+  return buffer(blobs.read(account, id))
+}
+
+export async function storePackage(
+  context: SharingContext,
+  account: Did,
+  id: string,
+  contents: SharePackage,
+): Promise<PackageRef> {
+  const key = newKey(context)
+  const stored = await context.blobs.put(
+    account,
+    Readable.from([await sealPackage(id, key, contents, context.random(NONCE_BYTES))]),
+  )
+  return { blob: stored.id, size: stored.size, key }
+}
+
+export const downloadOf = (bytes: Uint8Array, mime: string, filename: string): Download => ({
+  mediaType: inertTypes.find((type) => type === mime) ?? 'application/octet-stream',
+  size: bytes.length,
+  filename,
+  open: (range) => Readable.from([bytes.subarray(range?.start, range?.end)]),
+})
+
+export function fileOf({ content, files }: Pick<SharePackage, 'content' | 'files'>, index: number): Download | undefined {
+  const [attachment, bytes] = [content.attachments[index], files[index]]
+  return attachment && bytes && downloadOf(bytes, attachment.mime, attachment.name)
+}
+
+/** Errors: `package-invalid`, `blob-awaited`, and those of a request to the author. */
+export type OpenPackage = (
+  account: Did,
+  post: { id: string; author: string },
+  ref: PackageRef,
+  inline?: Uint8Array,
+) => Promise<SharePackage>
+
+export function createPackageReader(context: SharingContext, signal: AbortSignal): OpenPackage {
+  // Spares decrypting a whole package for each of its images.
+  const recent = new LRUCache<string, SharePackage>({ maxSize: postLimits.packageBytes, ttl: 60_000, ttlAutopurge: true })
+  const exclusive = createLocks()
+
+  async function download(account: Did, author: string, id: string, { blob, size }: PackageRef): Promise<Uint8Array> {
+    if (author === account) throw new VivimError('blob-awaited')
+    const pieces: Uint8Array[] = []
+    for (let offset = 0; offset < size; offset += PIECE_BYTES) {
+      const { bytes } = await context.delivery.request(account, author, postPiece, { id, blob, offset }, signal)
+      if (bytes.length !== Math.min(PIECE_BYTES, size - offset)) throw new VivimError('package-invalid')
+      pieces.push(bytes)
+    }
+    return Buffer.concat(pieces)
+  }
+
+  const load: OpenPackage = async (account, { id, author }, ref, inline) => {
+    try {
+      const local = await readBlob(context, account, ref.blob)
+      if (local?.length === ref.size) return await openPackage(id, ref.key, local)
+    } catch (error) {
+      // The sender chose the blob id. Not fetching would reveal that this account holds that file.
+      if (!isVivimError(error, 'package-invalid', 'too-large')) throw error
+    }
+    const bytes = inline ?? (await download(account, author, id, ref))
+    const opened = await openPackage(id, ref.key, bytes)
+    const stored = await context.blobs.put(account, Readable.from([bytes]))
+    if (stored.id !== ref.blob || stored.size !== ref.size) throw new VivimError('package-invalid')
+    return opened
+  }
+
+  return (account, post, ref, inline) => {
+    const name = [account, post.id, ref.blob, ref.key].join()
+    return exclusive(name, async () => {
+      const opened = recent.get(name) ?? (await load(account, post, ref, inline))
+      if (!recent.has(name)) recent.set(name, opened, { size: ref.size })
+      return opened
+    })
+  }
+}

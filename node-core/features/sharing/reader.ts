@@ -1,0 +1,75 @@
+/** Reads the whole content and the files of any post: own, received, or waiting for the account's consent. */
+import { LRUCache } from 'lru-cache'
+import type { shares as methods } from '../../contract/api/shares.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import type { PackageRef, StoredPost } from '../../contract/post.ts'
+import type { Offers } from '../circles/index.ts'
+import type { SharingContext } from './deps.ts'
+import { postView } from './messages.ts'
+import { downloadOf, fileOf, needsPackage, type OpenPackage } from './packages.ts'
+import { type ReceivedRequest, shares } from './store.ts'
+import type { FetchMedia, Sharing } from './types.ts'
+
+type Openable = Pick<StoredPost, 'id' | 'author' | 'content' | 'truncated' | 'limited' | 'package'>
+interface PostReader extends Pick<Sharing, 'open' | 'setMediaFetcher'> {
+  handlers: Pick<Handlers<typeof methods>, 'posts.open' | 'posts.file'>
+}
+
+export function createPostReader(
+  context: SharingContext,
+  openPackage: OpenPackage,
+  requests: Offers<ReceivedRequest>,
+): PostReader {
+  let fetchMedia: FetchMedia | undefined
+  /** The key from a counted view is never stored. It stays in memory just long enough to load the files. */
+  const viewing = new LRUCache<string, PackageRef>({ max: 100, ttl: 10 * 60_000 })
+
+  async function find(account: Did, id: string, review: boolean | undefined): Promise<Openable> {
+    if (review) {
+      const request = await requests.get(account, id)
+      if (!request) throw new VivimError('not-found')
+      return { ...request, author: request.from }
+    }
+    const own = await context.records(account).get(shares, id)
+    if (own?.snapshot) return { ...own.snapshot, id, author: account }
+    const post = own ? undefined : await context.posts().get(account, id)
+    if (!post || (post.expires ?? Infinity) <= context.clock.now()) throw new VivimError('not-found')
+    return post
+  }
+
+  async function open(account: Did, post: Openable): ReturnType<Sharing['open']> {
+    if (post.limited) {
+      const ref = await context.delivery.request(account, post.author, postView, { id: post.id })
+      viewing.set(`${account}/${post.id}`, ref)
+      return openPackage(account, post, ref)
+    }
+    return post.package && needsPackage(post) ? openPackage(account, post, post.package) : { content: post.content, files: [] }
+  }
+
+  return {
+    open,
+    setMediaFetcher(fetcher) {
+      fetchMedia = fetcher
+    },
+    handlers: {
+      async 'posts.open'({ post: id, review }, { account }) {
+        const post = await find(account, id, review)
+        return (post.truncated || post.limited ? await open(account, post) : post).content
+      },
+      async 'posts.file'({ post: id, index, review }, { account }) {
+        const post = await find(account, id, review)
+        const remote = post.content.attachments[index]
+        if (remote?.url && fetchMedia) {
+          const { bytes, mime } = await fetchMedia(account, remote.url)
+          return downloadOf(bytes, mime, remote.name)
+        }
+        const ref = post.limited ? viewing.get(`${account}/${id}`) : post.package
+        const file = ref && fileOf(await openPackage(account, post, ref), index)
+        if (!file) throw new VivimError('not-found')
+        return file
+      },
+    },
+  }
+}

@@ -1,0 +1,87 @@
+/** Assembles the sharing feature. See docs/sharing.md. */
+import type { shares as methods } from '../../contract/api/shares.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { createOffers } from '../circles/index.ts'
+import type { Feature, FeatureContext } from '../feature.ts'
+import { createHomeTask } from '../home-task.ts'
+import { ignoringViews, loadAccess, viewerOf } from './access.ts'
+import { consentHandlers, receiveAnswers } from './consent.ts'
+import type { SharingContext, SharingDeps } from './deps.ts'
+import { sentTo } from './fan-out.ts'
+import { shareHandlers } from './handlers.ts'
+import { postFetch } from './messages.ts'
+import { createPackageReader, fileOf } from './packages.ts'
+import { createPublisher } from './publisher.ts'
+import { createPostReader } from './reader.ts'
+import { receivedPost, receivePosts } from './receive.ts'
+import { decide } from './rules.ts'
+import { answerRequests, linkRoutes, visiblePost } from './serve.ts'
+import { consentRequests, progresses } from './store.ts'
+import type { PostStore, Sharing } from './types.ts'
+
+export function createSharing(base: FeatureContext, deps: SharingDeps): Sharing & Feature<typeof methods> {
+  const { delivery, circles, people } = deps
+  let postStore: PostStore | undefined
+  const context: SharingContext = {
+    ...base,
+    ...deps,
+    posts() {
+      if (!postStore) throw new VivimError('unavailable')
+      return postStore
+    },
+  }
+  const stopping = new AbortController()
+  const openPackage = createPackageReader(context, stopping.signal)
+  const publish = createPublisher(context)
+  const requests = createOffers(context, people, consentRequests)
+  const reader = createPostReader(context, openPackage, requests)
+  const task = createHomeTask(context, { name: 'publishing shares', isHome: (account) => delivery.isHome(account), run: publish })
+  const downloadsDone = receivePosts(context, openPackage, stopping.signal)
+  receiveAnswers(context, publish)
+  answerRequests(context)
+  circles.onChange(publish)
+
+  return {
+    ...task,
+    ...reader,
+    handlers: { ...shareHandlers(context, openPackage, publish), ...consentHandlers(context, requests), ...reader.handlers },
+    routes: linkRoutes(context),
+    async stop() {
+      stopping.abort()
+      await Promise.all([task.stop?.(), downloadsDone()])
+    },
+    setPostStore(store) {
+      postStore = store
+    },
+    async authorize(account, id, actor, action) {
+      const access = await loadAccess(context, account, id)
+      return access
+        ? decide(access.facts, await viewerOf(context, access, actor), action)
+        : { allowed: false, reason: 'no-policy' }
+    },
+    async recipients(account, id) {
+      const access = await loadAccess(context, account, id)
+      if (!access) return []
+      const allowed: string[] = []
+      for (const who of (await sentTo(context.records(account), id)).keys())
+        if (decide(ignoringViews(access), await viewerOf(context, access, who), 'view').allowed) allowed.push(who)
+      return allowed
+    },
+    async fetchPost(account, author, id) {
+      const post = receivedPost(author, await delivery.request(account, author, postFetch, { id }, stopping.signal))
+      if (post.id !== id) throw new VivimError('not-found')
+      return post
+    },
+    async publicPosts(account, page) {
+      const records = context.records(account)
+      const { items, next } = await records.list(progresses, { ...page, group: 'public' })
+      const posts = await Promise.all(items.map(({ key }) => visiblePost(context, account, key)))
+      return { items: posts.flatMap((post) => post ?? []), next, total: await records.count(progresses, 'public') }
+    },
+    publicPost: (account, id) => visiblePost(context, account, id),
+    async publicFile(account, id, index) {
+      const post = await visiblePost(context, account, id)
+      return post && fileOf(await reader.open(account, post), index)
+    },
+  }
+}
