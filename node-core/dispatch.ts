@@ -2,10 +2,12 @@
  * Authorizes a call, validates its input and runs its handler. Every transport goes through here and has no access rules of
  * its own.
  */
+
 import type { z } from 'zod'
 import { VivimError } from './contract/errors.ts'
 import type { Did } from './contract/ids.ts'
 import {
+  API_TOKEN_SESSION,
   type Capability,
   type Download,
   Encoded,
@@ -50,8 +52,12 @@ export interface Dispatch {
 export function authorize(method: Method, caller: Caller): void {
   if (method.callers === 'open' || caller.kind === 'local') return
   if (caller.kind === 'open') throw new VivimError('unauthenticated')
-  const allowed = method.callers === 'session' && (!method.capability || caller.capabilities.includes(method.capability))
-  if (!allowed) throw new VivimError('forbidden')
+  if (method.callers !== 'session') throw new VivimError('forbidden')
+  if (method.capability && !caller.capabilities.includes(method.capability))
+    throw new VivimError('forbidden', `This needs the “${method.capability}” scope.`)
+  // The raw log holds encryption keys, which would outlive the token.
+  if (caller.session.startsWith(API_TOKEN_SESSION) && method.http.includes(' /api/v1/sync'))
+    throw new VivimError('forbidden', 'API tokens cannot use device sync.')
 }
 
 /** Validates input. Errors name the fields but never echo their values. */

@@ -13,6 +13,7 @@ export function bearerTokens(sessions: TokenCheck, tokens: Tokens): TokenCheck {
   }
   return {
     verify: (secret) => (secret.startsWith(TOKEN_PREFIX) ? verifyApiToken(secret) : sessions.verify(secret)),
-    lasts: (session) => (session.startsWith(API_TOKEN_SESSION) ? tokens.isValid(session.slice(API_TOKEN_SESSION.length)) : sessions.lasts(session)),
+    lasts: (session) =>
+      session.startsWith(API_TOKEN_SESSION) ? tokens.isValid(session.slice(API_TOKEN_SESSION.length)) : sessions.lasts(session),
   }
 }

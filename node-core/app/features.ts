@@ -1,12 +1,21 @@
 /** The list of features, each created after the ones it depends on. */
+import type { Dispatch } from '../dispatch.ts'
+import { createAssistant } from '../features/assistant/assistant.ts'
 import { createBackups } from '../features/backup/handlers.ts'
+import { createCircles } from '../features/circles/circles.ts'
+import { socialExport } from '../features/export/social.ts'
 import type { FeatureContext, FeatureHooks } from '../features/feature.ts'
+import { createFeed } from '../features/feed/index.ts'
 import { createNotifications } from '../features/notifications/index.ts'
 import { createPeople } from '../features/people/index.ts'
+import { createSharing } from '../features/sharing/sharing.ts'
+import { createTokens } from '../features/tokens/tokens.ts'
 import { createDelivery, type DeliveryDeps } from '../network/delivery/delivery.ts'
+import { createFederation } from '../network/federation/federation.ts'
 import type { CleanupStack } from './cleanup.ts'
 import type { Content } from './content.ts'
 import type { Devices } from './devices.ts'
+import { internalApi } from './internal-api.ts'
 import type { Nodes } from './nodes.ts'
 import { createP2p } from './p2p.ts'
 import type { OpenedStore } from './store.ts'
@@ -18,6 +27,8 @@ export interface Core {
   nodes: Nodes
   devices: Devices
   outbound: DeliveryDeps
+  /** Available once all features are created. */
+  dispatch(): Dispatch
 }
 
 export async function createFeatures(context: FeatureContext, core: Core, closing: CleanupStack) {
@@ -34,13 +45,25 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
   const p2p = add(createP2p(context, { delivery, owner: core.store.first.did }))
   const notifications = add(createNotifications(context))
   const people = add(createPeople(context, { delivery, notifications }))
+  const circles = add(createCircles(context, { delivery, people, notifications }))
+  const sharing = add(createSharing(context, { delivery, people, notifications, circles, library: core.content.handlers }))
+  const feed = add(createFeed(context, { delivery, notifications, people, sharing, library: core.content.library }))
+  add(createFederation(context, { delivery, people, circles, sharing, feed }))
+  const tokens = add(createTokens(context))
+  const assistant = add(createAssistant(context, { tokens, apiOf: (account) => internalApi(core.dispatch(), account) }))
 
   const handlers = {
+    ...circles.handlers,
+    ...sharing.handlers,
+    ...tokens.handlers,
+    ...assistant.handlers,
     ...backups.handlers,
+    ...feed.handlers,
     ...people.handlers,
     ...notifications.handlers,
     ...delivery.handlers,
     ...p2p.handlers,
   }
-  return { hooks, handlers, p2p, delivery }
+  core.content.exporters.push(socialExport(handlers, feed))
+  return { hooks, handlers, tokens, p2p, delivery }
 }

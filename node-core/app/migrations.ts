@@ -10,6 +10,7 @@ import { searchMigration } from '../features/search/tables.ts'
 import { sessionsMigration } from '../features/sessions/store.ts'
 import { acknowledgedMigration } from '../features/sync/acknowledged.ts'
 import { nodesMigration } from '../features/sync/nodes/known-nodes.ts'
+import { tokensMigration } from '../features/tokens/tables.ts'
 import { logMigration } from '../log/tables.ts'
 import { deliveryMigration } from '../network/delivery/tables.ts'
 import { federationMigration } from '../network/federation/tables.ts'
@@ -29,6 +30,7 @@ const tables = [
 const networkTables = [
   // Each feature's tables, in order of dependency.
   recordsMigration,
+  tokensMigration,
   deliveryMigration,
   cacheMigration,
   formerDevicesMigration,

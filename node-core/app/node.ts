@@ -22,6 +22,7 @@ import { createMetrics } from '../http/metrics.ts'
 import { createHttp } from '../http/server.ts'
 import type { Delivery } from '../network/delivery/index.ts'
 import type { WorkPolicyState } from '../ports/work-policy.ts'
+import { bearerTokens } from './bearer-tokens.ts'
 import { createCleanupStack } from './cleanup.ts'
 import { commandOptions } from './command-options.ts'
 import { createContent } from './content.ts'
@@ -102,7 +103,11 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     registerMetrics(metrics.registry, store, content, nodes)
     const context = createFeatureContext(store, content, devices, metrics.registry)
     const outbound = createOutbound(config, () => address, options.outbound)
-    const features = await createFeatures(context, { store, content, nodes, devices, outbound }, closing)
+    const features = await createFeatures(
+      context,
+      { store, content, nodes, devices, outbound, dispatch: () => dispatch },
+      closing,
+    )
 
     /** Starts serving an account created while the node is running. */
     const admit = async (account: OpenAccount): Promise<void> => {
@@ -119,6 +124,10 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       ...devices.handlers,
       ...liveNotes.handlers,
       ...features.handlers,
+      async 'sessions.end-all'(input, call) {
+        await features.tokens.revokeAll(call.account)
+        return await devices.handlers['sessions.end-all'](input, call)
+      },
       ...rootHandlers({ ...{ keysOf, accountOf, standing, renew: renewal.renew }, accountDeps: store.accountDeps }),
       ...statusHandlers({
         ...{ reader, writer, keysOf, clock, jobs, admit, instance },
@@ -132,10 +141,11 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         stagingBytes: (account) => stagedBytes(reader, staging, account),
       }),
     }
-    const dispatch = trackCalls(createDispatch(api, handlers), store.operations)
+    const dispatch: Dispatch = trackCalls(createDispatch(api, handlers), store.operations)
     const accounts = (): Did[] => keyring.accounts.map((account) => account.did)
     const http = await createHttp({
-      ...{ dispatch, sessions, instance, accounts, clock, logger },
+      sessions: bearerTokens(sessions, features.tokens),
+      ...{ dispatch, instance, accounts, clock, logger },
       config: { ...config, ...(page ? { page } : {}) },
       ...(tls ? { tls } : {}),
       recordOf: devices.recordOf,

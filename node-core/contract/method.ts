@@ -14,6 +14,8 @@ export const capabilities = ['read', 'write', 'share', 'admin'] as const
 export type Capability = (typeof capabilities)[number]
 /** A signed-in browser or program: 16 random bytes as 26 characters. */
 export type SessionId = string & { readonly session: unique symbol }
+/** The prefix of the session id under which an API token calls. */
+export const API_TOKEN_SESSION = 'token:'
 
 /**
  * Access level, required on every method. `open`: anyone. `session`: a session with the method's capability, or the local

@@ -13,7 +13,11 @@ export function useTokens() {
 
 export function useAssistantActivity() {
   const { call } = useClient()
-  return useQuery({ ...polled, queryKey: ['assistant-activity'], queryFn: ({ signal }) => call(assistant['assistant.activity'], {}, signal) })
+  return useQuery({
+    ...polled,
+    queryKey: ['assistant-activity'],
+    queryFn: ({ signal }) => call(assistant['assistant.activity'], {}, signal),
+  })
 }
 
 export function useChangeTokens() {
@@ -22,7 +26,11 @@ export function useChangeTokens() {
   const onSuccess = () => queries.invalidateQueries({ queryKey: ['tokens'] })
   return {
     // The result is a credential, so it is not cached after the dialog closes.
-    create: useMutation({ mutationFn: (input: Input<(typeof tokens)['tokens.create']>) => call(tokens['tokens.create'], input), onSuccess, gcTime: 0 }),
+    create: useMutation({
+      mutationFn: (input: Input<(typeof tokens)['tokens.create']>) => call(tokens['tokens.create'], input),
+      onSuccess,
+      gcTime: 0,
+    }),
     revoke: useMutation({ mutationFn: (token: string) => call(tokens['tokens.revoke'], { token }), onSuccess }),
   }
 }

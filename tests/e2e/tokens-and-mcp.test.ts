@@ -36,7 +36,8 @@ async function connect(transport: object) {
     return isError ? { error: text } : JSON.parse(text)
   }
 }
-const overHttp = (token: string) => connect(new StreamableHTTPClientTransport(new URL('/mcp', node.url), { requestInit: { headers: bearer(token) } }))
+const overHttp = (token: string) =>
+  connect(new StreamableHTTPClientTransport(new URL('/mcp', node.url), { requestInit: { headers: bearer(token) } }))
 
 it('gives the reason for refusing a wrong, expired, revoked or under-scoped token', async () => {
   const { id, token } = await node.call('tokens.create', { name: 'reader' })
@@ -45,7 +46,7 @@ it('gives the reason for refusing a wrong, expired, revoked or under-scoped toke
   expect(await rest(token, '/api/v1/snippets', { text: 'x' })).toMatch(/^403.*write/)
   expect(await rest(token, '/api/v1/tokens', { name: 'x' })).toMatch(/^403.*admin/)
   expect(await rest(`${token}a`, '/mcp', {})).toMatch(/^401.*unknown/)
-  const stream = await fetch(`${node.url}/api/v1/events`, { headers: bearer(token) })
+  const stream = await fetch(`${node.url}/api/v1/events/stream`, { headers: bearer(token) })
   expect(stream.status).toBe(200)
   await node.call('tokens.revoke', { token: id })
   await stream.text()
@@ -90,7 +91,9 @@ it('confines an assistant to its tags, pages long text, only drafts shares, and 
   const { conversation } = await tool('save_snippet', { text: 'An idea' })
   const { draft } = await tool('draft_share', { items: [conversation] })
   expect((await node.call('shares.list', {})).items).toMatchObject([{ id: draft, state: 'draft' }])
-  expect((await node.call('assistant.activity', {})).items).toContainEqual(expect.objectContaining({ client: 'helper', subject: diary.id, error: 'not-found' }))
+  expect((await node.call('assistant.activity', {})).items).toContainEqual(
+    expect.objectContaining({ client: 'helper', subject: diary.id, error: 'not-found' }),
+  )
 })
 
 it('marks a post saved from someone else', async () => {
@@ -118,17 +121,31 @@ it('serves stdio read-only without locking the store, and stores no token secret
   await machine.done(['token', 'revoke', 'cli'])
 })
 
-it.each(['server-initialize', 'ping', 'tools-list', 'dns-rebinding-protection'])('passes the conformance scenario %s', async (scenario) => {
-  const { token } = await node.call('tokens.create', { name: scenario, scopes: ['write'] })
-  // The suite cannot send a token. This proxy adds one, and replaces only its own address in the headers.
-  const proxy = createServer((incoming, response) => {
-    const headers = { ...JSON.parse(JSON.stringify(incoming.headers).replaceAll(own, node.host)), ...bearer(token) }
-    incoming.pipe(request(`${node.url}/mcp`, { method: incoming.method, headers }, (answer) => answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers))))
-  })
-  await once(proxy.listen(0, '127.0.0.1'), 'listening')
-  onTestFinished(() => void proxy.close())
-  const own = `127.0.0.1:${(proxy.address() as AddressInfo).port}`
-  const suite = join(import.meta.dirname, '../../node_modules/@modelcontextprotocol/conformance/dist/index.js')
-  const { stdout } = await promisify(execFile)(process.execPath, [suite, 'server', '--url', `http://${own}/mcp`, '--scenario', scenario])
-  expect(stdout).toMatch(/Passed: ([1-9])\/\1, 0 failed/)
-})
+it.each(['server-initialize', 'ping', 'tools-list', 'dns-rebinding-protection'])(
+  'passes the conformance scenario %s',
+  async (scenario) => {
+    const { token } = await node.call('tokens.create', { name: scenario, scopes: ['write'] })
+    // The suite cannot send a token. This proxy adds one, and replaces only its own address in the headers.
+    const proxy = createServer((incoming, response) => {
+      const headers = { ...JSON.parse(JSON.stringify(incoming.headers).replaceAll(own, node.host)), ...bearer(token) }
+      incoming.pipe(
+        request(`${node.url}/mcp`, { method: incoming.method, headers }, (answer) =>
+          answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
+        ),
+      )
+    })
+    await once(proxy.listen(0, '127.0.0.1'), 'listening')
+    onTestFinished(() => void proxy.close())
+    const own = `127.0.0.1:${(proxy.address() as AddressInfo).port}`
+    const suite = join(import.meta.dirname, '../../node_modules/@modelcontextprotocol/conformance/dist/index.js')
+    const { stdout } = await promisify(execFile)(process.execPath, [
+      suite,
+      'server',
+      '--url',
+      `http://${own}/mcp`,
+      '--scenario',
+      scenario,
+    ])
+    expect(stdout).toMatch(/Passed: ([1-9])\/\1, 0 failed/)
+  },
+)

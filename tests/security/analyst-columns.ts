@@ -22,6 +22,7 @@ export const columns: Record<string, Record<string, Kind>> = {
   acknowledged: { account: 'number', device: 'public', synced: 'number' },
   activity_ref: { account: 'number', name: 'once', outgoing: 'number', stored: 'number', sealed: 'sealed' },
   actor_key: { account: 'number', sealed: 'sealed' },
+  api_token: { account: 'number', id: 'once', hash: 'once', used: 'number', sealed: 'sealed' },
   authority: { account: 'number', position: 'number' },
   blob: { account: 'number', name: 'once', sealed: 'sealed' },
   blob_awaited: { account: 'number', name: 'once', sealed: 'sealed', pieces: 'sealed' },

@@ -89,7 +89,12 @@ async function resetMachineState(storage: Transactor, random: RandomBytes): Prom
       // Clear the device until the account is recovered. Writing as the old device would fork its chain.
       await tx.run("UPDATE account SET epoch = ?, device = '' WHERE id = ?", [random(16), id])
     }
-    for (const ofMachine of ['DELETE FROM session', 'DELETE FROM watched_folder', 'DELETE FROM watched_file'])
+    for (const ofMachine of [
+      'DELETE FROM session',
+      'DELETE FROM api_token',
+      'DELETE FROM watched_folder',
+      'DELETE FROM watched_file',
+    ])
       await tx.run(ofMachine)
   })
 }

@@ -33,10 +33,12 @@ const list = command({
     const { items } = await node.call('devices.list', {}, signal)
     if (terminal.json) terminal.printJson({ items })
     else
-      for (const { did, name, state, lastSeen, lastSynced, current } of items) {
+      for (const { did, name, state, lastSeen, lastSynced, current, needsUpdate } of items) {
         const seen = lastSeen === null ? 'never seen' : `seen ${formatDateTime(lastSeen)}`
         const synced = lastSynced === null ? '' : `  synced ${formatDateTime(lastSynced)}`
-        terminal.print(`${did}  ${state.padEnd(8)}  ${seen}${synced}  ${oneLine(name)}${current ? '  (this node)' : ''}`)
+        terminal.print(
+          `${did}  ${state.padEnd(8)}  ${seen}${synced}  ${oneLine(name)}${current ? '  (this node)' : ''}${needsUpdate ? '  (needs an update to sync)' : ''}`,
+        )
       }
     return 0
   },

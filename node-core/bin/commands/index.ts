@@ -1,4 +1,5 @@
 /** Every command, in the order of the help. */
+
 import type { Command } from '../cli/arguments.ts'
 import { accountCommands } from './account.ts'
 import { backupCommands } from './backup.ts'
@@ -8,10 +9,12 @@ import { deleteCommand } from './delete.ts'
 import { deviceCommands } from './devices.ts'
 import { doctorCommand } from './doctor.ts'
 import { exportCommand } from './export.ts'
+import { feedCommands } from './feed.ts'
 import { importCommand } from './import.ts'
 import { importsCommands } from './imports.ts'
 import { linkCommand } from './link.ts'
 import { listCommand } from './list.ts'
+import { mcpCommand } from './mcp.ts'
 import { nodeCommands } from './nodes.ts'
 import { noteCommands } from './notes.ts'
 import { pairCommand } from './pair.ts'
@@ -24,6 +27,7 @@ import { serveCommand } from './serve.ts'
 import { showCommand } from './show.ts'
 import { statusCommand } from './status.ts'
 import { tlsCommands } from './tls.ts'
+import { tokenCommands } from './tokens.ts'
 import { watchCommands } from './watch.ts'
 
 export const commands: readonly Command[] = [
@@ -40,6 +44,7 @@ export const commands: readonly Command[] = [
   ...noteCommands,
   deleteCommand,
   ...peopleCommands,
+  ...feedCommands,
   exportCommand,
   ...backupCommands,
   restoreCommand,
@@ -50,6 +55,8 @@ export const commands: readonly Command[] = [
   ...deviceCommands,
   ...nodeCommands,
   peersCommand,
+  ...tokenCommands,
+  mcpCommand,
   ...tlsCommands,
   ...configCommands,
 ]

@@ -21,7 +21,11 @@ export const mcpCommand = command({
       const result = previous.then(async () => {
         await using node = await connect()
         const name: string = server.server.getClientVersion()?.name.trim().slice(0, 200) || 'vivim mcp'
-        return await node.call('assistant.call', { name, scopes, tags: [...values.tag], projects: [...values.project], tool, input }, signal)
+        return await node.call(
+          'assistant.call',
+          { name, scopes, tags: [...values.tag], projects: [...values.project], tool, input },
+          signal,
+        )
       })
       previous = result.catch(() => undefined)
       return result

@@ -1,16 +1,27 @@
 /** `vivim token`: creates, lists and revokes API tokens. */
+
 import { tokenScopes } from '../../contract/api/tokens.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Command, command } from '../cli/arguments.ts'
-import { moment } from '../cli/format.ts'
-import { oneLine } from '../cli/terminal.ts'
+import { duration, durationOf } from '../cli/durations.ts'
+import { formatDateTime, oneLine } from '../cli/format.ts'
 import { type Validator, validators } from '../cli/validators.ts'
 
-const scope: Validator = { what: 'read, write or share', accepts: (text) => text.split(',').every((one) => tokenScopes.some((known) => known === one)) }
+const scope: Validator = {
+  what: 'read, write or share',
+  accepts: (text) => text.split(',').every((one) => tokenScopes.some((known) => known === one)),
+}
 
 export const accessOptions = {
   tag: { type: 'string', multiple: true, most: 20, value: 'TAG', takes: validators.tag, summary: 'limits MCP to this tag' },
-  project: { type: 'string', multiple: true, most: 20, value: 'NAME', takes: validators.name, summary: 'limits MCP to this project' },
+  project: {
+    type: 'string',
+    multiple: true,
+    most: 20,
+    value: 'NAME',
+    takes: validators.name,
+    summary: 'limits MCP to this project',
+  },
 } as const
 
 const create = command({
@@ -21,7 +32,12 @@ const create = command({
   most: 1,
   options: {
     scope: { type: 'string', multiple: true, value: 'SCOPE', takes: scope, summary: 'read (default), write or share' },
-    expires: { type: 'string', value: 'DURATION', takes: duration, summary: 'how long it is valid, like 30d (default: until revoked)' },
+    expires: {
+      type: 'string',
+      value: 'DURATION',
+      takes: duration,
+      summary: 'how long it is valid, like 30d (default: until revoked)',
+    },
     ...accessOptions,
   },
   examples: [['token create scripts --scope write --expires 90d', 'can read and write for 90 days']],
@@ -30,7 +46,11 @@ const create = command({
     const scopes = tokenScopes.filter((one) => one === 'read' || asked.includes(one))
     const expires = values.expires === undefined ? null : Date.now() + durationOf(values.expires)
     await using node = await connect()
-    const created = await node.call('tokens.create', { name, scopes, expires, tags: [...values.tag], projects: [...values.project] }, signal)
+    const created = await node.call(
+      'tokens.create',
+      { name, scopes, expires, tags: [...values.tag], projects: [...values.project] },
+      signal,
+    )
     if (terminal.json) terminal.printJson(created)
     else terminal.print(created.token)
     return 0
@@ -48,8 +68,10 @@ const list = command({
     if (terminal.json) terminal.printJson(page)
     else
       for (const { id, name, scopes, expires, lastUsed } of page.items) {
-        const used = lastUsed === null ? 'never used' : `used ${moment(lastUsed)}`
-        terminal.print(`${id}  ${scopes.join()}  ${used}  ${expires === null ? 'no expiry' : `until ${moment(expires)}`}  ${oneLine(name)}`)
+        const used = lastUsed === null ? 'never used' : `used ${formatDateTime(lastUsed)}`
+        terminal.print(
+          `${id}  ${scopes.join()}  ${used}  ${expires === null ? 'no expiry' : `until ${formatDateTime(expires)}`}  ${oneLine(name)}`,
+        )
       }
     return 0
   },
@@ -65,7 +87,9 @@ const revoke = command({
   examples: [['token revoke scripts', 'takes effect at once']],
   async run({ words: [given], context: { terminal, signal, connect } }) {
     await using node = await connect()
-    const [found, other] = (await node.call('tokens.list', {}, signal)).items.filter(({ id, name }) => id === given || name === given)
+    const [found, other] = (await node.call('tokens.list', {}, signal)).items.filter(
+      ({ id, name }) => id === given || name === given,
+    )
     if (!found) throw new VivimError('not-found', 'There is no such token. “vivim token list” shows them.')
     if (other) throw new VivimError('bad-request', 'Several tokens have that name. Give the id.')
     await node.call('tokens.revoke', { token: found.id }, signal)

@@ -3,9 +3,11 @@
 import { accounts } from './account.ts'
 import { auth } from './auth.ts'
 import { backups } from './backups.ts'
+import { circles } from './circles.ts'
 import { conversations } from './conversations.ts'
 import { delivery } from './delivery.ts'
 import { devices } from './devices.ts'
+import { feed } from './feed.ts'
 import { imports } from './imports.ts'
 import { liveNotes } from './live-notes.ts'
 import { network } from './network.ts'
@@ -17,10 +19,12 @@ import { people } from './people.ts'
 import { records } from './records.ts'
 import { roots } from './roots.ts'
 import { search } from './search.ts'
+import { shares } from './shares.ts'
 import { snippets } from './snippets.ts'
 import { store } from './store.ts'
 import { sync } from './sync.ts'
 import { syncStream } from './sync-stream.ts'
+import { assistant, tokens } from './tokens.ts'
 import { watching } from './watching.ts'
 
 export const api = {
@@ -46,5 +50,10 @@ export const api = {
   ...delivery,
   ...notifications,
   ...people,
+  ...feed,
+  ...circles,
+  ...shares,
+  ...tokens,
+  ...assistant,
 }
 export type Api = typeof api

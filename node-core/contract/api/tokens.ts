@@ -13,11 +13,17 @@ const access = z.object({
   name: label,
   scopes: z.array(z.enum(tokenScopes)).min(1).max(3).default(['read']),
   tags: z.array(label).max(20).default([]).describe('Only conversations with one of these tags. Restricts the token to MCP.'),
-  projects: z.array(label).max(20).default([]).describe('Only conversations in one of these projects. Restricts the token to MCP.'),
+  projects: z
+    .array(label)
+    .max(20)
+    .default([])
+    .describe('Only conversations in one of these projects. Restricts the token to MCP.'),
 })
 export type Access = z.output<typeof access>
 
-const apiToken = access.extend({ id: tokenId, created: time, expires: time.nullable(), lastUsed: time.nullable() }).meta({ id: 'ApiToken' })
+const apiToken = access
+  .extend({ id: tokenId, created: time, expires: time.nullable(), lastUsed: time.nullable() })
+  .meta({ id: 'ApiToken' })
 export type ApiToken = z.output<typeof apiToken>
 
 const activity = z.object({
@@ -69,7 +75,11 @@ export const assistant = defineMethods({
     summary: 'Runs an MCP tool for “vivim mcp”.',
     kind: 'json',
     callers: 'local',
-    input: z.strictObject({ ...access.shape, tool: z.enum(assistantToolNames), input: z.record(z.string(), z.unknown()).default({}) }),
+    input: z.strictObject({
+      ...access.shape,
+      tool: z.enum(assistantToolNames),
+      input: z.record(z.string(), z.unknown()).default({}),
+    }),
     output: z.record(z.string(), z.unknown()),
     errors: ['not-found'],
   },

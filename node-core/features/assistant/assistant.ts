@@ -24,7 +24,14 @@ export function createAssistant(context: FeatureContext, { tokens, apiOf }: Assi
   async function run(account: Did, access: Access, tool: ToolName, input: Record<string, unknown>): Promise<ToolResult> {
     const log = (subject: unknown, error: string | null): Promise<void> => {
       const id = toBase32(context.random(16))
-      const entry = { id, time: context.clock.now(), client: access.name, tool, subject: String(subject ?? '').slice(0, 200), error }
+      const entry = {
+        id,
+        time: context.clock.now(),
+        client: access.name,
+        tool,
+        subject: String(subject ?? '').slice(0, 200),
+        error,
+      }
       return activity.put(account, id, entry)
     }
     try {
@@ -75,7 +82,9 @@ export function createAssistant(context: FeatureContext, { tokens, apiOf }: Assi
         await server.connect(transport)
         try {
           const headers = Object.entries(request.headers).map(([name, value]): [string, string] => [name, String(value)])
-          return await transport.handleRequest(new Request('http://localhost/mcp', { method: 'POST', headers }), { parsedBody: request.body })
+          return await transport.handleRequest(new Request('http://localhost/mcp', { method: 'POST', headers }), {
+            parsedBody: request.body,
+          })
         } finally {
           await server.close()
         }

@@ -19,7 +19,10 @@ export const toolDefinitions = {
     input: z.strictObject({
       conversation: conversationId,
       start: unitId.optional().describe('Begin at this unit, such as a search result’s.'),
-      cursor: z.string().regex(/^\d{1,9}\.\d{1,9}\.[a-z0-9-]{1,60}$/).optional(),
+      cursor: z
+        .string()
+        .regex(/^\d{1,9}\.\d{1,9}\.[a-z0-9-]{1,60}$/)
+        .optional(),
     }),
   },
   save_snippet: {

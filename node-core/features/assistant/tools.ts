@@ -3,9 +3,8 @@ import type { z } from 'zod'
 import type { Api } from '../../contract/api/index.ts'
 import type { Access } from '../../contract/api/tokens.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { type ConversationId, conversationOf, type MessageId, type UnitId } from '../../contract/ids.ts'
+import type { ConversationId, MessageId, UnitId } from '../../contract/ids.ts'
 import type { Output } from '../../contract/method.ts'
-import { isSavedPost } from '../feed/index.ts'
 import type { ToolInput, ToolName, ToolResult } from './tool-definitions.ts'
 
 /** Calls an API method for one account. */
@@ -23,7 +22,7 @@ export function createTools(call: ApiCall, { tags, projects }: Access): Tools {
   async function describe(conversation: ConversationId) {
     const found = await call('conversations.get', { conversation })
     if (!matches(tags, found.tags) || !matches(projects, [found.project])) return undefined
-    return { conversation, title: found.title, source: found.source, ...(isSavedPost(found) ? FOREIGN : {}) }
+    return { conversation, title: found.title, source: found.source, ...(found.extra?.savedFrom ? FOREIGN : {}) }
   }
   async function allowed(conversation: ConversationId) {
     const found = await describe(conversation)
@@ -67,7 +66,7 @@ export function createTools(call: ApiCall, { tags, projects }: Access): Tools {
     save_snippet: async (input) => ({ conversation: (await call('library.capture', { ...input, tags: tags.slice(0, 1) })).id }),
 
     async draft_share({ items, comment }) {
-      for (const conversation of new Set(items.map(conversationOf))) await allowed(conversation)
+      for (const conversation of new Set(items.map((id) => id.slice(0, 26) as ConversationId))) await allowed(conversation)
       const { id } = await call('shares.create', { items, comment, draft: true })
       return { draft: id, status: 'Not sent. Ask the user to review the draft among their shares in VIVIM.' }
     },

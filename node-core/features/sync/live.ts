@@ -2,9 +2,11 @@
  * The sync channel for live connections. Serves exchanges until the client has caught up, then pushes new events. Progress
  * is kept only in memory, since a reconnecting client sends its vector clock.
  */
+
 import { type SyncRequest, type SyncResponse, sync, type VectorClock } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { ChainId, Did } from '../../contract/ids.ts'
+import { API_TOKEN_SESSION } from '../../contract/method.ts'
 import type { ChannelHandler, LiveChannel, LiveLink } from '../../ports/live.ts'
 import { isTooLarge, readSyncUpdate, type SubscriberState, type SyncUpdateDeps, watchUpdates } from './notifications.ts'
 
@@ -25,6 +27,7 @@ export function syncChannel(parts: SyncChannelDeps): LiveChannel {
 
 function openSyncHandler(parts: SyncChannelDeps, link: LiveLink): ChannelHandler {
   const { accountOf, exchange, changed, onError } = parts
+  if (link.caller.session.startsWith(API_TOKEN_SESSION)) throw new VivimError('forbidden', 'API tokens cannot use device sync.')
   const { signal } = link
   const { id } = accountOf(link.caller.account)
   /** Undefined until the client has caught up. */

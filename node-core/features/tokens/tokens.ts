@@ -45,7 +45,9 @@ export function createTokens({ reader, writer, accountOf, keysOf, clock, random,
     else if (inUse.has(id)) after(MINUTE, () => watchExpiry(id, expires))
   }
   async function revoke(account: Did, id: string): Promise<void> {
-    const [deleted] = await writer.execute([{ sql: 'DELETE FROM api_token WHERE account = ? AND id = ?', parameters: [accountOf(account).id, id] }])
+    const [deleted] = await writer.execute([
+      { sql: 'DELETE FROM api_token WHERE account = ? AND id = ?', parameters: [accountOf(account).id, id] },
+    ])
     if (!deleted?.count) throw new VivimError('not-found', 'There is no such token.')
     endStreams(id)
   }
@@ -66,7 +68,12 @@ export function createTokens({ reader, writer, accountOf, keysOf, clock, random,
       if (now - use.used >= MINUTE) {
         use.used = now
         writer
-          .execute([{ sql: 'UPDATE api_token SET used = ? WHERE account = ? AND id = ?', parameters: [now, accountOf(row.did).id, token.id] }])
+          .execute([
+            {
+              sql: 'UPDATE api_token SET used = ? WHERE account = ? AND id = ?',
+              parameters: [now, accountOf(row.did).id, token.id],
+            },
+          ])
           .catch(failed('recording the use of a token'))
       }
       return { account: row.did, token, revoked: use.revocation.signal }
@@ -79,14 +86,22 @@ export function createTokens({ reader, writer, accountOf, keysOf, clock, random,
     handlers: {
       async 'tokens.create'(input, { account: did, capabilities }) {
         const scopes = [...new Set(['read' as const, ...input.scopes])]
-        if (scopes.some((scope) => !capabilities.includes(scope))) throw new VivimError('forbidden', 'A token cannot grant more than you have.')
-        if (input.expires !== null && input.expires <= clock.now()) throw new VivimError('bad-request', 'expires: must be in the future.')
-        if ((await list(did)).length >= MAX_TOKENS) throw new VivimError('bad-request', `An account can have ${MAX_TOKENS} tokens. Revoke one first.`)
+        if (scopes.some((scope) => !capabilities.includes(scope)))
+          throw new VivimError('forbidden', 'A token cannot grant more than you have.')
+        if (input.expires !== null && input.expires <= clock.now())
+          throw new VivimError('bad-request', 'expires: must be in the future.')
+        if ((await list(did)).length >= MAX_TOKENS)
+          throw new VivimError('bad-request', `An account can have ${MAX_TOKENS} tokens. Revoke one first.`)
         const created: ApiToken = { ...input, scopes, id: toBase32(random(16)), created: clock.now(), lastUsed: null }
         const secret = TOKEN_PREFIX + toBase32(random(32))
         const account = accountOf(did).id
         const sealed = sealCell(keysOf(account), `api_token/${did}/${created.id}`, created)
-        await writer.execute([{ sql: 'INSERT INTO api_token (account, id, hash, sealed) VALUES (?, ?, ?, ?)', parameters: [account, created.id, hashOf(secret), sealed] }])
+        await writer.execute([
+          {
+            sql: 'INSERT INTO api_token (account, id, hash, sealed) VALUES (?, ?, ?, ?)',
+            parameters: [account, created.id, hashOf(secret), sealed],
+          },
+        ])
         return { ...created, token: secret }
       },
       'tokens.list': async (_, { account }) => ({ items: await list(account), next: null }),

@@ -15,6 +15,7 @@ import reader from './reader.json' with { type: 'json' }
 import restore from './restore.json' with { type: 'json' }
 import search from './search.json' with { type: 'json' }
 import settings from './settings.json' with { type: 'json' }
+import tokens from './tokens.json' with { type: 'json' }
 import welcome from './welcome.json' with { type: 'json' }
 
 export default {
@@ -35,5 +36,6 @@ export default {
   ...restore,
   ...search,
   ...settings,
+  ...tokens,
   ...welcome,
 }

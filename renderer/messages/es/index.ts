@@ -16,6 +16,7 @@ import reader from './reader.json' with { type: 'json' }
 import restore from './restore.json' with { type: 'json' }
 import search from './search.json' with { type: 'json' }
 import settings from './settings.json' with { type: 'json' }
+import tokens from './tokens.json' with { type: 'json' }
 import welcome from './welcome.json' with { type: 'json' }
 
 export default {
@@ -36,5 +37,6 @@ export default {
   ...restore,
   ...search,
   ...settings,
+  ...tokens,
   ...welcome,
 } satisfies Messages

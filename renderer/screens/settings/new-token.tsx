@@ -21,7 +21,10 @@ export function NewToken({ close }: { close: () => void }) {
   const { create } = useChangeTokens()
   const address = useStatus().data?.address
   const submit = (form: FormData): void => {
-    const list = (field: string): string[] => String(form.get(field)).split(',').flatMap((one) => one.trim() || [])
+    const list = (field: string): string[] =>
+      String(form.get(field))
+        .split(',')
+        .flatMap((one) => one.trim() || [])
     const days = Number(form.get('days'))
     create.mutate({
       name: String(form.get('name')),
@@ -34,18 +37,38 @@ export function NewToken({ close }: { close: () => void }) {
   return (
     <Dialog open onClose={close} className={dialog.dialog} backdrop={<div className={dialog.backdrop} />}>
       <DialogHeading className={dialog.heading}>{text('tokens.new')}</DialogHeading>
-      <form className={css.form} autoComplete="off" onSubmit={(event) => { event.preventDefault(); if (!create.data) submit(new FormData(event.currentTarget)) }}>
+      <form
+        className={css.form}
+        autoComplete="off"
+        onSubmit={(event) => {
+          event.preventDefault()
+          if (!create.data) submit(new FormData(event.currentTarget))
+        }}
+      >
         {create.data ? (
           <>
-            <label>{text('tokens.secret')}<input className={fields.field} data-exact dir="ltr" readOnly ref={select} value={create.data.token} /></label>
+            <label>
+              {text('tokens.secret')}
+              <input className={fields.field} data-exact dir="ltr" readOnly ref={select} value={create.data.token} />
+            </label>
             <CopyButton content={create.data.token} wide />
-            {address && <p>{text('tokens.mcp')} <code dir="ltr">{address}/mcp</code></p>}
+            {address && (
+              <p>
+                {text('tokens.mcp')} <code dir="ltr">{address}/mcp</code>
+              </p>
+            )}
           </>
-        ) : <TokenFields />}
+        ) : (
+          <TokenFields />
+        )}
         {create.error && <ErrorNotice error={create.error} />}
         <div className={dialog.actions}>
           <Button onClick={close}>{text(create.data ? 'app.done' : 'app.cancel')}</Button>
-          {!create.data && <Button kind="primary" type="submit" disabled={create.isPending}>{text('tokens.create')}</Button>}
+          {!create.data && (
+            <Button kind="primary" type="submit" disabled={create.isPending}>
+              {text('tokens.create')}
+            </Button>
+          )}
         </div>
       </form>
     </Dialog>
@@ -60,22 +83,39 @@ function TokenFields() {
   const scopeNames = tokenScopes.map((scope) => text(`tokens.scope.${scope}`))
   return (
     <>
-      <label>{text('tokens.name')}<input className={fields.field} name="name" required maxLength={200} /></label>
+      <label>
+        {text('tokens.name')}
+        <input className={fields.field} name="name" required maxLength={200} />
+      </label>
       <label>
         {text('tokens.access')}
         <select className={fields.field} name="scopes">
-          {[1, 2, 3].map((count) => <option key={count} value={count}>{intl.formatList(scopeNames.slice(0, count), { type: 'unit' })}</option>)}
+          {[1, 2, 3].map((count) => (
+            <option key={count} value={count}>
+              {intl.formatList(scopeNames.slice(0, count), { type: 'unit' })}
+            </option>
+          ))}
         </select>
       </label>
       <label>
         {text('tokens.expiry')}
         <select className={fields.field} name="days" defaultValue={90}>
-          {[7, 30, 90, 365].map((days) => <option key={days} value={days}>{intl.formatNumber(days, { style: 'unit', unit: 'day', unitDisplay: 'long' })}</option>)}
+          {[7, 30, 90, 365].map((days) => (
+            <option key={days} value={days}>
+              {intl.formatNumber(days, { style: 'unit', unit: 'day', unitDisplay: 'long' })}
+            </option>
+          ))}
           <option value={0}>{text('tokens.never')}</option>
         </select>
       </label>
-      <label>{text('tokens.tags')}<input className={fields.field} name="tags" /></label>
-      <label>{text('tokens.projects')}<input className={fields.field} name="projects" /></label>
+      <label>
+        {text('tokens.tags')}
+        <input className={fields.field} name="tags" />
+      </label>
+      <label>
+        {text('tokens.projects')}
+        <input className={fields.field} name="projects" />
+      </label>
       <p>{text('tokens.limits')}</p>
     </>
   )

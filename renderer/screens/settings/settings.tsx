@@ -17,6 +17,7 @@ import { isSection, type SectionId, sectionIdsFor, sections } from './sections.t
 import { SessionsSection } from './sessions.tsx'
 import { StatusSection } from './status.tsx'
 import { StorageSection } from './storage.tsx'
+import { TokensSection } from './tokens.tsx'
 
 const screens: Readonly<Record<SectionId, ComponentType>> = {
   status: StatusSection,
@@ -25,6 +26,7 @@ const screens: Readonly<Record<SectionId, ComponentType>> = {
   keys: KeysSection,
   devices: DevicesSection,
   sessions: SessionsSection,
+  api: TokensSection,
   offline: OfflineSection,
   privacy: PrivacySection,
   appearance: AppearanceSection,

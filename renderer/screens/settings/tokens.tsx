@@ -21,14 +21,28 @@ export function TokensSection() {
       {data ? (
         <>
           <PageSection title={text('tokens.list')}>
-            {data.items.length === 0 ? <p>{text('tokens.empty')}</p> : <Entries>{data.items.map((token) => <TokenEntry key={token.id} token={token} />)}</Entries>}
+            {data.items.length === 0 ? (
+              <p>{text('tokens.empty')}</p>
+            ) : (
+              <Entries>
+                {data.items.map((token) => (
+                  <TokenEntry key={token.id} token={token} />
+                ))}
+              </Entries>
+            )}
             <Actions>
-              <Button kind="primary" onClick={() => setCreating(true)}>{text('tokens.new')}</Button>
+              <Button kind="primary" onClick={() => setCreating(true)}>
+                {text('tokens.new')}
+              </Button>
             </Actions>
           </PageSection>
           <Activity />
         </>
-      ) : error ? <ErrorNotice error={error} /> : <Loading />}
+      ) : error ? (
+        <ErrorNotice error={error} />
+      ) : (
+        <Loading />
+      )}
       {creating && <NewToken close={() => setCreating(false)} />}
     </Page>
   )
@@ -43,15 +57,31 @@ function TokenEntry({ token: { id, name, scopes, tags, projects, expires, lastUs
   return (
     <Entry name={name} actions={<Button onClick={() => setAsking(true)}>{text('tokens.revoke')}</Button>}>
       <EntryFact>
-        {intl.formatList(scopes.map((scope) => text(`tokens.scope.${scope}`)), { type: 'unit' })}
+        {intl.formatList(
+          scopes.map((scope) => text(`tokens.scope.${scope}`)),
+          { type: 'unit' },
+        )}
         {limits.length > 0 && ` · ${text('tokens.limited', { names: intl.formatList(limits) })}`}
       </EntryFact>
       <EntryFact>
-        {lastUsed === null ? text('tokens.unused') : <>{text('settings.sessions.used')} <TimeAgo time={lastUsed} /></>}
+        {lastUsed === null ? (
+          text('tokens.unused')
+        ) : (
+          <>
+            {text('settings.sessions.used')} <TimeAgo time={lastUsed} />
+          </>
+        )}
         {expires !== null && ` · ${text('tokens.until', { day: intl.formatDate(expires, { dateStyle: 'medium' }) })}`}
       </EntryFact>
       {asking && (
-        <Confirm title={name} action={text('tokens.revoke')} danger busy={revoke.isPending} confirm={() => revoke.mutate(id)} close={() => setAsking(false)}>
+        <Confirm
+          title={name}
+          action={text('tokens.revoke')}
+          danger
+          busy={revoke.isPending}
+          confirm={() => revoke.mutate(id)}
+          close={() => setAsking(false)}
+        >
           <p>{text('tokens.revoke.text')}</p>
           {revoke.error && <ErrorNotice error={revoke.error} />}
         </Confirm>
@@ -65,11 +95,15 @@ function Activity() {
   const items = useAssistantActivity().data?.items ?? []
   return (
     <PageSection title={text('tokens.activity')}>
-      {items.length === 0 ? <p>{text('tokens.activity.empty')}</p> : (
+      {items.length === 0 ? (
+        <p>{text('tokens.activity.empty')}</p>
+      ) : (
         <Entries>
           {items.map(({ id, client, tool, subject, time, error }) => (
             <Entry key={id} name={client} state={error !== null && text('tokens.failed')}>
-              <EntryFact><code>{tool}</code> <bdi>{subject}</bdi> · <TimeAgo time={time} /></EntryFact>
+              <EntryFact>
+                <code>{tool}</code> <bdi>{subject}</bdi> · <TimeAgo time={time} />
+              </EntryFact>
             </Entry>
           ))}
         </Entries>
