@@ -89,6 +89,7 @@ export interface Peer {
   /** Reserves a slot on a circuit relay, unless one is held. Errors: `peer-unreachable`, `forbidden`. */
   reserve(relay: string): Promise<void>
   onConnect(listener: (id: string) => void): void
+  /** Called for each connection that closes. The peer may have another. */
   onDisconnect(listener: (id: string) => void): void
   onAddresses(listener: () => void): void
   stop(): Promise<void>

@@ -12,6 +12,8 @@ export interface Host {
   readonly address6?: string
   /** Wraps a command line so that it runs on this host. Pass it to `newMachine` as `place`. */
   place(line: readonly string[]): string[]
+  /** Drops TCP and UDP packets that belong to no outgoing connection. */
+  blockIncoming(): void
   /** The open TCP and UDP sockets that are not on loopback. */
   sockets(): string[]
   /** Starts a program that ends with the internet. */
@@ -39,6 +41,10 @@ const ip = (namespace: string, ...commands: string[]): void =>
 const firewall = (nat: string): string => `table ip home {
   chain outgoing { type nat hook postrouting priority 100; oifname "eth0" masquerade ${nat === 'symmetric' ? 'fully-random' : ''}; }
   chain incoming { type filter hook prerouting priority 0; iifname "eth0" ct state new drop; }
+}\n`
+
+const HOST_FIREWALL = `table inet host {
+  chain incoming { type filter hook input priority 0; iifname "eth0" meta l4proto { tcp, udp } ct state new drop; }
 }\n`
 
 export function newInternet(): Internet {
@@ -74,6 +80,7 @@ export function newInternet(): Internet {
       name,
       address,
       place,
+      blockIncoming: () => void execFileSync('ip', place(['nft', HOST_FIREWALL]).slice(1)),
       sockets: () =>
         execFileSync('ip', place(['ss', '-Hantup']).slice(1), { encoding: 'utf8' })
           .split('\n')

@@ -50,7 +50,11 @@ export async function nodeOn(host: Host, handle: string, args: readonly string[]
     async start(): Promise<void> {
       serving = await machine.serve(args)
     },
-    [Symbol.asyncDispose]: machine[Symbol.asyncDispose],
+    async [Symbol.asyncDispose]() {
+      await machine[Symbol.asyncDispose]()
+      const { exitCode, signalCode } = serving.child
+      if (exitCode !== 0) expect.soft(exitCode ?? signalCode, `${handle} crashed:\n${serving.output()}`).toBe(0)
+    },
   }
 }
 

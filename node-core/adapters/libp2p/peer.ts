@@ -97,7 +97,7 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
         throw new VivimError('forbidden', 'The relay gave no reservation.', { cause })
     },
     onConnect: (listener) => stack.addEventListener('peer:identify', ({ detail }) => listener(`${detail.peerId}`), on),
-    onDisconnect: (listener) => stack.addEventListener('peer:disconnect', ({ detail }) => listener(`${detail}`), on),
+    onDisconnect: (listener) => stack.addEventListener('connection:close', ({ detail }) => listener(`${detail.remotePeer}`), on),
     onAddresses: (listener) => stack.addEventListener('self:peer:update', listener, on),
     async stop() {
       stopping.abort()

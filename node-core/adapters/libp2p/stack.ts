@@ -1,6 +1,5 @@
 /** Assembles js-libp2p: transports, services and limits. */
 import crypto from 'node:crypto'
-import { autoNAT } from '@libp2p/autonat'
 import { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2'
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
 import { dcutr } from '@libp2p/dcutr'
@@ -18,6 +17,7 @@ import type { Multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p, type Libp2pOptions } from 'libp2p'
 import type { PeerOptions } from '../../ports/p2p.ts'
 import { type AddressPolicy, isLinkLocal, isLoopback } from './address-policy.ts'
+import { autoNatService } from './autonat.ts'
 import { BoundedDatastore } from './datastore.ts'
 import { dhtService } from './dht.ts'
 import { gossipService } from './gossip.ts'
@@ -121,7 +121,7 @@ export async function createStack(
       pubsub: gossipService(),
       ...(options.mdns ? { mdns: mdns({ serviceTag: '_vivim._udp.local' }) } : {}),
       ...(upnp ? { upnp: upnp.uPnPNAT({ autoConfirmAddress: true, portMappingDescription: 'VIVIM' }) } : {}),
-      ...(upnp || relayFor ? { autoNat: autoNAT() } : {}),
+      ...(upnp || relayFor ? { autoNat: autoNatService } : {}),
       ...(options.ipfs
         ? { ipfs: kadDHT({ clientMode: true, datastorePrefix: '/ipfs', peerInfoMapper: passthroughMapper }) }
         : {}),

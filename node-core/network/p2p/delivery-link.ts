@@ -1,4 +1,5 @@
 /** Plugs the peer into delivery: envelopes over streams, addresses on contact cards, and cards in the DHT. */
+import { LRUCache } from 'lru-cache'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { instanceOfPeer, peerIdOf } from '../../crypto/peer-id.ts'
@@ -14,6 +15,8 @@ import { repeat, within } from './task.ts'
 const deliver = defineRpc('deliver', bytes, bytes.nullable(), ENVELOPE_FRAME_BYTES)
 
 const DHT_TIMEOUT_MS = 10_000
+/** How long after a failed dial messages go straight to the mailbox, so that a backlog does not pay for one dial each. */
+const OFFLINE_MS = 3000
 const REPUBLISH_MS = 3_600_000
 const RECONNECT_MS = 300_000
 /** Few enough for an invite link to fit in a QR code. */
@@ -51,6 +54,7 @@ export function shortAddresses(host: PeerHost): string[] {
 
 export function linkDelivery({ failed }: FeatureContext, host: PeerHost, delivery: Delivery): void {
   const cards = new Map<Did, Contact>()
+  const offline = new LRUCache<string, true>({ max: 1024, ttl: OFFLINE_MS })
   let onCard = (): void => {}
   delivery.onCard((card) => {
     cards.set(card.account, card)
@@ -63,8 +67,17 @@ export function linkDelivery({ failed }: FeatureContext, host: PeerHost, deliver
   delivery.addTransport({
     name: 'libp2p',
     reaches: (to) => host.state() !== 'off' && (to.peers.length > 0 || to.relays.length > 0 || to.urls.length === 0),
-    send: async (to, envelope, signal) =>
-      (await callRpc(await host.peer(), targetOfContact(to), deliver, envelope, signal)) ?? undefined,
+    async send(to, envelope, signal) {
+      const peer = await host.peer()
+      const target = targetOfContact(to)
+      if (offline.has(target.id) && !peer.isConnected(target.id)) throw new VivimError('peer-unreachable')
+      try {
+        return (await callRpc(peer, target, deliver, envelope, signal)) ?? undefined
+      } catch (error) {
+        if (to.relays.length > 0 && !peer.isConnected(target.id)) offline.set(target.id, true)
+        throw error
+      }
+    },
   })
   delivery.addResolver(async (account, signal) => {
     const peer = await host.settled()

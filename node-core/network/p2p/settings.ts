@@ -45,8 +45,11 @@ export function bootstrapPeers(settings: PeerSettings): string[] {
 /** A node's ports derive from its key, so invite links outlive restarts and nodes on one machine rarely collide. */
 function defaultListen({ roles }: PeerSettings, instance: Did): string[] {
   const port = roles.includes('relay') ? RELAY_PORT : 20_000 + 2 * (Buffer.from(publicKeyOf(instance)).readUInt16BE() % 6000)
-  const sockets = [`tcp/${port}`, `udp/${port}/quic-v1`, `tcp/${port + 1}/ws`, `udp/${port + 1}/webrtc-direct`]
-  return sockets.flatMap((socket) => [`/ip4/0.0.0.0/${socket}`, `/ip6/::/${socket}`])
+  const sockets = [`tcp/${port}`, `udp/${port}/quic-v1`, `tcp/${port + 1}/ws`]
+  // The native webrtc-direct listener cannot reliably rebind a port or close a second socket. It gets one socket, and a
+  // fresh port wherever the peer can be restarted.
+  const webRtc = `/ip4/0.0.0.0/udp/${roles.includes('pds') ? 0 : port + 1}/webrtc-direct`
+  return [...sockets.flatMap((socket) => [`/ip4/0.0.0.0/${socket}`, `/ip6/::/${socket}`]), webRtc]
 }
 
 export function peerOptionsOf(settings: PeerSettings, instance: Did): Omit<PeerOptions, 'key' | 'records'> {
