@@ -19,7 +19,11 @@ async function writeSample(folder: string): Promise<string> {
   const hooks = registerHooks({
     load(url, context, next) {
       if (!url.endsWith('?inline')) return next(url, context)
-      return { format: 'module', shortCircuit: true, source: `export default 'data:;base64,${readFileSync(new URL(url), 'base64')}'` }
+      return {
+        format: 'module',
+        shortCircuit: true,
+        source: `export default 'data:;base64,${readFileSync(new URL(url), 'base64')}'`,
+      }
     },
   })
   const { sampleFiles } = await import('../sample/index.ts')

@@ -23,7 +23,8 @@ export async function seedDemo(alice: NodeClient, bob: NodeClient, sample: strin
     const { items } = await author.call('conversations.list', {})
     const chosen = items.filter(({ title }) => title?.includes(topic)).map(({ id }) => id)
     const { id } = await author.call('shares.create', { items: chosen, ...input })
-    for (const node of [alice, bob]) await until('a post', async () => (await node.call('feed.list', {})).items.some((post) => post.id === id))
+    for (const node of [alice, bob])
+      await until('a post', async () => (await node.call('feed.list', {})).items.some((post) => post.id === id))
     return id
   }
 
@@ -33,8 +34,16 @@ export async function seedDemo(alice: NodeClient, bob: NodeClient, sample: strin
       await Array.fromAsync(node.events('imports.events', { import: id }))
     }),
   )
-  const { handle: aliceAddress } = await alice.call('profile.set', { handle: 'alice', name: 'Alice', bio: 'A sample account. Learning Python and planning trips.' })
-  const { handle: bobAddress } = await bob.call('profile.set', { handle: 'bob', name: 'Bob', bio: 'A sample account. Mental arithmetic and too much tea.' })
+  const { handle: aliceAddress } = await alice.call('profile.set', {
+    handle: 'alice',
+    name: 'Alice',
+    bio: 'A sample account. Learning Python and planning trips.',
+  })
+  const { handle: bobAddress } = await bob.call('profile.set', {
+    handle: 'bob',
+    name: 'Bob',
+    bio: 'A sample account. Mental arithmetic and too much tea.',
+  })
   await alice.call('people.follow', { who: bobAddress })
   await bob.call('people.follow', { who: aliceAddress })
   await delivered()
@@ -64,8 +73,14 @@ export async function seedDemo(alice: NodeClient, bob: NodeClient, sample: strin
 
   await alice.call('feed.like', { id: savings })
   await bob.call('feed.like', { id: loop })
-  await bob.call('feed.reply', { id: loop, text: 'Dictionaries at least raise a `RuntimeError` when you try this. Lists just carry on.' })
-  const question = await bob.call('feed.reply', { id: trip, text: 'Eight kilometres on Saturday is a lot. Could the tile museum wait until Sunday?' })
+  await bob.call('feed.reply', {
+    id: loop,
+    text: 'Dictionaries at least raise a `RuntimeError` when you try this. Lists just carry on.',
+  })
+  const question = await bob.call('feed.reply', {
+    id: trip,
+    text: 'Eight kilometres on Saturday is a lot. Could the tile museum wait until Sunday?',
+  })
   await delivered()
   await alice.call('feed.reply', { id: question.id, text: 'Yes, as long as we still catch the ferry before sunset.' })
   await delivered()

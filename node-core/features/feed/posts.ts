@@ -85,7 +85,7 @@ export function createPosts(deps: FeedDeps) {
         delivery.send(batch, account, reshareMessage, { post: refOf(post), active: false }, to),
       )
     }
-    await responses.removeAll(account, post.id)
+    if (post.author !== account) await responses.removeAll(account, post.id)
     await notifications.retractAll(account, post.id)
     await timeline.remove(account, post)
     notifications.refresh(account, 'feed')
@@ -102,6 +102,10 @@ export function createPosts(deps: FeedDeps) {
       if (((await waiting.get(account, author, id))?.revision ?? Infinity) <= revision)
         await waiting.withdraw(account, author, id)
       if (stored) await erase(account, stored)
+      if (author !== account) return
+      // An own post that only pauses, for example to ask for consent again, keeps its thread.
+      const { reason } = await sharing.authorize(account, id, undefined, 'view')
+      if (reason === 'revoked' || reason === 'expired') await responses.removeAll(account, id)
     })
 
   return {

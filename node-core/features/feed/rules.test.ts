@@ -1,0 +1,57 @@
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { hashtagsIn, mentionsIn } from '../../contract/post-text.ts'
+import { mentionsHandle, mergePages, type PageSource } from './rules.ts'
+
+it('pages through merged lists in order, with nothing lost or repeated at equal times', async () => {
+  type Item = { at: number; id: string }
+  const newestFirst = (items: Item[]) => items.toSorted((a, b) => b.at - a.at)
+  const sourceOf =
+    (items: Item[]): PageSource<Item> =>
+    async (cursor, limit) => {
+      const end = Number(cursor ?? 0) + limit
+      return { items: items.slice(end - limit, end), next: end < items.length ? String(end) : null }
+    }
+  const times = fc.array(fc.nat(5))
+  await fc.assert(
+    fc.asyncProperty(fc.tuple(times, times), fc.integer({ min: 1, max: 6 }), async (given, limit) => {
+      const lists = given.map((list, side) => newestFirst(list.map((at, n) => ({ at, id: `${side}.${n}` }))))
+      const seen: Item[] = []
+      let cursor: string | undefined
+      do {
+        const page = await mergePages(lists.map(sourceOf), cursor, limit)
+        seen.push(...page.items)
+        cursor = page.next ?? undefined
+      } while (cursor)
+      expect(seen).toEqual(newestFirst(lists.flat()))
+    }),
+    { seed: 1 },
+  )
+})
+
+it('finds hashtags in any script, but not in code, links or numbers', () => {
+  expect(hashtagsIn('#Tea, #tea [#お弁当](x) #हिन्दी C# #12 `#include` https://a.example/#top &#x27;')).toEqual([
+    'tea',
+    'お弁当',
+    'हिन्दी',
+  ])
+})
+
+it('finds mentions, but not e-mail addresses or profile links', () => {
+  expect(mentionsIn('@Bob@a.example. (@c@127.0.0.1:80) @dan, e@f.example https://a.example/@g')).toEqual([
+    'bob@a.example',
+    'c@127.0.0.1:80',
+    'dan',
+  ])
+  expect([true, false].map((isPublic) => mentionsHandle('@bob', 'bob@a.example', isPublic))).toEqual([false, true])
+})
+
+it('finds a bounded number of distinct names in any text', () => {
+  const text = fc.string({ unit: fc.constantFrom(...'#@`.:aÉ1\ud800', ' #', ' @'), maxLength: 2000, size: 'max' })
+  fc.assert(
+    fc.property(text, (given) =>
+      [hashtagsIn(given), mentionsIn(given)].every((found) => found.length <= 20 && new Set(found).size === found.length),
+    ),
+    { seed: 1 },
+  )
+})

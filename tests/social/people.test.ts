@@ -1,0 +1,146 @@
+import { readFile } from 'node:fs/promises'
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { afterAll, expect, it, vi } from 'vitest'
+import { acceptMessage, followMessage, profileMessage, unfollowMessage } from '../../node-core/features/people/index.ts'
+import { feedIds, follow, logLength, noticesAbout, publish, receive } from '../kit/feed.ts'
+import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+
+const [alice, bob] = await Promise.all([socialNode({ handle: 'alice' }), socialNode({ handle: 'bob' })])
+afterAll(async () => {
+  await Promise.all([alice.close(), bob.close()])
+  expect([...alice.errors, ...bob.errors]).toEqual([])
+})
+const view = (node: SocialNode, other: SocialNode) => node.call('people.get', { person: other.did })
+const requestsOf = async (node: SocialNode) => (await node.call('requests.list', {})).items
+async function answerRequest(node: SocialNode, answer: 'accept' | 'decline'): Promise<void> {
+  await node.call(`requests.${answer}`, { id: (await requestsOf(node))[0]?.id ?? '' })
+  await settled(alice, bob)
+}
+
+it('finds a profile by address or invite link, and serves its picture', async () => {
+  const picture = await readFile('resources/package/icons/32x32.png')
+  const upload = (bytes: Buffer) => alice.client().upload('profile.set-avatar', {}, Readable.from([bytes]))
+  await alice.call('profile.set', { name: 'Alice', bio: 'Tea & <b>code</b>' })
+  await upload(picture)
+  await expect(upload(Buffer.from('<svg/>'))).rejects.toMatchObject({ code: 'unsupported-media-type' })
+  await expect(upload(Buffer.alloc(600_000))).rejects.toMatchObject({ code: 'too-large' })
+  for (const who of [await alice.invite(), alice.address])
+    expect(await bob.call('people.lookup', { who })).toMatchObject({
+      id: alice.did,
+      handle: alice.address,
+      name: 'Alice',
+      bio: 'Tea & <b>code</b>',
+    })
+  const avatarAt = async (node: SocialNode) =>
+    buffer((await node.client().download('people.avatar', { person: alice.did })).bytes)
+  expect(await avatarAt(bob)).toEqual(await avatarAt(alice))
+  await expect(bob.call('people.lookup', { who: `nobody@${alice.host}` })).rejects.toMatchObject({ code: 'not-found' })
+  await expect(bob.call('people.follow', { who: bob.address })).rejects.toMatchObject({ code: 'bad-request' })
+})
+
+it('shows an address only if its host confirms it', async () => {
+  const claim = { handle: 'bob@bank.example', name: '\u202eBob', bio: '', updated: Date.now() + 1000 }
+  await receive(bob, alice.did, profileMessage, claim)
+  expect(await view(bob, alice)).toMatchObject({ handle: 'bobbank.example', name: 'Bob' })
+
+  await alice.call('profile.set', { handle: 'bob' })
+  const origin = vi.spyOn(alice.delivery, 'publicUrl').mockReturnValue(bob.url)
+  expect((await bob.call('people.lookup', { who: alice.did })).handle).toBe('bob')
+  origin.mockRestore()
+  await alice.call('profile.set', { handle: 'alice' })
+  expect((await bob.call('people.lookup', { who: alice.did })).handle).toBe(alice.address)
+})
+
+it('holds a stranger’s share outside the log until it is accepted, and drops it if revoked', async () => {
+  const before = await logLength(bob)
+  const revoked = await publish(alice, 'never mind', { people: [bob.address] })
+  const id = await publish(alice, 'for you', { people: [bob.address] })
+  await alice.call('shares.revoke', { share: revoked })
+  await settled(alice)
+  expect(await requestsOf(bob)).toMatchObject([{ kind: 'share', text: 'for you' }])
+  expect([await feedIds(bob), await logLength(bob)]).toEqual([[], before])
+  await answerRequest(bob, 'accept')
+  expect(await feedIds(bob)).toEqual([id])
+})
+
+it('follows, streams the unread count, passes on profile changes, and unfollows', async () => {
+  const stop = new AbortController()
+  const events = alice.client().events('notifications.stream', {}, stop.signal)[Symbol.asyncIterator]()
+  expect((await events.next()).value.data.unread).toBe(0)
+  await follow(bob, alice)
+  expect((await events.next()).value.data).toEqual({ unread: 1, topics: expect.arrayContaining(['people']) })
+  stop.abort()
+  expect([(await view(bob, alice)).following, (await view(alice, bob)).follower]).toEqual(['accepted', 'accepted'])
+  expect(await alice.call('notifications.read', { until: 1 })).toEqual({ unread: 1 })
+  await alice.call('notifications.read', {})
+  expect(await alice.call('notifications.list', {})).toMatchObject({ unread: 0, items: [{ kind: 'follow', read: true }] })
+
+  await alice.call('profile.set', { name: 'Alice A.' })
+  await settled(alice)
+  expect((await bob.call('people.list', {})).items).toMatchObject([{ name: 'Alice A.' }])
+  await bob.call('people.unfollow', { who: alice.address })
+  await settled(bob)
+  expect((await alice.call('profile.get', {})).profile?.followers).toBe(0)
+})
+
+it('ignores a follow that its unfollow overtook, and an acceptance that nobody asked for', async () => {
+  await receive(alice, bob.did, unfollowMessage, {})
+  await receive(alice, bob.did, followMessage, {}, Date.now() - 60_000)
+  await receive(alice, bob.did, acceptMessage, {})
+  expect(await view(alice, bob)).toMatchObject({ follower: 'none', following: 'none' })
+})
+
+it('delivers nothing for a follow that is waiting or declined', async () => {
+  await alice.call('profile.set', { approveFollowers: true })
+  await follow(bob, alice)
+  expect([(await view(bob, alice)).following, (await view(alice, bob)).follower]).toEqual(['pending', 'pending'])
+  const early = await publish(alice, 'too early')
+  expect(await feedIds(bob, { person: alice.did })).not.toContain(early)
+  await answerRequest(alice, 'decline')
+  expect((await view(bob, alice)).following).toBe('none')
+  await follow(bob, alice)
+  await answerRequest(alice, 'accept')
+  const id = await publish(alice, 'welcome')
+  expect(await feedIds(bob)).toContain(id)
+})
+
+it('hides a muted person until they are unmuted', async () => {
+  await bob.call('people.mute', { who: alice.address })
+  const id = await publish(alice, 'quietly', { people: [bob.did] })
+  expect([await feedIds(bob), await noticesAbout(bob, id)]).toEqual([[], []])
+  await bob.call('people.unmute', { who: alice.did })
+  expect(await feedIds(bob)).toContain(id)
+})
+
+it('ends follows on a block and refuses new ones, but still honours a revocation', async () => {
+  const id = await publish(bob, 'regretted', { people: [alice.did] })
+  expect(await feedIds(alice)).toContain(id)
+  await alice.call('people.block', { who: bob.did })
+  await settled(alice)
+  expect((await view(bob, alice)).following).toBe('none')
+  await bob.call('shares.revoke', { share: id })
+  await follow(bob, alice)
+  await publish(bob, 'unwanted', { people: [alice.did] })
+  expect(await alice.call('people.unblock', { who: bob.did })).toMatchObject({ follower: 'none', blocked: false })
+  expect([await feedIds(alice, { person: bob.did }), await requestsOf(alice)]).toEqual([[], []])
+})
+
+it('forwards a report only on request', async () => {
+  const { id } = await alice.call('reports.create', { who: bob.did, comment: 'kept here' })
+  await alice.call('reports.create', { who: bob.did, comment: 'spam', forward: true })
+  await settled(alice)
+  await alice.call('reports.resolve', { id })
+  for (const node of [alice, bob])
+    expect((await node.call('reports.list', {})).items).toMatchObject([
+      { comment: 'spam', from: { id: alice.did }, about: { id: bob.did } },
+    ])
+})
+
+it('needs a profile with a handle that is free on the node', async () => {
+  const second = alice.client((await alice.call('accounts.create', {})).did)
+  await expect(second.call('people.follow', { who: bob.address })).rejects.toMatchObject({ code: 'profile-needed' })
+  await expect(second.call('profile.set', { name: 'No handle' })).rejects.toMatchObject({ code: 'bad-request' })
+  await expect(second.call('profile.set', { handle: 'ALICE' })).rejects.toMatchObject({ code: 'already-there' })
+  expect(await second.call('profile.get', {})).toEqual({ profile: null })
+})
