@@ -46,14 +46,15 @@ export const noticesAbout = async (node: SocialNode, id: string): Promise<string
 export const logLength = async ({ context }: SocialNode): Promise<number> =>
   (await context.reader.get<{ count: number }>('SELECT count(*) AS count FROM event'))?.count ?? 0
 
-/** Hands a message to a node's inbox as if its sender's signature had been verified. */
-export const receive = <Body>(
-  node: SocialNode,
-  from: string,
-  kind: MessageKind<Body>,
-  body: Body,
-  time = Date.now(),
-): Promise<void> => node.delivery.accept(kind, { account: node.did, from, id: randomUUID(), time, body })
+/** Delivers a hand-built message, skipping the checks of the sender's own feed. */
+export async function send<Body>(from: SocialNode, to: SocialNode, kind: MessageKind<Body>, body: Body): Promise<void> {
+  await from.context.records(from.did).update((batch) => from.delivery.send(batch, from.did, kind, body, [to.did]))
+  await settled(from)
+}
+
+/** Hands a Fediverse account's message to the inbox, as the bridge does. */
+export const receive = <Body>(node: SocialNode, from: string, kind: MessageKind<Body>, body: Body): Promise<boolean> =>
+  node.delivery.accept(kind, { account: node.did, from, id: randomUUID(), time: Date.now(), body })
 
 export function publicPost(author: string, comment: string, fields: Partial<StoredPost> = {}): StoredPost {
   const key = `${author}/posts/${randomUUID()}`

@@ -19,6 +19,7 @@ import {
   publish,
   receive,
   replyTexts,
+  send,
 } from '../kit/feed.ts'
 import { type SocialNode, settled, socialNode } from '../kit/social.ts'
 
@@ -69,12 +70,12 @@ describe('the feed', () => {
 
   it('keeps a deleted post deleted and the newest edit, whatever the order', async () => {
     const post = publicPost(alice.did, 'old')
-    await receive(bob, alice.did, postDelete, { key: post.key, revision: 2 })
-    await receive(bob, alice.did, postPublish, post)
+    await send(alice, bob, postDelete, { key: post.key, revision: 2 })
+    await send(alice, bob, postPublish, post)
     expect(await itemAt(bob, post.id)).toBeUndefined()
-    await receive(bob, alice.did, postPublish, { ...post, revision: 4, content: { ...post.content, comment: 'new' } })
-    await receive(bob, alice.did, postPublish, { ...post, revision: 3 })
-    await receive(bob, carol.did, postDelete, { key: post.key, revision: 9 })
+    await send(alice, bob, postPublish, { ...post, revision: 4, content: { ...post.content, comment: 'new' } })
+    await send(alice, bob, postPublish, { ...post, revision: 3 })
+    await send(carol, bob, postDelete, { key: post.key, revision: 9 })
     expect((await itemAt(bob, post.id))?.text).toBe('new')
   })
 
@@ -125,7 +126,7 @@ describe('threads', () => {
     expect(await noticesAbout(carol, id)).toEqual([])
     expect(await carol.delivery.request(carol.did, alice.did, threadRequest, { post: id, have: [] })).toBeNull()
     const intrusion = await signedReply(carol, id, 'Let me in')
-    await expect(receive(alice, carol.did, replyMessage, intrusion)).rejects.toMatchObject({ code: 'not-found' })
+    await send(carol, alice, replyMessage, intrusion)
     await joinCircle(alice, small, carol)
     await expect.poll(() => replyTexts(carol, id), { timeout: 20_000 }).toEqual([`For @${carol.address}`])
   })
@@ -137,16 +138,16 @@ describe('threads', () => {
     const elsewhere = await signedReply(bob, 'a'.repeat(26), 'Elsewhere')
     const update = { post: id, deleted: [], likes: 0, reshares: 0 }
     const forgeries = [{ proof: altered }, { proof: elsewhere.proof }, { from: bob.did, time: 1, body }]
-    await receive(carol, alice.did, threadMessage, { ...update, replies: forgeries })
-    await receive(carol, bob.did, threadMessage, { ...update, replies: [{ proof }] })
-    await receive(carol, bob.did, replyMessage, { ...body, proof })
-    await expect(receive(alice, carol.did, replyMessage, { ...body, proof })).rejects.toMatchObject({ code: 'proof-invalid' })
-    expect(await replyTexts(carol, id)).toEqual([])
-    await receive(carol, alice.did, threadMessage, { ...update, replies: [{ proof }] })
+    await send(alice, carol, threadMessage, { ...update, replies: forgeries })
+    await send(bob, carol, threadMessage, { ...update, replies: [{ proof }] })
+    await send(bob, carol, replyMessage, { ...body, proof })
+    await send(carol, alice, replyMessage, { ...body, proof })
+    expect([await replyTexts(carol, id), await replyTexts(alice, id)]).toEqual([[], []])
+    await send(alice, carol, threadMessage, { ...update, replies: [{ proof }] })
     expect(await replyTexts(carol, id)).toEqual(['I agree'])
 
-    await receive(alice, bob.did, replyDeleteMessage, body)
-    await receive(alice, bob.did, replyMessage, { ...body, proof })
+    await send(bob, alice, replyDeleteMessage, body)
+    await send(bob, alice, replyMessage, { ...body, proof })
     expect(await replyTexts(alice, id)).toEqual([])
   })
 
@@ -215,10 +216,8 @@ describe('actions', () => {
     for (const method of ['feed.like', 'feed.reshare', 'feed.save'] as const)
       await expect(bob.call(method, { id })).rejects.toMatchObject({ code: 'forbidden' })
     await expect(bob.call('feed.reply', { id, text: 'No' })).rejects.toMatchObject({ code: 'forbidden' })
-    await expect(receive(alice, bob.did, replyMessage, await signedReply(bob, id, 'No'))).rejects.toMatchObject({
-      code: 'forbidden',
-    })
-    await receive(alice, bob.did, likeMessage, { post: { id, author: alice.did }, active: true })
+    await send(bob, alice, replyMessage, await signedReply(bob, id, 'No'))
+    await send(bob, alice, likeMessage, { post: { id, author: alice.did }, active: true })
     expect(await itemAt(alice, id)).toMatchObject({ likes: 0, replies: 0 })
   })
 
@@ -227,11 +226,11 @@ describe('actions', () => {
     await bob.call('retention.set', { posts: 10 })
     const before = await logLength(bob)
     const posts = Array.from({ length: 15 }, (_, n) => publicPost(alice.did, `Number ${n}`))
-    for (const post of posts) await receive(bob, alice.did, postPublish, { ...post, published: Date.now() })
+    for (const post of posts) await send(alice, bob, postPublish, { ...post, published: Date.now() })
     expect([(await bob.call('retention.get', {})).stored, await logLength(bob)]).toEqual([10, before])
     expect(await feedIds(bob)).toEqual(expect.arrayContaining([posts[14]?.id, ...kept]))
     await bob.call('retention.set', { posts: 1000 })
-    await receive(bob, alice.did, postPublish, publicPost(alice.did, 'Last week', { published: Date.now() - 7 * 86_400_000 }))
+    await send(alice, bob, postPublish, publicPost(alice.did, 'Last week', { published: Date.now() - 7 * 86_400_000 }))
     expect((await bob.call('retention.set', { days: 8 })).stored).toBe(11)
     expect((await bob.call('retention.set', { days: 6 })).stored).toBe(10)
   })
@@ -241,7 +240,7 @@ describe('actions', () => {
 it('hides and then erases an expired post without word from its author', async () => {
   const before = await rowsOf(bob)
   const post = publicPost(alice.did, 'Brief', { audience: 'direct', expires: Date.now() + 60_000 })
-  await receive(bob, alice.did, postPublish, post)
+  await send(alice, bob, postPublish, post)
   expect(await feedIds(bob)).toContain(post.id)
   using _later = vi.spyOn(bob.context.clock, 'now').mockImplementation(() => Date.now() + 61_000)
   expect(await feedIds(bob)).not.toContain(post.id)

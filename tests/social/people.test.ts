@@ -3,7 +3,7 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { afterAll, expect, it, vi } from 'vitest'
 import { acceptMessage, followMessage, profileMessage, unfollowMessage } from '../../node-core/features/people/index.ts'
-import { feedIds, follow, logLength, noticesAbout, publish, receive } from '../kit/feed.ts'
+import { feedIds, follow, logLength, noticesAbout, publish, send } from '../kit/feed.ts'
 import { type SocialNode, settled, socialNode } from '../kit/social.ts'
 
 const [alice, bob] = await Promise.all([socialNode({ handle: 'alice' }), socialNode({ handle: 'bob' })])
@@ -41,7 +41,7 @@ it('finds a profile by address or invite link, and serves its picture', async ()
 
 it('shows an address only if its host confirms it', async () => {
   const claim = { handle: 'bob@bank.example', name: '\u202eBob', bio: '', updated: Date.now() + 1000 }
-  await receive(bob, alice.did, profileMessage, claim)
+  await send(alice, bob, profileMessage, claim)
   expect(await view(bob, alice)).toMatchObject({ handle: 'bobbank.example', name: 'Bob' })
 
   await alice.call('profile.set', { handle: 'bob' })
@@ -85,9 +85,12 @@ it('follows, streams the unread count, passes on profile changes, and unfollows'
 })
 
 it('ignores a follow that its unfollow overtook, and an acceptance that nobody asked for', async () => {
-  await receive(alice, bob.did, unfollowMessage, {})
-  await receive(alice, bob.did, followMessage, {}, Date.now() - 60_000)
-  await receive(alice, bob.did, acceptMessage, {})
+  const accepted = { status: 202, url: alice.url, headers: {}, body: new Uint8Array() }
+  using delayed = vi.spyOn(bob.delivery.http, 'request').mockResolvedValueOnce(accepted)
+  await send(bob, alice, followMessage, {})
+  await send(bob, alice, unfollowMessage, {})
+  await alice.delivery.receive(Buffer.from(delayed.mock.calls[0]?.[1].body ?? ''))
+  await send(bob, alice, acceptMessage, {})
   expect(await view(alice, bob)).toMatchObject({ follower: 'none', following: 'none' })
 })
 

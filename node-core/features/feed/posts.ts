@@ -5,6 +5,7 @@ import type { Action } from '../../contract/policy.ts'
 import { type StoredPost, storedPost } from '../../contract/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createCache, hourlyBudget } from '../cache/index.ts'
+import { unreachable } from '../people/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { type PostRef, reshareMessage } from './messages.ts'
 import { isExpired, mentionsHandle, refOf, summaryOf } from './rules.ts'
@@ -132,7 +133,9 @@ export function createPosts(deps: FeedDeps) {
     async obtain(account: Did, { id, author, url }: PostRef, card: Uint8Array | undefined): Promise<StoredPost | undefined> {
       if (author === account || (await people.isHidden(account, author))) return undefined
       if (card) await delivery.learn(account, card)
-      const post = isDid(author) ? await sharing.fetchPost(account, author, id) : url && (await source?.(account, url))
+      // A third party that is offline must not hold up the sender's later messages.
+      const fetching = isDid(author) ? sharing.fetchPost(account, author, id) : url ? source?.(account, url) : undefined
+      const post = await fetching?.catch(unreachable)
       if (!post || post.id !== id || post.author !== author || post.audience !== 'public') return undefined
       return (await isStale(account, post)) ? undefined : post
     },

@@ -28,7 +28,7 @@ export function createRequests(deps: PeopleDeps, directory: Directory) {
   const held = createCache<Held>(deps, {
     name: 'people.request',
     time: ({ time }) => time,
-    groups: ({ from, kind }) => [from, hostOf(from) ?? from, `kind ${kind}`],
+    groups: ({ from }) => [from, hostOf(from) ?? from],
     limits: () => ({ items: requestLimits.total, bytes: Infinity, age: 30 * 86_400_000 }),
   })
   const kinds = new Map<string, RequestKind<unknown>>()
@@ -62,10 +62,6 @@ export function createRequests(deps: PeopleDeps, directory: Directory) {
       async get(account, from, key) {
         const request = await held.get(account, idOf(from, key))
         return request && kind.schema.safeParse(request.value).data
-      },
-      async list(account) {
-        const { items } = await held.list(account, { group: `kind ${kind.name}`, limit: requestLimits.total })
-        return items.flatMap(({ value }) => kind.schema.safeParse(value).data ?? [])
       },
       withdraw: (account, from, key) => remove(account, idOf(from, key)),
     }

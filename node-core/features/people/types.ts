@@ -36,7 +36,6 @@ export interface RequestQueue<T> {
   /** Holds `value` for approval and notifies the user. The same sender and key replace it. Error: `too-many-requests`. */
   hold(account: Did, request: { from: string; key: string; text: string; value: T }): Promise<void>
   get(account: Did, from: string, key: string): Promise<T | undefined>
-  list(account: Did): Promise<T[]>
   withdraw(account: Did, from: string, key: string): Promise<void>
 }
 export interface RequestKind<T> {
