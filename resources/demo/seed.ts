@@ -31,7 +31,7 @@ export async function seedDemo(alice: NodeClient, bob: NodeClient, sample: strin
   await Promise.all(
     [alice, bob].map(async (node) => {
       const { id } = await node.call('imports.open', { paths: [sample] })
-      await Array.fromAsync(node.events('imports.events', { import: id }))
+      for await (const { event } of node.events('imports.events', { import: id })) if (event === 'done') break
     }),
   )
   const { handle: aliceAddress } = await alice.call('profile.set', {

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { Readable } from 'node:stream'
 import { afterAll, expect, it } from 'vitest'
 import { followLimits } from '../../node-core/features/people/follows.ts'
 import { followMessage, profileMessage } from '../../node-core/features/people/index.ts'
@@ -60,13 +61,14 @@ it('drops a stranger’s unaddressed posts, and bounds the addressed ones withou
 
 it('shows another account on the node no post, reply, request, report or event', async () => {
   const other = alice.client((await alice.call('accounts.create', {})).did)
-  await other.call('profile.set', { handle: 'other' })
   const stop = new AbortController()
-  const events = Array.fromAsync(other.events('notifications.stream', {}, stop.signal))
+  const events = Readable.from(other.events('notifications.stream', {}, stop.signal)).toArray()
   const id = await publish(alice, 'Mine', { link: true })
   const reply = await alice.call('feed.reply', { id, text: 'Also mine' })
   const report = await alice.call('reports.create', { who: actor('dan') })
   const [request] = (await alice.call('requests.list', {})).items
+  stop.abort()
+  await other.call('profile.set', { handle: 'other' })
   const attempts = [
     ...(['feed.thread', 'feed.like', 'feed.unlike', 'feed.reshare', 'feed.save'] as const).map((method) =>
       other.call(method, { id }),
@@ -79,7 +81,6 @@ it('shows another account on the node no post, reply, request, report or event',
   await Promise.all(attempts.map((attempt) => expect(attempt).rejects.toMatchObject({ code: 'not-found' })))
   for (const method of ['feed.list', 'notifications.list', 'requests.list', 'reports.list'] as const)
     expect((await other.call(method, {})).items).toEqual([])
-  stop.abort()
   expect(await events).toEqual([{ event: 'changed', data: { unread: 0, topics: [] } }])
 })
 

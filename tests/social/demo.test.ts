@@ -1,0 +1,34 @@
+/** `npm run demo`, and the social commands against its nodes. */
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync } from 'node:fs'
+import { promisify } from 'node:util'
+import { expect, it } from 'vitest'
+
+it('starts two connected nodes that the CLI can use, and deletes them on exit', { timeout: 180_000 }, async () => {
+  using demo = spawn(process.execPath, ['resources/demo/demo.ts'], { stdio: ['ignore', 'pipe', 'inherit'] })
+  const exited = once(demo, 'exit')
+  let output = ''
+  for await (const piece of demo.stdout.iterator({ destroyOnReturn: false })) {
+    output += piece
+    if (output.includes('Ctrl-C')) break
+  }
+  const links = output.match(/http:\/\/127\.0\.0\.1:\S+/g) ?? []
+  expect(await Promise.all(links.map(async (link) => (await fetch(link)).status)), output).toEqual([200, 200])
+
+  const data = /--data "(.+)"/.exec(output)?.[1] ?? ''
+  const vivim = async (...args: string[]): Promise<string> =>
+    (await promisify(execFile)(process.execPath, ['out/node/vivim.js', ...args, '--data', data])).stdout
+  const { items } = JSON.parse(await vivim('feed', '--circle', 'Lisbon trip', '--json'))
+  expect(items).toMatchObject([
+    { text: expect.stringContaining('Alfama'), replies: 2, content: { attachments: [{ kind: 'image' }] } },
+  ])
+  await vivim('reply', items[0].id, 'Booked\u001b[2J')
+  const thread = await vivim('feed', 'show', items[0].id)
+  expect(thread).toMatch(/Alice.*circle Lisbon trip.*before sunset.*Booked/s)
+  expect(thread).not.toContain('\u001b')
+  expect(await vivim('people')).toMatch(/Alice \(@alice@.*following, follows you/)
+
+  demo.kill('SIGINT')
+  expect([(await exited)[0], existsSync(data)]).toEqual([0, false])
+})
