@@ -18,6 +18,10 @@ const commands = {
     await ensureBuilt()
     return await start(args)
   },
+  async demo() {
+    await ensureBuilt()
+    return await runNode([join(root, 'resources/demo/demo.ts')])
+  },
   async test(args) {
     await ensureBuilt()
     return await test(args, { suite: 'quick' })

@@ -82,6 +82,7 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
         post.audience !== 'public' ||
         post.author === account ||
         post.mentions?.includes(account) ||
+        (await responses.hasReacted(account, 'reshare', post.id)) ||
         (await people.isSubscribed(account, post.author))
       await (needed ? timeline.put(account, { ...entry, via }, before) : timeline.remove(account, post))
       notifications.refresh(account, 'feed')
