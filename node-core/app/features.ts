@@ -12,6 +12,7 @@ import { createSharing } from '../features/sharing/sharing.ts'
 import { createTokens } from '../features/tokens/tokens.ts'
 import { createDelivery, type DeliveryDeps } from '../network/delivery/delivery.ts'
 import { createFederation } from '../network/federation/federation.ts'
+import { linkCircleTopics } from '../network/p2p/circle-topics.ts'
 import type { CleanupStack } from './cleanup.ts'
 import type { Content } from './content.ts'
 import type { Devices } from './devices.ts'
@@ -46,7 +47,10 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
   const notifications = add(createNotifications(context))
   const people = add(createPeople(context, { delivery, notifications }))
   const circles = add(createCircles(context, { delivery, people, notifications }))
-  const sharing = add(createSharing(context, { delivery, people, notifications, circles, library: core.content.handlers }))
+  linkCircleTopics(context, p2p.host, delivery, circles)
+  const sharing = add(
+    createSharing(context, { delivery, people, notifications, circles, transfer: p2p.transfer, library: core.content.handlers }),
+  )
   const feed = add(createFeed(context, { delivery, notifications, people, sharing, library: core.content.library }))
   add(createFederation(context, { delivery, people, circles, sharing, feed }))
   const tokens = add(createTokens(context))

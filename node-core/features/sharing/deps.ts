@@ -1,4 +1,5 @@
 import type { Delivery } from '../../network/delivery/index.ts'
+import type { BlobTransfer } from '../../network/p2p/index.ts'
 import type { Circles } from '../circles/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { Notifications } from '../notifications/index.ts'
@@ -11,6 +12,7 @@ export interface SharingDeps {
   people: People
   notifications: Notifications
   circles: Circles
+  transfer: BlobTransfer
   library: LibraryReads
 }
 

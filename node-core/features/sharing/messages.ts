@@ -32,6 +32,8 @@ export const postFetch = defineRequest('post.fetch', z.object({ id: postId }), w
 /** Uses up one view, in exchange for the package key. */
 export const postView = defineRequest('post.view', z.object({ id: postId }), packageRef)
 export const postPiece = defineRequest('post.piece', z.object({ id: postId, blob: blobId, offset: count }), z.object({ bytes }))
+/** Asks for a ticket to download the whole package over a libp2p stream. */
+export const postTicket = defineRequest('post.ticket', z.object({ id: postId, blob: blobId }), z.string().max(64))
 
 export const consentAskBody = consentRequest
   .pick({ reason: true, rule: true, audience: true, content: true, truncated: true })

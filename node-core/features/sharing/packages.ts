@@ -10,7 +10,7 @@ import { type PackageRef, postLimits, type StoredPost } from '../../contract/pos
 import { NONCE_BYTES, openPackage, type SharePackage, sealPackage } from '../../contract/share-package.ts'
 import { createLocks } from '../cache/index.ts'
 import type { SharingContext } from './deps.ts'
-import { postPiece } from './messages.ts'
+import { postPiece, postTicket } from './messages.ts'
 
 export const PIECE_BYTES = 512 * 1024
 
@@ -67,6 +67,9 @@ export function createPackageReader(context: SharingContext, signal: AbortSignal
 
   async function download(account: Did, author: string, id: string, { blob, size }: PackageRef): Promise<Uint8Array> {
     if (author === account) throw new VivimError('blob-awaited')
+    const getTicket = (): Promise<string> => context.delivery.request(account, author, postTicket, { id, blob }, signal)
+    const streamed = size > PIECE_BYTES && (await context.transfer.fetch(account, author, { id: blob, size }, getTicket, signal))
+    if (streamed) return streamed
     const pieces: Uint8Array[] = []
     for (let offset = 0; offset < size; offset += PIECE_BYTES) {
       const { bytes } = await context.delivery.request(account, author, postPiece, { id, blob, offset }, signal)

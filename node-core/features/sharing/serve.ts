@@ -4,11 +4,11 @@ import { buffer } from 'node:stream/consumers'
 import type { FastifyPluginAsync } from 'fastify'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { StoredPost } from '../../contract/post.ts'
+import type { PackageRef, StoredPost } from '../../contract/post.ts'
 import { NONCE_BYTES, wrapForLink } from '../../contract/share-package.ts'
 import { ignoringViews, loadAccess, postOf, reviewersOf, takeView, viewerOf } from './access.ts'
 import type { SharingContext } from './deps.ts'
-import { postFetch, postPiece, postView, wirePost } from './messages.ts'
+import { postFetch, postPiece, postTicket, postView, wirePost } from './messages.ts'
 import { PIECE_BYTES } from './packages.ts'
 import { decide, permissionsOf } from './rules.ts'
 import { shares } from './store.ts'
@@ -34,13 +34,21 @@ export function answerRequests(context: SharingContext): void {
     return wirePost.parse(post)
   })
   delivery.answer(postView, async ({ account, from, body }) => (await takeView(context, account, body.id, { id: from })).ref)
-  delivery.answer(postPiece, async ({ account, from, body: { id, blob, offset } }) => {
+  async function authorizePackage(account: Did, from: string, id: string, blob: string, offset = 0): Promise<PackageRef> {
     const access = await loadAccess(context, account, id)
     const ref = access?.share.snapshot?.package
     if (!access || ref?.blob !== blob || offset >= ref.size) throw new VivimError('not-found')
     const { allowed } = decide(ignoringViews(access), await viewerOf(context, access, from), 'view')
     if (!allowed && !(await reviewersOf(context, access)).some((reviewer) => reviewer.id === from))
       throw new VivimError('not-found')
+    return ref
+  }
+  delivery.answer(postTicket, async ({ account, from, body: { id, blob } }) => {
+    await authorizePackage(account, from, id, blob)
+    return await context.transfer.offer(account, blob, () => authorizePackage(account, from, id, blob))
+  })
+  delivery.answer(postPiece, async ({ account, from, body: { id, blob, offset } }) => {
+    const ref = await authorizePackage(account, from, id, blob, offset)
     return {
       bytes: await buffer(context.blobs.read(account, blob, { start: offset, end: Math.min(ref.size, offset + PIECE_BYTES) })),
     }

@@ -22,6 +22,7 @@ export interface BlobTransfer {
     from: string,
     blob: { id: BlobId; size: number },
     getTicket: () => Promise<string>,
+    signal: AbortSignal,
   ): Promise<Uint8Array | undefined>
 }
 
@@ -51,13 +52,13 @@ export function createBlobTransfer({ blobs, random }: FeatureContext, host: Peer
       }
       return ticket
     },
-    async fetch(account, from, blob, getTicket) {
+    async fetch(account, from, blob, getTicket, signal) {
       const peer = host.current()
       const contact = await delivery.contact(account, from)
       const target = contact && targetOfContact(contact)
       if (!peer || !target?.addresses?.length || target.id === peer.id) return undefined
       return await getTicket()
-        .then((ticket) => buffer(fetchBlob(peer, { ...blob, ticket }, [target])))
+        .then((ticket) => buffer(fetchBlob(peer, { ...blob, ticket }, [target], signal)))
         .catch(() => undefined)
     },
   }

@@ -1,0 +1,61 @@
+/** Blob streams and circle gossip between nodes that have no URL. */
+import { randomBytes } from 'node:crypto'
+import { buffer } from 'node:stream/consumers'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { targetOf } from '../../node-core/contract/multiaddr.ts'
+import { postTicket } from '../../node-core/features/sharing/messages.ts'
+import { shares } from '../../node-core/features/sharing/store.ts'
+import { fetchBlob } from '../../node-core/network/p2p/blob-stream.ts'
+import { barePeer } from '../kit/bare-peer.ts'
+import { peerNode } from '../kit/peer-nodes.ts'
+import { eventually } from '../kit/peers.ts'
+import { type SocialNode, settled } from '../kit/social.ts'
+
+let alice: SocialNode
+let bob: SocialNode
+let circle: string
+
+beforeAll(async () => {
+  alice = await peerNode('alice')
+  bob = await peerNode('bob')
+  circle = (await alice.call('circles.create', { name: 'Friends' })).id
+  await alice.call('circles.invite', { circle, who: await bob.invite() })
+  await settled(alice, bob)
+  await bob.call('circles.accept', { circle })
+  await settled(alice, bob)
+})
+afterAll(async () => {
+  await Promise.all([alice.close(), bob.close()])
+  expect([...alice.errors, ...bob.errors]).toEqual([])
+})
+
+it('announces a member’s new card on the circle’s topic', async () => {
+  using learn = vi.spyOn(alice.delivery, 'learn')
+  // Any change restarts the peer, here on a new port.
+  await bob.call('network.configure', { listed: true })
+  const card = Buffer.from((await bob.delivery.card(bob.did)).bytes)
+  await eventually(() => learn.mock.calls.some(([, bytes]) => card.equals(bytes))).toBe(true)
+})
+
+it('streams a large share for a ticket, which stops working when the share is revoked', async () => {
+  using request = vi.spyOn(bob.delivery, 'request')
+  const texts = Array.from({ length: 20 }, () =>
+    randomBytes(30_000)
+      .toString('base64')
+      .replaceAll(/[\d+/]/g, ' '),
+  )
+  const items = await Promise.all(texts.map(async (text) => (await alice.call('library.capture', { text })).id))
+  const { id } = await alice.call('shares.create', { items, policy: { circles: [circle] } })
+  await eventually(async () => JSON.stringify(await bob.call('posts.open', { post: id })).length).toBeGreaterThan(700_000)
+  expect(request.mock.calls.map(([, , kind]) => kind.type).filter((type) => type.startsWith('post.'))).toEqual(['post.ticket'])
+
+  const ref = (await alice.context.records(alice.did).get(shares, id))?.snapshot?.package ?? expect.unreachable()
+  const granted = await bob.delivery.request(bob.did, alice.did, postTicket, { id, blob: ref.blob })
+  const source = (await alice.call('network.status', {})).addresses.map(targetOf)
+  await using peer = await barePeer()
+  const download = (ticket: string) => buffer(fetchBlob(peer, { id: ref.blob, size: ref.size, ticket }, source))
+  expect(await download(granted)).toHaveLength(ref.size)
+  await expect(download('guess')).rejects.toMatchObject({ code: 'blob-not-found' })
+  await alice.call('shares.revoke', { share: id })
+  await expect(download(granted)).rejects.toMatchObject({ code: 'not-found' })
+})
