@@ -32,7 +32,7 @@ export function linkCircleTopics(
     for (const account of cards.keys())
       for (const { id, epoch, members } of await circles.rosters(account)) {
         const secret = epoch && (await circles.epochKey(account, id, epoch))
-        if (secret) found.push({ account, secret, members })
+        if (secret) found.push({ account, members, secret: Buffer.from(secret, 'base64url') })
       }
     return Map.groupBy(found, ({ secret }) => topicName(secret))
   }
