@@ -103,7 +103,7 @@ it('marks a post saved from someone else', async () => {
   await settled(node, friend)
   const { id } = await friend.call('shares.create', { comment: 'About flamingos', policy: { public: true } })
   await settled(friend, node)
-  await node.call('feed.save', { post: id })
+  await node.call('feed.save', { id })
   const tool = await overHttp((await node.call('tokens.create', { name: 'reader' })).token)
   expect((await tool('search', { query: 'flamingos' })).items[0]).toMatchObject({ fromSomeoneElse: true })
 })
