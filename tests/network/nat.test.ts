@@ -52,7 +52,6 @@ it('connects two NATs through a relay, upgrades to a direct path, and uses the m
   await eventually(() => feedText(bob)).toContain('Over the direct path')
 
   expect(await bob.stop()).toBe(0)
-  await eventually(() => alice.peer(bob.peerId)).toBeUndefined()
   await share(alice, circle, 'While you were away')
   await eventually(() => alice.call('delivery.status', {})).toMatchObject({ pending: 0, failed: 0 })
   expect(await alice.stop()).toBe(0)

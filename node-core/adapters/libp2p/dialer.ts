@@ -18,6 +18,7 @@ const LOOKUP_TIMEOUT_MS = 5000
 const IPFS_LOOKUP_TIMEOUT_MS = 20_000
 const UPGRADE_TIMEOUT_MS = 20_000
 const UPGRADE_RETRY_MS = 120_000
+const UPGRADE_WAIT_MS = 2000
 const STAGGER_MS = 300
 const MAX_ADDRESSES = 16
 const MAX_PENDING_DIALS = 128
@@ -104,11 +105,15 @@ export function createDialer(
   function upgrade(relayed: Connection): Promise<unknown> {
     const id = `${relayed.remotePeer}`
     const [relay] = `${relayed.remoteAddr}`.split('/p2p-circuit')
-    const known = upgrades.get(relayed.id)
+    const known = upgrades.get(id)
     if (known) return known
-    const attempt = dial(id, `${relay}/p2p-circuit/webrtc/p2p/${id}`, within(UPGRADE_TIMEOUT_MS)).catch(() => {})
-    upgrades.set(relayed.id, attempt)
-    return attempt
+    const attempt = dial(id, `${relay}/p2p-circuit/webrtc/p2p/${id}`, within(UPGRADE_TIMEOUT_MS)).then(
+      () => upgrades.delete(id),
+      () => {},
+    )
+    const briefly = Promise.race([attempt, delay(UPGRADE_WAIT_MS, undefined, { ref: false })])
+    upgrades.set(id, briefly)
+    return briefly
   }
 
   function findOnce(target: PeerTarget): Promise<Connection> {
@@ -131,7 +136,7 @@ export function createDialer(
         const connection = best(target.id) ?? (await findOnce(target))
         if (connection.direct || !hasWebRtc) return connection
         const upgraded = upgrade(connection)
-        // Public relays allow only 128 KiB per connection.
+        // Public relays allow only 128 KiB per connection, so the direct path is worth a short wait.
         if (connection.limits) await upgraded
         return best(target.id) ?? connection
       } catch (cause) {

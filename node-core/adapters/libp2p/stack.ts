@@ -35,6 +35,7 @@ export type Stack = Libp2p<{ dht: KadDHT; pubsub: GossipSub; mdns?: PeerDiscover
 async function nativeTransports({ listen, stunServers }: PeerOptions) {
   const transports: NonNullable<Libp2pOptions['transports']> = []
   const missing: string[] = []
+  const services: Record<string, () => unknown> = {}
   let hasWebRtc = false
   // Both open sockets on every interface, which a peer confined to loopback must not do unasked.
   const confined = listen.length > 0 && listen.every(isLoopback)
@@ -49,6 +50,7 @@ async function nativeTransports({ listen, stunServers }: PeerOptions) {
   if (wants('/webrtc-direct')) {
     try {
       const { webRTC, webRTCDirect } = await import('@libp2p/webrtc')
+      services['webRtcLifetime'] = (await import('./webrtc-lifetime.ts')).webRtcLifetime
       // Without an explicit list, both transports contact public STUN servers.
       transports.push(webRTCDirect({ rtcConfiguration: { iceServers: [] } }))
       const rtcConfiguration = async () => ({ iceServers: ((await stunServers?.()) ?? []).map((urls) => ({ urls })) })
@@ -58,7 +60,7 @@ async function nativeTransports({ listen, stunServers }: PeerOptions) {
       missing.push('WebRTC')
     }
   }
-  return { transports, missing, hasWebRtc }
+  return { transports, services, missing, hasWebRtc }
 }
 
 /** Returns a stack that is not started yet. */
@@ -67,7 +69,7 @@ export async function createStack(
   policy: AddressPolicy,
 ): Promise<{ stack: Stack; missing: string[]; hasWebRtc: boolean }> {
   const { relayFor, listen } = options
-  const { transports, missing, hasWebRtc } = await nativeTransports(options)
+  const { transports, services, missing, hasWebRtc } = await nativeTransports(options)
   const upnp = options.portMapping ? await import('@libp2p/upnp-nat') : undefined
   const announcesLoopback = options.allowLoopback === true || listen.some(isLoopback)
 
@@ -81,6 +83,10 @@ export async function createStack(
       .filter(([text]) => !isLinkLocal(text) && (announcesLoopback || !isLoopback(text)))
       .map(([, address]) => address)
   }
+
+  /** libp2p never reuses a connection through a public relay, so its services would open one after another. */
+  const isSecondCircuit = (address: string): boolean =>
+    address.includes('/p2p-circuit') && stack.getPeers().some((peer) => address.endsWith(`/p2p/${peer}`))
 
   // libp2p's types cannot express optional services.
   const stack = (await createLibp2p({
@@ -107,12 +113,13 @@ export async function createStack(
       maxIncomingPendingConnections: 64,
     },
     connectionGater: {
-      denyDialMultiaddr: (address) => !policy.mayDial(`${address}`),
+      denyDialMultiaddr: (address) => !policy.mayDial(`${address}`) || isSecondCircuit(`${address}`),
       denyInboundConnection: ({ remoteAddr }) => !policy.mayAccept(`${remoteAddr}`),
       denyInboundRelayReservation: (peer) => !relayFor?.(`${peer}`),
     },
     services: {
       internals: ({ transportManager }: { transportManager: TransportManager }) => ({ transports: transportManager }),
+      ...services,
       identify: identify(),
       identifyPush: identifyPush(),
       ping: ping(),
