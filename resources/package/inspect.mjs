@@ -23,6 +23,10 @@ const forbidden =
 const mebibyte = 1 << 20
 /** Size limit in bytes, excluding Electron. About twice the normal size, to catch accidental additions. */
 const budget = 32 * mebibyte
+/** The QUIC and WebRTC binaries, about 15 MiB per architecture, are pinned by the lockfile and left out of the budget. */
+const peerBinary = /^node_modules\/(@node-datachannel\/|@chainsafe\/libp2p-quic-).*\.node$/
+/** QUIC's loader names a binary for every platform, and loads only the one that fits. */
+const quicCandidate = /^(\.\/libp2p-quic\.|@chainsafe\/libp2p-quic-)/
 
 /**
  * Returns one message per problem.
@@ -30,7 +34,7 @@ const budget = 32 * mebibyte
  */
 export function inspectStaged(folder) {
   const files = filesIn(folder)
-  const size = files.reduce((sum, path) => sum + statSync(join(folder, path)).size, 0)
+  const size = files.filter((path) => !peerBinary.test(path)).reduce((sum, path) => sum + statSync(join(folder, path)).size, 0)
   return [
     ...entries
       .map((path) => `out/${path}`)
@@ -57,7 +61,7 @@ function inspectImports(folder, path, files) {
   const { importedFiles } = ts.preProcessFile(readFileSync(join(folder, path), 'utf8'), true, true)
   const own = path.startsWith('out/node/') ? 'the node' : 'the app'
   return importedFiles.flatMap(({ fileName: wanted }) => {
-    if (isBuiltin(wanted)) return []
+    if (isBuiltin(wanted) || quicCandidate.test(wanted)) return []
     if (wanted === 'electron') return own === 'the app' ? [] : [`${path} imports electron: the node runs without it`]
     if (wanted.startsWith('.'))
       return files.includes(posix.join(dirname(path), wanted)) ? [] : [`${path} imports ${wanted}, which is not packed`]

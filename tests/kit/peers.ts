@@ -85,10 +85,11 @@ export function stunOn(host: Host): void {
 }
 
 /** Runs kubo as a circuit relay and IPFS DHT server, without bootstrap peers or telemetry. */
-export async function kuboOn(host: Host): Promise<{ address: string } & AsyncDisposable> {
+export async function kuboOn(host: Host): Promise<{ address: string; knownAddresses(): Promise<string> } & AsyncDisposable> {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-kubo-'))
   const env = { ...process.env, IPFS_PATH: folder, IPFS_TELEMETRY: 'off' }
-  await promisify(execFile)('ip', host.place([kuboProgram, 'init', '-p', 'test,autoconf-off']).slice(1), { env })
+  const run = (...args: string[]) => promisify(execFile)('ip', host.place([kuboProgram, ...args]).slice(1), { env })
+  await run('init', '-p', 'test,autoconf-off')
   const listen = `/ip4/${host.address}/tcp/4001`
   const config = JSON.parse(await readFile(join(folder, 'config'), 'utf8'))
   config.Addresses.Swarm = [listen]
@@ -99,6 +100,7 @@ export async function kuboOn(host: Host): Promise<{ address: string } & AsyncDis
   await printed(daemon, /Daemon is ready/)
   return {
     address: `${listen}/p2p/${config.Identity.PeerID}`,
+    knownAddresses: async () => (await run('swarm', 'addrs')).stdout,
     async [Symbol.asyncDispose]() {
       daemon.kill('SIGKILL')
       await rm(folder, { recursive: true, force: true, maxRetries: 5 })

@@ -135,6 +135,7 @@ it('uses kubo as a relay, and its DHT to find a contact who moved', async (test)
   expect(await status(bob)).toMatchObject({ peers: 0, reachability: 'lan' })
   await bob.call('network.configure', { ipfs: true })
   await eventually(() => status(bob)).toMatchObject({ reachability: 'relay' })
+  await eventually(async () => (await kubo.knownAddresses()).match(/p2p-circuit/g)).toHaveLength(2)
   await expectSharing(alice, bob, link)
   expect((await alice.peer(bob.peerId))?.address).toContain(`${kubo.address}/p2p-circuit`)
 

@@ -51,6 +51,15 @@ it('carries large frames where Node lacks ChaCha20-Poly1305, as in Electron', as
   expect(await callRpc(b, a.target, echo, randomBytes(5000))).toHaveLength(5000)
 })
 
+it('keeps a connection after its dial’s timeout has passed', async () => {
+  const deadline = new AbortController()
+  using _timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValueOnce(deadline.signal)
+  const stream = await client.open(server.target, echo.protocol)
+  deadline.abort()
+  stream.write(frame(randomBytes(3)))
+  expect(await readReply(stream, bytes, 100)).toHaveLength(3)
+})
+
 describe('calls', () => {
   it('free their streams', async () => {
     for (let call = 0; call < 150; call++) expect(await callRpc(client, server.target, echo, randomBytes(1))).toHaveLength(1)

@@ -2,6 +2,7 @@
  * Connects to peers. libp2p tries addresses one after another, six seconds each, and most of a laptop's addresses are
  * unreachable from elsewhere. This dialer races them, and then replaces a relayed path with a direct one.
  */
+import { addAbortListener } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Connection } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
@@ -50,7 +51,12 @@ export function createDialer(
       .sort((a, b) => Number(b.direct) - Number(a.direct) || b.timeline.open - a.timeline.open)[0]
 
   async function dial(id: string, address: string, signal: AbortSignal): Promise<Connection> {
-    const connection = await (address.startsWith('/dnsaddr/') ? stack : transports).dial(multiaddr(address), { signal })
+    // TCP ties the socket to its dial's signal for life, so a timeout must stop applying once the dial is over.
+    const dialling = new AbortController()
+    using _listener = addAbortListener(signal, () => dialling.abort())
+    const connection = await (address.startsWith('/dnsaddr/') ? stack : transports).dial(multiaddr(address), {
+      signal: dialling.signal,
+    })
     if (connection.remotePeer.equals(id)) return connection
     const error = new VivimError('other-node')
     connection.abort(error)
