@@ -126,6 +126,7 @@ export const columns: Record<string, Record<string, Kind>> = {
   event_name: { account: 'number', id: 'once', position: 'number' },
   facet: { account: 'number', conversation: 'number', changed: 'number', imported: 'sealed', own: 'sealed' },
   follower: { account: 'number', name: 'word', position: 'number' },
+  former_device: { account: 'number', did: 'public', seq: 'number', position: 'number' },
   import: {
     account: 'number',
     name: 'once',

@@ -160,17 +160,17 @@ export const points: readonly Point[] = [
         ['setPermissionRequestHandler', 'setPermissionCheckHandler', 'setDevicePermissionHandler'].filter(
           (name) => callsOf(texts, name).length !== 1,
         ),
-      must(/setPermissionRequestHandler\([\s\S]{0,120}answer\(mayAsk\(/, 'requests are answered by another rule'),
-      must(/setPermissionCheckHandler\([\s\S]{0,80}mayAsk\(/, 'checks are answered by another rule'),
+      must(/setPermissionRequestHandler\([\s\S]{0,120}answer\(isPermissionAllowed\(/, 'requests are answered by another rule'),
+      must(/setPermissionCheckHandler\([\s\S]{0,80}isPermissionAllowed\(/, 'checks are answered by another rule'),
       must(/setDevicePermissionHandler\(\(\) => false\)/, 'devices are let in'),
       must(
-        /listed(: readonly string\[\])? = \[\s*['"]clipboard-sanitized-write['"],\s*['"]fullscreen['"]\s*\]/,
+        /allowedPermissions(: readonly string\[\])? = \[\s*['"]clipboard-sanitized-write['"],\s*['"]fullscreen['"]\s*\]/,
         'the list is another',
       ),
     ),
     without: [
       swap(/\bguardSession\(memory\);?/, ''),
-      swap(/answer\(mayAsk\([^)]*\)\)/, 'answer(true)'),
+      swap(/answer\(isPermissionAllowed\([^)]*\)\)/, 'answer(true)'),
       swap(/['"]fullscreen['"]/, '"fullscreen", "media"'),
     ],
   },
@@ -288,10 +288,10 @@ export const points: readonly Point[] = [
         return all.length === 1 && all[0]?.text === 'ipcMain.handle' ? [] : [`pages are heard at ${all.length} doors`]
       },
       must(
-        /ipcMain\.handle\(shellChannels\.call, \(event, name[^)]*\) =>\s*answerShell\(handlers, event, name, input\)\)/,
+        /ipcMain\.handle\(shellChannels\.call, \(event, name[^)]*\) =>\s*dispatchShellCall\(handlers, event, name, input\)\)/,
         'the door is another',
       ),
-      must(/if \(!isPage\(from\)\)\s*throw new VivimError\(["']forbidden["']\)/, 'the sender is not looked at'),
+      must(/if \(!isTrustedSender\(from\)\)\s*throw new VivimError\(["']forbidden["']\)/, 'the sender is not looked at'),
       must(
         /senderFrame !== null && senderFrame\.parent === null && mayNavigate\(senderFrame\.url\)/,
         'senders are told apart by another rule',
@@ -303,7 +303,7 @@ export const points: readonly Point[] = [
       never(/\bipcRenderer\.(sendSync|postMessage|sendToHost)\b|contents\.ipc\b/),
     ),
     without: [
-      swap('!isPage(from)', 'false'),
+      swap('!isTrustedSender(from)', 'false'),
       swap('senderFrame.parent === null && ', ''),
       swap('!parsed.success', 'false'),
       swap('ipcMain.handle(shellChannels.call', 'ipcMain.on("x", y); ipcMain.handle(shellChannels.call'),
