@@ -42,6 +42,12 @@ async function start(): Promise<void> {
   // Apply before the first render to avoid flashing the wrong theme.
   applyPreferences(keeper.current, document.documentElement)
   const root = createRoot(container)
+  const sharedId = /^\/s\/([a-z0-9]{26})$/.exec(location.pathname)?.[1]
+  if (sharedId) {
+    const { LinkViewer } = await import('./screens/link/link-viewer.tsx')
+    root.render(<LinkViewer id={sharedId} fetch={send} language={keeper.current.language} />)
+    return
+  }
   const show = (reach: Pick<ComponentProps<typeof App>, 'session' | 'client' | 'offline'>) =>
     root.render(<App {...reach} {...{ host, keeper, drafts, now, random }} />)
   if (host.access) {

@@ -10,6 +10,7 @@ describe('links of the app’s scheme', () => {
     expect(parseDeepLink(`vivim://open/${conversation}`)).toEqual({ kind: 'open', conversation })
     expect(parseDeepLink(`vivim://open/${conversation}/${unit}`)).toEqual({ kind: 'open', conversation, unit })
     expect(parseDeepLink('VIVIM://search/?q=%20night%0Atrain%E2%80%AE%20')).toEqual({ kind: 'search', words: 'night train' })
+    expect(parseDeepLink('vivim://invite/aB-_')).toEqual({ kind: 'invite', card: 'aB-_' })
     expect(parseDeepLink('vivim://settings')).toEqual({ kind: 'settings' })
     expect(parseDeepLink('vivim://settings/backup')).toEqual({ kind: 'settings', section: 'backup' })
     expect(parseDeepLink('vivim://pair?node=https://node.example:4747&code=ABCD-EFGH')).toEqual({

@@ -5,13 +5,14 @@
  * - `vivim://search?q=WORDS`
  * - `vivim://settings/SECTION`
  * - `vivim://pair?node=ADDRESS&code=CODE`
+ * - `vivim://invite/CARD`
  */
 import { z } from 'zod'
 import { entityPattern, unitPattern } from '../../node-core/contract/ids.ts'
 import { readCode } from '../../node-core/contract/pairing.ts'
 
 /** Maximum link length in characters. */
-const maxLinkLength = 2000
+const maxLinkLength = 8192
 
 const id = z.string().regex(entityPattern)
 const words = z
@@ -33,6 +34,7 @@ const link = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('search'), words }),
   z.strictObject({ kind: z.literal('settings'), section: section.optional() }),
   z.strictObject({ kind: z.literal('pair'), node: address, code: code.optional() }),
+  z.strictObject({ kind: z.literal('invite'), card: z.base64url() }),
 ])
 export type Link = z.output<typeof link>
 
@@ -60,6 +62,8 @@ export function pathOf(found: Link): string {
       return '/search'
     case 'settings':
       return found.section === undefined ? '/settings' : `/settings/${found.section}`
+    case 'invite':
+      return `/people?invite=${found.card}`
     case 'pair':
       return '/settings/devices'
   }
@@ -71,6 +75,7 @@ function fieldsOf(kind: string, path: readonly string[], query: Readonly<Record<
   if (kind === 'open' && path.length <= 2) return { kind, conversation: path[0], ...(path[1] && { unit: path[1] }), ...query }
   if (kind === 'search' && path.length === 0) return { kind, words: q, ...others }
   if (kind === 'settings' && path.length <= 1) return { kind, ...(path[0] && { section: path[0] }), ...query }
+  if (kind === 'invite' && path.length === 1) return { kind, ...query, card: path[0] }
   if (kind === 'pair' && path.length === 0) return { kind, ...query }
   return undefined
 }

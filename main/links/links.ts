@@ -74,6 +74,8 @@ export function createLinks({
 
 function detailOf(link: Link, say: Words): string {
   switch (link.kind) {
+    case 'invite':
+      return say('link.invite')
     case 'open':
       return say('link.open')
     case 'search':

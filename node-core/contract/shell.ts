@@ -110,7 +110,7 @@ export type ShellAnswer = z.output<typeof shellAnswer>
 /** Events from the main process to the renderer. */
 export const shellEvent = z.discriminatedUnion('type', [
   /** Navigate to a route (path, query and fragment). */
-  z.object({ type: z.literal('go'), path: z.string().max(2000).startsWith('/') }),
+  z.object({ type: z.literal('go'), path: z.string().max(8192).startsWith('/') }),
   /** Run a menu command; see `contract/commands.ts`. */
   z.object({ type: z.literal('command'), id: pageCommand }),
   /** Start pairing with a node, given its address and optional code. */

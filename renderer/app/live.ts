@@ -10,6 +10,7 @@ import type { TabGroup } from './tabs.ts'
 const invalidatedKeys: Readonly<Record<string, readonly string[]>> = {
   library: ['conversations', 'units', 'facets', 'notes', 'tags', 'status', 'search'],
   imports: ['imports', 'conversations', 'facets', 'status', 'storage', 'search'],
+  social: ['social'],
   account: ['account', 'status'],
   device: ['account', 'devices'],
 }

@@ -12,6 +12,14 @@ const Settings = lazy(() => import('../screens/settings/settings.tsx'))
 const Welcome = lazy(() => import('../screens/welcome/welcome.tsx'))
 const Restore = lazy(() => import('../screens/restore/restore.tsx'))
 const Help = lazy(() => import('../screens/help/help.tsx'))
+const Feed = lazy(() => import('../screens/feed/feed.tsx'))
+const Thread = lazy(() => import('../screens/feed/thread.tsx'))
+const Notifications = lazy(() => import('../screens/feed/notifications.tsx'))
+const People = lazy(() => import('../screens/people/people.tsx'))
+const Circles = lazy(() => import('../screens/circles/circles.tsx'))
+const Circle = lazy(() => import('../screens/circles/circle.tsx'))
+const Shares = lazy(() => import('../screens/shares/shares.tsx'))
+const Network = lazy(() => import('../screens/network/network.tsx'))
 
 const library = /^\/(?:c\/(?<conversation>[^/]+)\/?)?$/
 
@@ -19,6 +27,14 @@ export const Routes = () => (
   <Switch>
     {/* A single route keeps the list mounted while conversations open. */}
     <Route path={library}>{({ conversation }) => <Library conversation={conversation} />}</Route>
+    <Route path="/feed" component={Feed} />
+    <Route path="/notifications" component={Notifications} />
+    <Route path="/people" component={People} />
+    <Route path="/circles" component={Circles} />
+    <Route path="/network" component={Network} />
+    <Route path="/post/:id">{({ id }) => <Thread key={id} id={id} />}</Route>
+    <Route path="/circles/:id">{({ id }) => <Circle key={id} id={id} />}</Route>
+    <Route path="/shares/:id?">{({ id }) => <Shares key={id} id={id} />}</Route>
     <Route path="/search">
       <Search />
     </Route>

@@ -1,4 +1,17 @@
-import { CircleHelp, Download, LibraryBig, type LucideIcon, Search, Settings } from 'lucide-react'
+import {
+  Bell,
+  CircleDashed,
+  CircleHelp,
+  Download,
+  LibraryBig,
+  type LucideIcon,
+  Network,
+  Newspaper,
+  Search,
+  Settings,
+  Share2,
+  Users,
+} from 'lucide-react'
 import { lazy, type ReactNode, Suspense } from 'react'
 import { Link, useLocation } from 'wouter'
 import { ErrorBoundary } from '../components/boundary.tsx'
@@ -11,6 +24,7 @@ import css from './shell.module.css'
 import { useShortcuts } from './shortcuts.ts'
 import { StatusButton } from './status-button.tsx'
 
+const UnreadBadge = lazy(() => import('./unread-badge.tsx'))
 const NewDevices = lazy(() => import('./new-devices.tsx'))
 const UnsyncedWarning = lazy(() => import('./unsynced-warning.tsx'))
 
@@ -20,9 +34,12 @@ interface NavItem {
   readonly icon: LucideIcon
   /** Whether a path belongs to this navigation item. */
   readonly holds: (path: string) => boolean
+  /** Left out of the phone's bottom bar, where the feed's tabs lead to it. */
+  readonly wide?: true
 }
 
 const navItems: readonly NavItem[] = [
+  { to: '/feed', name: 'social.nav.feed', icon: Newspaper, holds: (path) => path === '/feed' || path.startsWith('/post/') },
   {
     to: '/',
     name: 'app.library',
@@ -31,6 +48,10 @@ const navItems: readonly NavItem[] = [
   },
   { to: '/search', name: 'app.search', icon: Search, holds: (path) => path === '/search' },
   { to: '/import', name: 'app.import', icon: Download, holds: (path) => path.startsWith('/import') },
+  { to: '/circles', name: 'social.nav.circles', icon: CircleDashed, holds: (path) => path.startsWith('/circles'), wide: true },
+  { to: '/people', name: 'social.nav.people', icon: Users, holds: (path) => path.startsWith('/people'), wide: true },
+  { to: '/shares', name: 'social.nav.shares', icon: Share2, holds: (path) => path.startsWith('/shares'), wide: true },
+  { to: '/network', name: 'social.nav.network', icon: Network, holds: (path) => path.startsWith('/network'), wide: true },
   { to: '/settings', name: 'app.settings', icon: Settings, holds: (path) => path.startsWith('/settings') },
   { to: '/help', name: 'app.help', icon: CircleHelp, holds: (path) => path === '/help' },
 ]
@@ -56,11 +77,20 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
           <span>{text('app.find')}</span>
           <kbd>{isMac ? '⌘ K' : 'Ctrl K'}</kbd>
         </button>
+        <Link href="/notifications" className={css.bell} title={text('social.nav.notifications')}>
+          <Bell size={20} strokeWidth={1.75} aria-hidden />
+          <span className="visually-hidden">{text('social.nav.notifications')}</span>
+          <ErrorBoundary fallback={null}>
+            <Suspense>
+              <UnreadBadge />
+            </Suspense>
+          </ErrorBoundary>
+        </Link>
         <StatusButton />
       </header>
       <nav className={css.rail} aria-label={text('app.places')}>
-        {navItems.map(({ to, name, icon: Icon, holds }) => (
-          <Link key={to} href={to} className={css.place} aria-current={holds(path) ? 'page' : undefined}>
+        {navItems.map(({ to, name, icon: Icon, holds, wide }) => (
+          <Link key={to} href={to} className={css.place} data-wide={wide} aria-current={holds(path) ? 'page' : undefined}>
             <Icon size={20} strokeWidth={1.75} aria-hidden />
             <span>{text(name)}</span>
           </Link>

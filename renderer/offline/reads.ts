@@ -1,9 +1,12 @@
 /** Serves read requests from the offline cache. Other methods need the node. */
+
 import type { z } from 'zod'
 import { accounts } from '../../node-core/contract/api/account.ts'
 import { conversations } from '../../node-core/contract/api/conversations.ts'
+import { feed } from '../../node-core/contract/api/feed.ts'
 import { imports } from '../../node-core/contract/api/imports.ts'
 import { notes } from '../../node-core/contract/api/notes.ts'
+import { people } from '../../node-core/contract/api/people.ts'
 import { search } from '../../node-core/contract/api/search.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { ConversationId, MessageId } from '../../node-core/contract/ids.ts'
@@ -20,6 +23,8 @@ export const cachedVerbatim: ReadonlyMap<Method, string> = new Map<Method, strin
   [accounts['account.get'], 'account'],
   [accounts['status.get'], 'status'],
   [imports['imports.list'], 'imports'],
+  [people['profile.get'], 'profile'],
+  [feed['feed.list'], 'feed'],
 ])
 
 export const notCached = (): VivimError => new VivimError('unavailable', 'That is not held here.')
@@ -86,9 +91,11 @@ export function createReadHandlers(held: OfflineCache): ReadonlyMap<Method, Offl
   return answers
 }
 
-/** Whether the input has no cursor. */
+/** Whether the input has no cursor and no feed filter. */
 export const isFirstPage = (input: unknown): boolean =>
-  typeof input !== 'object' || input === null || Reflect.get(input, 'cursor') === undefined
+  typeof input !== 'object' ||
+  input === null ||
+  ['cursor', 'person', 'circle', 'tag'].every((field) => Reflect.get(input, field) === undefined)
 
 /** Extracts the conversation id from a message or unit id. */
 export const conversationOf = (id: string): ConversationId => id.slice(0, 26) as ConversationId

@@ -138,7 +138,7 @@ export function createWriteHandlers({ account, held, append, now, random }: Writ
       ...tags.filter((one) => one.target !== target || !same(one.tag)),
     ])
     const left = (await held.part(conversation, 'tags')) ?? []
-    await held.change(conversation, 'head', (head) => ({ ...head, tags: tagsShown(head, left, on ? name : undefined) }))
+    await held.change(conversation, 'head', (head) => ({ ...head, tags: tagsShown(head, left, name) }))
     return made
   }
   add(notes['tags.add'], ({ target, tag: name }) => tag(target, name, true))
@@ -171,11 +171,11 @@ async function cacheNote(held: OfflineCache, holder: CacheKey, note: Note, state
   await held.change(holder, 'notes', (all) => [note, ...all.filter(({ id }) => id !== note.id)])
 }
 
-/** A conversation's listed tags: the existing ones plus `added`. */
-function tagsShown(head: Head, left: CachedConversation['tags'], added: string | undefined): string[] {
-  const folded = new Set(left.map(({ tag }) => tag.toLowerCase()))
-  const kept = head.tags.filter((tag) => tag.toLowerCase() !== added?.toLowerCase())
-  return added !== undefined && folded.has(added.toLowerCase()) ? [...kept, added] : kept
+/** A conversation's listed tags after `changed` was added to or removed from one of its targets. */
+function tagsShown(head: Head, left: CachedConversation['tags'], changed: string): string[] {
+  const same = (tag: string): boolean => tag.toLowerCase() === changed.toLowerCase()
+  const others = head.tags.filter((tag) => !same(tag))
+  return left.some(({ tag }) => same(tag)) ? [...others, changed] : others
 }
 
 function partsOf(id: TargetId): Omit<EventTarget, 'incarnation'> {

@@ -16,6 +16,7 @@ import reader from './reader.json' with { type: 'json' }
 import restore from './restore.json' with { type: 'json' }
 import search from './search.json' with { type: 'json' }
 import settings from './settings.json' with { type: 'json' }
+import social from './social.json' with { type: 'json' }
 import tokens from './tokens.json' with { type: 'json' }
 import welcome from './welcome.json' with { type: 'json' }
 
@@ -37,6 +38,7 @@ export default {
   ...restore,
   ...search,
   ...settings,
+  ...social,
   ...tokens,
   ...welcome,
 } satisfies Messages

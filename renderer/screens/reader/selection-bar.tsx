@@ -2,6 +2,7 @@ import { Copy, FileDown, MessageSquarePlus, Pencil, Tag, X } from 'lucide-react'
 import { useRef, useState } from 'react'
 import { useText } from '../../app/language.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
+import { ShareButton } from '../../components/social/share-button.tsx'
 import { useFocusFallback } from '../../components/use-focus-fallback.ts'
 import type { Target } from '../../queries/notes.ts'
 import css from './selection-bar.module.css'
@@ -49,6 +50,7 @@ export function SelectionBar(props: {
             <Tag size={16} strokeWidth={1.75} aria-hidden />
             <span>{text('reader.chosen.tag')}</span>
           </Button>
+          <ShareButton label={text('social.share')} source={{ items: [...units] }} />
           <Button kind="quiet" onClick={save}>
             <FileDown size={16} strokeWidth={1.75} aria-hidden />
             <span>{text('reader.chosen.save')}</span>

@@ -1,7 +1,9 @@
 import { Archive, ListTree, Search, Star } from 'lucide-react'
 import type { ReactNode } from 'react'
+import type { MessageId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language.tsx'
 import { IconButton } from '../../components/button.tsx'
+import { ShareButton } from '../../components/social/share-button.tsx'
 import { type Conversation, useEditConversation } from '../../queries/conversation.ts'
 import { useTitle } from '../../queries/first-words.ts'
 import css from './toolbar.module.css'
@@ -11,6 +13,8 @@ export function Toolbar(props: {
   conversation: Conversation
   /** Whether the main title has scrolled out of view. */
   titled: boolean
+  /** The branch that is shown. */
+  leaf: MessageId | undefined
   panel: boolean
   togglePanel: () => void
   find: () => void
@@ -45,6 +49,7 @@ export function Toolbar(props: {
       <IconButton label={text('reader.panel')} aria-pressed={panel} aria-expanded={panel} onClick={togglePanel}>
         <ListTree className={css.outline} size={18} strokeWidth={1.75} aria-hidden />
       </IconButton>
+      <ShareButton kind="icon" label={text('social.share')} source={{ items: [conversation.id], leaf: props.leaf }} />
       {menu}
     </div>
   )

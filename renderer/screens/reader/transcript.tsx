@@ -135,6 +135,7 @@ export function Transcript(props: {
         <Toolbar
           conversation={conversation}
           titled={titled}
+          leaf={leaf}
           panel={panel.open}
           togglePanel={panel.toggle}
           find={finding.show}

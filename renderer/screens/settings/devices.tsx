@@ -134,6 +134,7 @@ function DeviceEntry({ device, own, may }: { device: Device; own: boolean; may: 
           </>
         )}
       </EntryFact>
+      {device.needsUpdate && <EntryFact>{text('nodes.trouble.update-there')}</EntryFact>}
       <EntryFact>
         {text('devices.number')} <bdi dir="ltr">{fingerprint}</bdi>
       </EntryFact>

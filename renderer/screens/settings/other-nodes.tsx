@@ -133,6 +133,8 @@ const isCode = (code: string): code is ErrorCode => Object.hasOwn(catalogue, cod
 /** Explains a sync error. The generic messages would wrongly refer to the local node. */
 function troubleText(code: string, text: Text): string {
   if (code === 'unavailable') return text('nodes.trouble.unavailable')
+  if (code === 'peer-needs-update') return text('nodes.trouble.update-there')
+  if (code === 'event-schema') return text('nodes.trouble.update-here')
   if (code === 'forbidden') return text('nodes.trouble.elsewhere')
   if (code === 'device-revoked' || code === 'event-revoked' || code === 'unauthenticated') return text('nodes.trouble.out')
   return text(isCode(code) ? `error.${code}` : 'error.internal')

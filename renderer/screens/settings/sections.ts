@@ -2,6 +2,7 @@
 import {
   Archive,
   CloudOff,
+  Flag,
   HardDrive,
   HeartPulse,
   KeyRound,
@@ -28,6 +29,7 @@ export const sectionIds = [
   'api',
   'offline',
   'privacy',
+  'moderation',
   'appearance',
   'language',
   'computer',
@@ -46,6 +48,7 @@ export const sections: Readonly<Record<SectionId, { name: MessageId; icon: Lucid
   api: { name: 'tokens.title', icon: Plug },
   offline: { name: 'settings.offline', icon: CloudOff },
   privacy: { name: 'settings.privacy', icon: ShieldCheck },
+  moderation: { name: 'social.moderation', icon: Flag },
   appearance: { name: 'settings.appearance', icon: SunMoon },
   language: { name: 'settings.language', icon: Languages },
   computer: { name: 'computer.title', icon: Laptop },

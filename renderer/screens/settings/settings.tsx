@@ -11,6 +11,7 @@ import { ComputerSection } from './computer.tsx'
 import { DevicesSection } from './devices.tsx'
 import { KeysSection } from './keys.tsx'
 import { LanguageSection } from './language.tsx'
+import { ModerationSection } from './moderation.tsx'
 import { OfflineSection } from './offline.tsx'
 import { PrivacySection } from './privacy.tsx'
 import { isSection, type SectionId, sectionIdsFor, sections } from './sections.ts'
@@ -29,6 +30,7 @@ const screens: Readonly<Record<SectionId, ComponentType>> = {
   api: TokensSection,
   offline: OfflineSection,
   privacy: PrivacySection,
+  moderation: ModerationSection,
   appearance: AppearanceSection,
   language: LanguageSection,
   computer: ComputerSection,

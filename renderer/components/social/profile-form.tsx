@@ -1,0 +1,77 @@
+import type { ReactNode } from 'react'
+import { MAX_BIO_LENGTH, MAX_NAME_LENGTH, type Profile, people } from '../../../node-core/contract/api/people.ts'
+import { VivimError } from '../../../node-core/contract/errors.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language.tsx'
+import { useProfile } from '../../queries/social.ts'
+import { Checkbox, Field, Form, Pending, TextArea } from './controls.tsx'
+import css from './social.module.css'
+
+const AVATAR_PIXELS = 320
+
+/** Crops a photo of any size to a small square. */
+async function toAvatar(file: File): Promise<Blob> {
+  const image = await createImageBitmap(file).catch(() => Promise.reject(new VivimError('unsupported-media-type')))
+  const side = Math.min(image.width, image.height)
+  const canvas = new OffscreenCanvas(AVATAR_PIXELS, AVATAR_PIXELS)
+  canvas
+    .getContext('2d')
+    ?.drawImage(image, (image.width - side) / 2, (image.height - side) / 2, side, side, 0, 0, AVATAR_PIXELS, AVATAR_PIXELS)
+  return canvas.convertToBlob({ type: 'image/webp', quality: 0.9 })
+}
+
+export function ProfileForm({ profile }: { profile?: Profile }) {
+  const text = useText()
+  const { upload } = useClient()
+  return (
+    <Form
+      keep
+      submit={text(profile ? 'social.save' : 'social.profile.create')}
+      action={async (call, field, data) => {
+        await call(people['profile.set'], {
+          handle: field('handle'),
+          name: field('name'),
+          bio: field('bio'),
+          approveFollowers: data.has('approve'),
+        })
+        const file = data.get('avatar')
+        if (file instanceof File && file.size > 0)
+          await upload(people['profile.set-avatar'], {}, await toAvatar(file), {
+            signal: new AbortController().signal,
+            onSent() {},
+          })
+      }}
+    >
+      <Field label={text('social.profile.name')} name="name" maxLength={MAX_NAME_LENGTH} defaultValue={profile?.name} />
+      <Field
+        label={text('social.profile.handle')}
+        name="handle"
+        required
+        pattern="\w([\w.\-]{0,28}\w)?"
+        autoCapitalize="none"
+        defaultValue={profile?.username}
+      />
+      {profile && (
+        <>
+          <TextArea label={text('social.profile.bio')} name="bio" maxLength={MAX_BIO_LENGTH} defaultValue={profile.bio} />
+          <Field label={text('social.profile.picture')} name="avatar" type="file" accept="image/*" />
+          <Checkbox label={text('social.profile.approve')} name="approve" defaultChecked={profile.approveFollowers} />
+        </>
+      )}
+    </Form>
+  )
+}
+
+/** Asks for a profile before showing anything that needs one. */
+export function NeedsProfile({ children }: { children: ReactNode }) {
+  const text = useText()
+  const { data, error } = useProfile()
+  if (!data) return <Pending error={error} />
+  if (data.profile) return children
+  return (
+    <div className={css.card}>
+      <p>{text('social.profile.lead')}</p>
+      <ProfileForm />
+    </div>
+  )
+}

@@ -1,0 +1,40 @@
+import { useState } from 'react'
+import { shares } from '../../../node-core/contract/api/shares.ts'
+import type { PostContent } from '../../../node-core/contract/post.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language.tsx'
+import { ActionButton } from './controls.tsx'
+import { PostBody } from './post-body.tsx'
+
+interface Props {
+  post: { id: string; content: PostContent; truncated?: boolean | undefined; limited?: boolean | undefined }
+  /** Reads the version in a consent request. */
+  review?: true
+  limit?: number | undefined
+}
+
+/** A stored post, with a button that loads the rest of an excerpt. */
+export function ReceivedPost({ post: { id, content, truncated, limited }, review, limit }: Props) {
+  const text = useText()
+  const { download } = useClient()
+  const [whole, setWhole] = useState<PostContent>()
+  const partial = truncated || limited
+  return (
+    <>
+      <PostBody
+        content={whole ?? content}
+        limit={whole ? undefined : limit}
+        loadFile={async (index) => (await download(shares['posts.file'], { post: id, index, review })).blob()}
+      />
+      {!whole && (partial || content.units.length > (limit ?? Number.POSITIVE_INFINITY)) && (
+        <div>
+          <ActionButton
+            kind="quiet"
+            label={text(limited ? 'social.open.limited' : 'social.open')}
+            action={async (call) => setWhole(partial ? await call(shares['posts.open'], { post: id, review }) : content)}
+          />
+        </div>
+      )}
+    </>
+  )
+}

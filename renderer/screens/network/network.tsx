@@ -1,0 +1,157 @@
+import { useState } from 'react'
+import { delivery } from '../../../node-core/contract/api/delivery.ts'
+import type { NetworkStatus } from '../../../node-core/contract/api/network.ts'
+import { network } from '../../../node-core/contract/api/network.ts'
+import { people } from '../../../node-core/contract/api/people.ts'
+import { errorOf } from '../../../node-core/contract/errors.ts'
+import type { Output } from '../../../node-core/contract/method.ts'
+import { useText } from '../../app/language.tsx'
+import { CopyButton } from '../../components/copy-button.tsx'
+import { errorText, Notice } from '../../components/notice.tsx'
+import { PageSection } from '../../components/parts.tsx'
+import { ActionButton, Checkbox, Field, Fold, Form, Pending, TextArea } from '../../components/social/controls.tsx'
+import { PersonRow } from '../../components/social/person.tsx'
+import css from '../../components/social/social.module.css'
+import { SocialPage } from '../../components/social/social-page.tsx'
+import { useRead } from '../../queries/social.ts'
+import { QrCode } from '../settings/qr-code.tsx'
+import { NetworkMode } from './network-mode.tsx'
+
+const polled = { refetchInterval: 5000 }
+
+export default function NetworkScreen() {
+  const text = useText()
+  const { data: status, error } = useRead(network['network.status'], {}, polled)
+  const peers = useRead(network['network.peers'], {}, polled).data?.items ?? []
+  return (
+    <SocialPage title={text('social.nav.network')}>
+      <NetworkMode />
+      {status?.diagnosis
+        .filter(({ code }) => code !== 'off')
+        .map(({ code, severity, text: finding, remedy }) => (
+          <Notice key={code + finding} kind={severity === 'info' ? 'note' : 'warning'}>
+            <p lang="en" dir="ltr">
+              {finding} {remedy}
+            </p>
+          </Notice>
+        ))}
+      <Deliveries />
+      <PageSection title={text('social.network.peers')}>
+        {peers.length === 0 && <p className={css.soft}>{text('social.people.none')}</p>}
+        {peers.map(({ id, path, contacts, transport, isRelay }) => (
+          <div key={id} className={css.row}>
+            {contacts.length > 0 ? (
+              contacts.map((contact) => <Contact key={contact} id={contact} />)
+            ) : (
+              <span>{isRelay ? text('social.path.relay') : `…${id.slice(-8)}`}</span>
+            )}
+            <span className={css.badge}>{text(`social.path.${path}`)}</span>
+            <span className={css.soft}>{transport}</span>
+          </div>
+        ))}
+      </PageSection>
+      {status ? <Advanced status={status} /> : <Pending error={error} />}
+    </SocialPage>
+  )
+}
+
+function Contact({ id }: { id: string }) {
+  const { data } = useRead(people['people.get'], { person: id })
+  return data && <PersonRow person={data} />
+}
+
+function Deliveries() {
+  const text = useText()
+  const { data } = useRead(delivery['delivery.status'], {}, polled)
+  if (!data) return null
+  const { publicUrl, home, pending, failed, items } = data
+  return (
+    <>
+      {publicUrl && (
+        <PageSection title={text('social.network.address')}>
+          <div className={css.row}>
+            <code dir="ltr">{publicUrl}</code>
+            <CopyButton content={publicUrl} />
+          </div>
+          {publicUrl.startsWith('https:') && <QrCode content={publicUrl} label={publicUrl} />}
+        </PageSection>
+      )}
+      {home.device && (
+        <PageSection title={text('social.network.deliveries')}>
+          <p>{text('social.network.queue', { pending, failed, name: home.name ?? '' })}</p>
+          {[...Map.groupBy(items, ({ to }) => to)].slice(0, 10).map(([to, [first]]) => (
+            <div key={to} className={css.row}>
+              <Contact id={to} />
+              <span className={css.soft}>
+                {first?.error ? errorText(errorOf({ code: first.error, text: '' }), text) : text('social.pending')}
+              </span>
+            </div>
+          ))}
+          {pending > 0 && (
+            <div>
+              <ActionButton label={text('app.again')} action={(call) => call(delivery['delivery.retry'], {})} />
+            </div>
+          )}
+          {!home.here && (
+            <div>
+              <ActionButton label={text('social.network.home')} action={(call) => call(delivery['delivery.set-home'], {})} />
+            </div>
+          )}
+        </PageSection>
+      )}
+    </>
+  )
+}
+
+function Advanced({ status }: { status: NetworkStatus }) {
+  const text = useText()
+  const [report, setReport] = useState<Output<(typeof delivery)['delivery.diagnose']>>()
+  return (
+    <div>
+      <Fold title={text('social.network.relays')}>
+        <Form
+          keep
+          submit={text('social.save')}
+          action={(call, field, data) =>
+            call(network['network.configure'], {
+              relays: field('relays').match(/\S+/g) ?? [],
+              ipfs: data.has('ipfs'),
+              listed: data.has('listed'),
+            })
+          }
+        >
+          <TextArea
+            label={text('social.network.relays.lines')}
+            name="relays"
+            defaultValue={status.relays.map(({ address }) => address).join('\n')}
+          />
+          <Checkbox label={text('social.network.listed')} name="listed" defaultChecked={status.listed} />
+          <Checkbox label={text('social.network.ipfs')} name="ipfs" defaultChecked={status.ipfs} />
+        </Form>
+      </Fold>
+      <Fold title={text('social.network.doctor')}>
+        <Form
+          keep
+          submit={text('social.check')}
+          action={async (call, field) => setReport(await call(delivery['delivery.diagnose'], { host: field('host') }))}
+        >
+          <Field label={text('social.domain')} name="host" required />
+        </Form>
+        {report?.checks.map(({ name, status: result, detail, remedy }) => (
+          <Notice key={name} kind={result === 'failed' ? 'warning' : 'note'}>
+            <p lang="en" dir="ltr">
+              {detail} {remedy}
+            </p>
+          </Notice>
+        ))}
+      </Fold>
+      <Fold title={text('social.details')}>
+        {[status.peerId, ...status.addresses].map((line) => (
+          <code key={line} className={css.soft} dir="ltr">
+            {line}
+          </code>
+        ))}
+      </Fold>
+    </div>
+  )
+}

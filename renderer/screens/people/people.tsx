@@ -1,0 +1,168 @@
+import { useState } from 'react'
+import { Link, useLocation, useSearch } from 'wouter'
+import { delivery } from '../../../node-core/contract/api/delivery.ts'
+import type { PersonDetails } from '../../../node-core/contract/api/people.ts'
+import { people } from '../../../node-core/contract/api/people.ts'
+import { useText } from '../../app/language.tsx'
+import { Button } from '../../components/button.tsx'
+import { CopyButton } from '../../components/copy-button.tsx'
+import { ActionButton, Field, Fold, Form, PagedList, Pending } from '../../components/social/controls.tsx'
+import { PersonRow } from '../../components/social/person.tsx'
+import { Posts } from '../../components/social/post-card.tsx'
+import { ProfileForm } from '../../components/social/profile-form.tsx'
+import { ReportForm } from '../../components/social/report-form.tsx'
+import css from '../../components/social/social.module.css'
+import { SocialPage } from '../../components/social/social-page.tsx'
+import { usePages, useProfile, useRead } from '../../queries/social.ts'
+import { QrCode } from '../settings/qr-code.tsx'
+
+const relations = ['following', 'followers', 'muted', 'blocked'] as const
+/** Longer links do not fit a QR code. */
+const MAX_QR_LENGTH = 2300
+
+export default function PeopleScreen() {
+  const text = useText()
+  const id = new URLSearchParams(useSearch()).get('id')
+  return <SocialPage title={text('social.nav.people')}>{id ? <PersonPage key={id} id={id} /> : <Overview />}</SocialPage>
+}
+
+function Overview() {
+  const text = useText()
+  const [, navigate] = useLocation()
+  const invite = new URLSearchParams(useSearch()).get('invite')
+  const profile = useProfile().data?.profile
+  const [relation, setRelation] = useState<(typeof relations)[number]>('following')
+  const pages = usePages(people['people.list'], { relation })
+  return (
+    <>
+      {profile && (
+        <div className={css.card}>
+          <PersonRow person={profile} />
+          <div>
+            <Fold title={text('social.profile.edit')}>
+              <ProfileForm profile={profile} />
+              {profile.avatar && (
+                <ActionButton
+                  label={text('social.profile.picture.remove')}
+                  action={(call) => call(people['profile.remove-avatar'], {})}
+                />
+              )}
+            </Fold>
+            <Fold title={text('social.invite.link')}>
+              <Invite />
+            </Fold>
+          </div>
+        </div>
+      )}
+      <Form
+        submit={text('social.people.find')}
+        action={async (call, field) =>
+          navigate(`/people?${new URLSearchParams({ id: (await call(people['people.lookup'], { who: field('who') })).id })}`)
+        }
+      >
+        <Field
+          label={text('social.who')}
+          name="who"
+          required
+          autoCapitalize="none"
+          defaultValue={invite ? `vivim://invite/${invite}` : ''}
+          key={invite}
+        />
+      </Form>
+      <div className={css.row}>
+        {relations.map((one) => (
+          <Button
+            key={one}
+            kind={one === relation ? 'plain' : 'quiet'}
+            aria-pressed={one === relation}
+            onClick={() => setRelation(one)}
+          >
+            {text(`social.people.${one}`)}
+          </Button>
+        ))}
+      </div>
+      <PagedList pages={pages} empty={<p className={css.soft}>{text('social.people.none')}</p>}>
+        {(person) => (
+          <PersonRow key={person.id} person={person}>
+            <FollowButton person={person} />
+          </PersonRow>
+        )}
+      </PagedList>
+    </>
+  )
+}
+
+function Invite() {
+  const text = useText()
+  const { data, error } = useRead(delivery['delivery.invite'], {})
+  if (!data) return <Pending error={error} />
+  if (!data.reachable)
+    return (
+      <p>
+        {text('social.invite.unreachable')} <Link href="/network">{text('social.off.link')}</Link>
+      </p>
+    )
+  return (
+    <>
+      <p>{text('social.invite.text')}</p>
+      {data.link.length <= MAX_QR_LENGTH && (
+        <div className={css.qr}>
+          <QrCode content={data.link} label={text('social.invite.link')} />
+        </div>
+      )}
+      <CopyButton content={data.link} wide />
+    </>
+  )
+}
+
+type Verb = 'follow' | 'unfollow' | 'mute' | 'unmute' | 'block' | 'unblock' | 'remove-follower'
+function VerbButton({ verb, who }: { verb: Verb; who: string }) {
+  const text = useText()
+  return (
+    <ActionButton
+      kind={verb === 'follow' ? 'primary' : 'plain'}
+      label={text(`social.verb.${verb}`)}
+      warning={verb === 'block' ? text('social.block.text') : undefined}
+      action={(call) => call(people[`people.${verb}`], { who })}
+    />
+  )
+}
+
+function FollowButton({ person: { id, blocked, following } }: { person: PersonDetails }) {
+  const text = useText()
+  return (
+    <>
+      {following === 'pending' && <span className={css.badge}>{text('social.pending')}</span>}
+      <VerbButton who={id} verb={blocked ? 'unblock' : following === 'none' ? 'follow' : 'unfollow'} />
+    </>
+  )
+}
+
+function PersonPage({ id }: { id: string }) {
+  const text = useText()
+  const { data: person, error } = useRead(people['people.get'], { person: id })
+  if (!person) return <Pending error={error} />
+  return (
+    <>
+      <div className={css.card}>
+        <PersonRow person={person}>{!person.self && <FollowButton person={person} />}</PersonRow>
+        {person.bio && <p dir="auto">{person.bio}</p>}
+        {!person.vivim && <p className={css.soft}>{text('social.people.fediverse')}</p>}
+        {!person.self && !person.blocked && (
+          <div className={css.row}>
+            <VerbButton who={id} verb={person.muted ? 'unmute' : 'mute'} />
+            <VerbButton who={id} verb="block" />
+            {person.follower === 'accepted' && <VerbButton who={id} verb="remove-follower" />}
+          </div>
+        )}
+        <div>
+          {!person.self && <ReportForm who={id} />}
+          <Fold title={text('social.details')}>
+            <code dir="ltr">{id}</code>
+          </Fold>
+        </div>
+      </div>
+      <Posts filter={{ person: id }} />
+    </>
+  )
+}

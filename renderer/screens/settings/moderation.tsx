@@ -1,0 +1,104 @@
+import { delivery } from '../../../node-core/contract/api/delivery.ts'
+import { feed } from '../../../node-core/contract/api/feed.ts'
+import { people } from '../../../node-core/contract/api/people.ts'
+import { useText } from '../../app/language.tsx'
+import { Page, PageSection } from '../../components/parts.tsx'
+import { ActionButton, Checkbox, Field, Form, PagedList } from '../../components/social/controls.tsx'
+import { PersonRow } from '../../components/social/person.tsx'
+import css from '../../components/social/social.module.css'
+import { useToast } from '../../components/toasts.tsx'
+import { usePages, useRead } from '../../queries/social.ts'
+
+export function ModerationSection() {
+  const text = useText()
+  const reports = usePages(people['reports.list'], {})
+  const limits = useRead(feed['retention.get'], {}).data
+  const fields = ['days', 'posts', 'megabytes'] as const
+  return (
+    <Page title={text('social.moderation')}>
+      <PageSection title={text('social.moderation.reports')}>
+        <PagedList pages={reports} empty={<p>{text('social.moderation.none')}</p>}>
+          {({ id, from, about, comment }) => (
+            <article key={id} className={css.card}>
+              <PersonRow person={about}>
+                <ActionButton label={text('app.close')} action={(call) => call(people['reports.resolve'], { id })} />
+              </PersonRow>
+              <p>
+                <bdi>{from.name}</bdi>: <bdi>{comment}</bdi>
+              </p>
+            </article>
+          )}
+        </PagedList>
+      </PageSection>
+      <Domains />
+      {limits && (
+        <PageSection title={text('social.retention')}>
+          <Form
+            keep
+            submit={text('social.save')}
+            action={(call, field) =>
+              call(feed['retention.set'], Object.fromEntries(fields.map((name) => [name, Number(field(name))])))
+            }
+          >
+            {fields.map((name) => (
+              <Field
+                key={name}
+                label={text(`social.retention.${name}`)}
+                name={name}
+                type="number"
+                min={1}
+                required
+                defaultValue={limits[name]}
+              />
+            ))}
+          </Form>
+        </PageSection>
+      )}
+    </Page>
+  )
+}
+
+function Domains() {
+  const text = useText()
+  const toast = useToast()
+  const pages = usePages(delivery['domains.list'], {})
+  return (
+    <PageSection title={text('social.domain.rules')}>
+      <Form
+        submit={text('social.add')}
+        action={(call, field, data) =>
+          call(delivery['domains.set'], { domain: field('domain'), rule: data.has('allow') ? 'allow' : 'block' })
+        }
+      >
+        <Field label={text('social.domain')} name="domain" required />
+        <Checkbox label={text('social.domain.allow')} name="allow" />
+      </Form>
+      <Form
+        submit={text('app.import')}
+        action={async (call, _field, data) =>
+          toast({
+            words: text(
+              'social.domain.imported',
+              await call(delivery['domains.import'], { csv: await (data.get('csv') as File).text() }),
+            ),
+          })
+        }
+      >
+        <Field label={text('social.domain.csv')} name="csv" type="file" accept=".csv,text/csv" required />
+      </Form>
+      <PagedList pages={pages}>
+        {({ domain, rule }) => (
+          <div key={domain} className={css.row}>
+            <code>{domain}</code>
+            <span className={css.badge}>{text(rule === 'allow' ? 'social.decision.allowed' : 'social.people.blocked')}</span>
+            <ActionButton
+              kind="quiet"
+              label={text('social.remove')}
+              action={(call) => call(delivery['domains.remove'], { domain })}
+            />
+          </div>
+        )}
+      </PagedList>
+    </PageSection>
+  )
+}

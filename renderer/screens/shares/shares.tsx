@@ -1,0 +1,137 @@
+import { useState } from 'react'
+import { Link, useLocation } from 'wouter'
+import type { Share } from '../../../node-core/contract/api/shares.ts'
+import { shares } from '../../../node-core/contract/api/shares.ts'
+import type { Output } from '../../../node-core/contract/method.ts'
+import { actions } from '../../../node-core/contract/policy.ts'
+import { useText } from '../../app/language.tsx'
+import { Fact, Facts } from '../../components/parts.tsx'
+import { ActionButton, Field, Fold, Form, PagedList, Pending } from '../../components/social/controls.tsx'
+import { PersonRow } from '../../components/social/person.tsx'
+import { ReceivedPost } from '../../components/social/received-post.tsx'
+import { ShareButton } from '../../components/social/share-button.tsx'
+import { ShareLink } from '../../components/social/share-link.tsx'
+import css from '../../components/social/social.module.css'
+import { SocialPage } from '../../components/social/social-page.tsx'
+import { TimeAgo } from '../../components/time-ago.tsx'
+import { usePages, useRead } from '../../queries/social.ts'
+
+export default function SharesScreen({ id }: { id: string | undefined }) {
+  const text = useText()
+  return <SocialPage title={text('social.nav.shares')}>{id ? <ShareDetails id={id} /> : <ShareList />}</SocialPage>
+}
+
+function ShareList() {
+  const text = useText()
+  return (
+    <PagedList pages={usePages(shares['shares.list'], {})} empty={<p>{text('social.shares.none')}</p>}>
+      {(share) => (
+        <article key={share.id} className={css.card}>
+          <Link href={`/shares/${share.id}`} dir="auto">
+            {share.title || share.summary || text('social.post')}
+          </Link>
+          <ShareFacts share={share} />
+        </article>
+      )}
+    </PagedList>
+  )
+}
+
+function ShareFacts({ share }: { share: Share }) {
+  const text = useText()
+  const open = (['public', 'link'] as const).filter((kind) => share.policy[kind]).map((kind) => text(`social.audience.${kind}`))
+  return (
+    <div className={css.row}>
+      <span className={css.badge}>{text(`social.state.${share.state}`)}</span>
+      <bdi className={css.soft}>{[...open, ...[...share.circles, ...share.people].map(({ name }) => name)].join(', ')}</bdi>
+      <span className={css.soft}>
+        <TimeAgo time={share.created} />
+      </span>
+    </div>
+  )
+}
+
+function ShareDetails({ id }: { id: string }) {
+  const text = useText()
+  const [, navigate] = useLocation()
+  const { data: share, error } = useRead(shares['shares.get'], { share: id })
+  if (!share) return <Pending error={error} />
+  const { content, history } = share
+  const isDraft = share.state === 'draft'
+  return (
+    <>
+      <ShareFacts share={share} />
+      {content && (
+        <>
+          <div className={css.row}>
+            <ShareButton
+              kind="primary"
+              label={text(isDraft ? 'social.shares.review' : 'social.shares.edit')}
+              source={share.source}
+              share={share}
+            />
+            <ActionButton
+              label={text(isDraft ? 'social.delete' : 'social.shares.revoke')}
+              warning={text(isDraft ? 'social.final' : 'social.share.keep')}
+              action={async (call) => {
+                await call(shares['shares.revoke'], { share: id })
+                navigate('/shares')
+              }}
+            />
+          </div>
+          <ShareLink share={share} />
+          <div className={css.card}>
+            <ReceivedPost key={share.digest} post={{ id, content }} limit={4} />
+          </div>
+          <Fold title={text('social.shares.as')}>
+            <ViewAs share={id} />
+          </Fold>
+        </>
+      )}
+      {share.stakeholders.map(({ person, answer }) => (
+        <PersonRow key={person.id} person={person}>
+          <span className={css.badge}>{text(answer ? `social.answer.${answer}` : 'social.pending')}</span>
+        </PersonRow>
+      ))}
+      {history.length > 0 && (
+        <Fold title={text('social.shares.history')}>
+          {history.map(({ person, answer, time, statement }) => (
+            <p key={statement}>
+              <bdi>{person.name}</bdi>: {text(`social.answer.${answer}`)} · <TimeAgo time={time} />
+            </p>
+          ))}
+        </Fold>
+      )}
+    </>
+  )
+}
+
+function ViewAs({ share }: { share: string }) {
+  const text = useText()
+  const [result, setResult] = useState<Output<(typeof shares)['shares.view-as']>>()
+  return (
+    <>
+      <Form
+        keep
+        submit={text('social.check')}
+        action={async (call, field) => setResult(await call(shares['shares.view-as'], { share, who: field('who') || undefined }))}
+      >
+        <Field label={text('social.who')} name="who" />
+      </Form>
+      {result && (
+        <Facts>
+          {actions.map((action) => (
+            <Fact key={action} name={text(`social.action.${action}`)}>
+              {text(`social.decision.${result.decisions[action].reason ?? 'allowed'}`)}
+            </Fact>
+          ))}
+        </Facts>
+      )}
+      {result?.content && (
+        <div className={css.card}>
+          <ReceivedPost post={{ id: share, content: result.content }} limit={4} />
+        </div>
+      )}
+    </>
+  )
+}
