@@ -1,7 +1,6 @@
 /**
- * The closed catalogue of what may be wrong with an export or a part of it: by code, so that every door says it in its
- * own language; in English for the command line and for programs. `{name}` stands for a word or a sign of the export,
- * `{name, number}` for a number.
+ * Import problems by code, with their English text. The UI translates them by code. `{name}` is a text placeholder and
+ * `{name, number}` a numeric one.
  */
 export const importReasons = {
   // an entry
@@ -79,9 +78,21 @@ export const importReasons = {
   'link': 'it is a link',
   'special': 'it is neither a file nor a folder',
   'outside': 'it points outside the folder',
-  // what was put right or left out
+  // repairs, assumptions and skipped items
   'orphan': 'message {message} replies to a missing message, so it starts a new thread',
   'not-utf8-throughout': 'invalid UTF-8, first at byte {byte, number}: affected entries were skipped',
+  'no-tar': 'it is not a complete tar archive',
+  'file-unknown': 'it may hold conversations, but was not recognized; if it is an archive, import it separately',
+  'file-unused': 'skipped: it is not a recognized conversation or attachment',
+  'files-unused': 'more files skipped for the same reason: {files, number}',
+  'last-line': 'the last line is incomplete and was skipped',
+  'windows-1252': 'it is not UTF-8 and was read as Windows-1252',
+  'day-first': 'dates such as {date} are ambiguous and were read with the day first; save them as YYYY-MM-DD to be sure',
+  'month-first': 'dates such as {date} are ambiguous and were read with the month first; save them as YYYY-MM-DD to be sure',
+  'date-unknown': 'dates such as {date} could not be read, so those messages have no date',
+  'undated': 'records imported without a readable date: {records, number}',
+  'zone-unknown': 'the time zone {zone} is unknown and was read as UTC',
+  'activities-unknown': 'skipped records of an unknown activity without a response: {records, number}',
   'stopped': 'the import was stopped: these counts cover the items saved so far',
 } as const satisfies Record<string, string>
 

@@ -1,8 +1,14 @@
 /** The write side of the search index. Runs inside the caller's transaction. */
 import type { Transaction } from './storage.ts'
 
-/** Document kinds in addition to the message roles (0 to 3). */
-export const documentRoles = { title: 4, note: 5 } as const
+/**
+ * Document kinds in addition to the message roles (0 to 3). `toolUse` and `mostlyToolUse` are assistant messages that
+ * consist only or mostly of tool calls and results. `tags` occurs in hits but is never indexed.
+ */
+export const documentRoles = { title: 4, note: 5, toolUse: 6, mostlyToolUse: 7, tags: 8 } as const
+
+export const isMessageRole = (role: number): boolean =>
+  role < documentRoles.title || role === documentRoles.toolUse || role === documentRoles.mostlyToolUse
 
 export interface SearchDocument {
   /** Local conversation id; 0 for a standalone note. */

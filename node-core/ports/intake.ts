@@ -43,8 +43,10 @@ export interface Intake {
   /** Queues a conversation for the next batch. Applies backpressure. */
   add(conversation: Conversation): Promise<void>
   personal(record: PersonalRecord): Promise<void>
-  /** Visible inferred threads from `source` that contain any of these messages. */
+  /** Visible threads from `source` that have any of these message ids or conversation keys. */
   holding(source: Source, messages: readonly string[]): Promise<ExistingThread[]>
+  /** Finds a visible conversation and returns the title it was imported with. */
+  find(source: Source, key: string): Promise<{ title: string | undefined } | undefined>
   /** Resolves when everything queued is durable. */
   flush(): Promise<void>
   counts(): Promise<IntakeCounts>

@@ -33,6 +33,8 @@ export interface MatchSource {
    * `not-found` for an unknown conversation.
    */
   allowed(account: number, filter: MatchFilter): Promise<((conversation: number) => boolean) | undefined>
+  /** Visible conversations with a tag that `matches`, and when they last changed, in seconds. */
+  tagged(account: number, matches: (tag: string) => boolean): Promise<{ conversation: number; time: number }[]>
   /** Undefined if the document has been deleted. */
   document(account: number, place: { conversation: number; ordinal: number; role: number }): Promise<MatchedDocument | undefined>
 }

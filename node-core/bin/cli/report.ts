@@ -50,4 +50,9 @@ export function reportLines(report: ImportReport, look: Pick<Terminal, 'bold'>):
 
 const some = (value: number, what: string): string | undefined => (value > 0 ? `${number(value)} ${what}` : undefined)
 const listed = (parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join(', ')
-const stateOf = ({ state }: ImportReport): string => (state === 'undone' ? 'undone: hidden, erased after 30 days' : state)
+const stateOf = ({ state, conversations }: ImportReport): string =>
+  state === 'undone'
+    ? 'undone: hidden, erased after 30 days'
+    : state === 'done' && conversations.unreadableTotal > 0
+      ? 'partly done'
+      : state

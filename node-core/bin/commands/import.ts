@@ -24,7 +24,7 @@ export const importCommand = command({
   ],
   more:
     'Reimporting adds only new content. Ctrl-C cancels; “vivim imports resume ID” resumes.\n' +
-    'Exit code 3: done, but some conversations could not be read; the report names them.',
+    'Exit code 3: done, but some files or conversations could not be read; the report names them.',
   async run({ values, words, context }) {
     const { terminal, signal } = context
     const piped = words[0] === '-'

@@ -21,9 +21,9 @@ const list = command({
     )
     if (terminal.json) terminal.printJson(page)
     else {
-      for (const { id, name, state, format, started, conversations } of page.items) {
+      for (const { id, name, state, format, started, conversations, unreadable } of page.items) {
         terminal.print(
-          `${terminal.dim(id)}  ${formatDateTime(started)}  ${state.padEnd(11)}  ${terminal.bold(oneLine(name))} (${format ? `${format}, ` : ''}${pluralize(conversations, 'conversation')})`,
+          `${terminal.dim(id)}  ${formatDateTime(started)}  ${(state === 'done' && unreadable ? 'partial' : state).padEnd(11)}  ${terminal.bold(oneLine(name))} (${format ? `${format}, ` : ''}${pluralize(conversations, 'conversation')})`,
         )
       }
       if (page.items.length === 0) terminal.say('No imports yet. Start one with “vivim import FILE”.')

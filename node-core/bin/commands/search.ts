@@ -33,6 +33,7 @@ export const searchCommand = command({
       summary: 'only messages of user, assistant, system or tool',
     },
     'conversation': { type: 'string', value: 'ID', takes: validators.conversation, summary: 'only in this conversation' },
+    'all-words': { type: 'boolean', summary: 'finds nothing instead of the nearest matches when a word is missing' },
     'newest': { type: 'boolean', summary: 'sorts by date instead of relevance' },
     'limit': { type: 'string', value: 'N', takes: validators.amount, summary: 'maximum results (default: 20)' },
     'cursor': {
@@ -47,6 +48,7 @@ export const searchCommand = command({
     ['search \'"exact phrase"\'', 'the words in this order'],
     ['search postg* --source chatgpt --from 2024', 'prefix search, with filters'],
     ['search -- python -django', 'excludes a word'],
+    ['search tag:work rust OR go', 'either word, in conversations with a tag'],
     ['search --json recipe', 'with IDs and match positions, for scripts'],
   ],
   more: 'Search ignores case and accents and tolerates typos. Emoji match regardless of skin tone.',
@@ -69,18 +71,25 @@ export const searchCommand = command({
     const most = amountOf(values.limit, 20)
     await using node = await context.connect()
     let total = 0
+    let nearest: true | undefined
     const page = await collectPages(
       most,
       async ({ limit, cursor }) => {
         // Prefix matching is only for search-as-you-type.
-        const answer = await node.call('search.find', { ...rest, q, prefix: false, limit, cursor }, signal)
+        const answer = await node.call(
+          'search.find',
+          { ...rest, q, prefix: false, nearest: !values['all-words'], limit, cursor },
+          signal,
+        )
         total = answer.total
+        nearest = answer.nearest
         return answer
       },
       from,
     )
-    if (terminal.json) terminal.printJson({ ...page, total })
+    if (terminal.json) terminal.printJson({ ...page, total, nearest })
     else {
+      if (nearest) terminal.say('Nothing has all the words. Showing the nearest matches.')
       for (const hit of page.items) for (const line of linesOf(hit, terminal)) terminal.print(line)
       terminal.say(
         total === 0 ? 'Nothing was found.' : `${pluralize(page.items.length, 'hit')} of ${total}. “vivim show ID” shows one.`,

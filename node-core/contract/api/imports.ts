@@ -46,11 +46,12 @@ const run = z
     id: importId,
     name: z.string().describe('The file’s or folder’s name.'),
     state: z.enum(importStates),
-    format: z.string().nullable().describe('Null until it was detected.'),
+    format: z.string().nullable().describe('Null until it was detected. Several formats are separated by commas.'),
     started: time,
     finished: time.nullable(),
     conversations: count.describe('Conversations added or updated.'),
     messages: count,
+    unreadable: count.optional().describe('Files and records that could not be read. Present only for a partial import.'),
     watched: z.literal(true).optional().describe('True for an auto-import from a watched folder.'),
     error: failure.optional(),
   })

@@ -24,7 +24,7 @@ const hit = z
       .object({ id: conversationId, title: z.string().nullable(), source })
       .nullable()
       .describe('Null for a note that stands on its own.'),
-    kind: z.enum(kinds),
+    kind: z.enum(kinds).describe('A tag match is a `title` hit whose snippet lists the tags after the title.'),
     message: messageId.optional(),
     unit: unitId.optional().describe('Where to open the reader.'),
     note: noteId.optional(),
@@ -41,13 +41,19 @@ const hit = z
 export const search = defineMethods({
   'search.find': {
     http: 'GET /api/v1/search',
-    summary: 'Searches messages, titles and notes, ordered by relevance or date.',
+    summary: 'Searches messages, titles, tags and notes, ordered by relevance or date.',
     kind: 'json',
     callers: 'session',
     capability: 'read',
     input: z.strictObject({
-      q: z.string().trim().min(1).max(1000).describe('Words (all must match), "phrases", prefixes* and -exclusions.'),
+      q: z
+        .string()
+        .trim()
+        .min(1)
+        .max(1000)
+        .describe('Words (all must match), "phrases", prefixes*, -exclusions, OR and tag:name.'),
       prefix: z.boolean().default(true).describe('Treat the last word as a prefix, for search as you type.'),
+      nearest: z.boolean().optional().describe('If nothing has all the words, return what has some of them.'),
       ...conversationFilters,
       kind: z.array(z.enum(kinds)).max(3).optional().describe('Result kinds. Defaults to all, or to messages if `role` is set.'),
       role: z.array(role).max(4).optional().describe('Message roles to match.'),
@@ -60,7 +66,10 @@ export const search = defineMethods({
       cursor: cursor.optional(),
       limit: limitOf(20),
     }),
-    output: pageOf(hit).extend({ total: count.describe('The number of matches; estimated when large.') }),
+    output: pageOf(hit).extend({
+      total: count.describe('The number of matches; estimated when large.'),
+      nearest: z.literal(true).optional().describe('Present if the hits have only some of the words.'),
+    }),
     errors: [],
   },
 })

@@ -95,6 +95,7 @@ const runView = (record: ImportRecord) => ({
   finished: record.finished,
   conversations: record.conversations,
   messages: record.messages,
+  ...(record.report?.conversations.unreadableTotal ? { unreadable: record.report.conversations.unreadableTotal } : {}),
   ...(record.watched ? { watched: record.watched } : {}),
   ...(record.error ? { error: record.error } : {}),
 })

@@ -6,10 +6,13 @@ import type { ImportReason } from '../../contract/import-reasons.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Intake } from '../../ports/intake.ts'
 import { findingOf } from './findings.ts'
-import type { ExportFile, ExportSource } from './formats/format.ts'
-import { detectFormat } from './formats/index.ts'
+import type { ExportFile, ExportSource, Format, FormatContext } from './formats/format.ts'
+import { put } from './formats/message-builders.ts'
 import { validateSource } from './reading/check.ts'
+import { decodeSource } from './reading/encoding.ts'
+import { readRoutes, routeFiles } from './routing.ts'
 import { countConversation } from './rules.ts'
+import { fallbackTitle } from './titles.ts'
 
 export interface RunProgress {
   phase: 'checking' | 'importing'
@@ -38,15 +41,16 @@ const PROGRESS_EVERY = 100
 
 /** Validates, parses and stores an export. Propagates read errors. Stores nothing if validation fails. */
 export async function runImport(
-  { source, intake, store, clock, onFormat, onProgress }: RunDeps,
+  { source: saved, intake, store, clock, onFormat, onProgress }: RunDeps,
   signal: AbortSignal,
 ): Promise<RunReport> {
   const progress: RunProgress = { phase: 'checking', bytes: 0, totalBytes: 0, conversations: 0, messages: 0 }
   const tell = throttled(clock, () => {
     onProgress({ ...progress })
   })
-  const format = await detectFormat(source)
-  onFormat(format.name)
+  const source = await decodeSource(saved, signal)
+  const routes = await routeFiles(source, signal)
+  onFormat(routes.formats.map(({ name }) => name).join(', '))
   const { bytes, warnings } = await validateSource(source, signal, (done, total) => {
     Object.assign(progress, { bytes: done, totalBytes: total })
     tell()
@@ -57,30 +61,44 @@ export async function runImport(
     tell()
   })
   const tally = emptyTally()
-  tally.warnings.push(...warnings.slice(0, WARNINGS).map(findingOf))
-  const attach = (file: ExportFile): Promise<string> => store(file.stream(signal))
+  const warn = (ref: string, reason: ImportReason): void => {
+    if (tally.warnings.length < WARNINGS) tally.warnings.push(findingOf({ ref, reason }))
+  }
+  for (const { ref, reason } of [...source.warnings, ...warnings]) warn(ref, reason)
+  const contextFor = (format: Format): FormatContext => ({
+    signal,
+    attach: (file: ExportFile) => store((file.original ?? file).stream(signal)),
+    holding: (messages) => intake.holding(format.source, messages),
+    find: intake.find,
+  })
   const unreadable = (ref: string, reason: ImportReason): void => {
     tally.unreadableTotal++
     if (tally.unreadable.length < UNREADABLE_SHOWN) tally.unreadable.push(findingOf({ ref, reason }))
   }
+  const add = async (ref: string, conversation: Conversation, repaired: readonly ImportReason[] = []): Promise<void> => {
+    const rejected = await rejectionReason(intake.add(conversation))
+    if (rejected) return unreadable(ref, rejected)
+    for (const reason of repaired) warn(ref, reason)
+    if (isDocument(conversation)) return
+    count(tally, conversation)
+    progress.conversations++
+    progress.messages += conversation.messages.length
+  }
   try {
-    const holding = (messages: readonly string[]) => intake.holding(format.source, messages)
-    for await (const found of format.read(read, { signal, attach, holding })) {
+    for await (const { item, format } of readRoutes(read, routes, contextFor)) {
       signal.throwIfAborted()
-      if (found.type === 'unreadable') unreadable(found.ref, found.reason)
-      else if (found.type === 'personal') await intake.personal(found.personal)
+      if (item.type === 'unreadable') unreadable(item.ref, item.reason)
+      else if (item.type === 'warning') warn(item.ref, item.reason)
+      else if (item.type === 'personal') await intake.personal(item.personal)
       else {
-        const reason = await rejectionReason(intake.add(found.conversation))
-        if (reason !== undefined) unreadable(found.ref, reason)
-        else {
-          if (!isDocument(found.conversation)) {
-            count(tally, found.conversation)
-            progress.conversations++
-            progress.messages += found.conversation.messages.length
-          }
-          for (const reason of found.repaired ?? [])
-            if (tally.warnings.length < WARNINGS) tally.warnings.push(findingOf({ ref: found.ref, reason }))
-        }
+        const { conversation } = item
+        if (format?.titleFromPrompt && !conversation.title)
+          put(
+            conversation,
+            'title',
+            fallbackTitle(conversation, (await intake.find(conversation.source, conversation.key))?.title),
+          )
+        await add(item.ref, conversation, item.repaired)
       }
       tell()
     }

@@ -1,13 +1,11 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** The documents of one segment that satisfy a whole query and its filters. */
+import { isMessageRole } from '../../ports/documents.ts'
 import { type DocumentBlock, documentsPerBlock } from './columns.ts'
 import { isDeleted } from './deletions.ts'
 import type { Matches } from './matches.ts'
 import type { OpenSegment } from './open-segment.ts'
 import { seek } from './postings.ts'
-
-/** Roles from this value up are titles and notes. See `documentRoles`. */
-const firstOtherRole = 4
 
 /** Search filters. A hit must satisfy all that are set. */
 export interface SearchFilter {
@@ -54,6 +52,25 @@ export function allOf(matches: readonly Matches[]): Candidates {
     candidates.exact.push(keptExact)
   }
   return candidates
+}
+
+/** Unites `matches` in a segment of `size` documents. A clause that a document lacks has a count of 0. */
+export function anyOf(matches: readonly Matches[], size: number): Candidates {
+  const places = new Uint32Array(size)
+  for (const { documents, count } of matches) for (let i = 0; i < count; i++) places[documents[i]!] = 1
+  const documents = new Uint32Array(size)
+  let count = 0
+  for (let document = 0; document < size; document++) {
+    if (places[document] === 0) continue
+    places[document] = count
+    documents[count++] = document
+  }
+  const times = matches.map((found) => {
+    const spread = new Uint16Array(count)
+    for (let i = 0; i < found.count; i++) spread[places[found.documents[i]!]!] = found.times[i]!
+    return spread
+  })
+  return { count, documents, times, exact: [] }
 }
 
 function keepCommon(kept: Uint32Array, count: number, other: Matches): number {
@@ -117,7 +134,7 @@ function acceptor(segment: OpenSegment, { roles, models, from = 0, to = 2 ** 32,
   return (block: DocumentBlock, at: number): boolean => {
     if (roles && !roles.has(block.role(at))) return false
     // Titles and notes have no model, so the conversation filter decides for them.
-    if (numbers && block.role(at) < firstOtherRole && !numbers.has(block.model(at))) return false
+    if (numbers && isMessageRole(block.role(at)) && !numbers.has(block.model(at))) return false
     const time = block.time(at)
     if (time < from || time >= to) return false
     if (!conversation) return true

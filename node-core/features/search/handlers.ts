@@ -6,10 +6,12 @@ import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers, Input as InputOf } from '../../contract/method.ts'
 import { documentRoles } from '../../ports/documents.ts'
 import type { MatchedDocument, MatchSource } from '../../ports/search-results.ts'
+import { nearestQuery } from './nearest.ts'
 import { parseQuery, type Query } from './query.ts'
-import type { SearchAfter } from './score.ts'
-import type { SearchIndex } from './search.ts'
+import { byRank, type SearchAfter } from './score.ts'
+import type { SearchIndex, SearchOptions } from './search.ts'
 import { type Snippet, snippet } from './snippet.ts'
+import { conversationFilter, tagHits } from './tags.ts'
 
 export interface SearchHandlerDeps {
   indexOf(account: number): SearchIndex
@@ -24,30 +26,37 @@ const SNIPPET_FROM = 200_000
 
 export function searchHandlers({ indexOf, texts, accountOf }: SearchHandlerDeps): Handlers<typeof search> {
   return {
-    async 'search.find'({ q, prefix, kind, role, model, from, to, order, cursor, limit, ...others }, { account: did, signal }) {
+    async 'search.find'(
+      { q, prefix, nearest, kind, role, model, from, to, order, cursor, limit, ...others },
+      { account: did, signal },
+    ) {
       const { id: account } = accountOf(did)
       const wanted = wantedRoles(kind, role)
-      const query = parseQuery(q, { lastIsPrefix: prefix })
-      const result = await indexOf(account).search(
-        query,
-        {
-          limit,
-          order: order === 'newest' ? 'newest' : 'best',
-          conversation: await texts.allowed(account, { ...others, model }),
-          ...(wanted ? { roles: wanted } : {}),
-          ...(model ? { models: new Set(model) } : {}),
-          ...(from !== undefined ? { from: Math.ceil(from / 1000) } : {}),
-          ...(to !== undefined ? { to: Math.ceil(to / 1000) } : {}),
-          ...(cursor ? { after: parseCursor(cursor) } : {}),
-        },
-        signal,
-      )
-      const found = await Promise.all(result.hits.map(async (hit) => ({ hit, document: await texts.document(account, hit) })))
-      const last = result.hits.at(-1)
+      const query = parseQuery(q, { lastIsPrefix: prefix, forms: true })
+      const options: SearchOptions = {
+        limit,
+        order: order === 'newest' ? 'newest' : 'best',
+        conversation: await conversationFilter(texts, account, { ...others, model }, query),
+        ...(wanted ? { roles: wanted } : {}),
+        ...(model ? { models: new Set(model) } : {}),
+        ...(from !== undefined ? { from: Math.ceil(from / 1000) } : {}),
+        ...(to !== undefined ? { to: Math.ceil(to / 1000) } : {}),
+        ...(cursor ? { after: parseCursor(cursor) } : {}),
+      }
+      const index = indexOf(account)
+      const tagged = await tagHits(texts, account, query, options)
+      const exact = await index.search(query, options, signal)
+      const fallback = nearest && exact.estimatedTotal + tagged.length === 0 ? nearestQuery(query) : undefined
+      const result = fallback ? await index.search(fallback, { ...options, nearest: true }, signal) : exact
+      const ranked = [...tagged.filter((hit) => !options.after || byRank(options.after, hit) < 0), ...result.hits].sort(byRank)
+      const hits = ranked.slice(0, limit)
+      const found = await Promise.all(hits.map(async (hit) => ({ hit, document: await texts.document(account, hit) })))
+      const last = hits.at(-1)
       return {
-        items: found.flatMap(({ hit, document }) => (document ? [hitView(document, query, hit.score)] : [])),
-        next: result.more && last ? cursorOf(last) : null,
-        total: result.estimatedTotal,
+        items: found.flatMap(({ hit, document }) => (document ? [hitView(document, fallback ?? query, hit.score)] : [])),
+        next: (result.more || ranked.length > limit) && last ? cursorOf(last) : null,
+        total: result.estimatedTotal + tagged.length,
+        ...(fallback && result.estimatedTotal > 0 && { nearest: true as const }),
       }
     },
   }
@@ -60,6 +69,7 @@ function wantedRoles(kinds: Input['kind'], ofMessages: Input['role']): ReadonlyS
   for (const kind of kinds ?? ['message'])
     if (kind === 'message') for (const one of ofMessages ?? roles) wanted.add(roles.indexOf(one))
     else wanted.add(documentRoles[kind])
+  if (wanted.has(roles.indexOf('assistant'))) wanted.add(documentRoles.toolUse).add(documentRoles.mostlyToolUse)
   return wanted
 }
 

@@ -11,7 +11,7 @@ import { distance } from './distance.ts'
 import { prepareSegment } from './prepare.ts'
 import { deleteDocuments, insertSegment } from './projection.ts'
 import type { Clause, Query } from './query.ts'
-import { fuzzyPenalty, inverseDocumentFrequency, lengthNorms, weight } from './rank.ts'
+import { fuzzyPenalty, inverseDocumentFrequency, lengthNorms, roleWeights, weight } from './rank.ts'
 import type { Hit } from './score.ts'
 import { Tokenizer } from './tokenize.ts'
 
@@ -154,13 +154,14 @@ export function scan(documents: readonly SearchDocument[], query: Query, filter:
   const hits = reads.flatMap((read, i): Hit[] => {
     if (query.excluded.some((clause) => timesIn(read, clause, new Set()).times > 0) || !passes(read.document, filter)) return []
     const norm = norms[read.code] ?? 0
+    const boost = roleWeights[read.document.role] ?? 1
     let score = 0
     for (const { times, idf, idfExact } of clauses) {
       const one = times[i]
       if (!one || one.times + one.alike === 0) return []
-      score += weight(idf, one.times || one.alike, norm)
+      score += boost * weight(idf, one.times || one.alike, norm)
       if (one.times === 0) score -= fuzzyPenalty
-      if (one.exact > 0) score += weight(idfExact, one.exact, norm)
+      if (one.exact > 0) score += boost * weight(idfExact, one.exact, norm)
     }
     const { conversation, ordinal, role, time } = read.document
     return [{ conversation, ordinal, role, time, score }]

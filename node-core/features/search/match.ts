@@ -1,12 +1,13 @@
 /** Which documents of one segment a clause matches, and how often. */
 import type { TermEntry } from './dictionary.ts'
 import { matchPhrase } from './match-phrase.ts'
-import { addEntries, entriesWith, gather, type Matches, none, type ResolvedClause } from './matches.ts'
+import { addEntries, entriesWith, fuzzyFlag, gather, type Matches, none, type ResolvedClause } from './matches.ts'
 import type { OpenSegment } from './open-segment.ts'
 import { decodePostings } from './postings.ts'
 
 /** Matches of `clause` in `segment`. Errors: those of {@link OpenSegment}'s loader. */
 export const match = (segment: OpenSegment, clause: ResolvedClause): Matches | Promise<Matches> => {
+  if (clause.kind === 'any') return matchAny(segment, clause)
   if (clause.kind === 'phrase') return matchPhrase(segment, clause.parts)
   if (clause.prefix || clause.alike.length > 0) return matchMany(segment, clause)
   const entry = segment.find(clause.term)
@@ -49,4 +50,27 @@ async function matchMany(segment: OpenSegment, clause: ResolvedClause & { kind: 
   }
   if (most === 0) return none
   return gather(times, clause.prefix ? exact : undefined, alike, Math.min(most, size))
+}
+
+/** Unites the matches of several clauses. A document counts as often as its best clause matches. */
+async function matchAny(segment: OpenSegment, clause: ResolvedClause & { kind: 'any' }): Promise<Matches> {
+  const size = segment.header.documents
+  const times = new Uint16Array(size)
+  const alike = new Uint16Array(size)
+  let most = 0
+  for (const term of clause.alike) {
+    const entry = await segment.find(term)
+    if (entry) most += await addEntries(segment, [entry], alike)
+  }
+  for (const alternative of clause.clauses) {
+    const found = await match(segment, alternative)
+    most += found.count
+    for (let i = 0; i < found.count; i++) {
+      const count = found.times[i] ?? 0
+      const document = found.documents[i] ?? 0
+      const into = count & fuzzyFlag ? alike : times
+      into[document] = Math.max(into[document] ?? 0, count & ~fuzzyFlag)
+    }
+  }
+  return most === 0 ? none : gather(times, undefined, alike, Math.min(most, size))
 }

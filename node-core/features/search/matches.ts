@@ -19,6 +19,8 @@ export interface Matches {
 /** A query clause with UTF-8 terms and expanded fuzzy variants. */
 export type ResolvedClause =
   | { kind: 'word'; term: Uint8Array; prefix: boolean; alike: readonly Uint8Array[] }
+  /** Matches any of `clauses`, or a term in `alike` as a fuzzy match. */
+  | { kind: 'any'; clauses: readonly ResolvedClause[]; alike: readonly Uint8Array[] }
   | { kind: 'phrase'; parts: readonly { term: Uint8Array; offset: number; prefix: boolean }[] }
 
 export const none: Matches = { count: 0, documents: new Uint32Array(), times: new Uint16Array(), exact: undefined }

@@ -32,7 +32,8 @@ const tokenizer = new Tokenizer()
 function needlesOf(clause: Clause, index: number): Needle[] {
   const parts = clause.kind === 'phrase' ? clause.parts : [{ term: clause.term, offset: 0, prefix: clause.prefix }]
   const begin = parts[0]?.offset ?? 0
-  return parts.map(({ term, offset, prefix }, part) => {
+  const forms = clause.forms?.flatMap((term) => needlesOf({ kind: 'word', term, prefix: false, typos: 0 }, index)) ?? []
+  const own = parts.map(({ term, offset, prefix }, part) => {
     const bytes = new TextEncoder().encode(term)
     return {
       clause: index,
@@ -45,10 +46,12 @@ function needlesOf(clause: Clause, index: number): Needle[] {
       width: isIdeograph(term) ? term.length : Number.POSITIVE_INFINITY,
     }
   })
+  return [...own, ...forms]
 }
 
 /** Returns word and complete phrase matches by end offset, then fuzzy matches for words that did not occur. */
-export function occurrencesOf(text: string, { required }: Query): Occurrence[] {
+export function occurrencesOf(text: string, query: Query): Occurrence[] {
+  const required = query.required.flatMap((clause) => [clause, ...(clause.or ?? [])])
   const needles = required.flatMap(needlesOf)
   const found: Occurrence[] = []
   const phrases = new Map<string, { parts: Set<number>; ranges: Occurrence[] }>()
@@ -75,6 +78,11 @@ export function occurrencesOf(text: string, { required }: Query): Occurrence[] {
   )
   if (misspelt.length > 0) findFuzzy(text, misspelt, found)
   return found
+}
+
+/** Whether a text matches a clause, without allowing for typos. */
+export function matchesText(text: string, { or = [], ...clause }: Clause): boolean {
+  return occurrencesOf(text, { required: [clause, ...or].map((one) => ({ ...one, typos: 0 })), excluded: [] }).length > 0
 }
 
 /** Calls `see` for each token until it returns false. */

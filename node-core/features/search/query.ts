@@ -1,9 +1,17 @@
-/** Query parser for required words, "phrases", `prefix*` and `-excluded`. Malformed syntax is treated as plain words. */
+/** Query parser for required words, "phrases", `prefix*`, `-excluded`, `OR` and `tag:`. Malformed syntax is treated as plain words. */
+
 import { classOf, ideograph, lookUp } from './fold.ts'
+import { formsOf } from './spellings.ts'
 import { Tokenizer } from './tokenize.ts'
 
+interface Alternatives {
+  /** Other spellings. Their matches rank below exact ones. */
+  forms?: string[]
+  /** Clauses joined to this one by `OR`. */
+  or?: Clause[]
+}
 /** A folded word. */
-export interface Word {
+export interface Word extends Alternatives {
   kind: 'word'
   term: string
   /** Whether longer words that begin with it match too. */
@@ -12,7 +20,7 @@ export interface Word {
   typos: number
 }
 /** Consecutive words. `offset` is each word's distance from the first. */
-export interface Phrase {
+export interface Phrase extends Alternatives {
   kind: 'phrase'
   parts: { term: string; offset: number; prefix: boolean }[]
 }
@@ -23,6 +31,8 @@ export interface Query {
   required: Clause[]
   /** None may match. */
   excluded: Clause[]
+  /** Each entry requires one of its tags or, if `excluded`, none of them. */
+  tags?: { names: string[]; excluded: boolean }[]
 }
 
 /** Longer queries are truncated. */
@@ -30,33 +40,78 @@ const textLimit = 2000
 const clauseLimit = 32
 const tokenizer = new Tokenizer()
 const quotes = '"“”„«»'
-const piecePattern = new RegExp(`(-?)[${quotes}]([^${quotes}]*)([${quotes}]?)|([^\\s${quotes}]+)`, 'gu')
+const piecePattern = new RegExp(`(-?)(tag:)?(?:[${quotes}]([^${quotes}]*)([${quotes}]?)|([^\\s${quotes}]+))`, 'giu')
 
-/** `lastIsPrefix`: the word at the very end is still being typed. Never throws. */
-export function parseQuery(text: string, { lastIsPrefix = false }: { lastIsPrefix?: boolean } = {}): Query {
+interface QueryOptions {
+  /** The word at the very end is still being typed. */
+  lastIsPrefix?: boolean
+  /** Unquoted words also match their other forms. */
+  forms?: boolean
+}
+
+/** Never throws. */
+export function parseQuery(text: string, { lastIsPrefix = false, forms = false }: QueryOptions = {}): Query {
   const query: Query = { required: [], excluded: [] }
-  const seen = new Set<string>()
   const asked = text.slice(0, textLimit)
-  const typing = lastIsPrefix && asked.length === text.length
-  for (const match of asked.matchAll(piecePattern)) {
-    const atEnd = typing && match.index + match[0].length === asked.length
-    const [, minus = '', quoted = '', closing = ''] = match
-    const bare = match[4]
-    let clause: Clause | undefined
-    let without = minus === '-'
-    if (bare === undefined) clause = read(quoted, atEnd && closing === '', false)
-    else {
-      without = bare.length > 1 && bare.startsWith('-')
-      const star = bare.endsWith('*')
-      clause = read(bare, star || (atEnd && !without), !star && !without)
-    }
-    if (!clause) continue
-    const key = JSON.stringify([without, clause])
-    if (seen.has(key) || seen.size >= clauseLimit) continue
+  const pieces = [...asked.matchAll(piecePattern)].flatMap(
+    (match) => readPiece(match, lastIsPrefix && match.index + match[0].length === text.length, forms) ?? [],
+  )
+  const seen = new Set<string>()
+  for (const group of groupAlternatives(pieces)) {
+    const [first, ...others] = group
+    const key = JSON.stringify(group)
+    if (!first || seen.has(key) || seen.size >= clauseLimit) continue
     seen.add(key)
-    query[without ? 'excluded' : 'required'].push(clause)
+    const { clause, excluded } = first
+    const or = others.flatMap((other) => other.clause ?? [])
+    if (clause) query[excluded ? 'excluded' : 'required'].push(or.length > 0 ? { ...clause, or } : clause)
+    else query.tags = [...(query.tags ?? []), { names: group.flatMap(({ tag }) => tag ?? []), excluded }]
   }
   return query
+}
+
+/** A clause or a tag. */
+interface Piece {
+  clause?: Clause
+  tag?: string
+  excluded: boolean
+  /** Whether it is a bare `OR`. */
+  operator?: boolean
+}
+
+function readPiece(
+  [whole, minus, tag, quoted = '', closing, bare]: RegExpExecArray,
+  typing: boolean,
+  forms: boolean,
+): Piece | undefined {
+  // Two dashes start a command-line flag, which is searched for.
+  const excluded = minus === '-' && !whole.startsWith('--')
+  if (tag) return { tag: bare ?? quoted, excluded }
+  const star = bare?.endsWith('*') ?? false
+  const loose = bare !== undefined && !star && !excluded
+  const clause =
+    bare === undefined ? read(quoted, typing && closing === '', false) : read(bare, star || (typing && !excluded), loose)
+  if (!clause) return undefined
+  if (forms && loose) {
+    const joined = clause.kind === 'phrase' ? clause.parts.map(({ term }) => term).join('') : ''
+    clause.forms =
+      clause.kind === 'word' ? formsOf(clause.term) : /^[a-z]\w{1,40}$/.test(joined) ? [joined, ...formsOf(joined)] : []
+  }
+  return { clause, excluded, operator: whole === 'OR' }
+}
+
+/** Groups pieces joined by `OR`. It joins words with words and tags with tags; anywhere else it is an ordinary word. */
+function groupAlternatives(pieces: readonly Piece[]): Piece[][] {
+  const groups: Piece[][] = []
+  let alternatives = 0
+  for (let at = 0; at < pieces.length; at++) {
+    const [before, piece, after] = [pieces[at - 1], pieces[at], pieces[at + 1]]
+    if (piece?.operator && before && after && !before.excluded && !after.excluded && !before.clause === !after.clause) {
+      if (alternatives++ < clauseLimit) groups.at(-1)?.push(after)
+      at++
+    } else if (piece) groups.push([piece])
+  }
+  return groups
 }
 
 function read(text: string, prefix: boolean, typos: boolean): Clause | undefined {
@@ -81,7 +136,7 @@ function read(text: string, prefix: boolean, typos: boolean): Clause | undefined
 /** Allows one typo from four letters and two from eight, but none in emoji or terms with digits. */
 export function allowedTypos(term: string): number {
   const letters = [...term].length
-  return letters < 4 || !/\p{L}/u.test(term) || /\p{N}/u.test(term) ? 0 : letters < 8 ? 1 : 2
+  return letters < 4 || !/\p{L}/u.test(term) || /[\p{N}.]/u.test(term) ? 0 : letters < 8 ? 1 : 2
 }
 
 /** Whether a term is one character of a bigram-indexed script. It then matches every bigram it starts. */

@@ -1,5 +1,7 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** BM25 scoring and top-k selection. */
+import { roles } from '../../contract/content.ts'
+import { documentRoles } from '../../ports/documents.ts'
 import { codeLength } from './columns.ts'
 
 const k1 = 1.2
@@ -7,6 +9,15 @@ const b = 0.75
 
 /** Subtracted per clause with only a fuzzy match. Exceeds any total score, so exact matches rank first. */
 export const fuzzyPenalty = 4096
+
+/** Score multiplier by document role: titles first, then prompts, answers and notes, then tool output. */
+export const roleWeights: Float64Array = Object.assign(new Float64Array(256).fill(1), {
+  [documentRoles.title]: 2,
+  [documentRoles.mostlyToolUse]: 0.4,
+  [documentRoles.toolUse]: 0.125,
+  [roles.indexOf('system')]: 0.125,
+  [roles.indexOf('tool')]: 0.125,
+})
 
 /** Inverse document frequency of a clause found in `matching` of `documents`. */
 export const inverseDocumentFrequency = (documents: number, matching: number): number =>

@@ -5,7 +5,7 @@ import { type DocumentBlock, documentsPerBlock } from './columns.ts'
 import { streamBlockBytes } from './format.ts'
 import { fuzzyFlag } from './matches.ts'
 import type { OpenSegment } from './open-segment.ts'
-import { fuzzyPenalty, type TopHits, weight } from './rank.ts'
+import { fuzzyPenalty, roleWeights, type TopHits, weight } from './rank.ts'
 
 /** A matching document. `score` is BM25, or the timestamp when sorting by newest. */
 export interface Hit {
@@ -29,22 +29,44 @@ export async function relevance(
   candidates: Candidates,
   rarities: ClauseIdfs,
   norms: Float64Array,
+  nearest: boolean,
 ): Promise<Float64Array> {
   const { count, times, exact } = candidates
   const scores = new Float64Array(count)
   const norm = await normsOf(segment, candidates, norms)
+  const boost = await boostsOf(segment, candidates)
   for (const [c, of] of times.entries()) {
     const idf = rarities.clauses[c]!
     const alsoExact = exact[c]
     const idfExact = rarities.exact[c]!
     for (let i = 0; i < count; i++) {
       const time = of[i]!
-      scores[i]! += weight(idf, time & (fuzzyFlag - 1), norm[i]!)
-      if (time & fuzzyFlag) scores[i]! -= fuzzyPenalty
-      if (alsoExact && alsoExact[i]! > 0) scores[i]! += weight(idfExact, alsoExact[i]!, norm[i]!)
+      scores[i]! += boost[i]! * weight(idf, time & (fuzzyFlag - 1), norm[i]!)
+      // Among nearest matches, a missing word costs more than a misspelled one.
+      if (time & fuzzyFlag) scores[i]! -= nearest ? fuzzyPenalty / 4 : fuzzyPenalty
+      else if (time === 0) scores[i]! -= fuzzyPenalty
+      if (alsoExact && alsoExact[i]! > 0) scores[i]! += boost[i]! * weight(idfExact, alsoExact[i]!, norm[i]!)
     }
   }
   return scores
+}
+
+/** Role columns by block, at one byte per document, so that ranking does not fill the cache with whole blocks. */
+const roleColumns = new WeakMap<OpenSegment, Uint8Array[]>()
+
+async function boostsOf(segment: OpenSegment, { count, documents }: Candidates): Promise<Float64Array> {
+  const columns = roleColumns.get(segment) ?? []
+  roleColumns.set(segment, columns)
+  const found = new Float64Array(count)
+  for (let i = 0; i < count; i++) {
+    const index = Math.floor(documents[i]! / documentsPerBlock)
+    if (!columns[index]) {
+      const block = await segment.documents(index)
+      columns[index] = new Uint8Array(block.count).map((_, at) => block.role(at))
+    }
+    found[i] = roleWeights[columns[index][documents[i]! % documentsPerBlock]!]!
+  }
+  return found
 }
 
 async function normsOf(segment: OpenSegment, { count, documents }: Candidates, norms: Float64Array): Promise<Float64Array> {
@@ -118,3 +140,6 @@ export async function hitsOf(segment: OpenSegment, best: TopHits): Promise<Hit[]
   }
   return hits
 }
+
+export const byRank = (a: SearchAfter, b: SearchAfter): number =>
+  b.score - a.score || a.conversation - b.conversation || a.ordinal - b.ordinal

@@ -5,13 +5,13 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
-import { allOf, applyFilter, type Candidates, hasFilters, removeExcluded, type SearchFilter } from './candidates.ts'
+import { allOf, anyOf, applyFilter, type Candidates, hasFilters, removeExcluded, type SearchFilter } from './candidates.ts'
 import { match } from './match.ts'
 import { entriesWith, type Matches, type ResolvedClause } from './matches.ts'
 import type { OpenSegment } from './open-segment.ts'
 import type { Clause, Query, Word } from './query.ts'
 import { inverseDocumentFrequency, lengthNorms, TopHits } from './rank.ts'
-import { type Hit, hitsOf, offerAll, relevance, type SearchAfter, times } from './score.ts'
+import { byRank, type Hit, hitsOf, offerAll, relevance, type SearchAfter, times } from './score.ts'
 import { type IndexDeps, SegmentSet } from './segment-set.ts'
 import { fuzzyTerms } from './typos.ts'
 
@@ -20,6 +20,8 @@ export type { Hit }
 export interface SearchOptions extends SearchFilter {
   /** By relevance (`best`, the default) or by time. */
   order?: 'best' | 'newest' | undefined
+  /** Matches documents with any required clause, those with the most first. */
+  nearest?: boolean
   /** Maximum number of hits. */
   limit: number
   /** The last hit of the previous page. */
@@ -73,15 +75,16 @@ export function searchIndex(parts: IndexDeps): SearchIndex {
 async function searchOnce(set: SegmentSet, query: Query, options: SearchOptions, signal?: AbortSignal): Promise<SearchResult> {
   signal?.throwIfAborted()
   if (query.required.length === 0) return { hits: [], more: false, estimatedTotal: 0 }
+  const { nearest = false } = options
   const segments = await set.current()
   const required = await Promise.all(query.required.map((clause) => resolve(segments, clause)))
   const excluded = await Promise.all(query.excluded.map((clause) => resolve([], clause)))
   const matching = required.map(() => ({ clause: 0, exact: 0 }))
   const found: { segment: OpenSegment; candidates: Candidates }[] = []
   for (const segment of segments) {
-    const matches = await matchAll(segment, required, matching)
+    const matches = await matchAll(segment, required, matching, nearest)
     if (matches) {
-      const candidates = allOf(matches)
+      const candidates = nearest ? anyOf(matches, segment.header.documents) : allOf(matches)
       if (candidates.count > 0) {
         const out: Matches[] = []
         for (const clause of excluded) out.push(await match(segment, clause))
@@ -100,7 +103,7 @@ async function searchOnce(set: SegmentSet, query: Query, options: SearchOptions,
   }
   const norms = lengthNorms(words / Math.max(1, documents))
   const scoresOf = (segment: OpenSegment, candidates: Candidates) =>
-    options.order === 'newest' ? times(segment, candidates) : relevance(segment, candidates, rarities, norms)
+    options.order === 'newest' ? times(segment, candidates) : relevance(segment, candidates, rarities, norms, nearest)
   const hits = await bestOf(found, scoresOf, options, signal)
   return {
     hits: hits.slice(0, options.limit),
@@ -123,7 +126,7 @@ async function bestOf(
     await offerAll(segment, candidates, await scoresOf(segment, candidates), best, least, after)
     if (best.count > 0) {
       hits = [...hits, ...(await hitsOf(segment, best))]
-      hits.sort((a, b) => b.score - a.score || a.conversation - b.conversation || a.ordinal - b.ordinal)
+      hits.sort(byRank)
       hits.length = Math.min(hits.length, limit + 1)
     }
     if (candidates.count > largeSegment) await yieldToEventLoop(signal)
@@ -137,13 +140,14 @@ async function yieldToEventLoop(signal: AbortSignal | undefined): Promise<void> 
 }
 
 /**
- * Returns each clause's matches, or undefined if any has none. Always adds document frequencies to `matching`, because
+ * Returns each clause's matches, or undefined if any has none and all are needed. Always adds document frequencies to `matching`, because
  * ranking needs them from every segment.
  */
 async function matchAll(
   segment: OpenSegment,
   clauses: readonly ResolvedClause[],
   matching: { clause: number; exact: number }[],
+  nearest: boolean,
 ): Promise<Matches[] | undefined> {
   const all: Matches[] = []
   let some = true
@@ -158,7 +162,7 @@ async function matchAll(
     const found = matches instanceof Promise ? await matches : matches
     figures.clause += found.count
     if (found.exact) for (let i = 0; i < found.count; i++) if (found.exact[i]! > 0) figures.exact++
-    if (found.count === 0) some = false
+    if (found.count === 0 && !nearest) some = false
     all.push(found)
   }
   return some ? all : undefined
@@ -166,13 +170,28 @@ async function matchAll(
 
 const bytesOf = (term: string): Uint8Array => new TextEncoder().encode(term)
 
-/** Encodes a clause and adds fuzzy variants if its word is rare in `segments`. */
-async function resolve(segments: readonly OpenSegment[], clause: Clause): Promise<ResolvedClause> {
-  if (clause.kind === 'phrase')
-    return { kind: 'phrase', parts: clause.parts.map((part) => ({ ...part, term: bytesOf(part.term) })) }
+/** Encodes a clause and adds its other forms, and fuzzy variants if its word is rare in `segments`. */
+async function resolve(segments: readonly OpenSegment[], { or, ...clause }: Clause): Promise<ResolvedClause> {
+  if (or) return { kind: 'any', alike: [], clauses: await Promise.all([clause, ...or].map((one) => resolve(segments, one))) }
+  const forms: Uint8Array[] = []
+  for (const form of clause.forms?.map(bytesOf) ?? []) if (await isIndexed(segments, form)) forms.push(form)
+  if (clause.kind === 'phrase') {
+    const phrase: ResolvedClause = { kind: 'phrase', parts: clause.parts.map((part) => ({ ...part, term: bytesOf(part.term) })) }
+    return forms.length > 0 ? { kind: 'any', clauses: [phrase], alike: forms } : phrase
+  }
   const term = bytesOf(clause.term)
   const rare = clause.typos > 0 && segments.length > 0 && (await isRare(segments, clause, term))
-  return { kind: 'word', term, prefix: clause.prefix, alike: rare ? await fuzzyTerms(segments, term, clause.typos) : [] }
+  return {
+    kind: 'word',
+    term,
+    prefix: clause.prefix,
+    alike: rare ? [...forms, ...(await fuzzyTerms(segments, term, clause.typos))] : forms,
+  }
+}
+
+async function isIndexed(segments: readonly OpenSegment[], term: Uint8Array): Promise<boolean> {
+  for (const segment of segments) if (await segment.find(term)) return true
+  return false
 }
 
 async function isRare(segments: readonly OpenSegment[], { prefix }: Word, term: Uint8Array): Promise<boolean> {

@@ -102,7 +102,7 @@ export class SegmentSet {
     const opened = new Map<string, OpenSegment>()
     const keep = (key: string, segment: OpenSegment) => {
       opened.set(key, segment)
-      cache.set(key, segment, segment.bytes)
+      cache.set(key, segment, { size: segment.bytes })
     }
     const byHex = new Map(missing.map((one) => [toHex(one.row.id), one]))
     for (let at = 0; at + HEADERS_PER_QUERY <= missing.length; at += HEADERS_PER_QUERY) {
@@ -131,7 +131,7 @@ export class SegmentSet {
       const kept = cache.get(place)
       if (kept instanceof Uint8Array) return kept
       return Promise.resolve(load(number)).then((bytes) => {
-        cache.set(place, bytes, bytes.length + 200)
+        cache.set(place, bytes, { size: bytes.length + 200 })
         return bytes
       })
     }

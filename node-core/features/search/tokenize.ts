@@ -1,12 +1,14 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /**
  * Splits text into terms, without stemming.
- * - Words are folded UTF-8, at most {@link termBytes} bytes. camelCase words also yield their parts at the same position.
+ * - Words are folded UTF-8, at most {@link termBytes} bytes. camelCase words also yield each run of their parts.
+ * - `C++`, `C#` and `.NET` are terms. `Wi-Fi` and `Node.js` also yield a joined spelling, marked with {@link joinedMark}.
  * - Each ideograph starts one term: a bigram, or a unigram at the end of a run. Queries match a longer run as a phrase and a
  * single character as a prefix.
  * - An emoji sequence, such as a family or flag, is one term distinct from its components. Skin tones and variation
  * selectors are ignored.
  */
+
 import {
   asciiFold,
   classOf,
@@ -19,6 +21,7 @@ import {
   separator,
   transparent,
 } from './fold.ts'
+import { isDotNet, joinedEnd, joinedMark, symbolLength } from './spellings.ts'
 
 /** Maximum term length. Longer words are truncated. */
 export const termBytes = 64
@@ -28,6 +31,8 @@ export const positionLimit = 0xffffff
 const batch = 1024
 /** Maximum camelCase parts. A word with more is treated as encoded data and not split. */
 const partLimit = 8
+/** Upper bound on the terms that one word yields. */
+const termsPerWord = 40
 const basis = 0x811c9dc5 | 0
 const prime = 0x01000193
 
@@ -56,13 +61,13 @@ function composedIdeograph(text: string, at: number, width: number): { codePoint
  * position `position[i]` and UTF-16 range `start[i]..end[i]`.
  */
 export class Tokenizer {
-  readonly bytes: Uint8Array = new Uint8Array((batch + partLimit) * (termBytes + 4))
-  readonly from: Uint32Array = new Uint32Array(batch + partLimit)
-  readonly to: Uint32Array = new Uint32Array(batch + partLimit)
-  readonly hash: Int32Array = new Int32Array(batch + partLimit)
-  readonly position: Uint32Array = new Uint32Array(batch + partLimit)
-  readonly start: Uint32Array = new Uint32Array(batch + partLimit)
-  readonly end: Uint32Array = new Uint32Array(batch + partLimit)
+  readonly bytes: Uint8Array = new Uint8Array((batch + termsPerWord) * (termBytes + 4))
+  readonly from: Uint32Array = new Uint32Array(batch + termsPerWord)
+  readonly to: Uint32Array = new Uint32Array(batch + termsPerWord)
+  readonly hash: Int32Array = new Int32Array(batch + termsPerWord)
+  readonly position: Uint32Array = new Uint32Array(batch + termsPerWord)
+  readonly start: Uint32Array = new Uint32Array(batch + termsPerWord)
+  readonly end: Uint32Array = new Uint32Array(batch + termsPerWord)
   count = 0
   /** Number of words read so far. */
   positions = 0
@@ -90,7 +95,7 @@ export class Tokenizer {
     let at = this.#at
     this.count = 0
     this.#used = 0
-    while (at < length && this.count < batch - partLimit) {
+    while (at < length && this.count < batch) {
       const code = text.charCodeAt(at)
       if (code < 128) {
         if (asciiFold[code] === 0) {
@@ -169,20 +174,53 @@ export class Tokenizer {
     }
     this.#used = used
     this.#runBefore = false
+    if (at - start === 1 && symbolLength(text, start) > 0) return this.#symbol(start, at + symbolLength(text, start))
+    if (at - start === 3 && isDotNet(text, start, this.#asked)) {
+      if (!this.#asked) this.#emit(from, used, hash, start, at)
+      return this.#symbol(start - 1, at)
+    }
     this.#emit(from, used, hash, start, at)
+    const joined = this.#asked || used - from !== at - start ? 0 : joinedEnd(text, start, at)
+    if (joined > 0) this.#joined(from, used, start, at, joined)
     if (parts > 0 && parts < partLimit && !this.#asked) this.#parts(parts, from, used, start, at)
     this.positions++
     return at
   }
 
-  /** Emits camelCase parts of two or more letters as separate terms. */
+  /** Emits ASCII text as one word, punctuation included. */
+  #symbol(start: number, end: number): number {
+    this.#finishAscii(this.#used, start, start, end)
+    this.positions++
+    return end
+  }
+
+  /** Emits the word in `bytes[from..to]` joined to the text between the separator at `at` and `end`. */
+  #joined(from: number, to: number, start: number, at: number, end: number): void {
+    this.bytes[this.#used++] = joinedMark.charCodeAt(0)
+    for (let byte = from; byte < to; byte++) this.bytes[this.#used++] = this.bytes[byte]!
+    this.#finishAscii(to, start, at + 1, end)
+  }
+
+  /** Appends `text[rest..end]` and emits the term that begins at byte `from` and character `start`. */
+  #finishAscii(from: number, start: number, rest: number, end: number): void {
+    for (let at = rest; at < end; at++) {
+      const code = this.#text.charCodeAt(at)
+      this.bytes[this.#used++] = asciiFold[code] || code
+    }
+    this.#emit(from, this.#used, termHash(this.bytes, from, this.#used), start, end)
+  }
+
+  /** Emits each run of camelCase parts that has two or more letters and is not the whole word. */
   #parts(parts: number, from: number, to: number, start: number, end: number): void {
+    this.#partByte[parts] = to
+    this.#partStart[parts] = end
     for (let part = 0; part <= parts; part++) {
       const first = part === 0 ? from : this.#partByte[part - 1]!
-      const last = part === parts ? to : this.#partByte[part]!
-      if (last - first < 2) continue
       const begins = part === 0 ? start : this.#partStart[part - 1]!
-      this.#emit(first, last, termHash(this.bytes, first, last), begins, part === parts ? end : this.#partStart[part]!)
+      for (let until = part; until <= (part === 0 ? parts - 1 : parts); until++) {
+        const last = this.#partByte[until]!
+        if (last - first >= 2) this.#emit(first, last, termHash(this.bytes, first, last), begins, this.#partStart[until]!)
+      }
     }
   }
 

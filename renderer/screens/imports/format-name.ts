@@ -1,8 +1,13 @@
 import { sources } from '../../../node-core/contract/content.ts'
 import { sourceNames } from '../../components/source-name.ts'
 
-/** The service name for an import format, if one was detected. */
+/** The service names for an import's formats, if any were detected. */
 export function formatName(format: string | null): string | undefined {
-  const source = sources.find((one) => one === format)
-  return source ? sourceNames[source] : (format ?? undefined)
+  return format
+    ?.split(', ')
+    .map((name) => {
+      const source = sources.find((one) => one === name)
+      return source ? sourceNames[source] : name
+    })
+    .join(', ')
 }

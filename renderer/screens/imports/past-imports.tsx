@@ -32,7 +32,7 @@ export function PastImports() {
   )
 }
 
-function PastImport({ run: { id, name, state, format, started, conversations, watched } }: { run: ImportRun }) {
+function PastImport({ run: { id, name, state, format, started, conversations, watched, unreadable } }: { run: ImportRun }) {
   const text = useText()
   const intl = useIntl()
   const facts = [
@@ -51,9 +51,9 @@ function PastImport({ run: { id, name, state, format, started, conversations, wa
         <span className={css.facts}>
           <DotSeparated facts={facts} />
         </span>
-        {state !== 'done' && (
+        {(state !== 'done' || unreadable) && (
           <span className={css.state} data-state={state}>
-            {text(`imports.state.${state}`)}
+            {text(`imports.state.${state === 'done' ? 'partial' : state}`)}
           </span>
         )}
       </Link>

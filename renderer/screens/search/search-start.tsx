@@ -3,7 +3,7 @@ import { useText } from '../../app/language.tsx'
 import { recentSearches } from './recent.ts'
 import css from './search.module.css'
 
-const examples = ['words', 'phrase', 'begun', 'without'] as const
+const examples = ['words', 'phrase', 'begun', 'without', 'either', 'tag'] as const
 
 /** Recent searches and syntax help, shown while the query is empty. */
 export function SearchStart({ choose }: { choose: (words: string) => void }) {

@@ -62,7 +62,7 @@ export default function Search() {
     () => ({ ...filterInput(filters, now), ...(filters.role.length > 0 && { role: [...filters.role] }) }),
     [filters, now],
   )
-  const hits = useHits({ q: asked, order, ...input }, pageSize)
+  const hits = useHits({ q: asked, order, nearest: true, ...input }, pageSize)
   const found = useMemo(() => groupHits(hits.data?.pages.flatMap(({ items }) => items) ?? []), [hits.data])
   const total = hits.data?.pages[0]?.total ?? 0
   const asking = asked !== '' && words.trim() !== ''
@@ -109,7 +109,7 @@ export default function Search() {
               hits.data &&
               !hits.isPlaceholderData &&
               total > 0 &&
-              text(total > maxExactCount ? 'search.about' : 'search.total', {
+              text(hits.data.pages[0]?.nearest ? 'search.nearest' : total > maxExactCount ? 'search.about' : 'search.total', {
                 count: total > maxExactCount ? Number(total.toPrecision(2)) : total,
               })}
           </p>

@@ -33,7 +33,7 @@ const readHead = async (file: ExportFile, bytes: number) => decoder.decode(await
 
 /** Returns the `.json` files, or the source's only file regardless of its name. */
 export const jsonFiles = (source: ExportSource): readonly ExportFile[] =>
-  source.files.length === 1 ? source.files : source.files.filter(({ path }) => /\.json$/i.test(path))
+  source.files.length === 1 ? source.files : source.files.filter(({ path, foreign }) => !foreign && /\.json$/i.test(path))
 
 /** The files whose beginning passes `test`, in the given order. */
 export async function filesByHead(files: readonly ExportFile[], test: (head: string) => boolean): Promise<ExportFile[]> {

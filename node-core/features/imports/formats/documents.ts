@@ -2,7 +2,7 @@
 
 import type { Json } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
-import type { ImportReason } from '../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
 import { jsonElements, notJson } from '../reading/json.ts'
 import { lines } from '../reading/lines.ts'
 import type { ExportFile, ImportItem } from './format.ts'
@@ -37,12 +37,62 @@ export async function* documents(
   }
 }
 
-/** `text` is the raw line if it could be decoded but not parsed. */
-export type JsonLine = { number: number; value: Json } | { number: number; error: ImportReason; text?: string }
+/** `text` is the raw line if it could be decoded but not parsed. `last` marks the file's final line. */
+export type JsonLine = { number: number; value: Json } | { number: number; error: ImportReason; text?: string; last?: true }
 
 /** Parses JSON Lines. Blank lines are skipped but count towards `number`. */
 export async function* jsonLines(file: ExportFile, signal: AbortSignal): AsyncIterable<JsonLine> {
-  for await (const line of lines(file, { signal })) yield 'error' in line ? line : parsedLine(line.number, line.text)
+  let broken: { number: number; error: ImportReason; text?: string } | undefined
+  for await (const line of lines(file, { signal })) {
+    if (broken) yield broken
+    broken = undefined
+    const parsed = 'error' in line ? line : parsedLine(line.number, line.text)
+    if ('value' in parsed || 'error' in line) yield parsed
+    else {
+      const { rest, records } = trailingRecords(line.number, line.text)
+      if (records.length === 0) broken = parsed
+      else if (rest !== '') yield parsed
+      yield* records
+    }
+  }
+  if (broken) yield { ...broken, last: true }
+}
+
+/** Reports a line that is not JSON. A final line is only a warning, because a running session is often cut off there. */
+export const brokenLine = (file: ExportFile, line: Extract<JsonLine, { error: unknown }>): ImportItem =>
+  line.last
+    ? { type: 'warning', ref: `${file.path} line ${line.number}`, reason: importReason('last-line') }
+    : { type: 'unreadable', ref: `${file.path} line ${line.number}`, reason: line.error }
+
+/** Recovers complete records that were appended to a line without a line break. Linear in the line's length. */
+function trailingRecords(number: number, text: string): { rest: string; records: JsonLine[] } {
+  const records: JsonLine[] = []
+  let rest = text.trim()
+  while (rest.endsWith('}')) {
+    const start = objectStart(rest)
+    const before = rest.slice(0, start).trimEnd()
+    const record = parsedLine(number, rest.slice(start))
+    // After these marks, the object is more likely a value inside the truncated record.
+    if (!('value' in record) || /(?:":|\[|\},)$/.test(before.slice(-2))) break
+    records.push(record)
+    rest = before
+  }
+  return { rest, records: records.reverse() }
+}
+
+/** The offset of the brace that matches the final one, or 0. */
+function objectStart(text: string): number {
+  let depth = 0
+  let quoted = false
+  for (let at = text.length - 1; at > 0; at--) {
+    if (text[at] === '"') {
+      let slashes = 0
+      while (text[at - 1 - slashes] === '\\') slashes++
+      if (slashes % 2 === 0) quoted = !quoted
+    } else if (!quoted && text[at] === '}') depth++
+    else if (!quoted && text[at] === '{' && --depth === 0) return at
+  }
+  return 0
 }
 
 function parsedLine(number: number, text: string): JsonLine {

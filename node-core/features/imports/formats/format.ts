@@ -5,7 +5,7 @@
 
 import type { Conversation, Source } from '../../../contract/content.ts'
 import type { ImportReason } from '../../../contract/import-reasons.ts'
-import type { ExistingThread } from '../../../ports/intake.ts'
+import type { ExistingThread, Intake } from '../../../ports/intake.ts'
 
 /** A file of an export: an entry of an archive, a file of a folder, or the single file that was given. */
 export interface ExportFile {
@@ -13,6 +13,10 @@ export interface ExportFile {
   readonly path: string
   /** Uncompressed size in bytes. */
   readonly size: number
+  /** Set if another format reads this file. It may still be used as an attachment. */
+  readonly foreign?: boolean
+  /** The file as saved, if this is a copy converted to UTF-8. */
+  readonly original?: ExportFile
   /** Opens a new stream from the start. Throws `import-damaged` if the file is truncated. */
   stream(signal?: AbortSignal): AsyncIterable<Uint8Array>
   /** The first `n` bytes, for detection. */
@@ -34,6 +38,8 @@ export type ImportItem =
   | { type: 'conversation'; ref: string; conversation: Conversation; repaired?: readonly ImportReason[] }
   /** An unreadable entry. The import continues. */
   | { type: 'unreadable'; ref: string; reason: ImportReason }
+  /** Something was assumed or skipped, but no conversation content is known to be lost. */
+  | { type: 'warning'; ref: string; reason: ImportReason }
   /** Annotations from a VIVIM export, for a previously yielded conversation or as standalone notes. */
   | { type: 'personal'; ref: string; personal: ImportedAnnotations }
 
@@ -53,16 +59,20 @@ export interface FormatContext {
   /** Stores an attachment and returns its blob id. Formats leave `Attachment.blob` unset for references they cannot resolve. */
   attach(file: ExportFile): Promise<string>
   /**
-   * Finds this source's stored inferred threads that contain any of these messages. Lets formats without conversation ids
+   * Finds this source's stored threads by message id or conversation key. Lets formats without conversation ids
    * merge overlapping exports. If absent, assume there are none.
    */
   holding?(messages: readonly string[]): Promise<readonly ExistingThread[]>
+  /** Looks up a conversation in the library. If absent, assume it is not there. */
+  find?: Intake['find']
 }
 
 export interface Format {
   readonly source: Source
   /** Name shown in reports. May be more specific than `source`. */
   readonly name: string
+  /** Whether conversations without a title are named after their first prompt. */
+  readonly titleFromPrompt?: true
   /** Returns a confidence from 0 to 1, reading only the start of files. The highest wins, and list order breaks ties. */
   detect(source: ExportSource): Promise<number>
   /** Streams the export, holding at most one conversation and small sidecar files in memory. */

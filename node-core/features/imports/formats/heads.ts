@@ -9,7 +9,8 @@ export const fileStem = (path: string): string => baseName(path).replace(/\.[^.]
 export function candidates(source: ExportSource, ...endings: string[]): ExportFile[] {
   if (source.files.length === 1) return [...source.files]
   return source.files.filter(
-    ({ path }) =>
+    ({ path, foreign }) =>
+      !foreign &&
       endings.some((ending) => path.toLowerCase().endsWith(ending)) &&
       !path.includes('__MACOSX/') &&
       !baseName(path).startsWith('._'),
@@ -31,6 +32,14 @@ export async function anyHead(files: readonly ExportFile[], test: (head: string)
  * `[{"chat": {"id": 1}}]` gives `[].chat` and `[].chat.id`. JSON inside strings is ignored.
  */
 export function shapeOf(text: string): ReadonlyMap<string, string> {
+  if (latest?.text !== text) latest = { text, shape: scanShape(text) }
+  return latest.shape
+}
+
+/** Every format tests the same file in turn, so the latest result is kept. */
+let latest: { text: string; shape: ReadonlyMap<string, string> } | undefined
+
+function scanShape(text: string): ReadonlyMap<string, string> {
   const shape = new Map<string, string>()
   const open: { path: string; array: boolean; key: string | undefined }[] = []
   const valuePath = (): string => {
@@ -72,8 +81,8 @@ export function shapeOf(text: string): ReadonlyMap<string, string> {
 export const lineShapes = (text: string, limit = 40): ReadonlyMap<string, string>[] =>
   text
     .split('\n', limit)
-    .filter((line) => line.startsWith('{'))
-    .map(shapeOf)
+    .filter((line) => line.trimStart().startsWith('{'))
+    .map(scanShape)
 
 function stringEnd(text: string, start: number): number {
   for (let end = text.indexOf('"', start + 1); end >= 0; end = text.indexOf('"', end + 1)) {

@@ -1,20 +1,32 @@
 /** The format registry. To add a format, export a `Format` from a new subfolder and list it here. */
+
 import { importReason } from '../../../contract/import-reasons.ts'
 import { importError } from '../reading/errors.ts'
+import { aiStudio } from './ai-studio/ai-studio.ts'
+import { aider } from './aider/aider.ts'
 import { chatgpt } from './chatgpt/chatgpt.ts'
 import { claude } from './claude/claude.ts'
 import { claudeCode } from './claude-code/claude-code.ts'
 import { codex } from './codex/codex.ts'
 import { copilot } from './copilot/copilot.ts'
+import { cursor } from './cursor/cursor.ts'
 import { deepseek } from './deepseek/deepseek.ts'
 import type { ExportSource, Format } from './format.ts'
 import { gemini } from './gemini/gemini.ts'
+import { geminiCli } from './gemini-cli/gemini-cli.ts'
+import { copilotCli } from './github-copilot/cli.ts'
+import { vscodeChat } from './github-copilot/vscode.ts'
 import { grok } from './grok/grok.ts'
 import { jan } from './jan/jan.ts'
 import { lechat } from './lechat/lechat.ts'
 import { librechat } from './librechat/librechat.ts'
 import { lmstudio } from './lmstudio/lmstudio.ts'
+import { opencode } from './opencode/opencode.ts'
 import { openwebui } from './openwebui/openwebui.ts'
+import { qwenCode } from './qwen-code/qwen-code.ts'
+import { sillytavern } from './sillytavern/sillytavern.ts'
+import { markdown, perplexity } from './transcript/markdown.ts'
+import { plainMessages } from './transcript/messages.ts'
 import { vivim } from './vivim/vivim.ts'
 
 /** Earlier entries win ties in {@link detectFormat}. */
@@ -24,6 +36,7 @@ export const formats: readonly Format[] = [
   claude,
   gemini,
   deepseek,
+  qwenCode,
   claudeCode,
   codex,
   openwebui,
@@ -33,6 +46,17 @@ export const formats: readonly Format[] = [
   lechat,
   lmstudio,
   jan,
+  geminiCli,
+  aiStudio,
+  cursor,
+  vscodeChat,
+  copilotCli,
+  opencode,
+  sillytavern,
+  aider,
+  perplexity,
+  markdown,
+  plainMessages,
 ]
 
 /** Detects a source's format. Errors: `import-unknown-format`, `import-empty`. */

@@ -1,4 +1,5 @@
 /** Finds conversation list files by the keys of their elements. */
+import { isAttachment } from '../reading/names.ts'
 import { baseName, headText, jsonFiles } from './detect.ts'
 import type { ExportFile, ExportSource } from './format.ts'
 import { shapeOf } from './heads.ts'
@@ -26,11 +27,14 @@ export async function someFile(source: ExportSource, test: (has: ElementKeys) =>
   return false
 }
 
-/** Returns files matching `named` or, failing that, JSON files whose elements pass `test`. Keeps source order. */
+/** Returns files matching `named` and JSON files whose elements pass `test`. Keeps source order. */
 export async function filesOf(source: ExportSource, named: RegExp, test: (has: ElementKeys) => boolean): Promise<ExportFile[]> {
-  const byName = source.files.filter(({ path }) => named.test(baseName(path)))
-  if (byName.length > 0) return byName
   const found: ExportFile[] = []
-  for (const file of jsonFiles(source)) if (test(await elementKeys(file))) found.push(file)
+  for (const file of jsonFiles(source))
+    if (
+      named.test(baseName(file.path)) ||
+      ((source.files.length === 1 || !isAttachment(file.path)) && test(await elementKeys(file)))
+    )
+      found.push(file)
   return found
 }

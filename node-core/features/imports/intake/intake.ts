@@ -22,7 +22,7 @@ import {
   overflows,
   vouchesOf,
 } from './batch.ts'
-import { countItems, findExisting } from './reads.ts'
+import { countItems, findExisting, findImported } from './reads.ts'
 import { createThreadLookup } from './thread-lookup.ts'
 
 export interface IntakeDeps {
@@ -136,6 +136,7 @@ export function createIntake(parts: IntakeDeps): Intake {
       if (changes.length > 0) await writer.append(account.id, changes)
     },
     holding: createThreadLookup(parts),
+    find: (source, key) => findImported(reader, account, keys, source, key),
     flush: settle,
     counts: () => countItems(reader, account.id, parts.import),
     async abandon() {

@@ -1,10 +1,20 @@
 /** Queries for existing conversations and import counts. */
+import type { Source } from '../../../contract/content.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { IntakeCounts } from '../../../ports/intake.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
-import type { ExistingConversation } from '../../library/index.ts'
-import { findRow, loadStamps, loadState, states, visibleContributions } from '../../library/index.ts'
+import type { AccountRef, ExistingConversation } from '../../library/index.ts'
+import {
+  conversationHash,
+  conversationIdFor,
+  findRow,
+  headOf,
+  loadStamps,
+  loadState,
+  states,
+  visibleContributions,
+} from '../../library/index.ts'
 
 /** Finds a conversation by its hashed id. Its message tree is loaded on demand. */
 export async function findExisting(
@@ -31,6 +41,18 @@ export async function findExisting(
     },
     shown: () => visibleContributions(reader, account, keys, row.id),
   }
+}
+
+/** Finds a visible conversation and returns the title it was imported with. */
+export async function findImported(
+  reader: Reader,
+  account: AccountRef,
+  keys: AccountKeys,
+  source: Source,
+  key: string,
+): Promise<{ title: string | undefined } | undefined> {
+  const row = await findRow(reader, account.id, conversationHash(keys, conversationIdFor(account.did, source, key)))
+  return row?.state === states.shown ? { title: headOf(account.id, keys, row)?.registers.title?.[0] } : undefined
 }
 
 /** Whether the import was undone, which hides its content. */

@@ -12,7 +12,7 @@ interface ThreadLookupDeps {
   keys: AccountKeys
 }
 
-const selectInferred = `SELECT ${rowColumns} FROM conversation WHERE account = ? AND source = ? AND state = ? AND inferred = 1`
+const selectThreads = `SELECT ${rowColumns} FROM conversation WHERE account = ? AND source = ? AND state = ?`
 
 /**
  * Builds the index once, on first use, with an 8-byte key per message. It needs no updates, because an import never looks up
@@ -37,9 +37,10 @@ export function createThreadLookup(parts: ThreadLookupDeps): Intake['holding'] {
 /** Maps message keys to the row ids of the threads containing them. */
 async function indexOf({ account, reader, keys }: ThreadLookupDeps, source: Source): Promise<ReadonlyMap<string, number[]>> {
   const index = new Map<string, number[]>()
-  const rows = await reader.all<StoredRow>(selectInferred, [account.id, sources.indexOf(source), states.shown])
+  const rows = await reader.all<StoredRow>(selectThreads, [account.id, sources.indexOf(source), states.shown])
   for (const row of rows) {
     const state = await loadState(reader, account.id, keys, row)
+    if (state) index.set(messageKeyFor(state.key), [row.id])
     for (const { id } of state?.entries ?? []) {
       const holding = index.get(id)
       if (holding) holding.push(row.id)

@@ -1,7 +1,7 @@
 /** Validates a whole export before anything is stored, so that damage cannot cause a partial import. */
 import { type ImportFault, importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile, ExportSource } from '../formats/format.ts'
-import { csvRows } from './csv.ts'
+import { csvRows, headerCandidates } from './csv.ts'
 import { importError } from './errors.ts'
 import { jsonOf } from './json.ts'
 import { JsonScanner } from './json-scanner.ts'
@@ -60,14 +60,19 @@ async function checkFile(file: ExportFile, alone: boolean, signal?: AbortSignal)
   if (file.size === 0 && !alone) return
   if (isAttachment(file.path)) await checkBytes(file, '', false, signal)
   else if (ending === 'json' || (alone && !knownText.has(ending) && (await beginsLikeJson(file)))) await checkJson(file, signal)
-  else if (alone && ending === 'csv') for await (const _row of csvRows(file, signal ? { signal } : {}));
+  else if (alone && ending === 'csv') await checkCsv(file, signal)
   else await checkBytes(file, ending, alone, signal)
 }
 
-const knownText = new Set(['jsonl', 'ndjson', 'csv', 'html', 'htm', 'md', 'txt'])
+const knownText = new Set(['jsonl', 'ndjson', 'csv', 'tsv', 'html', 'htm', 'md', 'txt'])
 
 async function beginsLikeJson(file: ExportFile): Promise<boolean> {
   return /^\ufeff?\s*[[{]/.test(Buffer.from(await file.head(64)).toString())
+}
+
+async function checkCsv(file: ExportFile, signal?: AbortSignal): Promise<void> {
+  const header = headerCandidates(new TextDecoder().decode(await file.head(smallDocument))).find(({ names }) => names.length > 2)
+  for await (const _row of csvRows(file, { delimiter: header?.delimiter ?? ',', ...(signal && { signal }) }));
 }
 
 /** Accepts concatenated documents, because some programs write JSON Lines to `.json` files. */

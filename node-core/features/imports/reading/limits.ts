@@ -41,9 +41,15 @@ export class Budget {
   /** Counts an entry of `bytes` uncompressed bytes in container `name`. Throws `import-bomb` over a limit. */
   take(name: string, bytes: number): void {
     this.#entries++
-    this.#unpacked += bytes
-    const { entries, unpacked } = this.limits
+    const { entries } = this.limits
     if (this.#entries > entries) throw importError('import-bomb', name, importReason('many-entries', { limit: entries }))
+    this.takeBytes(name, bytes)
+  }
+
+  /** Counts uncompressed bytes only. Throws `import-bomb` over the limit. */
+  takeBytes(name: string, bytes: number): void {
+    this.#unpacked += bytes
+    const { unpacked } = this.limits
     if (this.#unpacked > unpacked) throw importError('import-bomb', name, importReason('unpacks-beyond', { limit: unpacked }))
   }
 }

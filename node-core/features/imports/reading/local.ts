@@ -62,7 +62,7 @@ export interface FolderFile {
 }
 
 /**
- * Lists regular files recursively, sorted by name. Skips symlinks and dotfiles, except `.claude`, `.codex` and their
+ * Lists regular files recursively, sorted by name. Skips symlinks and dotfiles, except session folders and their
  * contents. Files are opened on read, which throws `import-unsafe-name` if the path now escapes the folder.
  * Errors: `not-found`, `bad-request`, `import-bomb` (count, size or depth).
  */

@@ -29,12 +29,13 @@ export function assertRegularEntry(archive: string, name: string, mode: number):
 }
 
 /** Matches operating system metadata files. */
-export const isSystemFile = (path: string): boolean => /(^|\/)(__MACOSX\/|\.DS_Store$|Thumbs\.db$|desktop\.ini$)/.test(path)
+export const isSystemFile = (path: string): boolean =>
+  /(^|\/)(__MACOSX\/|\._[^/]*$|\.DS_Store$|Thumbs\.db$|desktop\.ini$)/.test(path)
 
-/** Hidden folders that are imported because they contain sessions. */
-const sessionFolders = new Set(['.claude', '.codex'])
+/** Hidden folders and files that are imported because they contain sessions. */
+const sessionFolders = new Set(['.claude', '.codex', '.gemini', '.qwen', '.cursor', '.copilot', '.aider.chat.history.md'])
 
-/** Whether the path is hidden, excepting `.claude`, `.codex` and their contents. `above` is the path of the selected folder. */
+/** Whether the path is hidden, excepting session folders and their contents. `above` is the path of the selected folder. */
 export function isHiddenPath(above: readonly string[], segments: readonly string[]): boolean {
   if (above.some((segment) => sessionFolders.has(segment))) return false
   for (const segment of segments) {
@@ -55,8 +56,21 @@ export const baseName = (path: string): string => path.slice(path.lastIndexOf('/
  * part names. Other archives are attachments and stay unopened.
  */
 export function partNames(paths: readonly string[]): Set<string> {
-  const archives = paths.filter((path) => /\.zip$/i.test(path))
+  const archives = paths.filter(isArchiveName)
   const data = paths.some((path) => /\.(json|jsonl|ndjson|html|csv)$/i.test(path) && !/manifest/i.test(baseName(path)))
-  const parts = archives.filter((path) => !data || /^conversations_|^takeout-|^data-|-chatgpt-\d/i.test(baseName(path)))
-  return new Set(parts)
+  const parts = archives.filter((path) => !data || (exportName.test(baseName(path)) && !isAttachment(path)))
+  const all = new Set(paths)
+  // A compressed data file is skipped if its extracted copy is beside it.
+  const compressed = paths.filter(
+    (path) => compressedData.test(path) && !isAttachment(path) && !all.has(path.replace(/\.\w+$/, '')),
+  )
+  return new Set([...parts, ...compressed])
 }
+
+export const isArchiveName = (path: string): boolean => /\.(?:zip|tgz|tzst|tar(?:\.gz|\.zstd?)?)$/i.test(path)
+const compressedData = /\.(?:jsonl?|ndjson|csv|html|md)\.(?:gz|zstd?)$/i
+const exportName = /^(?:conversations_|takeout|data-|chatgpt|claude|deepseek|grok|[\da-f]{64}-)|-chatgpt-\d/i
+
+/** Whether the name suggests text that a format may read. Google AI Studio's files have no extension. */
+export const isDataName = (path: string): boolean =>
+  !isAttachment(path) && (/\.(?:jsonl?|ndjson|[ct]sv|html?|md|markdown|txt)$/i.test(path) || !/\.\w{1,8}$/.test(path))

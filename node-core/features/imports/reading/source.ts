@@ -5,15 +5,15 @@ import { importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile, ExportSource } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
 import { throwIfCancelled } from './access.ts'
-import type { OpenContext } from './archive.ts'
-import { openArchive, prefixed } from './archive.ts'
+import { looksPacked, openArchive, openPacked, prefixed } from './archive.ts'
 import { importError } from './errors.ts'
 import { plainFile } from './export-file.ts'
 import type { SourceLimits } from './limits.ts'
 import { Budget, defaultLimits } from './limits.ts'
 import { filesWithin, folderFiles, folderWithin } from './local.ts'
-import { baseName, partNames } from './names.ts'
-import type { Spool } from './spool.ts'
+import { baseName, isArchiveName, partNames } from './names.ts'
+import type { OpenContext, Spool } from './spool.ts'
+import { TAR_HEADER_BYTES } from './tar.ts'
 import { looksZipped } from './zip.ts'
 
 /** `name` is the file's display name. */
@@ -81,13 +81,14 @@ async function openAll(inputs: readonly Input[], opening: OpenContext): Promise<
 
 async function openFile(name: string, access: RandomAccess, alone: boolean, opening: OpenContext): Promise<ExportFile[]> {
   if (access.size === 0) throw importError('import-empty', name, importReason('empty'))
-  const head = await access.read(0, 8)
+  const head = await access.read(0, TAR_HEADER_BYTES)
   if (looksZipped(head)) return prefixed(alone ? '' : `${name}!/`, await openArchive(access, name, opening))
   const other = otherArchive(head)
   if (other) throw importError('import-unknown-format', name, importReason('packed-with', { program: other }))
-  if (/\.zip$/i.test(name)) throw importError('import-damaged', name, importReason('no-zip-head'))
+  if (/\.zip$/i.test(name) && !looksPacked(head)) throw importError('import-damaged', name, importReason('no-zip-head'))
   opening.budget.take(name, access.size)
-  return [plainFile(name, access)]
+  const file = plainFile(name, access)
+  return looksPacked(head) ? await openPacked(file, alone ? '' : `${name}!/`, opening) : [file]
 }
 
 async function openFiles(folder: string, paths: readonly string[], opening: OpenContext): Promise<ExportFile[]> {
@@ -106,13 +107,15 @@ async function openFolder(path: string, opening: OpenContext): Promise<ExportFil
   const parts = partNames(listed.map(({ file }) => file.path))
   const files: ExportFile[] = []
   for (const { file, access } of listed) {
-    // Top-level ZIPs are downloaded export parts, except ChatGPT's `file-…` attachments.
-    const part = parts.has(file.path) || /^(?!file[-_])[^/]*\.zip$/i.test(file.path)
+    // Top-level archives are downloaded export parts, except ChatGPT's `file-…` attachments.
+    const part = parts.has(file.path) || (/^(?!file[-_])[^/]*$/i.test(file.path) && isArchiveName(file.path))
     if (part && looksZipped(await file.head(4))) {
       const archive = await access()
       opening.close(archive)
       files.push(...prefixed(`${file.path}!/`, await openArchive(archive, file.path, opening)))
-    } else files.push(file)
+    } else if (part && looksPacked(await file.head(TAR_HEADER_BYTES)))
+      files.push(...(await openPacked(file, `${file.path}!/`, opening)))
+    else files.push(file)
   }
   return files
 }
@@ -146,10 +149,8 @@ function assertUniquePaths(files: readonly ExportFile[]): void {
 /** Identifies common unsupported archive formats. */
 function otherArchive(head: Uint8Array): string | undefined {
   const starts = (...bytes: number[]): boolean => bytes.every((byte, index) => head[index] === byte)
-  if (starts(0x1f, 0x8b)) return 'gzip'
   if (starts(0x37, 0x7a, 0xbc, 0xaf)) return '7-Zip'
   if (starts(0x52, 0x61, 0x72, 0x21)) return 'RAR'
   if (starts(0xfd, 0x37, 0x7a, 0x58)) return 'xz'
-  if (starts(0x28, 0xb5, 0x2f, 0xfd)) return 'zstd'
   return undefined
 }

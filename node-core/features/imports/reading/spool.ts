@@ -1,8 +1,19 @@
 /** Temporary storage that gives random access to a compressed nested archive. Implementations must encrypt data on disk. */
+
 import { importReason } from '../../../contract/import-reasons.ts'
 import type { RandomAccess } from './access.ts'
 import { memoryAccess } from './access.ts'
 import { importError } from './errors.ts'
+import type { Budget } from './limits.ts'
+
+/** State shared by all archives and folders of a source. */
+export interface OpenContext {
+  readonly budget: Budget
+  readonly spool: Spool
+  /** Registers a resource to close with the source. */
+  readonly close: (access: RandomAccess) => void
+  readonly signal?: AbortSignal
+}
 
 export interface Spool {
   create(): Promise<SpoolFile>

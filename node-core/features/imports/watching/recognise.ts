@@ -20,7 +20,9 @@ const none: Spool = {
 export async function recogniseFile(folder: string, path: string): Promise<Recognised> {
   try {
     await using source = await openSource([{ kind: 'files', folder, paths: [path] }], none, limits)
-    const { name } = await detectFormat(source)
+    const { name, source: service } = await detectFormat(source)
+    // Generic message lists are often data sets, so they are only imported on request.
+    if (service === 'transcript') return null
     const [file] = source.files
     if (!file || !isLooseAgent(path)) return { format: name }
     const session = lineShapes(await headText(file), 1)[0]?.get('sessionId')

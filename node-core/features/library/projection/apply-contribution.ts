@@ -4,7 +4,7 @@ import { decode } from '@ipld/dag-cbor'
 import type { Message } from '../../../contract/content.ts'
 import { sources } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
-import { isBlobId } from '../../../contract/ids.ts'
+import { type Did, isBlobId } from '../../../contract/ids.ts'
 import { hexOf } from '../../../log/chain.ts'
 import type { StoredEvent, StoredPart } from '../../../log/projection.ts'
 import { awaitBlob } from '../../files/index.ts'
@@ -34,7 +34,7 @@ export interface DecodedPart {
 export const decodeParts = (event: StoredEvent, parts: readonly { part: StoredPart; value: unknown }[]): DecodedPart[] =>
   parts
     .map(({ part, value }) => ({ event, part, said: contributionOf(value, part.parsed) }))
-    // A newer version's source stays in the log. Adding a source raises the projection's version, which picks it up.
+    // A newer version's source stays in the log. `upgrade.ts` has it replayed once the source is known.
     .filter(({ said }) => sources.includes(said.source))
 
 /** Groups parts by conversation, incarnation and import, in arrival order. */
@@ -181,7 +181,7 @@ export async function readMessages(
     const entry = entries[index]
     const place = entry && known.get(entry.id)
     if (!place || place.hash !== entry.hash) continue
-    const message = 'spilled' in stored ? await spilledMessage(context, stored.spilled) : stored
+    const message = 'spilled' in stored ? await spilledMessage(context, context.event.owner, stored.spilled) : stored
     if (message) into.set(entry.id, message)
     else if ('spilled' in stored && isBlobId(stored.spilled))
       await awaitBlob(context, stored.spilled, { conversation, ordinal: place.ordinal })
@@ -189,10 +189,14 @@ export async function readMessages(
 }
 
 /** Returns undefined if the blob has not arrived. */
-async function spilledMessage({ readBlob, event }: ApplyContext, id: string): Promise<Message | undefined> {
+export async function spilledMessage(
+  { readBlob }: Pick<ApplyContext, 'readBlob'>,
+  owner: Did,
+  id: string,
+): Promise<Message | undefined> {
   if (!isBlobId(id)) return undefined
   try {
-    return decode<Message>(await readBlob(event.owner, id))
+    return decode<Message>(await readBlob(owner, id))
   } catch (error) {
     if (isVivimError(error, 'blob-not-found')) return undefined
     throw error

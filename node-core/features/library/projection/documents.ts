@@ -16,17 +16,25 @@ export function documentsOf(
   for (const entry of entries) {
     const message = messages.get(entry.id)
     const text = message ? searchTextOf(message) : ''
-    if (text.length === 0) continue
+    if (!message || text.length === 0) continue
     documents.push({
       conversation: local,
       ordinal: entry.ordinal,
       time: Math.floor((entry.time ?? 0) / 1000),
-      role: roles.indexOf(entry.role),
+      role: documentRole(message, text),
       ...(entry.model !== undefined ? { model: entry.model } : {}),
       text,
     })
   }
   return documents
+}
+
+/** Coding agents put tool output inside their answers. Such messages get roles of their own, which rank lower. */
+function documentRole({ role, parts }: Message, text: string): number {
+  const isTool = ({ type }: Message['parts'][number]): boolean => type === 'tool-call' || type === 'tool-result'
+  if (role !== 'assistant' || !parts.some(isTool)) return roles.indexOf(role)
+  const prose = parts.reduce((sum, part) => sum + (part.type === 'text' || part.type === 'artifact' ? part.text.length : 0), 0)
+  return prose === 0 ? documentRoles.toolUse : prose * 2 < text.length ? documentRoles.mostlyToolUse : roles.indexOf(role)
 }
 
 /** Ordinals of all of a conversation's search documents. */
@@ -46,6 +54,11 @@ export function retitle(
   if (view.title === before && (state.titleOrdinal > 0 || view.title === null)) return []
   if (state.titleOrdinal > 0) dead.push(state.titleOrdinal)
   state.titleOrdinal = view.title === null ? 0 : state.nextOrdinal++
+  return titleDocuments(state, local, view)
+}
+
+/** The title's document, if there is a title. */
+export function titleDocuments(state: ConversationState, local: number, view: View = viewOf(state)): SearchDocument[] {
   if (view.title === null) return []
   return [
     {

@@ -39,6 +39,7 @@ const tables = [
   'chunk_named',
   'chunk_left',
   'vouch_awaited',
+  'search_outdated',
 ] as const
 
 /** Event types that can be batched together, in any interleaving. */

@@ -68,7 +68,11 @@ export function createPageCache(limit: number): PageCache {
       const options = { params, dictionary, chunkSize: Math.max(64, plain.length), pledgedSrcSize: plain.length }
       const bytes = unpooledCopy(await compress(plain, options))
       if (packing.get(key) === about)
-        packed.set(key, { about, bytes, dictionary, size: plain.length, asked: 0 }, bytes.length + key.length + overhead)
+        packed.set(
+          key,
+          { about, bytes, dictionary, size: plain.length, asked: 0 },
+          { size: bytes.length + key.length + overhead },
+        )
     } finally {
       if (packing.get(key) === about) packing.delete(key)
     }
@@ -83,7 +87,7 @@ export function createPageCache(limit: number): PageCache {
       const { about, bytes, dictionary, size } = small
       const plain = zstdDecompressSync(bytes, { dictionary, chunkSize: Math.max(64, size + 1) })
       const opened = { about, body: new Encoded(plain, about.etag) }
-      if (++small.asked % PROMOTE_AFTER_HITS === 0) open.set(key, opened, size + key.length + overhead)
+      if (++small.asked % PROMOTE_AFTER_HITS === 0) open.set(key, opened, { size: size + key.length + overhead })
       return opened
     },
     set(key, about, text) {

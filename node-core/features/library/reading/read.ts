@@ -15,7 +15,7 @@ import { conversationHash, type Head, openTree, openTreeAt } from '../store/rows
 import { states } from '../store/tables.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import { inOrder, type View, viewOf } from '../store/view.ts'
-import { type Cache, createCache } from './cache.ts'
+import { createCache } from './cache.ts'
 
 export interface LibraryReaderDeps {
   reader: Reader
@@ -77,8 +77,8 @@ interface ChunkRow {
 }
 
 export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryReaderDeps): Library {
-  const chunks: Cache<ContributionValue> = createCache(cacheBytes / 2)
-  const trees: Cache<ConversationTree> = createCache(cacheBytes / 2)
+  const chunks = createCache<ContributionValue>(cacheBytes / 2)
+  const trees = createCache<ConversationTree>(cacheBytes / 2)
 
   const shownOf = (account: AccountRef, row: StoredRow | undefined): VisibleConversation | undefined => {
     if (!row || row.state !== states.shown) return undefined
@@ -107,7 +107,7 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
       if (!row?.sealed) continue
       const bytes = openChunk(account, row.digest, row.sealed, keys.sealer)
       const value = storedContributionOf(decodeChunk(bytes))
-      chunks.set(`${account}/${local}/${n}`, value, bytes.length * 3)
+      chunks.set(`${account}/${local}/${n}`, value, { size: bytes.length * 3 })
       found.set(n, value)
     }
     return found
@@ -143,7 +143,7 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
       const { entries, blobs } = openTree(account.id, keys, row.name, stored.tree)
       const view = viewOf({ ...head, source: shown.source, entries, blobs })
       const tree = { ...shown, entries: inOrder(entries), blobs, view }
-      trees.set(key, tree, 400 + entries.length * 300)
+      trees.set(key, tree, { size: 400 + entries.length * 300 })
       return tree
     },
     async entry(shown, ordinal) {

@@ -28,7 +28,7 @@ export function createHitResolver(
     const now = generation()
     const query = await queryFor()
     const ids = new Set((await reader.all<{ id: number }>(query.sql, query.parameters)).map((row) => row.id))
-    sets.set(key, { generation: now, ids }, 100 + ids.size * 24)
+    sets.set(key, { generation: now, ids }, { size: 100 + ids.size * 24 })
     return ids
   }
 
@@ -71,19 +71,30 @@ export function createHitResolver(
       }))
       return away.size === 0 ? undefined : (conversation) => !away.has(conversation)
     },
+    async tagged(account, matches) {
+      const ids = [...(await library.facets.all(account)).tag].flatMap(([tag, having]) => (matches(tag) ? [...having] : []))
+      if (ids.length === 0) return []
+      const rows = await reader.all<{ id: number; updated: number }>(
+        'SELECT id, updated FROM conversation WHERE account = ? AND state = ? AND id IN (SELECT value FROM json_each(?))',
+        [account, states.shown, JSON.stringify(ids)],
+      )
+      return rows.map(({ id, updated }) => ({ conversation: id, time: Math.floor(updated / 1000) }))
+    },
     async document(account, { conversation, ordinal, role }) {
       if (role === documentRoles.note) return note(account, conversation, ordinal)
       const shown = await library.at(accountAt(account), conversation)
       if (!shown) return undefined
       const about = { id: shown.id, title: shown.head.title, source: shown.source }
-      if (role === documentRoles.title) {
-        if (shown.head.title === null || shown.head.titleOrdinal !== ordinal) return undefined
+      if (role === documentRoles.title || role === documentRoles.tags) {
+        if (role === documentRoles.title && shown.head.titleOrdinal !== ordinal) return undefined
+        const tags = role === documentRoles.tags ? [...(await library.facets.all(account)).tag] : []
+        const labels = tags.flatMap(([tag, having]) => (having.has(conversation) ? [`#${tag}`] : []))
         return {
           conversation: about,
           kind: 'title',
           role: null,
           time: shown.row.updated || null,
-          text: shown.head.title,
+          text: [shown.head.title, ...labels].filter(Boolean).join(' '),
           unitWith: () => undefined,
         }
       }

@@ -3,7 +3,9 @@
  * part is one unit.
  * Invariant: the output for a given message must never change, because unit ids contain the index.
  */
+
 import type { Json, Message, Part } from '../../../contract/content.ts'
+import { withoutMarkers } from '../../../contract/inline-markers.ts'
 import { type BlockKind, blocksOf } from './markdown.ts'
 
 export type UnitKind = BlockKind | 'reasoning' | 'tool-call' | 'tool-result' | 'artifact' | 'attachment' | 'unknown'
@@ -76,6 +78,7 @@ function wholeOf(part: Exclude<Part, { type: 'text' }>): Omit<Unit, 'index' | 'p
 function wordsOf(part: Part): string[] {
   switch (part.type) {
     case 'text':
+      return [withoutMarkers(part.text)]
     case 'code':
       return [part.text]
     case 'reasoning':

@@ -1,4 +1,5 @@
 /** Converts ChatGPT content to message parts. Unmapped fields are preserved in `extra.content`. */
+
 import type { Json, JsonObject, Part } from '../../../../contract/content.ts'
 import {
   arr,
@@ -13,6 +14,7 @@ import {
   text,
   unmappedFields,
 } from '../fields.ts'
+import { parsedJson } from '../message-builders.ts'
 import { partTypes, pointerPart, textParts } from './parts.ts'
 
 /** The message fields needed to interpret its content. */
@@ -166,6 +168,7 @@ function readThoughts(thoughts: readonly JsonObject[], left: Fields): Part[] {
 
 /** Extracts a canvas document from the tool call that created it. */
 function canvas(recipient: string, body: string, metadata: JsonObject): Part | undefined {
+  if (recipient === 'canmore.update_textdoc') return canvasUpdate(body, metadata)
   if (recipient !== 'canmore.create_textdoc') return undefined
   let input: JsonObject | undefined
   try {
@@ -187,6 +190,24 @@ function canvas(recipient: string, body: string, metadata: JsonObject): Part | u
     ...optional('title', text(input['name'])),
     ...optional('language', language),
   }
+}
+
+/** Extracts the new text of a canvas edit. The pattern `.*` replaces the whole document. */
+function canvasUpdate(body: string, metadata: JsonObject): Part | undefined {
+  const updates = objects(obj(parsedJson(body))?.['updates'])
+  const replacements = updates.flatMap((update) => text(update['replacement']) ?? [])
+  if (replacements.length === 0) return undefined
+  const command = updates.some((update) => update['pattern'] === '.*') ? 'rewrite' : 'update'
+  const id = text(obj(metadata['canvas'])?.['textdoc_id']) ?? 'canvas'
+  return { type: 'artifact', id, kind: 'document', text: replacements.join('\n\n'), raw: { command, body } }
+}
+
+/** Extracts a Deep Research report, which is stored in the state of the widget that displays it. */
+export function researchReport(metadata: JsonObject): Part[] {
+  const report = obj(obj(parsedJson(obj(metadata['chatgpt_sdk'])?.['widget_state']))?.['report_message'])
+  if (!report) return []
+  const around = { name: undefined, recipient: 'all', metadata: obj(report['metadata']) ?? {} }
+  return mixedParts(arr(obj(report['content'])?.['parts']) ?? [], around, {})
 }
 
 function optional<Key extends string>(key: Key, value: string | undefined): { [K in Key]?: string } {

@@ -15,7 +15,7 @@ import {
 } from '../fields.ts'
 import { keepLeftover } from '../leftover.ts'
 import { put, putMicros } from '../message-builders.ts'
-import { readContent } from './content.ts'
+import { readContent, researchReport } from './content.ts'
 import { attachmentRecords, joinAttachments } from './parts.ts'
 
 const messageFields = new Set([
@@ -108,10 +108,20 @@ export function readMessage(
     const odd = raw[field]
     if (odd !== undefined && !isBlank(odd) && !obj(odd)) parts.push({ type: 'unknown', kind: field, raw: odd })
   }
+  showReport(message, researchReport(metadata))
   put(message, 'extra', nonEmptyObject(extra))
   keepLeftover(message, raw, handledFields)
   putMicros(message, { time: raw['create_time'], ...(message.updated === undefined ? {} : { updated: raw['update_time'] }) })
   return message
+}
+
+/** Turns the tool message that carries a research report into a visible answer. */
+function showReport(message: Message, report: readonly Part[]): void {
+  if (report.length === 0) return
+  message.parts.push(...report)
+  message.role = 'assistant'
+  delete message.folded
+  delete message.hidden
 }
 
 const unknownContent = (value: Json | undefined): Part[] =>

@@ -5,7 +5,7 @@
  */
 import { jsonOf } from '../../reading/json.ts'
 import { baseName, dirName, headText } from '../detect.ts'
-import { damaged, jsonLines } from '../documents.ts'
+import { brokenLine, damaged, jsonLines } from '../documents.ts'
 import { obj, text } from '../fields.ts'
 import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { anyHead, candidates, fileStem, lineShapes } from '../heads.ts'
@@ -24,6 +24,7 @@ const isSession = (head: string) =>
 export const claudeCode: Format = {
   source: 'claude-code',
   name: 'claude-code',
+  titleFromPrompt: true,
   detect: async (source) => ((await anyHead(candidates(source, '.jsonl'), isSession)) ? 1 : 0),
 
   async *read(source, context) {
@@ -102,7 +103,7 @@ async function* readSession(
   const session = claudeCodeSession(context, fileStem(file.path))
   for (const part of [file, ...beside.agents]) {
     const agent = part === file ? undefined : fileStem(part.path).replace(/^agent-/i, '')
-    const broken = await readLines(session, part, files, context, agent)
+    const broken = yield* readLines(session, part, files, context, agent)
     if (broken) return yield broken
   }
   for (const output of beside.outputs) await session.output(fileStem(output.path), output)
@@ -112,19 +113,21 @@ async function* readSession(
 }
 
 /** Adds a file's lines to the session. Returns an `unreadable` entry on failure, so the caller can skip the whole session. */
-async function readLines(
+async function* readLines(
   session: ClaudeCodeSession,
   file: ExportFile,
   files: readonly ExportFile[],
   context: FormatContext,
   agent?: string,
-): Promise<ImportItem | undefined> {
+): AsyncGenerator<ImportItem, ImportItem | undefined> {
   try {
     for await (const line of jsonLines(file, context.signal)) {
       if ('value' in line) await session.add(line.number, line.value, agent)
       // A killed session ends in a truncated line. Preserve its text.
-      else if (line.text !== undefined) session.keep({ file: baseName(file.path), line: line.number, text: line.text })
-      else return { type: 'unreadable', ref: `${file.path} line ${line.number}`, reason: line.error }
+      else if (line.text !== undefined) {
+        session.keep({ file: baseName(file.path), line: line.number, text: line.text })
+        yield brokenLine(file, line)
+      } else return { type: 'unreadable', ref: `${file.path} line ${line.number}`, reason: line.error }
     }
     return undefined
   } catch (error) {

@@ -55,7 +55,7 @@ const titleFields: ReadonlyMap<string, string> = new Map([
 export interface Titles {
   /** Records the line and returns true if it is a title or summary. */
   add(line: JsonObject): boolean
-  /** Picks the title by precedence. A summary qualifies if its leaf is in this session (`isOwn`) or it is the only one. */
+  /** Picks the title by precedence. A summary qualifies if its leaf is in this session (`isOwn`) or it names no leaf. */
   best(isOwn: (leaf: string) => boolean, summaries: ReadonlyMap<string, string>, ids: Iterable<string>): string | undefined
   /** All title and summary lines, unchanged. */
   readonly all: Json[]
@@ -83,7 +83,7 @@ export function sessionTitles(): Titles {
       if (mine) return mine.summary
       let others: string | undefined
       if (summaries.size > 0) for (const id of ids) others = summaries.get(id) ?? others
-      return others ?? (own.length === 1 ? own[0]?.summary : undefined)
+      return others ?? (own.length === 1 && own[0]?.leaf === undefined ? own[0]?.summary : undefined)
     },
   }
 }

@@ -2,6 +2,7 @@
  * Builds a conversation from Claude Code lines. Lines sharing a `message.id` become one message. Tool results arrive with
  * the user role and are moved into the message that made the call.
  */
+
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { baseName } from '../detect.ts'
 import { attachment } from '../embedded.ts'
@@ -11,6 +12,7 @@ import { keepLeftovers } from '../leftover.ts'
 import { projectAt, put } from '../message-builders.ts'
 import { type AgentThread, createAgentThreads } from './agent-threads.ts'
 import { blocksOf, readBlock, readResult } from './blocks.ts'
+import { replayDetector, unqueued } from './lines.ts'
 import { sessionTitles, trackSessionMetadata } from './metadata.ts'
 
 export interface ClaudeCodeSession {
@@ -32,6 +34,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
   const calls = new Map<string, Message>()
   const facts = trackSessionMetadata()
   const titles = sessionTitles()
+  const replayOf = replayDetector()
   const kept: Json[] = []
   const progress = new Map<string, number>()
   /** Each message's raw content, labelled by line number. */
@@ -116,6 +119,8 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
     const uuid = text(line['uuid'])
     const content = line['message'] ?? line['content'] ?? null
     if (uuid !== undefined && said.has(uuid) && JSON.stringify(said.get(uuid)) === JSON.stringify(content)) return undefined
+    const original = byLine.get(replayOf(line, strand.agent) ?? '')
+    if (original && uuid) return void byLine.set(uuid, original)
     if (uuid !== undefined) said.set(uuid, content)
     const raw: JsonObject = obj(content) ?? { content }
     if (line['type'] === 'assistant') return await addAnswer(number, line, raw, strand)
@@ -130,8 +135,9 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
     keep: (raw) => void kept.push(raw),
 
     async add(number, value, agent) {
-      const line = obj(value)
-      if (!line) return void kept.push(value)
+      const written = obj(value)
+      if (!written) return void kept.push(value)
+      const line = unqueued(written)
       const when = time(line['timestamp'])
       if (when === undefined) undated++
       else if (when > newest) newest = when

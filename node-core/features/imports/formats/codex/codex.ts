@@ -7,7 +7,7 @@ import type { Json, JsonObject } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/import-reasons.ts'
 import { jsonElements } from '../../reading/json.ts'
 import { baseName, headText } from '../detect.ts'
-import { damaged, jsonLines } from '../documents.ts'
+import { brokenLine, damaged, jsonLines } from '../documents.ts'
 import { arr, obj, text } from '../fields.ts'
 import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { anyHead, candidates, fileStem, lineShapes, shapeOf } from '../heads.ts'
@@ -30,6 +30,7 @@ const named = /^rollout-.*\.jsonl?$/i
 export const codex: Format = {
   source: 'codex',
   name: 'codex',
+  titleFromPrompt: true,
   async detect(source) {
     if (await anyHead(candidates(source, '.jsonl', '.json'), (head) => isLines(head) || isObject(head))) return 1
     return source.files.some(({ path }) => named.test(baseName(path))) ? 0.4 : 0
@@ -69,7 +70,10 @@ async function* readFile(
     for await (const line of jsonLines(file, context.signal)) {
       if ('value' in line) await session.add(line.number, line.value)
       // A killed session ends in a truncated line. Preserve its text.
-      else if (line.text !== undefined) session.keep({ line: line.number, text: line.text })
+      else if (line.text !== undefined) {
+        session.keep({ line: line.number, text: line.text })
+        yield brokenLine(file, line)
+      }
       // Skip the whole session to avoid a partial import.
       else return yield { type: 'unreadable', ref: `${file.path} line ${line.number}`, reason: line.error }
     }

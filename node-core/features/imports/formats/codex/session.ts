@@ -6,7 +6,7 @@ import type { Conversation, Json, JsonObject, Message, Role } from '../../../../
 import { nonEmptyObject, obj, str, text, time, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftovers } from '../leftover.ts'
-import { chain, emptyMessage, projectAt, put, roleOf } from '../message-builders.ts'
+import { chain, emptyMessage, projectAt, put, roleOf, uniqueIds } from '../message-builders.ts'
 import { codexParts, isPreamble } from './parts.ts'
 
 export interface CodexSession {
@@ -22,6 +22,7 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
   const messages: Message[] = []
   /** Events that may duplicate an item's text. `finish` drops the duplicates. */
   const echoes: { echo: string; raw: Json; under: Message | undefined }[] = []
+  const unique = uniqueIds()
   const said = new Set<string>()
   const kept: Json[] = []
   let meta: JsonObject | undefined
@@ -32,7 +33,7 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
   let last: number | undefined
 
   const begin = (number: number, role: Role, at: number | undefined): Message => {
-    const message = emptyMessage(`line-${number}`, null, role)
+    const message = emptyMessage(unique(`line-${number}`), null, role)
     put(message, 'time', at)
     if (role === 'assistant') put(message, 'model', model)
     messages.push(message)

@@ -5,16 +5,20 @@
 
 import { createHash } from 'node:crypto'
 import type { Conversation, Message } from '../../../../contract/content.ts'
-import { importReason } from '../../../../contract/import-reasons.ts'
-import { csvRows } from '../../reading/csv.ts'
+import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
+import { csvRows, headerCandidates } from '../../reading/csv.ts'
+import type { DateOrder } from '../../reading/dates.ts'
+import { headText } from '../detect.ts'
 import { damaged } from '../documents.ts'
-import { time } from '../fields.ts'
 import type { ExportFile, ExportSource, Format, ImportItem } from '../format.ts'
 import { anyHead, candidates } from '../heads.ts'
 import { chain, emptyMessage, put, roleOf, uniqueIds } from '../message-builders.ts'
+import { timeOf, timeSurvey } from './times.ts'
 
 type Field = 'title' | 'time' | 'author' | 'text'
-type Columns = Record<Field, number> & {
+type Columns = Record<Exclude<Field, 'author'>, number> & {
+  /** Absent in the layout that lists only prompts. */
+  author?: number
   /** Unrecognized columns. */
   others: readonly (readonly [index: number, name: string])[]
 }
@@ -36,27 +40,30 @@ const columnNames: ReadonlyMap<string, Field> = new Map([
   ['messagecontent', 'text'],
 ])
 
+/** Copilot in Windows apps logs only prompts. They form one conversation per app. */
+const promptColumnNames: ReadonlyMap<string, Field> = new Map([
+  ['clientapp', 'title'],
+  ['timestamp', 'time'],
+  ['prompt', 'text'],
+])
+
 /** Maps fields to column indexes. Returns undefined if the header is not Copilot's. */
-function columnsOf(header: readonly string[]): Columns | undefined {
+function columnsOf(header: readonly string[], names = columnNames): Columns | undefined {
   const found: Partial<Record<Field, number>> = {}
   const others: [number, string][] = []
   for (const [index, name] of header.entries()) {
-    const field = columnNames.get(name.replace(/[\s_]/g, '').toLowerCase())
+    const field = names.get(name.replace(/[\s_"]/g, '').toLowerCase())
     if (field && found[field] === undefined) found[field] = index
     else others.push([index, name || `column ${index + 1}`])
   }
   const { title, time: at, author, text } = found
-  if (title === undefined || at === undefined || author === undefined || text === undefined) return undefined
-  return { title, time: at, author, text, others }
+  const complete = title !== undefined && at !== undefined && text !== undefined
+  if (names === promptColumnNames) return complete ? { title, time: at, text, others } : undefined
+  return complete && author !== undefined ? { title, time: at, author, text, others } : columnsOf(header, promptColumnNames)
 }
 
-const isCopilot = (head: string) =>
-  columnsOf(
-    (head.split(/\r?\n/, 1)[0] ?? '')
-      .replace(/^\ufeff/, '')
-      .split(',')
-      .map((name) => name.replace(/^"|"$/g, '')),
-  ) !== undefined
+const delimiterOf = (head: string): string | undefined => headerCandidates(head).find(({ names }) => columnsOf(names))?.delimiter
+const isCopilot = (head: string): boolean => !/^\s*[[{]/.test(head) && delimiterOf(head) !== undefined
 
 export const copilot: Format = {
   source: 'copilot',
@@ -74,48 +81,58 @@ export const copilot: Format = {
   },
 }
 
+/** Yields the data rows, skipping title rows, empty rows and repeated headers. */
+async function* dataRows(file: ExportFile, delimiter: string, signal: AbortSignal) {
+  let columns: Columns | undefined
+  let number = 0
+  for await (const row of csvRows(file, { delimiter, signal })) {
+    number++
+    const header = row.every((cell) => cell.length < 100) ? columnsOf(row) : undefined
+    if (header) columns = header
+    else if (columns && row.some((cell) => cell.trim() !== '')) yield { row, number, columns }
+  }
+}
+
 interface Survey {
-  columns: Columns
   /** Row count by conversation title. */
   rows: Map<string, number>
   newestFirst: boolean
+  order: DateOrder
+  warnings: ImportReason[]
 }
 
 /** First pass: counts rows so that the second pass can release each conversation at its last row. */
-async function survey(file: ExportFile, signal: AbortSignal): Promise<Survey | undefined> {
-  let columns: Columns | undefined
-  let first: number | undefined
-  let last: number | undefined
+async function survey(file: ExportFile, delimiter: string, signal: AbortSignal): Promise<Survey> {
+  let first = ''
+  let last = ''
   const rows = new Map<string, number>()
-  for await (const row of csvRows(file, { signal })) {
-    if (!columns) {
-      columns = columnsOf(row)
-      if (!columns) return undefined
-      continue
-    }
+  const times = timeSurvey()
+  for await (const { row, columns } of dataRows(file, delimiter, signal)) {
     const title = row[columns.title] ?? ''
     rows.set(title, (rows.get(title) ?? 0) + 1)
-    const at = timeOf(row[columns.time] ?? '')
-    first ??= at
-    last = at ?? last
+    const written = row[columns.time] ?? ''
+    times.add(written)
+    first ||= written
+    last = written || last
   }
-  return columns && { columns, rows, newestFirst: first === undefined || last === undefined || first >= last }
+  // Microsoft writes the month first. Spreadsheets that use semicolons are in day-first locales.
+  const { order, warnings } = times.finish(delimiter === ';' ? 'day-first' : 'month-first')
+  return { rows, order, warnings, newestFirst: (timeOf(first, order) ?? Number.POSITIVE_INFINITY) >= (timeOf(last, order) ?? 0) }
 }
 
 async function* readFile(file: ExportFile, source: ExportSource, signal: AbortSignal): AsyncIterable<ImportItem> {
-  const known = await survey(file, signal)
-  if (!known) return
-  const { columns, rows, newestFirst } = known
+  const delimiter = delimiterOf(await headText(file))
+  if (!delimiter) return
+  const { rows, newestFirst, order, warnings } = await survey(file, delimiter, signal)
+  for (const reason of warnings) yield { type: 'warning', ref: file.path, reason }
   const open = new Map<string, Row[]>()
-  let number = 0
-  for await (const row of csvRows(file, { signal })) {
-    if (number++ === 0) continue
+  for await (const { row, number, columns } of dataRows(file, delimiter, signal)) {
     const title = row[columns.title] ?? ''
     const gathered = open.get(title) ?? []
     open.set(title, gathered)
     gathered.push({
       time: row[columns.time] ?? '',
-      author: row[columns.author] ?? '',
+      author: columns.author === undefined ? 'user' : (row[columns.author]?.trim() ?? ''),
       text: row[columns.text] ?? '',
       others: othersIn(row, columns),
     })
@@ -128,7 +145,7 @@ async function* readFile(file: ExportFile, source: ExportSource, signal: AbortSi
     open.delete(title)
     if (gathered.length === 0) continue
     const ref = `${source.files.length > 1 ? `${file.path} ` : ''}“${title}”`
-    yield { type: 'conversation', ref, conversation: conversationOf(title, newestFirst ? gathered.reverse() : gathered) }
+    yield { type: 'conversation', ref, conversation: conversationOf(title, newestFirst ? gathered.reverse() : gathered, order) }
   }
 }
 
@@ -141,13 +158,13 @@ function othersIn(row: readonly string[], { others, ...fields }: Columns): Recor
   return found
 }
 
-function conversationOf(title: string, rows: readonly Row[]): Conversation {
+function conversationOf(title: string, rows: readonly Row[], order: DateOrder): Conversation {
   const unique = uniqueIds()
   const messages: Message[] = rows.map((row) => {
     const role = roleOf(row.author) ?? 'assistant'
     const digest = createHash('sha256').update(`${row.time}\0${role}\0${row.text}`).digest('base64url').slice(0, 22)
     const message = emptyMessage(unique(digest), null, role)
-    put(message, 'time', timeOf(row.time))
+    put(message, 'time', timeOf(row.time, order))
     if (roleOf(row.author) === undefined && row.author) message.author = row.author
     if (Object.keys(row.others).length > 0) message.extra = row.others
     if (row.text) message.parts.push({ type: 'text', text: row.text })
@@ -159,12 +176,4 @@ function conversationOf(title: string, rows: readonly Row[]): Conversation {
   put(conversation, 'created', messages.find((message) => message.time !== undefined)?.time)
   put(conversation, 'updated', messages.findLast((message) => message.time !== undefined)?.time)
   return conversation
-}
-
-/** Parses ISO 8601 or `M/D/YYYY H:MM:SS +HH:MM`. Defaults to UTC. */
-function timeOf(written: string): number | undefined {
-  const iso = time(written)
-  if (iso !== undefined || !/^\d{1,2}\/\d{1,2}\/\d{4}/.test(written)) return iso
-  const parsed = Date.parse(`${written} UTC`)
-  return Number.isNaN(parsed) ? undefined : parsed
 }

@@ -8,7 +8,7 @@ import { jsonElements } from '../../reading/json.ts'
 import { arr, copyUnmapped, type Fields, nonEmptyObject, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { ExportFile } from '../format.ts'
 import { readCell } from './cells.ts'
-import { readTitle } from './titles.ts'
+import { canvasTitle, readTitle } from './titles.ts'
 
 export interface Activity {
   /** The timestamp in seconds plus a hash of the prompt. Stable across exports. */
@@ -16,6 +16,14 @@ export interface Activity {
   /** Unix milliseconds, or undefined if unparseable. */
   time: number | undefined
   prompt: string
+  /** Ids that earlier versions gave this turn if they did not know its verb, time zone or date format. */
+  formerIds(): string[]
+  /** The chat's id, which newer records link to. */
+  chat: string | undefined
+  /** Whether `prompt` is the whole title because its verb is not listed. */
+  unknownVerb: boolean
+  /** A document that this record created. */
+  canvas: { title: string; text: string } | undefined
   /** HTML, in the order shown. */
   answers: string[]
   /** Names of prompt attachments and response images in the log's folder. */
@@ -77,14 +85,22 @@ function parseJsonActivity(record: JsonObject): Activity | undefined {
   // Newer records may have the answer as plain text instead.
   const plain = answers.length === 0 ? text(record['text']) : undefined
   if (plain) answers.push(`<pre>${escapeHtml(plain)}</pre>`)
-  const prompt = readTitle(str(record['title']) ?? '', answers.length > 0)
+  const title = str(record['title']) ?? ''
+  const canvas =
+    answers.length > 0
+      ? undefined
+      : canvasOf(
+          title,
+          objects(record['subtitles']).map((line) => str(line['name']) ?? ''),
+        )
+  const prompt = canvas ? '' : readTitle(title, true)
   if (prompt === undefined) return undefined
 
   const attached = [
     ...new Set((arr(record['attachedFiles']) ?? []).flatMap((file) => text(file) ?? text(obj(file)?.['name']) ?? [])),
   ]
   const picture = text(record['imageFile'])
-  const extra = nonDefaultLabels(str(record['header']), str(record['title']) ?? '', prompt)
+  const extra = nonDefaultLabels(str(record['header']), title, prompt)
   const files = objects(record['attachedFiles']).filter((file) => unmappedFields(file, fileFields))
   if (files.length > 0) extra['attachedFiles'] = files
   const sources: JsonObject[] = []
@@ -95,12 +111,16 @@ function parseJsonActivity(record: JsonObject): Activity | undefined {
     // Skip subtitles that only repeat an attachment's name.
     else if (!(url && attached.includes(url)) || unmappedFields(line, subtitleFields)) others.push(line)
   }
-  if (others.length > 0) extra['subtitles'] = others
+  if (others.length > 0 && !canvas) extra['subtitles'] = others
   const itemRest = items.flatMap((item) => unmappedFields(item, htmlFields) ?? [])
   if (itemRest.length > 0) extra['safeHtmlItem'] = itemRest
   copyUnmapped(extra, record, recordFields)
   if (plain) delete extra['text']
-  return finish(time(record['time']), prompt, answers, {
+  const when = time(record['time'])
+  return finish(when, title, prompt, answers, {
+    canvas,
+    chat: chatIn(JSON.stringify([record['titleUrl'], record['details'], sources])),
+    formerIds: () => [idOf(when, title)],
     attached,
     pictures: picture && !attached.includes(picture) ? [picture] : [],
     sources,
@@ -112,10 +132,23 @@ function parseHtmlActivity(html: string): Activity | undefined {
   const cell = readCell(html)
   if (!cell || !isGemini(cell.header)) return undefined
   const answers = cell.answer === '' ? [] : [cell.answer]
-  const prompt = readTitle(cell.title, answers.length > 0)
+  const canvas = canvasOf(cell.title, cell.title.split('\n').slice(1))
+  const prompt = canvas ? '' : readTitle(cell.title, true)
   if (prompt === undefined) return undefined
-  const extra: Fields = { ...nonDefaultLabels(cell.header, cell.title, prompt), ...(cell.zone ? { zone: cell.zone } : {}) }
-  return finish(cell.time, prompt, answers, {
+  const extra: Fields = {
+    ...nonDefaultLabels(cell.header, canvas ? '' : cell.title, prompt),
+    ...(cell.zone ? { zone: cell.zone } : {}),
+  }
+  return finish(cell.time, cell.title, prompt, answers, {
+    canvas,
+    chat: chatIn(cell.details),
+    formerIds: () => [
+      idOf(cell.time, cell.title),
+      idOf(cell.wallClock, cell.title),
+      idOf(cell.wallClock, prompt),
+      // Without a readable date, the whole cell was taken for the prompt.
+      idOf(undefined, readTitle(readCell(html, () => undefined)?.title ?? '', true) ?? ''),
+    ],
     attached: cell.attached,
     pictures: cell.pictures,
     sources: [],
@@ -136,12 +169,30 @@ function nonDefaultLabels(header: string | undefined, title: string, prompt: str
 
 const escapeHtml = (plain: string) => plain.replace(/&/g, '&amp;').replace(/</g, '&lt;')
 
+const chatIn = (links: string): string | undefined =>
+  /gemini\.google\.com\/(?:u\/\d+\/)?(?:app|gem\/[\w-]+)\/(?:c\/)?([\w-]{6,64})/.exec(links)?.[1]
+
+function canvasOf(title: string, lines: readonly string[]): Activity['canvas'] {
+  const name = canvasTitle(title)
+  return name === undefined ? undefined : { title: name, text: lines.join('\n') }
+}
+
+const idOf = (when: number | undefined, prompt: string): string =>
+  `${when === undefined ? 'undated' : Math.floor(when / 1000)}-${hash('sha256', prompt.replace(/\s+/g, ' ').trim()).slice(0, 16)}`
+
 function finish(
   when: number | undefined,
+  title: string,
   prompt: string,
   answers: string[],
-  beside: Pick<Activity, 'attached' | 'pictures' | 'sources' | 'extra'>,
+  rest: Omit<Activity, 'id' | 'time' | 'prompt' | 'answers' | 'unknownVerb'>,
 ): Activity {
-  const words = hash('sha256', prompt.replace(/\s+/g, ' ').trim()).slice(0, 16)
-  return { id: `${when === undefined ? 'undated' : Math.floor(when / 1000)}-${words}`, time: when, prompt, answers, ...beside }
+  return {
+    id: idOf(when, rest.canvas?.title ?? prompt),
+    time: when,
+    prompt,
+    answers,
+    unknownVerb: prompt === title.trim(),
+    ...rest,
+  }
 }

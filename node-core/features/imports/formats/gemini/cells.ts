@@ -13,6 +13,10 @@ export interface Cell {
   time: number | undefined
   /** An unrecognized time zone name. If set, the time was parsed as UTC. */
   zone: string | undefined
+  /** The time with its zone ignored. */
+  wallClock: number | undefined
+  /** HTML after the response, with the link to the chat. */
+  details: string
   /** Response HTML, possibly with stray closing tags. Empty if there is no response. */
   answer: string
   /** Names of prompt attachments and response images in the log's folder. */
@@ -23,8 +27,8 @@ export interface Cell {
 const lineBreak = /<br\s*\/?>/gi
 
 /** Parses the content of an `outer-cell` element in linear time. Returns undefined if it has none. */
-export function readCell(html: string): Cell | undefined {
-  const [header = '', body] = contentCells(html)
+export function readCell(html: string, parseTime = parseActivityTime): Cell | undefined {
+  const [header = '', body, ...details] = contentCells(html)
   if (body === undefined) return undefined
   const lines: string[] = []
   let from = 0
@@ -32,7 +36,7 @@ export function readCell(html: string): Cell | undefined {
   for (const { index, 0: mark } of body.matchAll(lineBreak)) {
     const line = body.slice(from, index)
     from = index + mark.length
-    when = lines.length > 0 && line.length < 120 ? parseActivityTime(scan(line).text) : undefined
+    when = lines.length > 0 && line.length < 120 ? parseTime(scan(line).text) : undefined
     if (when !== undefined) break
     lines.push(line)
   }
@@ -52,6 +56,8 @@ export function readCell(html: string): Cell | undefined {
     title: title.join('\n'),
     time: when?.time,
     zone: when?.zone,
+    wallClock: when?.wallClock,
+    details: details.join(''),
     answer: shown.text.trim() === '' ? '' : answer,
     attached: [...new Set(scanned.flatMap(({ links }) => links))],
     pictures: shown.pictures,

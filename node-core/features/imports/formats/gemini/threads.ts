@@ -1,5 +1,5 @@
 /**
- * Groups log records into threads, splitting at gaps over 30 minutes. Thread keys and message ids derive only from
+ * Groups log records into threads by chat, or else by splitting at gaps over 30 minutes. Thread keys and message ids derive only from
  * timestamps and prompt hashes, so a later export extends threads without changing ids. `joins.ts` handles exports that
  * start later.
  */
@@ -17,27 +17,39 @@ export interface Threads {
   rankOf(place: number): number
 }
 
+interface PlannedRecord extends Pick<Activity, 'id' | 'time'> {
+  /** Records of one group form a thread, whatever their times. */
+  group?: string | undefined
+  /** Without a group, joins the thread of the record just before it, even if that has one. */
+  follows?: boolean
+  /** Leaves the record out. */
+  skip?: boolean
+}
+
 export interface ThreadPlan {
   /** Begins the records of the next file. */
   nextFile(): void
   /** Takes the next record, in the file's order. */
-  add(activity: Pick<Activity, 'id' | 'time'>): void
+  add(record: PlannedRecord): void
   finish(): Threads
 }
 
 export function planThreads(): ThreadPlan {
   const times: number[] = []
+  const records: PlannedRecord[] = []
   const starts: number[] = []
   const taken = new Set<string>()
   const double = new Set<number>()
 
   return {
     nextFile: () => void starts.push(times.length),
-    add({ id, time }) {
+    add(record) {
+      const { id, time, skip } = record
+      records.push(record)
       // An undated record inherits the previous record's time.
       const neighbour = times.length > (starts.at(-1) ?? 0) ? times.at(-1) : undefined
-      if (taken.has(id)) double.add(times.length)
-      taken.add(id)
+      if (skip || taken.has(id)) double.add(times.length)
+      else taken.add(id)
       times.push(time ?? neighbour ?? 0)
     },
     finish() {
@@ -45,15 +57,19 @@ export function planThreads(): ThreadPlan {
       const threads = new Int32Array(times.length).fill(-1)
       const ranks = new Int32Array(times.length)
       const sizes: number[] = []
-      let before = Number.NEGATIVE_INFINITY
+      const latest = new Map<string | undefined, { thread: number; time: number }>()
+      let previous: { thread: number; time: number } | undefined
       for (const [rank, place] of order.entries()) {
         ranks[place] = rank
         if (double.has(place)) continue
         const time = times[place] ?? 0
-        if (time - before > threadGap) sizes.push(0)
-        before = time
-        threads[place] = sizes.length - 1
-        sizes[sizes.length - 1] = (sizes.at(-1) ?? 0) + 1
+        const { group, follows } = records[place] ?? {}
+        const last = follows && !group ? previous : latest.get(group)
+        const thread = last && (group || time - last.time <= threadGap) ? last.thread : sizes.push(0) - 1
+        previous = { thread, time }
+        if (group || !follows) latest.set(group, previous)
+        threads[place] = thread
+        sizes[thread] = (sizes[thread] ?? 0) + 1
       }
       return {
         threadOf: (place) => ((threads[place] ?? -1) < 0 ? undefined : threads[place]),

@@ -1,10 +1,22 @@
 /**
- * Parses Gemini activity titles: a localized verb followed by the prompt. An unknown verb stays in the prompt, and the
- * record counts as a turn only if it has a response.
+ * Parses Gemini activity titles: a localized verb followed by the prompt. Verbs that are not listed here are
+ * inferred from the whole log.
  */
 
-/** Current and former English verbs, followed by a space and the prompt. */
-const turnVerbs = ['Prompted', 'Branched', 'Answered', 'Asked', 'Submitted query', 'Said']
+/** Verbs, followed by a space and the prompt. */
+const turnVerbs = [
+  'Prompted',
+  'Branched',
+  'Answered',
+  'Asked',
+  'Submitted query',
+  'Said',
+  'Submitted prompt',
+  'Imported prompt',
+  'Added chat from link',
+  'Hiciste la petición',
+  'Υποβλήθηκε το ερώτημα',
+]
 
 /** Non-English prefixes, followed by a colon and the prompt. */
 const turnNouns = [
@@ -116,6 +128,8 @@ const otherVerbs = [
   'Viewed',
   'Visited',
   'Deleted',
+  'Cleared',
+  'Selected',
   'Shared',
   'Feedback gegeben',
   'Entwurf ausgewählt',
@@ -175,4 +189,20 @@ export function readTitle(title: string, answered: boolean): string | undefined 
   }
   if (other.test(title)) return undefined
   return answered ? title.trim() : undefined
+}
+
+/** The name of the document, if the title announces a new canvas. “Gemini Canvas” is the same in every language. */
+export function canvasTitle(title: string): string | undefined {
+  if (readTitle(title, false) !== undefined) return undefined
+  return /^.{0,40}?Gemini\sCanvas(?:\stitled)?(.*)/.exec(title)?.[1]?.trim()
+}
+
+/** Infers an unlisted verb: the leading words, up to any colon, that all of several different titles share. */
+export function inferVerb(titles: readonly string[]): string | undefined {
+  const [first = '', ...others] = new Set(titles)
+  let length = first.length
+  for (const title of others) while (!title.startsWith(first.slice(0, length))) length--
+  const shared = first.slice(0, length)
+  const marked = /^.{2,40}?(?:: |[：\u00a0])/.exec(shared)?.[0]
+  return others.length >= 2 ? (marked ?? /^.{2,40}\s/.exec(shared)?.[0]) : others.length === 1 ? marked : undefined
 }

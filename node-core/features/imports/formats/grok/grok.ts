@@ -12,7 +12,7 @@ import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from
 import { anyHead, candidates, shapeOf } from '../heads.ts'
 import { chain, emptyMessage, put, uniqueIds } from '../message-builders.ts'
 import { orderTree, repaired } from '../tree.ts'
-import { readResponse } from './message.ts'
+import { bsonTime, objectId, readResponse } from './message.ts'
 
 const isBackend = (head: string) => {
   const shape = shapeOf(head)
@@ -62,7 +62,7 @@ async function readConversation(
   context: FormatContext,
 ): Promise<Conversation | { reason: ImportReason }> {
   const head = obj(raw?.['conversation']) ?? {}
-  const key = text(head['id'])
+  const key = objectId(head['id'] ?? head['conversation_id'] ?? head['_id'])
   const responses = arr(raw?.['responses'])
   if (!raw) return { reason: importReason('no-object') }
   if (!key) return { reason: importReason('no-id', { field: 'conversation.id' }) }
@@ -84,8 +84,8 @@ async function readConversation(
   if ('reason' in tree) return tree
   const conversation: Conversation = { source: 'grok', key, messages: tree.messages }
   put(conversation, 'title', text(head['title']))
-  put(conversation, 'created', time(head['create_time']) ?? messages[0]?.time)
-  put(conversation, 'updated', time(head['modify_time']) ?? messages.at(-1)?.time)
+  put(conversation, 'created', bsonTime(head['create_time']) ?? messages[0]?.time)
+  put(conversation, 'updated', bsonTime(head['modify_time']) ?? messages.at(-1)?.time)
   put(conversation, 'current', tree.current)
   if (bool(head['starred'])) conversation.starred = true
   const project = text(head['workspace_id'])

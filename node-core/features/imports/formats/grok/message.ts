@@ -32,7 +32,7 @@ export async function readResponse(
   context: FormatContext,
 ): Promise<Message> {
   const raw = obj(entry['response']) ?? entry
-  const id = unique(objectId(raw['_id']) ?? `response-${index}`)
+  const id = unique(objectId(raw['_id'] ?? raw['response_id']) ?? `response-${index}`)
   // Known senders are `human`, `assistant`, `ASSISTANT` and model names.
   const message = emptyMessage(id, objectId(raw['parent_response_id']) ?? null, roleOf(raw['sender']) ?? 'assistant')
   put(message, 'time', bsonTime(raw['create_time']))
@@ -83,7 +83,7 @@ async function readFile(
 }
 
 /** Reads a MongoDB `{$oid: "…"}` or a plain id. */
-const objectId = (value: Json | undefined): string | undefined => ident(value) ?? ident(obj(value)?.['$oid'])
+export const objectId = (value: Json | undefined): string | undefined => ident(value) ?? ident(obj(value)?.['$oid'])
 
 /** `{$date: {$numberLong: "<ms>"}}`, `{$date: "<ISO>"}`, or a plain time; milliseconds. */
 export function bsonTime(value: Json | undefined): number | undefined {

@@ -42,9 +42,9 @@ export const librechat: Format = {
       const nested = arr(raw?.['messagesTree'])
       const flat = nested
         ? flatten(nested.map((entry) => obj(entry) ?? {}))
-        : arr(raw?.['messages']) && objects(raw?.['messages'])
+        : arr(raw?.['messages']) && flatten(objects(raw?.['messages']))
       if (!raw || !flat) {
-        // Silently ignore unrelated JSON files in the archive.
+        // Unrelated JSON files are reported by the caller.
         if (raw?.['conversationId'] !== undefined || source.files.length === 1)
           yield { type: 'unreadable', ref, reason: importReason('no-messages', { field: 'messages' }) }
         continue
@@ -65,9 +65,14 @@ interface Entry {
 /** The messages of a nested tree, parents first. */
 function flatten(roots: readonly JsonObject[]): JsonObject[] {
   const flat: JsonObject[] = []
+  const nested = new Set<string>()
   const waiting: Entry[] = roots.map((raw) => ({ raw })).reverse()
   for (let entry = waiting.pop(); entry; entry = waiting.pop()) {
     const { raw, above } = entry
+    const id = ident(raw['messageId'])
+    // Some exports list a message both under its parent and at the top level.
+    if (id !== undefined && !above && nested.has(id)) continue
+    if (id !== undefined && above) nested.add(id)
     flat.push(above && parentOf(raw) === null ? { ...raw, parentMessageId: above['messageId'] ?? null } : raw)
     for (const child of objects(raw['children']).reverse()) waiting.push({ raw: child, above: raw })
   }

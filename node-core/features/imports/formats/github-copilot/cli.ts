@@ -1,0 +1,58 @@
+/** Imports GitHub Copilot CLI sessions: JSON Lines of `{type, data, id, timestamp}` events. */
+import type { JsonObject, Message, Part, Role } from '../../../../contract/content.ts'
+import { ident, obj, objects, str, text, time } from '../fields.ts'
+import type { Format, FormatContext } from '../format.ts'
+import { shapeOf } from '../heads.ts'
+import { projectAt, roleOf } from '../message-builders.ts'
+import { contentParts, outputText, toolParts } from '../shared/content-parts.ts'
+import { allRecords, fileFormat } from '../shared/file-format.ts'
+import { buildMessage, linearConversation } from '../shared/linear.ts'
+
+export const copilotCli: Format = fileFormat({
+  source: 'github-copilot',
+  name: 'github-copilot-cli',
+  endings: ['.jsonl'],
+  matches: (head) => shapeOf(head).has('data') && /^(?:session\.\w+|user\.message)$/.test(shapeOf(head).get('type') ?? ''),
+  async *read(file, context) {
+    const messages: Message[] = []
+    const events: JsonObject[] = []
+    for (const event of yield* allRecords(file, context.signal)) {
+      const data = obj(event['data']) ?? {}
+      const content = await contentOf(str(event['type']) ?? '', data, context)
+      if (!content) events.push(event)
+      else
+        messages.push(
+          buildMessage(...content, { id: ident(event['id']), time: time(event['timestamp']), model: text(data['model']) }, data),
+        )
+    }
+    const start = obj(events.find((event) => event['type'] === 'session.start')?.['data']) ?? {}
+    yield linearConversation('github-copilot', messages, {
+      key: text(start['sessionId']),
+      created: time(start['startTime']),
+      model: text(start['selectedModel']),
+      project: projectAt(obj(start['context'])?.['cwd']),
+      extra: { events },
+    })
+  },
+})
+
+async function contentOf(type: string, data: JsonObject, context: FormatContext): Promise<[Role, Part[]] | undefined> {
+  if (type === 'tool.execution_complete')
+    return [
+      'tool',
+      [
+        {
+          type: 'tool-result',
+          text: outputText(data['result'] ?? data['error']),
+          ...(data['success'] === false && { error: true }),
+        },
+      ],
+    ]
+  if (type === 'assistant.reasoning') return ['assistant', [{ type: 'reasoning', text: str(data['content']) ?? '' }]]
+  const role = roleOf(/^(\w+)\.message$/.exec(type)?.[1])
+  if (!role) return undefined
+  const thought = text(data['reasoningText'])
+  const parts: Part[] = thought ? [{ type: 'reasoning', text: thought }] : []
+  const calls = objects(data['toolRequests']).flatMap((call) => toolParts(call['name'], call['arguments']))
+  return [role, [...parts, ...(await contentParts(data['content'], context)), ...calls]]
+}

@@ -1,0 +1,35 @@
+/** Imports Qwen Code sessions. Their lines are laid out like Claude Code's, with Google-style `parts` as content. */
+import type { JsonObject } from '../../../../contract/content.ts'
+import { claudeCodeSession } from '../claude-code/session.ts'
+import { arr, obj } from '../fields.ts'
+import type { Format } from '../format.ts'
+import { fileStem, lineShapes } from '../heads.ts'
+import { asBlock } from '../shared/content-parts.ts'
+import { allRecords, fileFormat } from '../shared/file-format.ts'
+
+export const qwenCode: Format = fileFormat({
+  source: 'qwen-code',
+  endings: ['.jsonl'],
+  matches: (head) =>
+    head.includes('"parts"') && lineShapes(head).some((shape) => shape.has('sessionId') && shape.has('message.parts')),
+  async *read(file, context) {
+    const session = claudeCodeSession(context, fileStem(file.path))
+    for (const [index, line] of (yield* allRecords(file, context.signal)).entries())
+      await session.add(index + 1, translated(line))
+    const conversation = session.finish(new Map())
+    // Earlier versions stored these sessions as Claude Code's. Those are repaired in place, keeping their notes and tags.
+    if (conversation && !(await context.find?.('claude-code', conversation.key))) conversation.source = 'qwen-code'
+    yield conversation
+  },
+})
+
+function translated(line: JsonObject): JsonObject {
+  const { parts, ...message } = obj(line['message']) ?? {}
+  const content = arr(parts)?.map(asBlock)
+  if (!content) return line
+  return {
+    ...line,
+    type: line['type'] === 'assistant' ? 'assistant' : 'user',
+    message: { ...message, model: line['model'] ?? null, content },
+  }
+}

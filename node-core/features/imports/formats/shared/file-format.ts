@@ -1,0 +1,66 @@
+/** Builds formats whose files stand alone. */
+import type { Conversation, Json, JsonObject, Source } from '../../../../contract/content.ts'
+import { importReason } from '../../../../contract/import-reasons.ts'
+import { headText } from '../detect.ts'
+import { brokenLine, damaged, documents, jsonLines } from '../documents.ts'
+import { obj, refOf } from '../fields.ts'
+import type { ExportFile, Format, FormatContext, ImportItem } from '../format.ts'
+import { anyHead, candidates } from '../heads.ts'
+
+interface FileFormat {
+  source: Source
+  name?: string
+  /** Extensions to look at when there are several files. */
+  endings: readonly string[]
+  matches(head: string): boolean
+  /** An undefined item stands for a session without messages. */
+  read(file: ExportFile, context: FormatContext): AsyncIterable<ImportItem | Conversation | undefined>
+}
+
+export const fileFormat = ({ source, name = source, endings, matches, read }: FileFormat): Format => ({
+  source,
+  name,
+  titleFromPrompt: true,
+  detect: async (from) => ((await anyHead(candidates(from, ...endings), matches)) ? 1 : 0),
+  async *read(from, context) {
+    for (const file of candidates(from, ...endings)) {
+      if (!matches(await headText(file))) continue
+      try {
+        for await (const item of read(file, context))
+          if (item) yield 'type' in item ? item : { type: 'conversation', ref: file.path, conversation: item }
+      } catch (error) {
+        yield damaged(from.files.length === 1, error)
+      }
+    }
+  },
+})
+
+/** Streams the objects of a JSON or JSON Lines file, and a finding for anything else in it. */
+export async function* recordsOf(
+  file: ExportFile,
+  signal: AbortSignal,
+): AsyncIterable<{ ref: string; record: JsonObject } | ImportItem> {
+  const checked = (ref: string, value: Json) => {
+    const record = obj(value)
+    return record ? { ref, record } : ({ type: 'unreadable', ref, reason: importReason('no-object') } as const)
+  }
+  const head = (await headText(file)).trimStart()
+  if (/\.(?:jsonl|ndjson)$/i.test(file.path) || /^\{.*\}[ \t\r]*\n\s*\{/.test(head))
+    for await (const line of jsonLines(file, signal))
+      yield 'value' in line
+        ? checked(`${file.path} line ${line.number}`, Array.isArray(line.value) ? { messages: line.value } : line.value)
+        : brokenLine(file, line)
+  else
+    for await (const found of documents([file], signal))
+      yield 'type' in found ? found : checked(refOf(file.path, found.index), found.value)
+}
+
+/** Returns all objects of a file that holds one session, and yields the findings. */
+export async function* allRecords(file: ExportFile, signal: AbortSignal): AsyncGenerator<ImportItem, JsonObject[]> {
+  const records: JsonObject[] = []
+  for await (const found of recordsOf(file, signal)) {
+    if ('type' in found) yield found
+    else records.push(found.record)
+  }
+  return records
+}

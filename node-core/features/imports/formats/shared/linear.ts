@@ -1,0 +1,57 @@
+/** Builds conversations from lists of messages. */
+
+import { hash } from 'node:crypto'
+import type { Conversation, JsonObject, Message, Part, Role, Source } from '../../../../contract/content.ts'
+import { keepLeftover } from '../leftover.ts'
+import { chain, emptyMessage, put, uniqueIds } from '../message-builders.ts'
+
+type Optional<T> = { [K in keyof T]?: T[K] | undefined }
+const implied: ReadonlySet<string> = new Set(['role', 'type'])
+
+/** A short content hash, for sources without ids. */
+export const digestOf = (content: unknown): string => hash('sha256', JSON.stringify(content), 'base64url').slice(0, 22)
+
+/** Builds a message and preserves the values of `raw` that it does not hold. */
+export function buildMessage(
+  role: Role,
+  parts: Part[],
+  facts: Optional<Pick<Message, 'id' | 'time' | 'model' | 'author'>> = {},
+  raw?: JsonObject,
+): Message {
+  const message = { ...emptyMessage(facts.id ?? '', null, role), parts }
+  put(message, 'time', facts.time)
+  put(message, 'model', facts.model)
+  put(message, 'author', facts.author)
+  if (raw) keepLeftover(message, raw, implied)
+  return message
+}
+
+/**
+ * Links messages in order. Returns undefined if there are none.
+ * A message without an id gets a hash of its content and predecessor, and a conversation without a key gets the id of the
+ * first answer. So a longer copy extends the conversation, and a copy that differs later on adds a branch.
+ */
+export function linearConversation(
+  source: Source,
+  messages: Message[],
+  facts: Optional<Pick<Conversation, 'key' | 'title' | 'created' | 'updated' | 'model' | 'project' | 'extra'>> = {},
+): Conversation | undefined {
+  const last = messages.at(-1)
+  if (!last) return undefined
+  const unique = uniqueIds()
+  for (const [at, message] of messages.entries())
+    message.id = unique(message.id || digestOf([messages[at - 1]?.id, message.role, message.parts]))
+  chain(messages)
+  const asked = messages.findIndex(({ role, folded }) => role === 'user' && !folded)
+  const key = facts.key ?? digestOf([facts.created, (messages[asked + 1] ?? last).id])
+  const conversation: Conversation = { source, key, messages, current: last.id }
+  const dated = messages.filter((message) => message.time !== undefined)
+  put(conversation, 'title', facts.title)
+  put(conversation, 'created', facts.created ?? dated[0]?.time)
+  put(conversation, 'updated', facts.updated ?? dated.at(-1)?.time)
+  put(conversation, 'model', facts.model)
+  put(conversation, 'project', facts.project)
+  // Nested, because a top-level `kind` would mark the conversation as a document.
+  if (facts.extra) conversation.extra = { session: facts.extra }
+  return conversation
+}

@@ -1,0 +1,110 @@
+/** Imports Markdown transcripts: those that label each speaker, and Perplexity's, where each question is a heading. */
+import type { Message, Role } from '../../../../contract/content.ts'
+import { importReason } from '../../../../contract/import-reasons.ts'
+import { titleFromText } from '../../../../contract/title.ts'
+import { parseWrittenTime } from '../../reading/dates.ts'
+import type { Format } from '../format.ts'
+import { answerParts } from '../message-builders.ts'
+import { fileFormat } from '../shared/file-format.ts'
+import { buildMessage, linearConversation } from '../shared/linear.ts'
+import { type MarkdownLine, markdownLines, markdownText } from '../shared/markdown-lines.ts'
+
+const users = 'user|you|me|human|prompt|question'
+const assistants = 'assistant|ai|model|response|answer|chatgpt|claude|gemini|(?:github )?copilot|cursor|grok|deepseek|perplexity'
+const speaker = String.raw`(?:\p{Extended_Pictographic}\S* )?(?:(${users})|${assistants}|(system))(?: said| asked| says)?(?: \([^)]{1,60}\))?`
+/** Label styles: `## User`, `**User**`, `**User:** text` and `User: text`. */
+const labelStyles = [
+  String.raw`^#{1,6} +\*{0,2}${speaker}[:*\s]{0,8}$`,
+  String.raw`^_?\*\*${speaker}(?::\*\*|\*\*:|\*\*_?\s*$)`,
+  `^${speaker}:(?= |$)`,
+].map((pattern) => new RegExp(pattern, 'iu'))
+
+function labelOf({ line, fenced }: MarkdownLine, style: RegExp): { role: Role; rest: string } | undefined {
+  const match = fenced ? null : style.exec(line)
+  return match ? { role: match[1] ? 'user' : match[2] ? 'system' : 'assistant', rest: line.slice(match[0].length) } : undefined
+}
+
+/** A transcript's first label comes within this many lines. Other documents may quote a dialogue further down. */
+const PREAMBLE_LINES = 30
+
+/** The first style that labels both sides. One file uses one style, so similar lines inside a message are text. */
+function styleOf(lines: readonly MarkdownLine[]): RegExp | undefined {
+  for (const first of lines.slice(0, PREAMBLE_LINES)) {
+    const style = labelStyles.find((one) => labelOf(first, one)?.role === 'user')
+    // A header such as `**User:** name` has no answer in its own style.
+    if (style && lines.some((line) => labelOf(line, style)?.role === 'assistant' && !/^\W*model\W*:/i.test(line.line)))
+      return style
+  }
+  return undefined
+}
+
+interface Turn {
+  role: Role
+  lines: string[]
+}
+
+/** Drops the rule that separates turns. */
+const messageOf = ({ role, lines }: Turn): Message =>
+  buildMessage(
+    role,
+    answerParts(
+      lines
+        .join('\n')
+        .trim()
+        .replace(/\n(?:---|\*\*\*)$/, '')
+        .trim(),
+    ),
+  )
+
+export const markdown: Format = fileFormat({
+  source: 'transcript',
+  name: 'markdown',
+  endings: ['.md', '.markdown', '.txt'],
+  matches: (head) => styleOf(markdownLines(head)) !== undefined,
+  async *read(file, context) {
+    const lines = markdownLines(await markdownText(file, context.signal))
+    const style = styleOf(lines)
+    if (!style) return yield { type: 'unreadable', ref: file.path, reason: importReason('file-unknown') }
+    const before: string[] = []
+    const turns: Turn[] = []
+    for (const line of lines) {
+      const label = labelOf(line, style)
+      if (label) turns.push({ role: label.role, lines: [label.rest] })
+      else (turns.at(-1)?.lines ?? before).push(line.line)
+    }
+    const preamble = before.join('\n').trim()
+    yield linearConversation(/ from Cursor\b/.test(preamble) ? 'cursor' : 'transcript', turns.map(messageOf), {
+      title: titleFromText(/^(?:#|title:) (.+)/m.exec(preamble)?.[1] ?? ''),
+      created: dateIn(preamble),
+      extra: preamble ? { preamble } : undefined,
+    })
+  },
+})
+
+/** The creation date, unless it could be read in two ways. */
+function dateIn(preamble: string): number | undefined {
+  const date = parseWrittenTime(/^\*{0,2}(?:created|date)[:*" ]+([^"\n]+)/im.exec(preamble)?.[1] ?? '')
+  return date?.order === 'ambiguous' ? undefined : date?.time
+}
+
+const logo = /^<img [^>\n]{0,200}pplx-full-logo.*/m
+
+export const perplexity: Format = fileFormat({
+  source: 'perplexity',
+  endings: ['.md'],
+  matches: (head) => logo.test(head.slice(0, 2000)),
+  async *read(file, context) {
+    const [preamble = '', ...body] = (await markdownText(file, context.signal)).split(logo)
+    const turns: Turn[] = []
+    let previous = '---'
+    for (const { line, fenced } of markdownLines(body.join(''))) {
+      // Answers have headings too. A question comes first or follows a rule.
+      if (!fenced && previous === '---' && line.startsWith('# '))
+        turns.push({ role: 'user', lines: [line.slice(2)] }, { role: 'assistant', lines: [] })
+      else if (turns.length === 0 && line.trim()) turns.push({ role: 'assistant', lines: [line] })
+      else if (!/^<div [^>]*>⁂<\/div>/.test(line)) turns.at(-1)?.lines.push(line)
+      previous = line.trim() || previous
+    }
+    yield linearConversation('perplexity', turns.map(messageOf), { extra: preamble.trim() ? { preamble } : undefined })
+  },
+})

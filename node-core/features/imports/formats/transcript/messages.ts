@@ -1,0 +1,87 @@
+/**
+ * Imports plain message lists, as JSON or JSON Lines: `{role, content}` as in chat APIs and `{from, value}` as in ShareGPT.
+ * A record is either a conversation with a list of messages, or one message of the file's only conversation.
+ */
+import type { Conversation, Json, JsonObject, Message, Role } from '../../../../contract/content.ts'
+import { importReason } from '../../../../contract/import-reasons.ts'
+import { arr, ident, obj, objects, text, time, unmappedFields } from '../fields.ts'
+import type { Format, FormatContext } from '../format.ts'
+import { shapeOf } from '../heads.ts'
+import { roleOf } from '../message-builders.ts'
+import { contentParts, toolParts } from '../shared/content-parts.ts'
+import { fileFormat, recordsOf } from '../shared/file-format.ts'
+import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
+
+const listFields = ['messages', 'conversations', 'conversation', 'contents', 'history', 'items']
+const contentFields = ['content', 'value', 'parts', 'text']
+const prefixes = ['', '[].', 'conversations[].', 'chats[].'].flatMap((outer) => [
+  outer,
+  ...listFields.map((list) => `${outer}${list}[].`),
+])
+
+const speakerOf = (name: Json | undefined): Role | undefined =>
+  roleOf(name) ?? (name === 'gpt' || name === 'chatgpt' ? 'assistant' : name === 'observation' ? 'tool' : undefined)
+
+export const plainMessages: Format = fileFormat({
+  source: 'transcript',
+  endings: ['.json', '.jsonl', '.ndjson'],
+  matches(head) {
+    const shape = shapeOf(head)
+    return (
+      /^\s*[[{]/.test(head) &&
+      prefixes.some(
+        (at) =>
+          speakerOf(shape.get(`${at}role`) ?? shape.get(`${at}from`)) && contentFields.some((field) => shape.has(at + field)),
+      )
+    )
+  },
+  async *read(file, context) {
+    const loose: Message[] = []
+    for await (const found of recordsOf(file, context.signal)) {
+      if ('type' in found) {
+        yield found
+        continue
+      }
+      const { ref, record } = found
+      const list = listFields.find((field) => arr(record[field]))
+      if (list) yield await readConversation(record, list, context)
+      else if (record['role'] ?? record['from']) loose.push(await readMessage(record, context))
+      else yield { type: 'unreadable', ref, reason: importReason('no-messages', { field: 'messages' }) }
+    }
+    yield linearConversation('transcript', loose)
+  },
+})
+
+async function readConversation(record: JsonObject, list: string, context: FormatContext): Promise<Conversation | undefined> {
+  const messages = record['system'] ? [buildMessage('system', await contentParts(record['system'], context))] : []
+  for (const raw of arr(record[list]) ?? []) messages.push(await readMessage(obj(raw) ?? { content: raw }, context))
+  const conversation = linearConversation('transcript', messages, {
+    title: text(record['title']) ?? text(record['name']),
+    created: timeIn(record),
+    model: text(record['model']),
+    extra: unmappedFields(record, new Set([list, 'system', 'title', 'model'])),
+  })
+  // Ids such as "1" recur in unrelated files, so an id only narrows the content-based key.
+  const id = ident(record['id'])
+  if (conversation && id) conversation.key += `/${digestOf(id)}`
+  return conversation
+}
+
+const timeIn = (raw: JsonObject): number | undefined =>
+  time(raw['timestamp'] ?? raw['created_at'] ?? raw['createdAt'] ?? raw['created'])
+
+async function readMessage(raw: JsonObject, context: FormatContext): Promise<Message> {
+  const name = raw['role'] ?? raw['from']
+  const parts = await contentParts(contentFields.map((field) => raw[field]).find(Boolean), context)
+  const thought = text(raw['reasoning_content'])
+  if (thought) parts.unshift({ type: 'reasoning', text: thought })
+  for (const call of objects(raw['tool_calls']))
+    parts.push(...toolParts(obj(call['function'])?.['name'], obj(call['function'])?.['arguments']))
+  const role = speakerOf(name)
+  return buildMessage(
+    role ?? 'assistant',
+    parts,
+    { time: timeIn(raw), model: text(raw['model']), author: text(role ? raw['name'] : name) },
+    raw,
+  )
+}

@@ -1,0 +1,128 @@
+/**
+ * Assigns each file of a source to a format and reads them all.
+ * Invariant: every file is read, stored as an attachment, known to hold no conversations, or named in the report.
+ */
+import { importReason } from '../../contract/import-reasons.ts'
+import { baseName, dirName, headText } from './formats/detect.ts'
+import { damaged } from './formats/documents.ts'
+import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from './formats/format.ts'
+import { detectFormat, formats } from './formats/index.ts'
+import { isArchiveName, isDataName } from './reading/names.ts'
+
+export interface Routes {
+  /** The formats found, in reading order. */
+  formats: readonly Format[]
+  /** The format that recognized each file, by path. */
+  owners: ReadonlyMap<string, Format>
+}
+
+/** Account data, indexes and duplicate renderings that exports are known to include. */
+const companion = new RegExp(
+  `(?:^|/)(?:${[
+    '(?:users?|user_settings|message_feedback|model_comparisons|shared_conversations|group_chats|library_files)\\.json',
+    '(?:conversation_asset_file_names|export_manifest|manifest[^/]*|projects|memories|sessions-index|prod-mc-[^/]*)\\.json',
+    '(?:chat|archive_browser)\\.html|(?:session_index|history)\\.jsonl|agent-[^/]*\\.meta\\.json|logs\\.json|workspace\\.(?:json|yaml)',
+  ].join('|')})$`,
+  'i',
+)
+/** Files without conversations that are listed by name. The rest are counted. */
+const UNUSED_NAMED = 50
+
+/** Errors: `import-unknown-format`, `import-empty`. */
+export async function routeFiles(source: ExportSource, signal: AbortSignal): Promise<Routes> {
+  const owners = new Map<string, Format>()
+  for (const file of source.files) {
+    signal.throwIfAborted()
+    if (owners.has(file.path) || !isDataName(file.path) || file.path.includes('/tool-results/')) continue
+    const format = await ownerOf(file)
+    if (!format) continue
+    owners.set(file.path, format)
+    // A VIVIM export also renders each conversation as Markdown, which must not be imported as a transcript.
+    if (format.source === 'vivim')
+      for (const { path } of source.files)
+        if (path.startsWith(dirName(file.path)) && (owners.get(path)?.source ?? 'transcript') === 'transcript')
+          owners.set(path, format)
+  }
+  const found = new Set(owners.values())
+  return { owners, formats: found.size > 0 ? formats.filter((format) => found.has(format)) : [await detectFormat(source)] }
+}
+
+const alone = (file: ExportFile): ExportSource => ({ name: file.path, files: [file] })
+
+async function ownerOf(file: ExportFile): Promise<Format | undefined> {
+  for (const format of formats) if ((await format.detect(alone(file))) === 1) return format
+  return undefined
+}
+
+/** Reads the source with each of its formats, then reports the files that none used. */
+export async function* readRoutes(
+  source: ExportSource,
+  { formats: found, owners }: Routes,
+  contextFor: (format: Format) => FormatContext,
+): AsyncIterable<{ item: ImportItem; format?: Format }> {
+  const used = new Set<string>()
+  for (const format of found) {
+    const base = contextFor(format)
+    const context: FormatContext = {
+      ...base,
+      attach(file) {
+        used.add(file.path)
+        return base.attach(file)
+      },
+    }
+    let reading = ''
+    const files = source.files.map(
+      (file): ExportFile => ({
+        ...file,
+        foreign: used.has(file.path) || (owners.get(file.path) ?? format) !== format,
+        stream(signal) {
+          if (owners.get(file.path) === format) used.add(file.path)
+          else if (isDataName(file.path)) reading = file.path
+          return file.stream(signal)
+        },
+        bytes(limit, signal) {
+          used.add(file.path)
+          return file.bytes(limit, signal)
+        },
+      }),
+    )
+    for await (const item of format.read({ name: source.name, files }, context)) {
+      // A format may open a file that it did not recognize. That counts only if something came of it.
+      if (item.ref.startsWith(reading)) used.add(reading)
+      yield { item, format }
+    }
+    // Formats select files by name, so a renamed file needs a run of its own.
+    for (const file of format.source === 'vivim' ? [] : source.files)
+      if (owners.get(file.path) === format && !used.has(file.path))
+        for await (const item of readAlone(format, file, context)) yield { item, format }
+  }
+  if (source.files.length === 1) return
+  const unused = source.files.filter(
+    ({ path, size }) => size > 2 && !used.has(path) && !owners.has(path) && !companion.test(path),
+  )
+  for await (const item of reportUnused(unused)) yield { item }
+}
+
+async function* readAlone(format: Format, file: ExportFile, context: FormatContext): AsyncIterable<ImportItem> {
+  try {
+    yield* format.read(alone(file), context)
+  } catch (error) {
+    yield damaged(false, error)
+  }
+}
+
+async function* reportUnused(files: readonly ExportFile[]): AsyncIterable<ImportItem> {
+  let others = 0
+  for (const file of files) {
+    if (await mayHoldConversations(file)) yield { type: 'unreadable', ref: file.path, reason: importReason('file-unknown') }
+    else if (++others <= UNUSED_NAMED) yield { type: 'warning', ref: file.path, reason: importReason('file-unused') }
+  }
+  if (others > UNUSED_NAMED)
+    yield { type: 'warning', ref: '', reason: importReason('files-unused', { files: others - UNUSED_NAMED }) }
+}
+
+async function mayHoldConversations(file: ExportFile): Promise<boolean> {
+  if (isArchiveName(file.path) || /\.(?:7z|rar|xz|vscdb)$/i.test(file.path)) return !/^file[-_]/.test(baseName(file.path))
+  if (!isDataName(file.path) || !/\.(?:jsonl?|ndjson|[ct]sv)$/i.test(file.path)) return false
+  return /\b(?:messages?|role|prompt|conversations?|chats?|answer)(?:"\s*:|"?[,;\t\r\n])/i.test(await headText(file))
+}
