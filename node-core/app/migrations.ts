@@ -4,6 +4,7 @@ import { cacheMigration } from '../features/cache/tables.ts'
 import { formerDevicesMigration } from '../features/identity/former-devices.ts'
 import { importsMigration } from '../features/imports/tables.ts'
 import { watchingMigration } from '../features/imports/watching/store.ts'
+import { libraryUpgradeMigration } from '../features/library/projection/upgrade.ts'
 import { libraryMigration } from '../features/library/store/tables.ts'
 import { recordsMigration } from '../features/records/tables.ts'
 import { searchMigration } from '../features/search/tables.ts'
@@ -29,6 +30,7 @@ const tables = [
 
 const networkTables = [
   // Each feature's tables, in order of dependency.
+  libraryUpgradeMigration,
   recordsMigration,
   tokensMigration,
   deliveryMigration,

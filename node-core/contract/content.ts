@@ -22,6 +22,16 @@ export const sources = [
   'lechat',
   'lmstudio',
   'jan',
+  'qwen-code',
+  'gemini-cli',
+  'ai-studio',
+  'cursor',
+  'github-copilot',
+  'opencode',
+  'aider',
+  'sillytavern',
+  'perplexity',
+  'transcript',
 ] as const
 export type Source = (typeof sources)[number]
 

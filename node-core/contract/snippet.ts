@@ -1,8 +1,10 @@
 /** A snippet is user-written text, stored as a conversation with one message. */
+
 import type { snippets } from './api/snippets.ts'
 import type { PartOf } from './events.ts'
 import { fromBase32 } from './ids.ts'
 import type { Input } from './method.ts'
+import { titleFromText } from './title.ts'
 
 /**
  * A conversation id is the first 16 bytes of this string's SHA-256. Including the owner keeps different users' ids
@@ -23,7 +25,7 @@ export const snippet = { source: 'vivim', beginning: 'snippet-', message: 'text'
 export function snippetPart(
   conversation: Uint8Array,
   key: string,
-  { text, title }: Pick<Input<(typeof snippets)['library.capture']>, 'text' | 'title'>,
+  { text, title = titleFromText(text) }: Pick<Input<(typeof snippets)['library.capture']>, 'text' | 'title'>,
   time: number,
 ): PartOf<'library.conversations-imported'> {
   const { source, beginning, message } = snippet

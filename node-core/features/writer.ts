@@ -45,6 +45,8 @@ export interface Writer {
   outdated(account: number): Promise<string[]>
   /** Rebuilds a projection from the log. */
   rebuild(account: number, projection: string, again: boolean): Promise<void>
+  /** Reindexes some conversations that an older version indexed. Returns false if there are none. */
+  reindexSearch(account: number): Promise<boolean>
   /** Runs one search index merge step. Returns false if none is needed. */
   mergeSearch(account: number, purge: boolean): Promise<boolean>
   facts(): Promise<StorageStats>

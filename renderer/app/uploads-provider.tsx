@@ -61,10 +61,10 @@ function ImportAnnouncer({ expected }: { expected: Set<ImportId> }) {
   const [said, setSaid] = useState('')
   useEffect(() => {
     const say = (run: ImportRun) => {
-      const { id, name, state, conversations } = run
+      const { id, name, state, conversations, unreadable = 0 } = run
       if (state !== 'done' && state !== 'failed') return
       if (state === 'done' && isWatchedSessionImport(run)) return
-      const words = text(`imports.toast.${state}`, { name, conversations })
+      const words = text(`imports.toast.${unreadable > 0 ? 'partial' : state}`, { name, conversations, unreadable })
       if (showsImport(where.current, id)) setSaid(words)
       else toast({ words, link: { to: `/import/${id}`, words: text('imports.toast.report') } })
     }

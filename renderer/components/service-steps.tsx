@@ -68,6 +68,31 @@ const services: readonly Service[] = [
     steps: ['imports.steps.lmstudio.1', 'imports.steps.hidden'],
   },
   { source: 'jan', steps: ['imports.steps.jan.1', 'imports.steps.jan.2'] },
+  {
+    source: 'qwen-code',
+    folder: ['~/.qwen/projects', '%USERPROFILE%\\.qwen\\projects'],
+    steps: ['imports.steps.folder', 'imports.steps.hidden'],
+  },
+  {
+    source: 'gemini-cli',
+    folder: ['~/.gemini/tmp', '%USERPROFILE%\\.gemini\\tmp'],
+    steps: ['imports.steps.folder', 'imports.steps.hidden'],
+  },
+  { source: 'ai-studio', steps: ['imports.steps.ai-studio'] },
+  {
+    source: 'cursor',
+    folder: ['~/.cursor/projects', '%USERPROFILE%\\.cursor\\projects'],
+    steps: ['imports.steps.folder', 'imports.steps.hidden'],
+  },
+  {
+    source: 'github-copilot',
+    folder: ['~/.copilot/session-state', '%USERPROFILE%\\.copilot\\session-state'],
+    steps: ['imports.steps.github-copilot', 'imports.steps.hidden'],
+  },
+  { source: 'opencode', steps: ['imports.steps.opencode'] },
+  { source: 'aider', steps: ['imports.steps.aider', 'imports.steps.hidden'] },
+  { source: 'sillytavern', steps: ['imports.steps.sillytavern'] },
+  { source: 'perplexity', steps: ['imports.steps.perplexity'] },
   { source: 'vivim', steps: ['imports.steps.vivim.1', 'imports.steps.vivim.2'] },
 ]
 

@@ -3,6 +3,7 @@ import type { Did } from '../../contract/ids.ts'
 import { createKeyring } from '../../features/identity/keyring.ts'
 import { applyArrived } from '../../features/library/files/blobs-awaited.ts'
 import { libraryProjection } from '../../features/library/projection/projection.ts'
+import { reindexStep } from '../../features/library/projection/upgrade.ts'
 import { recordsProjection } from '../../features/records/projection.ts'
 import { documentIndex } from '../../features/search/document-index.ts'
 import { mergeOnce } from '../../features/search/merge.ts'
@@ -115,6 +116,8 @@ export function createWriter({ storage, clock, random, readBlob, onCommit, onFor
       await rebuild(storage, account, keyring.keysOf(account).sealer, named(name), stopping.signal, onRebuild, again)
       onCommit(account)
     },
+    reindexSearch: (account) =>
+      storage.transaction((tx) => reindexStep({ keysOf: keyring.keysOf, documents, readBlob }, tx, keyring.get(account))),
     mergeSearch: (account, purge) =>
       mergeOnce(storage, account, keyring.searchSealer(account), random, { purge }, stopping.signal),
     facts: () => storage.facts(),

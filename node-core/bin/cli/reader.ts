@@ -1,4 +1,5 @@
 /** Renders units as text. Markdown is printed as is; reasoning and tool use collapse to one line each. */
+import { withoutMarkers } from '../../contract/inline-markers.ts'
 import type { OutputOf } from '../client/client.ts'
 import { bytes, escapeControls, formatDateTime, oneLine, truncate } from './format.ts'
 import type { Terminal } from './terminal.ts'
@@ -121,8 +122,18 @@ export function bodyOf(unit: UnitView, look: TextStyle, all: boolean): string {
       return `${look.dim(`[${file?.kind ?? 'file'} ${label}: ${facts.filter(Boolean).join(', ')}]`)}\n`
     }
     default:
-      return escapeControls(text)
+      return escapeControls(withSources(unit))
   }
+}
+
+/** Replaces the provider's citation markers with a list of sources below the text. */
+function withSources({ text, citations = [] }: UnitView): string {
+  const plain = withoutMarkers(text)
+  const sources = new Set(
+    citations.map(({ number, title, url }) => `\n[${number}] ${oneLine([title, url].filter(Boolean).join(' '))}`),
+  )
+  const body = plain.trimEnd()
+  return body + [...sources].join('') + plain.slice(body.length)
 }
 
 const endingLine = (text: string): string => (text.endsWith('\n') ? text : `${text}\n`)

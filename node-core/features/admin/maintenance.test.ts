@@ -52,6 +52,7 @@ async function opened() {
       onError: (error) => void errors.push(error),
       ...parts,
       writer: {
+        reindexSearch: async () => false,
         mergeSearch: async () => false,
         append: writer.append,
         shrink: async () => {},

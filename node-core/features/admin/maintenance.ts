@@ -1,6 +1,6 @@
 /**
  * Background maintenance: merges the search index, erases deleted data and counts key usage. Work runs in short steps on the
- * writer. Query results never depend on it.
+ * writer.
  */
 import type { Did } from '../../contract/ids.ts'
 import { type Consumer, runConsumer, type Tail } from '../../log/consumer.ts'
@@ -16,7 +16,7 @@ import type { Writer } from '../writer.ts'
 
 export interface MaintenanceDeps {
   reader: Reader
-  writer: Pick<Writer, 'mergeSearch' | 'write' | 'append' | 'shrink'>
+  writer: Pick<Writer, 'mergeSearch' | 'reindexSearch' | 'write' | 'append' | 'shrink'>
   keysOf: KeysOf
   blobs: Blobs
   clock: Clock
@@ -42,6 +42,7 @@ export interface Maintenance {
 }
 
 const MERGE_DELAY_MS = 1500
+const REINDEX_STEPS_PER_MERGE = 20
 const DAY = 24 * 3600_000
 const ERASE_AFTER = 30 * DAY
 const TICK = 60_000
@@ -80,6 +81,15 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     )
     merging.set(account, next)
     return next
+  }
+  /** Replaces search documents that an older version wrote, then drops the old ones from disk. */
+  async function reindex(account: number): Promise<void> {
+    let steps = 0
+    while (!stopping.signal.aborted && (await writer.reindexSearch(account))) {
+      if (++steps % REINDEX_STEPS_PER_MERGE === 0) await merge(account, false)
+      await pace.when('upkeep', stopping.signal)
+    }
+    if (steps > 0) await merge(account, true)
   }
   function every(milliseconds: number, work: () => void): void {
     const cancel = after(milliseconds, () => {
@@ -184,6 +194,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
       )
       void background('erasing undone imports', () => erase(account))
       void merge(account.id, false)
+      void background('updating the search index', () => reindex(account.id))
       notes(account, 0)
       every(TICK, () => notes(account, clock.now() - RECENT_NOTES_MS))
       every(DAY, () => void background('erasing undone imports', () => erase(account)))

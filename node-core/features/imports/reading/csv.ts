@@ -48,12 +48,10 @@ export async function* csvRows(
 /** The rows at the start of a file under each usual delimiter, split naively. Enough to find a header. */
 export function headerCandidates(head: string): { delimiter: string; names: string[] }[] {
   const declared = /^"?sep=(.)/i.exec(head)?.[1]
-  return head
-    .split(/[\r\n]+/, 30)
-    .flatMap((line) =>
-      (line.length > 2000 ? [] : declared ? [declared] : [',', ';', '\t', '|']).map((delimiter) => ({
-        delimiter,
-        names: line.split(delimiter),
-      })),
-    )
+  return head.split(/[\r\n]+/, 30).flatMap((line) =>
+    (line.length > 2000 ? [] : declared ? [declared] : [',', ';', '\t', '|']).map((delimiter) => ({
+      delimiter,
+      names: line.split(delimiter),
+    })),
+  )
 }

@@ -1,4 +1,5 @@
 /** Markers that preserve citation positions through Markdown parsing. */
+import { withoutMarkers } from '../../../../node-core/contract/inline-markers.ts'
 import type { Unit } from '../unit.ts'
 
 export type Citation = NonNullable<Unit['citations']>[number]
@@ -8,11 +9,11 @@ const mark = /\ufdd0(\d{1,4})\ufdd1/g
 const stray = /[\ufdd0\ufdd1]/g
 
 /** A provider's own citation marker, which is replaced by a number. */
-const marker = /^[\ue000-\uf8ff\u3010]/
+const marker = /^(?!\ue200\w*entity)[\ue000-\uf8ff\u3010]/
 
 /** Inserts a marker after each cited passage. */
 export function markCitations(text: string, citations: readonly Citation[] | undefined): string {
-  if (!citations?.length) return text.replace(stray, '')
+  if (!citations?.length) return withoutMarkers(text).replace(stray, '')
   let marked = ''
   let from = 0
   citations
@@ -26,7 +27,7 @@ export function markCitations(text: string, citations: readonly Citation[] | und
       marked += `\ufdd0${index}\ufdd1`
       from = Math.max(from, end)
     })
-  return marked + text.slice(from).replace(stray, '')
+  return withoutMarkers(marked + text.slice(from).replace(stray, ''))
 }
 
 /** Strips markers, for code, formulas and URLs. */
