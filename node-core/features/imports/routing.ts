@@ -21,7 +21,7 @@ const companion = new RegExp(
   `(?:^|/)(?:${[
     '(?:users?|user_settings|message_feedback|model_comparisons|shared_conversations|group_chats|library_files)\\.json',
     '(?:conversation_asset_file_names|export_manifest|manifest[^/]*|projects|memories|sessions-index|prod-mc-[^/]*)\\.json',
-    '(?:chat|archive_browser)\\.html|(?:session_index|history)\\.jsonl|agent-[^/]*\\.meta\\.json|logs\\.json|workspace\\.(?:json|yaml)',
+    'readme\\.txt|(?:chat|archive_browser)\\.html|(?:session_index|history)\\.jsonl|agent-[^/]*\\.meta\\.json|logs\\.json|workspace\\.(?:json|yaml)',
   ].join('|')})$`,
   'i',
 )

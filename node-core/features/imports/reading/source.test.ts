@@ -113,7 +113,7 @@ describe('openSource of files', () => {
     await expect(open([file('a.json', '')])).rejects.toMatchObject({ code: 'import-empty' })
     await expect(open([file('a.zip', craftZip([]))])).rejects.toMatchObject({ code: 'import-empty' })
     await expect(open([file('a.zip', craftZip([{ name: 'dir/' }]))])).rejects.toMatchObject({ code: 'import-empty' })
-    await expect(open([file('takeout.tgz', Buffer.from([0x1f, 0x8b, 8]))])).rejects.toMatchObject({
+    await expect(open([file('takeout.rar', Buffer.from([0x52, 0x61, 0x72, 0x21, 8]))])).rejects.toMatchObject({
       code: 'import-unknown-format',
     })
     await expect(open([file('a.zip', 'no archive')])).rejects.toMatchObject({ code: 'import-damaged' })

@@ -12,6 +12,10 @@ export class NumberSet {
     this.#bits[word] = (this.#bits[word] ?? 0) | (1 << (number & 31))
   }
 
+  has(number: number): boolean {
+    return ((this.#bits[number >>> 5] ?? 0) & (1 << (number & 31))) !== 0
+  }
+
   delete(number: number): void {
     const word = number >>> 5
     if (word < this.#bits.length) this.#bits[word] = (this.#bits[word] ?? 0) & ~(1 << (number & 31))

@@ -88,7 +88,7 @@ export function createHitResolver(
       if (role === documentRoles.title || role === documentRoles.tags) {
         if (role === documentRoles.title && shown.head.titleOrdinal !== ordinal) return undefined
         const tags = role === documentRoles.tags ? [...(await library.facets.all(account)).tag] : []
-        const labels = tags.flatMap(([tag, having]) => ([...having].includes(conversation) ? [`#${tag}`] : []))
+        const labels = tags.flatMap(([tag, having]) => (having.has(conversation) ? [`#${tag}`] : []))
         return {
           conversation: about,
           kind: 'title',

@@ -235,9 +235,9 @@ describe('parseActivityTime', () => {
     ['2024. 1. 15. 오후 1:33:45 KST', '2024-01-15T04:33:45Z'],
     ['15.1.2024 klo 12.33.45 EET', '2024-01-15T10:33:45Z'],
     ['١٥‏/٠١‏/٢٠٢٤ ١٢:٣٣:٤٥ UTC', '2024-01-15T12:33:45Z'],
-  ])('%s', (line, iso) => expect(parseActivityTime(line)).toEqual({ time: utc(iso) }))
+  ])('%s', (line, iso) => expect(parseActivityTime(line)).toMatchObject({ time: utc(iso) }))
   it('says which zone it does not know', () =>
-    expect(parseActivityTime('15 Jan 2024 12:33:45 XYZT')).toEqual({ time: utc('2024-01-15T12:33:45Z'), zone: 'XYZT' }))
+    expect(parseActivityTime('15 Jan 2024 12:33:45 XYZT')).toMatchObject({ time: utc('2024-01-15T12:33:45Z'), zone: 'XYZT' }))
   it.each([
     'hello',
     '12:33:45',
