@@ -1,4 +1,5 @@
 /** The built product on LANs and behind NAT routers, with coturn and kubo. */
+import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, expect, it, vi } from 'vitest'
@@ -27,11 +28,18 @@ async function share(author: NodeOnHost, circle: string, text: string): Promise<
   const { id } = await author.call('library.capture', { text })
   await author.call('shares.create', { items: [id], policy: { circles: [circle] } })
 }
-async function expectSharing(author: NodeOnHost, reader: NodeOnHost, who: string): Promise<string> {
+/** Large enough to need a blob stream and to fill the transport's window. */
+async function expectLargeShare(author: NodeOnHost, reader: NodeOnHost, circle: string): Promise<void> {
+  const words = (): string => randomBytes(40_000).toString('base64').replaceAll(/[\d+/]/g, ' ')
+  const capture = async () => (await author.call('library.capture', { text: words() })).id
+  const items = await Promise.all(Array.from({ length: 24 }, capture))
+  const { id: post } = await author.call('shares.create', { items, policy: { circles: [circle] } })
+  await eventually(async () => JSON.stringify(await reader.call('posts.open', { post })).length).toBeGreaterThan(1 << 20)
+}
+async function expectSharing(author: NodeOnHost, reader: NodeOnHost, who: string): Promise<void> {
   const circle = await formCircle(author, reader, who)
   await share(author, circle, 'Sourdough needs patience')
   await eventually(() => feedText(reader)).toContain('Sourdough needs patience')
-  return circle
 }
 
 it('connects two NATs through a relay, upgrades to a direct path, and uses the mailbox when one side is away', async () => {
@@ -48,8 +56,7 @@ it('connects two NATs through a relay, upgrades to a direct path, and uses the m
 
   const circle = await formCircle(alice, bob, await bob.invite())
   await eventually(() => alice.peer(bob.peerId)).toMatchObject({ path: 'direct', contacts: [bob.did] })
-  await share(alice, circle, 'Over the direct path')
-  await eventually(() => feedText(bob)).toContain('Over the direct path')
+  await expectLargeShare(alice, bob, circle)
 
   expect(await bob.stop()).toBe(0)
   await share(alice, circle, 'While you were away')
@@ -67,7 +74,7 @@ it('stays on the relay between symmetric NATs', async () => {
   const args = ['--network', 'internet', '--relay', relay.address]
   await using alice = await nodeOn(internet.home('symmetric').host(), 'alice', args)
   await using bob = await nodeOn(internet.home('symmetric').host(), 'bob', args)
-  await expectSharing(alice, bob, await bob.invite())
+  await expectLargeShare(alice, bob, await formCircle(alice, bob, await bob.invite()))
   expect(await alice.peer(bob.peerId)).toMatchObject({ path: 'relay' })
   expect(await alice.stop()).toBe(0)
 })
@@ -111,15 +118,16 @@ it('connects with every transport over IPv4 and IPv6, restarting the peer each t
 
 it('finds one of 20 nodes by DID alone', async () => {
   await using internet = newInternet()
-  await using chain = new AsyncDisposableStack()
+  await using others = new AsyncDisposableStack()
   const host = internet.publicHost()
   const listen = ['--p2p-listen', '/ip4/127.0.0.1/tcp/0']
-  // Each node is told only about the previous one.
-  let args = listen
-  for (let count = 0; count < 9; count++) args = [...listen, '--bootstrap', chain.use(await relayOn(host, args)).address]
-  await using alice = await nodeOn(host, 'alice', args)
-  for (let count = 0; count < 9; count++) args = [...listen, '--bootstrap', chain.use(await relayOn(host, args)).address]
-  await using bob = await nodeOn(host, 'bob', args)
+  const via = (address: string): string[] => [...listen, '--bootstrap', address]
+  // 18 nodes have no account. Alice and Bob each know a different one of them.
+  const root = others.use(await relayOn(host, listen))
+  const start = async (): Promise<string> => others.use(await relayOn(host, via(root.address))).address
+  const [left, right] = await Promise.all([start(), start(), ...Array.from({ length: 15 }, start)])
+  await using alice = await nodeOn(host, 'alice', via(left))
+  await using bob = await nodeOn(host, 'bob', via(right))
   await expectSharing(bob, alice, alice.did)
 })
 
