@@ -25,6 +25,8 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
 process.stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.code === 'EPIPE' ? 0 : 1))
 
 process.exitCode = await main(process.argv.slice(2))
+// An unfinished WebRTC handshake can leave a native handle that keeps the process alive after everything is closed.
+setInterval(() => process.stdout.writableLength + process.stderr.writableLength === 0 && process.exit(), 2000).unref()
 
 async function main(args: readonly string[]): Promise<ExitCode> {
   const terminalFor = (json: boolean) =>

@@ -30,7 +30,10 @@ async function share(author: NodeOnHost, circle: string, text: string): Promise<
 }
 /** Large enough to need a blob stream and to fill the transport's window. */
 async function expectLargeShare(author: NodeOnHost, reader: NodeOnHost, circle: string): Promise<void> {
-  const words = (): string => randomBytes(40_000).toString('base64').replaceAll(/[\d+/]/g, ' ')
+  const words = (): string =>
+    randomBytes(40_000)
+      .toString('base64')
+      .replaceAll(/[\d+/]/g, ' ')
   const capture = async () => (await author.call('library.capture', { text: words() })).id
   const items = await Promise.all(Array.from({ length: 24 }, capture))
   const { id: post } = await author.call('shares.create', { items, policy: { circles: [circle] } })

@@ -1,5 +1,6 @@
 /** The peer port on js-libp2p. Import this module lazily: it is large. */
 import { addAbortListener, setMaxListeners } from 'node:events'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Connection, Listener } from '@libp2p/interface'
 import { multiaddr } from '@multiformats/multiaddr'
 import { VivimError } from '../../contract/errors.ts'
@@ -11,6 +12,8 @@ import { toDuplex } from './duplex.ts'
 import { createGossip } from './gossip.ts'
 import { createStack } from './stack.ts'
 
+/** A stuck connection must not keep the node from closing its store. */
+const STOP_TIMEOUT_MS = 10_000
 const NEGOTIATION_TIMEOUT_MS = 10_000
 /** Discovered peers are not dialled once this many are connected. */
 const ENOUGH_PEERS = 64
@@ -101,7 +104,7 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
     onAddresses: (listener) => stack.addEventListener('self:peer:update', listener, on),
     async stop() {
       stopping.abort()
-      await stack.stop()
+      await Promise.race([stack.stop(), delay(STOP_TIMEOUT_MS, undefined, { ref: false })])
     },
   }
 }
