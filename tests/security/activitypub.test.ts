@@ -64,7 +64,7 @@ describe('signatures', () => {
     await bob.send(alice, activity, { keyId: `acct:${bob.address}` })
     expect(await relation(alice, 'followers')).toEqual([bob.id])
     await bob.send(alice, bob.activity('Undo', activity))
-    await bob.send(alice, activity)
+    expect(await bob.send(alice, activity)).toBe(409)
     expect(await relation(alice, 'followers')).toEqual([])
   })
 })

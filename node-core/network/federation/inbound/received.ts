@@ -19,12 +19,14 @@ export interface Received {
   readonly fetcher: Did
 }
 
-export const accept = <Body>(
+export async function accept<Body>(
   { deps, actor, id, time }: Received,
   account: Did,
   kind: MessageKind<Body>,
   body: Body,
-): Promise<void> => deps.delivery.accept(kind, { account, from: actor.id, id, time, body })
+): Promise<void> {
+  if (!(await deps.delivery.accept(kind, { account, from: actor.id, id, time, body }))) throw new VivimError('envelope-replayed')
+}
 
 /** Runs `handle` once per account. A temporary failure makes the sender retry; a refusal counts only if all refuse. */
 export async function forEachAccount(accounts: readonly Did[], handle: (account: Did) => Promise<void>): Promise<void> {
