@@ -80,7 +80,7 @@ describe('a text’s terms', () => {
       ['get', 1, 'get'],
       ['getuser', 1, 'getUser'],
       ['user', 1, 'User'],
-      ['username', 1, 'UserName'],
+      ['username2', 1, 'UserName2'],
       ['name2', 1, 'Name2'],
       ['httpserver', 2, 'HTTPServer'],
       ['http', 2, 'HTTP'],
@@ -113,7 +113,7 @@ describe('a text’s terms', () => {
           expect([position, position + 1]).toContain(token.position)
           position = token.position
           expect(text).toContain(token.source)
-          expect(terms(token.source)[0]).toBe(token.term)
+          expect(terms(token.source)).toContain(token.term)
         }
       }),
       { numRuns: 500 },

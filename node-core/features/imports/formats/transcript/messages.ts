@@ -27,6 +27,8 @@ export const plainMessages: Format = fileFormat({
   endings: ['.json', '.jsonl', '.ndjson'],
   matches(head) {
     const shape = shapeOf(head)
+    // Le Chat and Jan also use `role` and `content`.
+    if (shape.has('[].chatId') || shape.get('object') === 'thread.message') return false
     return (
       /^\s*[[{]/.test(head) &&
       prefixes.some(

@@ -1,0 +1,66 @@
+import { buffer } from 'node:stream/consumers'
+import { gzipSync, zstdCompressSync } from 'node:zlib'
+import fc from 'fast-check'
+import { pack } from 'tar-stream'
+import { expect, it } from 'vitest'
+import { memoryAccess } from './access.ts'
+import { parseWrittenTime } from './dates.ts'
+import { decodeSource } from './encoding.ts'
+import { openSource } from './source.ts'
+import { memorySpool } from './spool.ts'
+
+function tar(...headers: { name: string; type?: 'symlink'; linkname?: string }[]): Promise<Buffer> {
+  const archive = pack()
+  for (const header of headers) archive.entry(header, header.type ? '' : 'café €5')
+  archive.finalize()
+  return buffer(archive)
+}
+async function read(name: string, bytes: Uint8Array, limits = {}): Promise<string[]> {
+  await using source = await openSource([{ kind: 'file', name, access: memoryAccess(bytes) }], memorySpool(1e6), {
+    entries: 9,
+    unpacked: 1e6,
+    ratio: 200,
+    ratioFloor: 1e4,
+    depth: 2,
+    ...limits,
+  })
+  return await Promise.all((await decodeSource(source)).files.map(async (file) => `${file.path}: ${await buffer(file.stream())}`))
+}
+const plain = await tar({ name: './a.md' })
+const zstd = zstdCompressSync('café €5')
+
+it.each([
+  ['a.tar', plain],
+  ['a.tgz', gzipSync(plain)],
+  ['a.tar.zst', zstdCompressSync(plain)],
+  ['a.md.zst', zstd],
+  ['a.md', Buffer.from('\ufeffcafé €5', 'utf16le')],
+  ['a.md', Buffer.from('café €5', 'utf16le').swap16()],
+  ['a.md', Buffer.from('café \x805', 'latin1')],
+])('reads %s (%#)', async (name, bytes) => expect(await read(name, bytes)).toEqual(['a.md: café €5']))
+
+it.each([
+  ['a path that leaves the archive', 'unsafe-name', await tar({ name: '../a' }), {}],
+  ['a link', 'unsafe-name', await tar({ name: 'a', type: 'symlink', linkname: 'b' }), {}],
+  ['too many entries', 'bomb', await tar({ name: 'a' }, { name: 'b' }), { entries: 2 }],
+  ['too many bytes', 'bomb', gzipSync(plain), { unpacked: 1000 }],
+  ['a high ratio', 'bomb', zstdCompressSync(Buffer.alloc(5e5)), {}],
+  ['a truncated tar', 'damaged', plain.subarray(0, 515), {}],
+  ['a truncated zstd', 'damaged', zstd.subarray(0, -2), {}],
+  ['unread zstd frames', 'unknown-format', Buffer.concat([zstd, zstd]), {}],
+])('rejects %s', (_, code, bytes, limits) => expect(read('a', bytes, limits)).rejects.toMatchObject({ code: `import-${code}` }))
+
+it.each(
+  'en en-GB de fr fr-CA es pt ca it nl pl cs hr hu ro fi da sv tr el ru uk bg ar-EG he hi bn th vi id ms ja ko zh zh-TW'.split(
+    ' ',
+  ),
+)('reads dates written in %s', (locale) => {
+  const format = new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'medium', timeZone: 'UTC' })
+  fc.assert(
+    fc.property(fc.noBias(fc.integer({ min: 1.6e9, max: 1.9e9 })), (seconds) => {
+      const written = `${format.format(seconds * 1000)} UTC`
+      expect(parseWrittenTime(written)?.time, written).toBe(seconds * 1000)
+    }),
+    { seed: 1, numRuns: 60 },
+  )
+})

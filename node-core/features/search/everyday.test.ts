@@ -1,0 +1,63 @@
+import { expect, it } from 'vitest'
+import { type TestStore, testStore } from '../../../tests/kit/store.ts'
+import type { Conversation, Part, Role } from '../../contract/content.ts'
+
+const chat = (key: string, role: Role = 'user', part: Part = { type: 'text', text: key }): Conversation => ({
+  source: 'chatgpt',
+  key,
+  messages: [{ id: 'm', parent: null, role, parts: [part] }],
+})
+const find = async (store: TestStore, q: string, more = {}): Promise<string[]> =>
+  (await store.call('search.find', { q, prefix: false, ...more })).items.map(({ snippet }) => snippet.text)
+
+it.each([
+  ['C++', ['use C++17'], ['use C#', 'plan C']],
+  ['c#', ['use C#'], ['use C++', 'plan C']],
+  ['.NET', ['.net', 'ASP.NET'], ['a net', 'example.net']],
+  ['rm --force', ['rm --force'], ['rm']],
+  ['FileSync', ['readFileSyncTwice'], ['file']],
+  ['city', ['a rather large city', 'cities'], []],
+  ['"city"', ['city'], ['cities']],
+  ['wifi', ['the slow old wifi', 'Wi-Fi'], ['wi fi']],
+  ['e-mail', ['send an e-mail', 'email'], ['mail']],
+  ['قلم', ['القلم'], []],
+  ['hot tea OR "oat milk"', ['hot tea', 'hot oat milk'], ['hot milk', 'tea']],
+])('%s finds %j in order, and not %j', async (q, hits, others) => {
+  await using store = await testStore()
+  await store.import([...others, ...hits.toReversed()].map((text) => chat(text)))
+  expect(await find(store, q)).toEqual(hits)
+})
+
+it('offers the nearest matches on request, and says so', async () => {
+  await using store = await testStore()
+  await store.import(['what was that', 'soup', 'leek soup'].map((text) => chat(text)))
+  const q = 'what was that leek soup'
+  expect(await find(store, q)).toEqual([])
+  expect(await find(store, q, { nearest: true })).toEqual(['leek soup', 'soup'])
+  expect(await store.call('search.find', { q, nearest: true })).toHaveProperty('nearest', true)
+  expect(await store.call('search.find', { q: 'leek soup', nearest: true })).not.toHaveProperty('nearest')
+})
+
+it('ranks titles and prompts above tool output', async () => {
+  await using store = await testStore()
+  const output: Part = { type: 'tool-result', text: 'ruby ruby' }
+  await store.import([
+    chat('a', 'assistant', output),
+    chat('b', 'tool', output),
+    { ...chat('is ruby any good'), title: 'On ruby' },
+  ])
+  expect(await find(store, 'ruby')).toEqual(['On ruby', 'is ruby any good', 'ruby ruby', 'ruby ruby'])
+  expect(await find(store, 'ruby', { role: ['assistant'] })).toEqual(['ruby ruby'])
+})
+
+it('finds tags, filters by them, and pages from tags to text', async () => {
+  await using store = await testStore()
+  const tagged = { ...chat('plan beds'), title: 'Spring' }
+  await store.import([tagged, chat('plan garden')])
+  await store.call('tags.add', { target: store.idOf(tagged), tag: 'My garden' })
+  expect(await find(store, 'tag:"my garden" OR tag:other')).toEqual(['Spring #My garden'])
+  expect(await find(store, 'plan tag:"my garden"')).toEqual(['plan beds'])
+  expect(await find(store, 'plan -tag:"my garden"')).toEqual(['plan garden'])
+  const { next, total } = await store.call('search.find', { q: 'garden', limit: 1 })
+  expect([total, await find(store, 'garden', { cursor: next })]).toEqual([2, ['plan garden']])
+})
