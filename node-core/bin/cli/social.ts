@@ -1,11 +1,13 @@
-/** Options and output that the people and feed commands share. */
+/** Options and output that the social commands share. */
+
 import { cursor } from '../../contract/api/fields.ts'
+import { VivimError } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'
 import type { Person } from '../../contract/person.ts'
 import type { NodeClient } from '../client/client.ts'
 import type { Context } from './context.ts'
 import { amountOf } from './filters.ts'
-import { oneLine } from './format.ts'
+import { escapeControls, oneLine } from './format.ts'
 import type { Values } from './options.ts'
 import { collectPages } from './pagination.ts'
 import { type Validator, validators } from './validators.ts'
@@ -13,6 +15,10 @@ import { type Validator, validators } from './validators.ts'
 export const textUpTo = (length: number): Validator => ({
   what: `text of up to ${length} characters`,
   accepts: (text) => text.length <= length,
+})
+export const oneOf = (values: readonly string[]): Validator => ({
+  what: `one of: ${values.join(', ')}`,
+  accepts: (text) => values.includes(text),
 })
 export const nameOf = ({ name, handle }: Person): string => oneLine(`${name} (@${handle})`)
 
@@ -45,3 +51,15 @@ export async function printResult<T extends object>(
   else for (const line of [linesOf(result)].flat()) terminal.print(line)
   return 0
 }
+
+/** Resolves a circle's name or id. */
+export async function findCircle(node: NodeClient, wanted: string, signal: AbortSignal): Promise<string> {
+  const { items } = await collectPages(Infinity, (page) => node.call('circles.list', page, signal))
+  const [found, other] = items.filter(({ id, name }) => id === wanted || name.toLowerCase() === wanted.toLowerCase())
+  if (!found) throw new VivimError('not-found', `There is no circle “${wanted}”.`)
+  if (other) throw new VivimError('bad-request', 'Several circles have that name. Use the id from “vivim circle list”.')
+  return found.id
+}
+
+/** Indenting keeps other people's text from posing as a heading line. */
+export const indented = (text: string): string[] => text.split(/\r?\n/).map((line) => `  ${escapeControls(line)}`.trimEnd())

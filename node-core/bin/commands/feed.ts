@@ -1,18 +1,13 @@
 /** `vivim feed`, `reply`, `like`, `reshare`, `save` and `notifications`. */
 import type { FeedItem, Reply } from '../../contract/api/feed.ts'
 import type { Notification } from '../../contract/api/notifications.ts'
-import { VivimError } from '../../contract/errors.ts'
 import { didPattern } from '../../contract/ids.ts'
 import { textOf } from '../../contract/post.ts'
 import { command } from '../cli/arguments.ts'
-import { escapeControls, formatDateTime, number, oneLine, pluralize, truncate } from '../cli/format.ts'
-import { collectPages } from '../cli/pagination.ts'
-import { nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../cli/social.ts'
+import { formatDateTime, number, oneLine, pluralize, truncate } from '../cli/format.ts'
+import { findCircle, indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../cli/social.ts'
 import { validators } from '../cli/validators.ts'
-import type { NodeClient } from '../client/client.ts'
 
-/** Indenting keeps other people's text from posing as a heading line. */
-const indented = (text: string): string[] => text.split(/\r?\n/).map((line) => `  ${escapeControls(line)}`.trimEnd())
 const counts = ({ replies, likes, reshares }: FeedItem): string =>
   [pluralize(replies, 'reply', 'replies'), pluralize(likes, 'like'), pluralize(reshares, 'reshare')].join(', ')
 
@@ -38,14 +33,6 @@ const replyLines = ({ id, author, parent, published, text, verified }: Reply): s
   `${id}  ${nameOf(author)}  ${formatDateTime(published)}${parent ? `  answers ${parent}` : ''}${verified ? '' : '  (unverified)'}`,
   ...indented(text),
 ]
-
-async function findCircle(node: NodeClient, wanted: string, signal: AbortSignal): Promise<string> {
-  const { items } = await collectPages(Infinity, (page) => node.call('circles.list', page, signal))
-  const [found, other] = items.filter(({ id, name }) => id === wanted || name.toLowerCase() === wanted.toLowerCase())
-  if (!found) throw new VivimError('not-found', `There is no circle “${wanted}”.`)
-  if (other) throw new VivimError('bad-request', 'Several circles have that name. Use the id from “vivim circle list”.')
-  return found.id
-}
 
 const list = command({
   name: 'feed',

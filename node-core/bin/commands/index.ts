@@ -4,6 +4,7 @@ import type { Command } from '../cli/arguments.ts'
 import { accountCommands } from './account.ts'
 import { backupCommands } from './backup.ts'
 import { captureCommand } from './capture.ts'
+import { circleCommands } from './circles.ts'
 import { configCommands } from './config.ts'
 import { deleteCommand } from './delete.ts'
 import { deviceCommands } from './devices.ts'
@@ -24,6 +25,7 @@ import { restoreCommand } from './restore.ts'
 import { rootCommands } from './roots.ts'
 import { searchCommand } from './search.ts'
 import { serveCommand } from './serve.ts'
+import { shareCommands } from './shares.ts'
 import { showCommand } from './show.ts'
 import { statusCommand } from './status.ts'
 import { tlsCommands } from './tls.ts'
@@ -44,6 +46,8 @@ export const commands: readonly Command[] = [
   ...noteCommands,
   deleteCommand,
   ...peopleCommands,
+  ...circleCommands,
+  ...shareCommands,
   ...feedCommands,
   exportCommand,
   ...backupCommands,

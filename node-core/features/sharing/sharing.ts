@@ -1,6 +1,8 @@
 /** Assembles the sharing feature. See docs/sharing.md. */
+
 import type { shares as methods } from '../../contract/api/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
+import { isDid } from '../../network/delivery/index.ts'
 import { createOffers } from '../circles/index.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 import { createHomeTask } from '../home-task.ts'
@@ -11,7 +13,7 @@ import { sentTo } from './fan-out.ts'
 import { shareHandlers } from './handlers.ts'
 import { postFetch } from './messages.ts'
 import { createPackageReader, fileOf } from './packages.ts'
-import { createPublisher } from './publisher.ts'
+import { createPublisher, markDue } from './publisher.ts'
 import { createPostReader } from './reader.ts'
 import { receivedPost, receivePosts } from './receive.ts'
 import { decide } from './rules.ts'
@@ -40,6 +42,14 @@ export function createSharing(base: FeatureContext, deps: SharingDeps): Sharing 
   receiveAnswers(context, publish)
   answerRequests(context)
   circles.onChange(publish)
+  // A new VIVIM follower gets the latest public posts. Other servers would show old posts as new.
+  people.onFollower(async (account, follower) => {
+    if (!isDid(follower)) return
+    await context.records(account).update(async (batch) => {
+      for (const { key } of (await batch.list(progresses, { group: 'public', limit: 10 })).items) markDue(context, batch, key)
+    })
+    await publish(account)
+  })
 
   return {
     ...task,

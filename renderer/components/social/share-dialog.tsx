@@ -31,7 +31,7 @@ export default function ShareDialog({
   const client = useClient()
   const [source, setSource] = useState<ShareSource>(share ? initial : { region: localRegion(), ...initial })
   const [policy, setPolicy] = useState<PolicyInput>(share && share.state !== 'draft' ? share.policy : {})
-  const [rule, setRule] = useState(share?.rule ?? 'unanimous')
+  const [chosenRule, setRule] = useState(share?.rule)
   const [sent, setSent] = useState<Share>()
   const change = (changes: ShareSource): void => setSource((current) => ({ ...current, ...changes }))
   const previewed = useThrottled(source, 400)
@@ -43,6 +43,10 @@ export default function ShareDialog({
     gcTime: 0,
     enabled,
   })
+  // Wait for consent if everyone involved can give it. A quoted author has already allowed quoting.
+  const involved = preview.data?.stakeholders ?? []
+  const canWait = involved.every(({ reachable }) => reachable) && involved.some(({ reason }) => reason !== 'quoted')
+  const rule = chosenRule ?? (canWait || source.stakeholders?.length ? 'unanimous' : 'author')
   const hasAudience = policy.public || policy.link || policy.circles?.length || policy.people?.length
   const ready = hasAudience && enabled && preview.isSuccess && !preview.isPlaceholderData && previewed === source
   const send: Action = async (call) => {
@@ -76,6 +80,11 @@ export default function ShareDialog({
         />
         {preview.error && <ErrorNotice error={preview.error} />}
         {enabled && preview.data && <Preview preview={preview.data} source={source} change={change} />}
+        {involved.length > 0 && (
+          <p className={css.soft}>
+            {text('social.rule')}: {text(`social.rule.${rule}`)}
+          </p>
+        )}
         <Audience policy={policy} change={setPolicy} />
         <Fold title={text('social.share.options')}>
           <Field

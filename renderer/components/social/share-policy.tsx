@@ -30,7 +30,7 @@ export function Audience({ policy, change }: PolicyProps) {
           key={id}
           label={name}
           checked={policy.circles?.includes(id) ?? false}
-          onChange={() => change({ ...policy, circles: toggled(policy.circles, id) })}
+          onChange={() => change({ ...policy, public: false, circles: toggled(policy.circles, id) })}
         />
       ))}
       <Checkbox
@@ -41,12 +41,12 @@ export function Audience({ policy, change }: PolicyProps) {
       <Checkbox
         label={text('social.audience.public')}
         checked={policy.public ?? false}
-        onChange={({ target }) => change({ ...policy, public: target.checked })}
+        onChange={({ target }) => change({ ...policy, public: target.checked, circles: [], people: [] })}
       />
       <PeopleField
         label={text('social.share.people')}
         value={policy.people}
-        change={(chosen) => change({ ...policy, people: chosen })}
+        change={(chosen) => change({ ...policy, public: false, people: chosen })}
       />
     </fieldset>
   )

@@ -8,7 +8,7 @@ export interface Span {
   end: number
 }
 
-const secretName = String.raw`(?:password|passwd|passphrase|pwd|_pass|secret|token|(?:api|access|secret|private|account)[_ -]?key)`
+const secretName = '(?:password|passwd|passphrase|pwd|_pass|secret|token|(?:api|access|secret|private|account)[_ -]?key)'
 const assigned = String.raw`${secretName}\\?["'*]{0,2}(?:[ \t]{0,20}(?:=>|:=|[:=])| is:?)\*{0,2}[ \t]{0,20}`
 
 /** Secrets that secretlint misses. If a pattern has a group, only the group is redacted. */
@@ -16,7 +16,7 @@ const secretPatterns = [
   /\b(?:AKIA|ASIA)[A-Z0-9]{16}\b/dg,
   /\bAIza[\w-]{35,}/dg,
   /(?<![\w-])eyJ[\w-]{8,}\.[\w-]{2,}\.[\w-]*/dg,
-  /(?<![\w-])(?:sk-|[sr]k_(?:live|test)_|gh[opusr]_|github_pat_|glpat-|xox[a-z]-|xai-|pplx-|gsk_|ya29\.)[\w-]{16,}/dg,
+  /(?<![\w-])(?:sk-|[sr]k_(?:live|test)_|gh[opusr]_|github_pat_|glpat-|xox[a-z]-|xai-|pplx-|gsk_|vivim_|ya29\.)[\w-]{16,}/dg,
   /\b(?:Bearer|Authorization: (?:Basic|Token)) ([\w.~+/=-]{16,})/dgi,
   /:\/\/[^\s:/@]{0,100}:([^\s/@]{1,200})@/dg,
   // A key without its last line is redacted to the end of its field.

@@ -1,0 +1,139 @@
+/** Sharing across three node processes, in real browsers. The tests run in order and build on each other. */
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Browser, Page } from 'playwright-core'
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { axeFindings } from '../kit/axe.ts'
+import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
+import { requires } from '../kit/requires.ts'
+import { press, type SocialUser, socialUser } from '../kit/social-browser.ts'
+import { shortExport } from '../screens/conversations.ts'
+
+const cleanup = new AsyncDisposableStack()
+let browser: Browser
+let ada: SocialUser
+let bo: SocialUser
+let cy: SocialUser
+beforeAll(async () => {
+  if (await chromiumMissing()) return
+  browser = cleanup.adopt(await launchChromium(), (one) => one.close())
+  ;[ada, bo, cy] = await Promise.all([
+    socialUser(cleanup, browser, 'ada'),
+    socialUser(cleanup, browser, 'bo'),
+    socialUser(cleanup, browser, 'cy'),
+  ])
+})
+afterAll(() => cleanup.disposeAsync())
+beforeEach((test) => requires(test, 'chromium'))
+
+const accessible = async (page: Page) => expect(await axeFindings(page)).toEqual([])
+const delivered = () => expect.poll(async () => (await ada.call('delivery.status', {})).pending).toBe(0)
+const feedOf = async (user: SocialUser) => (await user.call('feed.list', {})).items.map(({ text }) => text)
+async function compose(comment: string, audience: string) {
+  const dialog = ada.page.getByRole('dialog')
+  await dialog.getByRole('textbox', { name: 'Comment' }).fill(comment)
+  await dialog.getByRole('checkbox', { name: audience }).check()
+  return dialog
+}
+
+it('creates a profile, follows, and joins a circle', async () => {
+  await ada.go('Circles')
+  await ada.page.getByLabel('Display name').fill('Ada')
+  await ada.page.getByLabel('Username').fill('ada')
+  await press(ada.page, 'Create profile')
+  await ada.page.getByLabel('Circle name').fill('Travellers')
+  await press(ada.page, 'Create circle')
+  await bo.call('profile.set', { handle: 'bo', name: 'Bo' })
+  await cy.call('profile.set', { handle: 'cy', name: 'Cy' })
+  await cy.call('people.follow', { who: ada.address })
+
+  await bo.go('People')
+  await bo.page.getByLabel('Address').fill(ada.address)
+  await accessible(bo.page)
+  await press(bo.page, 'Find people')
+  await press(bo.page, 'Follow')
+  await expect.poll(async () => (await bo.call('people.list', {})).items).toMatchObject([{ following: 'accepted' }])
+
+  await ada.page.getByText('Add members').click()
+  await ada.page.getByLabel('Address').fill(bo.address)
+  await press(ada.page, 'Invite')
+  await bo.go('Circles')
+  await press(bo.page, 'Accept')
+  await bo.page.getByText('Your role: Member').waitFor()
+  await accessible(ada.page)
+})
+
+it('shares part of an import with the circle only, redacted and encrypted, and gets a reply', async () => {
+  const path = join(ada.machine.folder, 'conversations.json')
+  await writeFile(path, shortExport())
+  await ada.machine.done(['import', path])
+  const [hit] = (await ada.call('search.find', { q: 'Lisbon', role: ['assistant'] })).items
+  await ada.page.goto(`${ada.node.origin}/c/${hit?.conversation?.id}`)
+  await ada.page.locator('article').filter({ hasText: 'Lisbon.' }).press('x')
+  await press(ada.page.getByRole('toolbar').last(), 'Share')
+  const dialog = await compose('Questions to ada@mail.example.org', 'Travellers')
+  await dialog.getByRole('region').getByText('Questions to [redacted email]').waitFor()
+  await accessible(ada.page)
+  await press(dialog, 'Share')
+  await press(dialog, 'Done')
+
+  await bo.go('Feed')
+  await bo.page.getByRole('article').getByText('Lisbon.').waitFor()
+  expect(await feedOf(bo)).toEqual([`${hit?.conversation?.title}\n\nQuestions to [redacted email]\n\nLisbon.`])
+  await accessible(bo.page)
+  await bo.go('Reply')
+  await bo.page.getByRole('textbox', { name: 'Your reply' }).fill('Take the tram')
+  await press(bo.page, 'Send')
+  await ada.go('Notifications')
+  await ada.go('Bo replied')
+  await ada.page.getByRole('heading', { name: 'Post' }).waitFor()
+  await ada.page.getByText('Take the tram').waitFor()
+
+  await delivered()
+  expect(await feedOf(cy)).toEqual([])
+  const traffic = ada.traffic() + bo.traffic() + cy.traffic()
+  expect(traffic).toContain('POST /inbox')
+  expect(traffic).not.toMatch(/Lisbon|Questions to|Take the tram|Travellers/)
+})
+
+it('holds a share until consent is given, and removes it when consent is withdrawn', async () => {
+  await ada.go('Feed')
+  await press(ada.page, 'New post')
+  const dialog = await compose(`Planned with @${cy.address}`, 'Travellers')
+  await dialog.getByText('Cy will see this').waitFor()
+  await press(dialog, 'Share')
+  await dialog.getByText('Waiting for consent').waitFor()
+  await press(dialog, 'Done')
+  await cy.go('Notifications')
+  await cy.page.getByRole('button', { name: 'Give consent' }).waitFor()
+  await accessible(cy.page)
+  await delivered()
+  expect(await feedOf(bo)).toHaveLength(1)
+
+  await bo.go('Feed')
+  await press(cy.page, 'Give consent')
+  await bo.page.getByText('Planned with').waitFor()
+  await press(cy.page, 'Withdraw consent')
+  await bo.page.getByText('Planned with').waitFor({ state: 'detached' })
+})
+
+it('shows a link share to a visitor without an account, until it is revoked', async () => {
+  await press(ada.page, 'New post')
+  const dialog = await compose('Packing list', 'Anyone with the link')
+  await press(dialog, 'Share')
+  const link = await dialog.getByRole('textbox', { name: 'Link' }).inputValue()
+  await press(dialog, 'Done')
+  const visitor = await browser.newPage()
+  expect((await visitor.goto(link))?.headers()['x-robots-tag']).toContain('noindex')
+  await visitor.getByText('Packing list').waitFor()
+  await accessible(visitor)
+  for (const secret of ['Packing list', new URL(link).hash.slice(1)]) expect(ada.traffic().includes(secret)).toBe(false)
+
+  await ada.go('My shares')
+  await ada.go('Packing list')
+  await press(ada.page, 'Revoke')
+  await press(ada.page.getByRole('alertdialog'), 'Revoke')
+  await ada.page.getByText('Revoked', { exact: true }).waitFor()
+  await visitor.reload()
+  await visitor.getByText('This link has expired').waitFor()
+})
