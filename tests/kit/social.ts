@@ -10,7 +10,6 @@ import type { OutboundAdapters } from '../../node-core/app/outbound.ts'
 import type { NodeClient } from '../../node-core/bin/client/client.ts'
 import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
 import { readConfig, type Settings } from '../../node-core/config.ts'
-import { api } from '../../node-core/contract/api/index.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import type { Keychain } from '../../node-core/ports/keychain.ts'
 import { isLoopbackHost } from '../../node-core/ports/web.ts'
@@ -65,8 +64,7 @@ export async function socialNode({ handle, settings, outbound, prepare, setup }:
   const { host } = new URL(url)
   const client = (account: Did = did): NodeClient => inProcessClient(node, account)
   const call: NodeClient['call'] = (name, input, signal) => client().call(name, input, signal)
-  if (handle && 'profile.set' in api) await call('profile.set' as never, { handle } as never)
-  else if (handle) await node.context.records(did).update((batch) => node.delivery.activate(batch, did))
+  if (handle) await call('profile.set', { handle })
 
   return {
     ...{ did, url, host, data, errors, client, call, stop, close },

@@ -1,0 +1,87 @@
+import { expect, it } from 'vitest'
+import { fakeClock } from '../../../tests/kit/clock.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import { DAY, HOUR } from './encoding.ts'
+import { createQueue } from './queue.ts'
+import { sweepStatements } from './tables.ts'
+import type { Tasks } from './tasks.ts'
+
+/** A queue whose time and background work the test controls. Recipients are `name@host`; those starting with "dead" fail. */
+function manualQueue({ reader, writer, keys, account, random }: TestStore) {
+  let now = fakeClock().now()
+  const waiting: (() => Promise<void>)[] = []
+  const timers = new Map<string, () => Promise<void>>()
+  const tried: string[] = []
+  const tasks: Tasks = {
+    signal: new AbortController().signal,
+    run: (_key, work) => void waiting.push(work),
+    later: (key, _delay, work) => void timers.set(key, work),
+    async stop() {},
+  }
+  const context = {
+    reader,
+    writer,
+    random,
+    keysOf: () => keys,
+    accountOf: () => account,
+    accounts: () => [account],
+    clock: { now: () => now },
+  }
+  const queue = createQueue(context as unknown as FeatureContext, {
+    tasks,
+    progressed() {},
+    async attempt(_account, _message, to) {
+      tried.push(to)
+      if (to.startsWith('dead')) throw new VivimError('peer-unreachable')
+      return true
+    },
+  })
+  queue.start()
+  return {
+    add: (...recipients: string[]) =>
+      queue.add(
+        account.did,
+        recipients.map((to) => ({ key: to, time: now++, targets: [{ to, type: 'test', host: to.split('@')[1] ?? '' }] })),
+      ),
+    /** Returns the recipients that were tried. */
+    async pass(milliseconds: number): Promise<string[]> {
+      now += milliseconds
+      for (const work of timers.values()) await work()
+      for (const work of waiting.splice(0)) await work()
+      return tried.splice(0).sort()
+    },
+  }
+}
+const counts = (store: TestStore) => store.reader.get('SELECT count(*) AS total, count(due) AS pending FROM delivery_queue')
+
+it('probes a failing host once per wait, and lets no address starve the others', async () => {
+  await using store = await testStore()
+  const { add, pass } = manualQueue(store)
+  await add('dead@a', 'one@a', 'one@b')
+  expect(await pass(0)).toEqual(['dead@a', 'one@b'])
+  await add('two@a')
+  expect(await pass(500)).toEqual([])
+  expect(await pass(1000)).toEqual(['dead@a', 'one@a', 'two@a'])
+})
+
+it('gives up after two weeks, but not at the first failure after a long sleep', async () => {
+  await using store = await testStore()
+  const { add, pass } = manualQueue(store)
+  await add('dead1@a', 'dead2@a')
+  await pass(15 * DAY)
+  expect(await counts(store)).toEqual({ total: 2, pending: 2 })
+  for (let n = 0; n < 12; n++) await pass(2 * HOUR)
+  expect(await counts(store)).toEqual({ total: 2, pending: 0 })
+})
+
+it('keeps bounded, expiring state for more than 100,000 failing inboxes', async () => {
+  await using store = await testStore()
+  const sql = `WITH RECURSIVE n (i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 105000)
+    INSERT INTO delivery_queue SELECT 1, 'm', CAST(i AS BLOB), CAST(i AS BLOB), x'00', i, 1, 1, 'peer-unreachable' FROM n`
+  await store.writer.execute([{ sql, parameters: [] }, ...sweepStatements(1, DAY)])
+  expect(await counts(store)).toEqual({ total: 100_000, pending: 50_000 })
+  await store.writer.execute(sweepStatements(1, 22 * DAY))
+  expect(await counts(store)).toEqual({ total: 50_000, pending: 50_000 })
+})

@@ -1,0 +1,55 @@
+/** Removes one member of a large circle, until every other member's new key is encrypted, signed and handed to a transport. */
+import { hpkeSeal } from '../../node-core/crypto/hpke.ts'
+import { mergeMembers } from '../../node-core/features/circles/rules.ts'
+import { circles, rosterHash } from '../../node-core/features/circles/store.ts'
+import { settled, socialNode } from '../kit/social.ts'
+import { stranger } from '../kit/strangers.ts'
+import { median, printFigures } from './kit/figures.ts'
+import { readOptions } from './kit/options.ts'
+
+const TARGET = 1.5
+const WARM_UP = 2
+const { size, rounds } = readOptions({ size: 500, seed: 1, rounds: 5 })
+await using node = await socialNode({ handle: 'owner' })
+let sent = (): void => {}
+node.delivery.addTransport({ name: 'counter', reaches: () => true, send: async () => void sent() })
+const contacts = await Promise.all(
+  Array.from({ length: size + rounds + WARM_UP }, () => node.delivery.learn(node.did, stranger().card.bytes)),
+)
+const { id: circle } = await node.call('circles.create', { name: 'Large' })
+await node.context.records(node.did).update(async (batch) => {
+  const stored = await batch.get(circles, circle)
+  if (!stored) throw new Error('The circle is missing.')
+  const members = mergeMembers(
+    stored.members,
+    contacts.map(({ account }) => ({ id: account, role: 'member', state: 'active', version: 1, since: 1 })),
+  )
+  batch.put(circles, circle, { ...stored, members, epoch: { ...stored.epoch, roster: rosterHash(members) } })
+})
+
+const rotations: number[] = []
+const bare: number[] = []
+while (contacts.length > size) {
+  const done = Promise.withResolvers<void>()
+  let left = contacts.length
+  sent = () => void (--left === 0 && done.resolve())
+  let started = performance.now()
+  await node.call('circles.remove', { circle, who: contacts.pop()?.account ?? '' })
+  await done.promise
+  rotations.push(performance.now() - started)
+  await settled(node)
+  started = performance.now()
+  for (const { key } of contacts) await hpkeSeal('envelope', '', new Uint8Array(32), key)
+  bare.push(performance.now() - started)
+}
+const [ours, limit] = [median(rotations.slice(WARM_UP)), median(bare.slice(WARM_UP))]
+printFigures({
+  name: 'share',
+  size,
+  unit: 'ms',
+  ours,
+  limit,
+  target: `≤ ${TARGET}× one bare HPKE seal per member, in sequence`,
+  ok: ours <= TARGET * limit,
+  details: {},
+})

@@ -1,0 +1,36 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
+import { expect, it } from 'vitest'
+import { txtLookup } from '../../node-core/adapters/web/dns.ts'
+import { echo, messagingNode } from '../kit/messaging.ts'
+import { patient } from '../kit/paired-nodes.ts'
+import { requires } from '../kit/requires.ts'
+
+it('finds an account by its domain’s TXT record in dnsmasq', async (context) => {
+  await requires(context, 'dnsmasq')
+  await using bob = await messagingNode({ handle: 'bob' })
+  const probe = createServer().listen(0, '127.0.0.1')
+  await once(probe, 'listening')
+  const { port } = probe.address() as AddressInfo
+  await once(probe.close(), 'close')
+  using _dnsmasq = spawn(
+    '/usr/sbin/dnsmasq',
+    [
+      ...['--no-daemon', '--conf-file=/dev/null', '--no-resolv', '--no-hosts', '--local=/example/'],
+      ...['--bind-interfaces', '--listen-address=127.0.0.1', `--port=${port}`],
+      // The comma splits the record into two strings.
+      `--txt-record=_vivim_pds.bob.example,did=${bob.did};p,ds=${bob.url}`,
+      '--txt-record=_vivim_pds.bob.example,unrelated',
+    ],
+    { stdio: 'ignore' },
+  )
+  const txt = txtLookup([`127.0.0.1:${port}`])
+  await expect.poll(() => txt('_vivim_pds.bob.example'), patient).toHaveLength(2)
+
+  await using alice = await messagingNode({ handle: 'alice', outbound: { txt } })
+  expect(await alice.resolve('bob.example')).toEqual({ id: bob.did })
+  expect(await alice.delivery.request(alice.did, bob.did, echo, 'found')).toBe('found')
+  await expect(alice.resolve('nobody.example')).rejects.toMatchObject({ code: 'not-found' })
+  expect(await alice.resolve('bob@bob.example')).toEqual({ id: bob.did, handle: bob.address })
+})

@@ -1,0 +1,167 @@
+/** A forged, replayed, oversized or malformed envelope gets a named 4xx error and changes nothing. */
+import { randomUUID } from 'node:crypto'
+import fc from 'fast-check'
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { isVivimError } from '../../node-core/contract/errors.ts'
+import { DAY, fromText, toCbor, toText } from '../../node-core/network/delivery/encoding.ts'
+import { openReply, type Payload, sealEnvelope } from '../../node-core/network/delivery/envelope.ts'
+import { addProof, type Signer } from '../../node-core/network/delivery/proof.ts'
+import { echo, type MessagingNode, messagingNode, text } from '../kit/messaging.ts'
+import { sized, testSeed } from '../kit/soak.ts'
+import { newKey, stranger } from '../kit/strangers.ts'
+import { type StubHost, stubHost } from '../kit/stub-host.ts'
+
+let node: MessagingNode
+let web: StubHost
+const sender = stranger()
+beforeAll(async () => {
+  web = await stubHost()
+  node = await messagingNode({ handle: 'bob', outbound: web.outbound })
+})
+beforeEach(() => void node.received.splice(0))
+afterAll(async () => {
+  await node.close()
+  web.close()
+  expect(node.errors).toEqual([])
+})
+
+async function envelope(from: Signer = sender, changes: Partial<Payload> = {}, now = Date.now()) {
+  const payload = { id: randomUUID(), type: text.type, time: now, body: toCbor('secret words'), ...changes }
+  return JSON.parse((await sealEnvelope(from, await node.delivery.card(node.did), payload, now)).toString())
+}
+const signedAgain = ({ proof: _, ...document }: Record<string, unknown>, by = sender) => addProof(document, by, Date.now())
+const bytesOf = (json: unknown): Buffer => Buffer.from(JSON.stringify(json))
+function flipped(bytes: Uint8Array, at: number): Uint8Array {
+  return Uint8Array.from(bytes, (byte, n) => (n === at ? byte ^ (1 << (at % 8)) : byte))
+}
+async function post(body: unknown, type = 'application/activity+json', path = '/inbox'): Promise<string> {
+  const response = await fetch(node.url + path, {
+    method: 'POST',
+    headers: { 'content-type': type },
+    body: typeof body === 'string' ? body : JSON.stringify(body),
+  })
+  return response.ok ? `${response.status}` : `${response.status} ${((await response.json()) as { code: string }).code}`
+}
+const receive = (bytes: Uint8Array): Promise<unknown> =>
+  node.delivery.receive(bytes).then(
+    () => 'accepted',
+    (error) => (isVivimError(error) && error.status < 500 ? 'refused' : error),
+  )
+const rowCounts = () =>
+  Promise.all(
+    ['event', 'delivery_seen', 'delivery_contact'].map((table) => node.context.reader.get(`SELECT count(*) FROM ${table}`)),
+  )
+
+it('handles a message once, even if copies race or arrive after a restart', async () => {
+  const message = await envelope(sender, {}, Date.now() - 20 * DAY)
+  expect((await Promise.all([post(message), post(message)])).sort()).toEqual(['202', '409 envelope-replayed'])
+  await node.stop()
+  await node.start()
+  await expect(node.delivery.receive(bytesOf(message))).rejects.toMatchObject({ code: 'envelope-replayed' })
+  expect(node.received).toEqual(['secret words'])
+})
+
+it('hides the content, its type and its exact size', async () => {
+  const [short, long] = [await envelope(), await envelope(sender, { body: toCbor('x'.repeat(800)) })]
+  expect(JSON.stringify(short) + fromText(short.object.content.slice(10))).not.toMatch(/secret words|test\.text/)
+  expect(short.object.content.length).toBe(long.object.content.length)
+})
+
+it('refuses forgeries, stores nothing of them and fetches nothing for them', async () => {
+  const before = await rowCounts()
+  const [valid, other] = [await envelope(), stranger()]
+  const forgeries = {
+    'added property': { ...valid, extension: 1 },
+    'changed context': { ...valid, '@context': ['https://good.example/context'] },
+    'stripped proof': { ...valid, proof: undefined },
+    'linked data signature': { ...valid, proof: undefined, signature: { ...valid.proof, type: 'RsaSignature2017' } },
+    'key URL': { ...valid, proof: { ...valid.proof, verificationMethod: 'https://good.example/key' } },
+    'another account’s signature': signedAgain(valid, other),
+    'a key that is not the card’s': await envelope({ ...sender, key: newKey() }),
+    'a grant from another root': await envelope(stranger({ account: sender.card.account })),
+    'a device that may not share': await envelope(stranger({}, { capabilities: ['read', 'write'] })),
+    'a made-up revocation': await envelope(stranger({ revocations: [{ envelope: toCbor({}), chunk: toCbor({}) }] })),
+  }
+  for (const [name, forged] of Object.entries(forgeries)) expect(await post(forged), name).toBe('403 proof-invalid')
+  expect(await post(signedAgain({ ...valid, actor: other.card.account }, other))).toBe('400 envelope-invalid')
+  expect(await post(signedAgain({ ...valid, to: [other.card.account] }))).toBe('421 not-home')
+  expect(await post(await envelope(stranger({}, { expires: 1 })))).toBe('422 record-expired')
+  expect(await post(await envelope(stranger({ term: Date.now() + DAY })))).toBe('422 record-expired')
+  for (const days of [-31, 1])
+    expect(await post(await envelope(sender, {}, Date.now() + days * DAY))).toBe('400 envelope-expired')
+  expect([await rowCounts(), node.received, web.dialed]).toEqual([before, [], []])
+})
+
+it('refuses malformed and oversized input', async () => {
+  for (const body of ['', '{', '[]', 'null', `{"a":${'['.repeat(50_000)}${']'.repeat(50_000)}}`])
+    expect(await post(body)).toBe('400 bad-request')
+  expect(await post('{}', 'text/plain')).toBe('415 unsupported-media-type')
+  expect(await post('{}', 'application/json', '/.well-known/vivim/handshake')).toBe('400 bad-request')
+  await expect(node.delivery.receive(Buffer.alloc(2 ** 20 + 1))).rejects.toMatchObject({ code: 'too-large' })
+  for (const changes of [{ body: toCbor(7) }, { body: Buffer.alloc(100_000, 0x81) }, { type: 'test.unknown' }])
+    expect(await post(await envelope(sender, changes))).toBe('400 envelope-invalid')
+  expect(await post(await envelope(), 'application/ld+json; profile="https://www.w3.org/ns/activitystreams"')).toBe('202')
+})
+
+it('fails closed on a flipped bit in the envelope, the card or the ciphertext', async () => {
+  const valid = await envelope()
+  const [whole, sealed, step] = [bytesOf(valid), fromText(valid.object.content.slice(10)), sized(13, 1)]
+  const everyFlip = (bytes: Uint8Array) => [...bytes.keys()].filter((at) => at % step === 0).map((at) => flipped(bytes, at))
+  const damaged = [
+    ...everyFlip(whole),
+    ...everyFlip(sender.card.bytes).map((bytes) => bytesOf(signedAgain(valid, { ...sender, card: { ...sender.card, bytes } }))),
+    ...everyFlip(sealed).map((bytes) =>
+      bytesOf(signedAgain({ ...valid, object: { ...valid.object, content: `encrypted:${toText(bytes)}` } })),
+    ),
+  ]
+  for (const bytes of damaged) expect(await receive(bytes)).toBe('refused')
+  expect(await receive(whole)).toBe('accepted')
+})
+
+it('answers a request once, with a reply that cannot be altered', async () => {
+  const replyKey = Buffer.alloc(32, 1)
+  const request = await envelope(sender, { type: echo.type, replyKey })
+  const reply = (await node.delivery.receive(bytesOf(request))) ?? new Uint8Array()
+  expect(openReply(replyKey, reply)).toHaveProperty('body')
+  expect(() => openReply(replyKey, flipped(reply, 500))).toThrow('could not be decrypted')
+  expect(await post(request)).toBe('409 envelope-replayed')
+  expect(await post(await envelope(sender, { type: echo.type, replyKey }, Date.now() - DAY))).toBe('400 envelope-expired')
+})
+
+it('accepts or refuses arbitrary signed values, and never fails', async () => {
+  const valid = await envelope()
+  const fields = fc.constantFrom(...Object.keys(valid), 'urls', 'grants', 'roots', 'key', 'revocations', 'time', 'replyKey')
+  const values = fc.oneof(
+    fc.jsonValue({ maxDepth: 2 }).map((value) => JSON.parse(JSON.stringify(value))),
+    fc.uint8Array(),
+  )
+  await fc.assert(
+    fc.asyncProperty(fields, values, async (field, value) => {
+      const changes = { [field]: value }
+      const inputs = [
+        { ...valid, ...changes },
+        signedAgain({ ...valid, ...changes }),
+        await envelope(stranger(changes)),
+        await envelope(sender, changes),
+      ]
+      for (const input of inputs) expect(['accepted', 'refused']).toContain(await receive(bytesOf(input)))
+    }),
+    { seed: testSeed, numRuns: sized(60, 3000) },
+  )
+})
+
+it('applies filters and domain rules, and does not take a card’s word for its host', async () => {
+  const refused = stranger()
+  node.delivery.addFilter(({ peer }) => peer !== refused.card.account)
+  expect(await post(await envelope(refused))).toBe('403 forbidden')
+
+  const [member, impostor] = [stranger({ urls: ['https://good.example'] }), stranger({ urls: ['https://good.example'] })]
+  await node.call('domains.set', { domain: 'good.example', rule: 'block' })
+  expect(await post(await envelope(member))).toBe('403 domain-blocked')
+  await node.call('domains.set', { domain: 'good.example', rule: 'allow' })
+  web.responses.set(`good.example/actor/${member.card.account}/did.json`, { json: { alsoKnownAs: [member.card.account] } })
+  expect(await post(await envelope(member))).toBe('202')
+  expect(await post(await envelope(sender))).toBe('403 domain-blocked')
+  for (let n = 0; n < 3; n++) expect(await post(await envelope(impostor))).toBe('421 not-home')
+  expect(web.requests.filter((target) => target.includes(impostor.card.account))).toHaveLength(1)
+})

@@ -1,0 +1,157 @@
+/** Discovery, domain rules, rate limits and diagnosis, on a node that is set up as on the internet. */
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { toText } from '../../node-core/network/delivery/encoding.ts'
+import type { Contact } from '../../node-core/network/delivery/index.ts'
+import { echo, type MessagingNode, messagingNode, text } from '../kit/messaging.ts'
+import { patient } from '../kit/paired-nodes.ts'
+import { stranger } from '../kit/strangers.ts'
+import { type StubHost, stubHost } from '../kit/stub-host.ts'
+
+let node: MessagingNode
+let web: StubHost
+beforeAll(async () => {
+  web = await stubHost()
+  const settings = {
+    allowLoopbackPeers: false,
+    directories: ['https://other.example'],
+    rateLimit: 3,
+    trustedProxies: ['127.0.0.1'],
+  }
+  node = await messagingNode({ handle: 'alice', outbound: web.outbound, settings })
+})
+beforeEach(() => {
+  web.responses.clear()
+  web.requests.length = 0
+  node.delivery.setPublicUrl('https://self.example')
+})
+afterAll(async () => {
+  await node.close()
+  web.close()
+})
+
+const serveLink = (href: string) =>
+  web.responses.set('good.example/.well-known/webfinger', {
+    json: { links: [7, { rel: 'self', type: 'application/activity+json', href }] },
+  })
+const serveCard = (host: string, account: string, { bytes }: Contact) =>
+  web.responses.set(`${host}/.well-known/vivim/contacts/${account}`, { json: { card: toText(bytes) } })
+const codeOf = (work: Promise<unknown>) =>
+  work.then(
+    () => 'ok',
+    ({ code }) => code,
+  )
+
+it('neither sends nor serves anything without a public URL or a network mode', async () => {
+  node.delivery.setPublicUrl(undefined)
+  const { account } = await node.delivery.learn(node.did, stranger({ urls: ['https://good.example'] }).card.bytes)
+  const id = await node.send('waits', account)
+  await expect.poll(async () => (await node.status()).items, patient).toMatchObject([{ state: 'pending', error: 'network-off' }])
+  for (const who of ['bob@good.example', 'good.example', stranger().card.account])
+    expect(await codeOf(node.resolve(who))).toBe('network-off')
+  for (const path of ['', `/contacts/${node.did}`]) expect((await fetch(`${node.url}/.well-known/vivim${path}`)).status).toBe(404)
+  expect((await fetch(`${node.url}/inbox`, { method: 'POST' })).status).toBe(421)
+  expect(web.dialed).toEqual([])
+  await node.context.records(node.did).update((batch) => node.delivery.cancel(batch, id))
+})
+
+it('resolves a handle to a DID only if the card is that account’s and names the host', async () => {
+  const [{ card }, { card: elsewhere }] = [
+    stranger({ urls: ['https://good.example'] }),
+    stranger({ urls: ['https://other.example'] }),
+  ]
+  serveLink(`https://good.example/actor/${elsewhere.account}`)
+  for (const served of [card, elsewhere]) {
+    serveCard('good.example', elsewhere.account, served)
+    expect(await codeOf(node.resolve('bob@good.example'))).toBe('not-found')
+    expect(await node.delivery.contact(node.did, served.account)).toBeUndefined()
+  }
+  serveLink(`https://good.example/actor/${card.account}`)
+  serveCard('good.example', card.account, card)
+  for (const who of ['@bob@GOOD.example', 'https://good.example/@bob'])
+    expect(await node.resolve(who)).toEqual({ id: card.account, handle: 'bob@good.example' })
+  serveLink('https://good.example/users/bob')
+  expect((await node.resolve('bob@good.example')).id).toBe('https://good.example/users/bob')
+})
+
+it('refuses WebFinger links to private addresses or other schemes, and malformed names', async () => {
+  for (const [href, code] of [
+    ['https://private.example/a', 'forbidden'],
+    ['data:application/json,{}', 'bad-request'],
+    [node.url, 'bad-request'],
+  ] as const) {
+    serveLink(href)
+    expect(await codeOf(node.resolve('bob@good.example'))).toBe(code)
+  }
+  expect(web.dialed.filter((host) => host !== 'good.example')).toEqual([])
+  for (const who of ['', 'bob', 'a@b@good.example', 'did:key:z6', (await node.invite()).slice(0, -20)])
+    expect(await codeOf(node.resolve(who)), who).toBe('bad-request')
+})
+
+it('finds a DID in a directory', async () => {
+  const { card } = stranger()
+  expect(await codeOf(node.resolve(card.account))).toBe('not-found')
+  serveCard('other.example', card.account, card)
+  expect(await node.resolve(card.account)).toEqual({ id: card.account })
+})
+
+it('sends no envelope to a server that cannot prove the instance key', async () => {
+  const { account, instance } = await node.delivery.learn(node.did, stranger({ urls: ['https://good.example'] }).card.bytes)
+  web.responses.set('good.example/.well-known/vivim', { json: { instance, nonce: 'n' } })
+  web.responses.set('good.example/.well-known/vivim/handshake', { json: { signature: 'A'.repeat(86) } })
+  expect(await codeOf(node.delivery.request(node.did, account, echo, 'private'))).toBe('peer-unreachable')
+  expect(web.requests).toContain('good.example/.well-known/vivim/handshake')
+  expect(web.requests).not.toContain('good.example/inbox')
+})
+
+it('imports Mastodon’s block lists, and applies them to subdomains and redirects', async () => {
+  const csv = [
+    '\ufeff#domain,#severity,#reject_media,#reject_reports,#public_comment,#obfuscate',
+    'Spam.example,suspend,true,true,"spam, ""lots""",false',
+    'quiet.example,silence,false,false,,false',
+    'hi**en.example,suspend,false,false,,true',
+  ].join('\r\n')
+  expect(await node.call('domains.import', { csv })).toEqual({ imported: 1, skipped: 2 })
+  expect(await node.call('domains.import', { csv: 'bücher.example\n' })).toEqual({ imported: 1, skipped: 0 })
+  expect(await codeOf(node.call('domains.import', { csv: 'new.example\n"open' }))).toBe('bad-request')
+  const { items, next } = await node.call('domains.list', { limit: 1 })
+  expect(items).toEqual([{ domain: 'spam.example', rule: 'block', comment: 'spam, "lots"' }])
+  expect((await node.call('domains.list', { cursor: next ?? undefined })).items).toMatchObject([
+    { domain: 'xn--bcher-kva.example' },
+  ])
+  expect(['a.SPAM.example:8443', 'spam.example.', 'notspam.example'].map(node.delivery.allowsHost)).toEqual([false, false, true])
+  web.responses.set('good.example/.well-known/webfinger', { status: 302, headers: { location: 'https://spam.example/' } })
+  expect(await codeOf(node.resolve('bob@good.example'))).toBe('domain-blocked')
+})
+
+it('limits each client behind a proxy and each sending host, but not this machine', async () => {
+  const get = (from?: string) =>
+    fetch(`${node.url}/.well-known/vivim/contacts/${node.did}`, { headers: from ? { 'x-forwarded-for': from } : {} })
+  const accept = (from: string) => codeOf(node.delivery.accept(text, { account: node.did, from, id: 'id', time: 1, body: '' }))
+  for (const n of [1, 2, 3, 4]) {
+    const response = await get(`192.0.2.${n}, 2001:db8::${n}`)
+    expect([response.status, Number(response.headers.get('retry-after')) > 1]).toEqual(n > 3 ? [429, true] : [200, false])
+    expect((await get()).status).toBe(200)
+    const signIn = await fetch(`${node.url}/api/v1/auth/link`, { method: 'POST', headers: { 'x-forwarded-for': '2001:db8::1' } })
+    expect(signIn.status).toBe(n > 3 ? 429 : 400)
+    expect(await accept(`https://good.example/users/${n}`)).toBe(n > 3 ? 'too-many-requests' : 'ok')
+  }
+  expect([(await get('192.0.2.1')).status, await accept('https://other.example/users/1')]).toEqual([200, 'ok'])
+})
+
+it('diagnoses each fault, with a remedy', async () => {
+  const faults = async (host: string) =>
+    (await node.call('delivery.diagnose', { host })).checks.filter(({ remedy }) => remedy).map(({ name }) => name)
+  await node.call('domains.set', { domain: 'blocked.example', rule: 'block' })
+  expect(await faults('blocked.example')).toEqual(['domain'])
+  expect(await faults('unknown.example')).toEqual(['connection'])
+  expect(await faults('wrong-name.example')).toEqual(['certificate'])
+  serveLink('https://good.example/bob')
+  web.responses.set('good.example/inbox', { status: 401 })
+  expect(await faults('bob@good.example')).toEqual([])
+  web.responses.set('good.example/.well-known/vivim', {
+    status: 404,
+    headers: { date: new Date(Date.now() - 600_000).toUTCString() },
+  })
+  web.responses.set('good.example/.well-known/webfinger', { json: '<html>' }).set('good.example/inbox', { status: 502 })
+  expect(await faults('good.example')).toEqual(['clock', 'webfinger', 'inbox'])
+})

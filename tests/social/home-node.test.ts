@@ -1,0 +1,135 @@
+/** One account on several nodes: concurrent keys, promotion, revocation and restore. The tests build on each other. */
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
+import { joinStore } from '../../node-core/app/join.ts'
+import { restoreBackup } from '../../node-core/app/restore/restore.ts'
+import { echo, type MessagingNode, messagingNode, text } from '../kit/messaging.ts'
+import { patient } from '../kit/paired-nodes.ts'
+import { settled } from '../kit/social.ts'
+
+const machine = { clock: systemClock, random: systemRandom, device: { name: 'server', kind: 'server' } } as const
+let laptop: MessagingNode
+let server: MessagingNode
+let bob: MessagingNode
+beforeAll(async () => {
+  ;[laptop, bob] = await Promise.all([messagingNode({}), messagingNode({ handle: 'bob' })])
+  const { pairing, link } = await laptop.call('pairings.create', {})
+  const user = {
+    wait: () => setTimeout(20),
+    agree: async () => false,
+    onProgress() {},
+    onFingerprint: (fingerprint: string) => void laptop.call('pairings.confirm', { pairing, fingerprint }),
+  }
+  server = await messagingNode({
+    prepare: (data, keychain) =>
+      joinStore(
+        data,
+        { url: laptop.url + link, code: undefined },
+        { ...machine, ...user, keychain },
+        new AbortController().signal,
+      ),
+  })
+})
+afterAll(() => Promise.all([laptop, server, bob].map((node) => node.close())))
+
+const homes = () => Promise.all([laptop, server].map(({ delivery, did }) => delivery.isHome(did)))
+const knownToBob = () => bob.delivery.contact(bob.did, laptop.did)
+const pointsAt = (node: MessagingNode) => expect.poll(async () => (await knownToBob())?.urls, patient).toEqual([node.url])
+/** Without deduplication, a message that was sent again would show. */
+const forgetSeen = () => bob.context.writer.execute([{ sql: 'DELETE FROM delivery_seen', parameters: [] }])
+
+it('writes and serves nothing for an account without a profile', async () => {
+  expect(await laptop.context.reader.all("SELECT 1 FROM event WHERE type LIKE 'social.%'")).toEqual([])
+  expect((await fetch(`${laptop.url}/.well-known/vivim`)).status).toBe(404)
+  await expect(laptop.invite()).rejects.toMatchObject({ code: 'profile-needed' })
+})
+
+it('keeps both keys that two nodes create apart, and redirects senders to the one home node', async () => {
+  const activate = ({ context, delivery, did }: MessagingNode) =>
+    context.records(did).update((batch) => delivery.activate(batch, did))
+  await server.stop()
+  await activate(laptop)
+  await bob.resolve(await laptop.invite())
+  const sealed = await bob.delivery.seal(bob.did, laptop.did, '', Uint8Array.of(1))
+  await laptop.stop()
+  await server.start()
+  await activate(server)
+  await laptop.start()
+  server.node.syncNow()
+  await expect.poll(homes, patient).toEqual([false, true])
+  await expect.poll(() => server.delivery.open(server.did, '', sealed), patient).toHaveLength(1)
+  await bob.send('to the old address', laptop.did)
+  await settled(bob)
+  expect([laptop.received, server.received]).toEqual([[], ['to the old address']])
+})
+
+it('sends another node’s messages from the home node, and lets a promoted node send only the rest', async () => {
+  await laptop.resolve(await bob.invite())
+  await laptop.send('history', bob.did)
+  expect(await laptop.delivery.request(laptop.did, bob.did, echo, 'asked')).toBe('asked')
+  await settled(laptop, server)
+  await pointsAt(server)
+  await forgetSeen()
+  await server.stop()
+  await laptop.send('waiting', bob.did)
+  expect(await laptop.call('delivery.set-home', {})).toMatchObject({ here: true })
+  await settled(laptop)
+  await pointsAt(laptop)
+  await server.start()
+  await expect.poll(homes, patient).toEqual([true, false])
+  expect(bob.received.splice(0)).toEqual(['history', 'waiting'])
+})
+
+it('rotates the key when a device is revoked, and contacts then refuse that device', async () => {
+  const { device } = server.context.accountOf(server.did)
+  const before = await knownToBob()
+  await server.stop()
+  await laptop.call('devices.revoke', { device })
+  await expect.poll(async () => (await knownToBob())?.key, patient).not.toEqual(before?.key)
+  await bob.resolve(await laptop.invite())
+  await laptop.stop()
+  await server.start()
+  const sealed = await bob.delivery.seal(bob.did, laptop.did, '', Uint8Array.of(1))
+  await expect(server.delivery.open(server.did, '', sealed)).rejects.toMatchObject({ code: 'envelope-invalid' })
+  await server.call('delivery.set-home', {})
+  await expect(server.delivery.request(server.did, bob.did, echo, 'stolen')).rejects.toMatchObject({ code: 'proof-invalid' })
+  await pointsAt(laptop)
+  await server.stop()
+  await laptop.start()
+})
+
+it('takes over after a restore without resending history, and shuts out the lost node by a new root key', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'vivim-backup-'))
+  onTestFinished(() => rm(folder, { recursive: true }))
+  await settled(laptop)
+  await forgetSeen()
+  await bob.stop()
+  await laptop.send('unsent', bob.did)
+  const statement = await laptop.delivery.sign(laptop.did, text, 'by the lost node')
+  const { phrase } = await laptop.call('account.phrase', {})
+  const { path } = await laptop.call('backups.create', { path: folder })
+  await laptop.stop()
+  await bob.start()
+  await using restored = await messagingNode({
+    prepare: (dataDirectory, keychain) => restoreBackup(path, { ...machine, dataDirectory, keychain, phrase }),
+  })
+  await pointsAt(restored)
+  await settled(restored)
+  expect(bob.received).toEqual(['unsent'])
+
+  const check = () =>
+    bob.delivery.verify(bob.did, text, statement).then(
+      () => 'valid',
+      ({ code }) => code,
+    )
+  expect(await check()).toBe('valid')
+  await restored.call('account.succeed', { phrase, keep: [] })
+  await expect.poll(check, patient).toBe('proof-invalid')
+  await bob.send('welcome back', laptop.did)
+  await settled(bob)
+  expect(restored.received).toEqual(['welcome back'])
+})

@@ -1,0 +1,179 @@
+import { readFile } from 'node:fs/promises'
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { setTimeout } from 'node:timers/promises'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
+import { joinStore } from '../../node-core/app/join.ts'
+import { openBox } from '../../node-core/contract/share-package.ts'
+import { circles, epochKeys } from '../../node-core/features/circles/store.ts'
+import { groupPurpose, postFetch, postGroup, postPiece, postView } from '../../node-core/features/sharing/messages.ts'
+import { shares } from '../../node-core/features/sharing/store.ts'
+import { circleOf, feedIds, follow, joinCircle, publish } from '../kit/feed.ts'
+import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+import { zipOf } from '../kit/zip.ts'
+
+const all = await Promise.all([socialNode({ handle: 'ada' }), socialNode({ handle: 'bo' }), socialNode({ handle: 'cy' })])
+const [ada, bo, cy] = all
+beforeAll(async () => {
+  for (const node of [bo, cy]) await follow(node, ada)
+})
+afterAll(() => Promise.all(all.map((node) => node.close())))
+
+const has = async (node: SocialNode, id: string) => (await feedIds(node)).includes(id)
+const reasonFor = async (node: SocialNode, share: string) =>
+  (await ada.call('shares.view-as', { share, who: node.did })).decisions.view.reason
+const succeeded = async (attempts: Promise<unknown>[]) =>
+  (await Promise.allSettled(attempts)).filter(({ status }) => status === 'fulfilled').length
+/** How many of the three requests that can yield a share's content succeed for `node`. */
+async function waysIn(node: SocialNode, id: string) {
+  const blob = (await ada.context.records(ada.did).get(shares, id))?.snapshot?.package.blob
+  if (!blob) throw new Error('no package')
+  const { request } = node.delivery
+  return succeeded([
+    request(node.did, ada.did, postFetch, { id }),
+    request(node.did, ada.did, postView, { id }),
+    request(node.did, ada.did, postPiece, { id, blob, offset: 0 }),
+  ])
+}
+
+it('sends exactly the preview: redacted, without system prompts or image metadata', async () => {
+  const photo = Buffer.concat([await readFile('resources/package/icons/32x32.png'), Buffer.from('GPS 38.7')])
+  const turn = (id: string, parent: string | null, role: string, ...parts: unknown[]) => ({
+    id,
+    parent,
+    message: { id, author: { role }, content: { content_type: 'multimodal_text', parts } },
+  })
+  const mapping = {
+    s: turn('s', null, 'system', 'Private instructions'),
+    a: turn('a', 's', 'user', { content_type: 'image_asset_pointer', asset_pointer: 'file-service://file-abc' }, 'What is this?'),
+    b: turn('b', 'a', 'assistant', 'A long answer. '.repeat(3000)),
+  }
+  const zip = await zipOf({
+    'conversations.json': [{ id: 'c', title: 'Mail jo@example.org', current_node: 'b', mapping }],
+    'file-abc-a.png': photo,
+  })
+  await ada.client().upload('imports.upload', { name: 'export.zip' }, Readable.from([zip]))
+  await expect.poll(async () => (await ada.call('conversations.list', {})).items).toHaveLength(1)
+  const items = (await ada.call('conversations.list', {})).items.map(({ id }) => id)
+  const { content, digest } = await ada.call('shares.preview', { items, comment: 'Look' })
+  await expect(publish(ada, 'Other text', { people: [bo.did] }, { items, digest })).rejects.toMatchObject({ code: 'conflict' })
+  const post = await publish(ada, 'Look', { people: [bo.did] }, { items, digest })
+  expect(await bo.call('posts.open', { post })).toEqual(content)
+  expect(content.title).toBe('Mail [redacted email]')
+  expect(JSON.stringify(content)).not.toContain('Private instructions')
+  const file = await buffer((await bo.client().download('posts.file', { post, index: 0 })).bytes)
+  expect([file.includes('IDAT'), file.includes('GPS')]).toEqual([true, false])
+})
+
+it('admits members only: not visitors, followers, other accounts, or members after expiry', async () => {
+  const id = await publish(ada, 'Members only', { circles: [await circleOf(ada, 'Access', [bo])] })
+  expect([await waysIn(bo, id), await waysIn(cy, id), await reasonFor(cy, id)]).toEqual([3, 0, 'not-in-audience'])
+  for (const path of [`/acu/${id}`, `/s/${id}/package`]) expect((await fetch(ada.url + path)).status).toBe(404)
+  const neighbour = ada.client((await ada.call('accounts.create', {})).did)
+  for (const attempt of [
+    () => neighbour.call('shares.get', { share: id }),
+    () => neighbour.call('shares.revoke', { share: id }),
+    () => neighbour.call('posts.open', { post: id }),
+  ])
+    await expect(attempt()).rejects.toMatchObject({ code: 'not-found' })
+  await ada.call('shares.edit', { share: id, policy: { expires: Date.now() + 1500 } })
+  await expect.poll(() => reasonFor(bo, id)).toBe('expired')
+  expect([await waysIn(bo, id), await has(bo, id)]).toEqual([0, false])
+})
+
+it('leaves a removed member with keys that open nothing new', async () => {
+  const circle = await circleOf(ada, 'Keys', [bo, cy])
+  const ciphertexts: Uint8Array[] = []
+  bo.delivery.on(postGroup, ({ body }) => void (body.circle === circle && ciphertexts.push(body.sealed)))
+  const before = await publish(ada, 'Before', { circles: [circle] })
+  const kept = await cy.context.records(cy.did).all(epochKeys, circle)
+  await ada.call('circles.remove', { circle, who: cy.did })
+  const after = await publish(ada, 'After', { circles: [circle] })
+  const opens = (sealed: Uint8Array) =>
+    succeeded(kept.map(({ value }) => openBox(value.key, groupPurpose(circle, ada.did), sealed)))
+  expect(await Promise.all(ciphertexts.map(opens))).toEqual([1, 0])
+  expect([await has(bo, after), await has(cy, after), await waysIn(cy, after), await waysIn(cy, before)]).toEqual([
+    true,
+    false,
+    0,
+    0,
+  ])
+})
+
+it.each([false, true])('gives a new member earlier shares only with history on (%s)', async (history) => {
+  const circle = await circleOf(ada, `History ${history}`, [], history)
+  const id = await publish(ada, 'Earlier', { circles: [circle] })
+  await joinCircle(ada, circle, bo)
+  expect([await has(bo, id), await waysIn(bo, id)]).toEqual([history, history ? 3 : 0])
+})
+
+it('enforces roles, and rotates a key by age', async () => {
+  const circle = await circleOf(ada, 'Roles', [bo])
+  const invite = () => bo.call('circles.invite', { circle, who: cy.address, role: 'viewer' })
+  await expect(invite()).rejects.toMatchObject({ code: 'forbidden' })
+  await ada.call('circles.set-role', { circle, who: bo.did, role: 'admin' })
+  await settled(...all)
+  await invite()
+  await settled(...all)
+  await cy.call('circles.accept', { circle })
+  await settled(...all)
+  expect(await has(cy, await publish(bo, 'From an admin', { circles: [circle] }))).toBe(true)
+  await expect(publish(cy, 'From a viewer', { circles: [circle] })).rejects.toMatchObject({ code: 'forbidden' })
+
+  const { epoch } = await ada.call('circles.get', { circle })
+  await ada.context.records(ada.did).update(async (batch) => {
+    const stored = await batch.get(circles, circle)
+    if (stored) batch.put(circles, circle, { ...stored, epoch: { ...stored.epoch, created: 0 } })
+  })
+  await expect.poll(async () => (await cy.call('circles.get', { circle })).epoch).toBe(epoch + 1)
+})
+
+it('counts simultaneous views against the limit', async () => {
+  const id = await publish(ada, 'Twice', { link: true, maxViews: 2 })
+  const responses = await Promise.all(Array.from({ length: 5 }, () => fetch(`${ada.url}/s/${id}/package`)))
+  expect(responses.map(({ status }) => status).sort()).toEqual([200, 200, 404, 404, 404])
+})
+
+it('releases nothing before consent, and asks again when the content changes', async () => {
+  const share = await publish(ada, 'Joint work', { people: [bo.did] }, { stakeholders: [cy.did] })
+  expect([await has(bo, share), await waysIn(bo, share)]).toEqual([false, 0])
+  await cy.call('consents.answer', { share, answer: 'granted' })
+  await expect.poll(() => has(bo, share)).toBe(true)
+  await ada.call('shares.edit', { share, comment: 'Something else' })
+  await settled(...all)
+  expect([await has(bo, share), await reasonFor(bo, share)]).toEqual([false, 'awaiting-consent'])
+})
+
+it('gives a new follower recent public posts', async () => {
+  const id = await publish(bo, 'Before you followed')
+  await follow(cy, bo)
+  await expect.poll(() => has(cy, id)).toBe(true)
+})
+
+it('converges on the stricter policy after two devices edit it offline', async () => {
+  const share = await publish(ada, 'Two devices', { people: [bo.did] })
+  const { pairing, link } = await ada.call('pairings.create', {})
+  const deps = {
+    ...{ clock: systemClock, random: systemRandom, device: { name: 'second', kind: 'desktop' as const } },
+    ...{ wait: () => setTimeout(50), agree: async () => false, onProgress() {} },
+    onFingerprint: (fingerprint: string) => void ada.call('pairings.confirm', { pairing, fingerprint }),
+  }
+  await using second = await socialNode({
+    prepare: (data, keychain) =>
+      joinStore(data, { url: ada.url + link, code: undefined }, { ...deps, keychain }, AbortSignal.timeout(60_000)),
+  })
+  await second.stop()
+  const expires = Date.now() + 86_400_000
+  await ada.call('shares.edit', { share, policy: { expires } })
+  await ada.stop()
+  await second.start()
+  await second.call('shares.edit', { share, policy: { people: [bo.did, cy.did], permissions: { save: false } } })
+  await ada.start()
+  for (const node of [ada, second])
+    await expect
+      .poll(async () => (await node.call('shares.list', {})).items[0]?.policy)
+      .toMatchObject({ people: [bo.did], expires, permissions: { save: false } })
+  await settled(ada)
+  expect(await has(cy, share)).toBe(false)
+})
