@@ -28,7 +28,7 @@ export function inputReader(method: Method): (parts: InputDeps) => Record<string
       if (entriesOf(query).length > 0) throw new VivimError('bad-request', 'This method does not accept query parameters.')
     }
     if (pathFields.length > 0) {
-      for (const [field, value] of entriesOf(params)) input[field] = value
+      for (const [field, value] of entriesOf(params)) input[field] = coercions.get(field)?.(value) ?? value
     }
     const last = headers['last-event-id']
     if (resumes && last !== undefined && input.lastEventId === undefined) input.lastEventId = last

@@ -183,7 +183,8 @@ export function createLog(parts: LogDeps): Log {
       'chunks' in change ? change.chunks : sealParts(account, change, signer.sealer, parts.random),
     )
     const bytes = ready.flat().reduce((sum, chunk) => sum + chunk.sealed.length, 0)
-    await assertWithinQuota(tx, account, bytes)
+    // An account at its quota must still be able to delete.
+    if (!changes.every(({ type }) => /[.-](deleted|erased|undone)$/.test(type))) await assertWithinQuota(tx, account, bytes)
     const current = await upToDateProjections(tx, account, parts.projections)
     const out: Appended[] = []
     let authority = false

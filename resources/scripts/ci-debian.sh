@@ -12,8 +12,8 @@ command -v google-chrome >/dev/null || ! grep -qx 'ID=debian' /etc/os-release ||
 # Other browser engines, and the TLS library that Electron uses. Ubuntu's CI runners include Firefox.
 packages="$packages xauth webkit2gtk-driver android-boringssl"
 command -v firefox >/dev/null || ! grep -qx 'ID=debian' /etc/os-release || packages="$packages firefox-esr"
-# A real ActivityPub server.
-packages="$packages snac2"
+# A real ActivityPub server, and a DNS server.
+packages="$packages snac2 dnsmasq-base"
 # NAT routers and STUN for the peer-to-peer tests.
 packages="$packages nftables coturn"
 

@@ -31,6 +31,7 @@ const requirements = {
   'firefox': async () => (has('firefox') ? undefined : 'no Firefox on this machine'),
   'webkit': async () => (has('WebKitWebDriver') && has('xvfb-run') ? undefined : 'no WebKitGTK driver or Xvfb on this machine'),
   'boringssl': async () => (has('bssl-tool') ? undefined : 'no BoringSSL tool on this machine'),
+  'dnsmasq': async () => (has('dnsmasq') ? undefined : 'no dnsmasq on this machine'),
   'snac': async () => (has('snac') ? undefined : 'no snac2 server on this machine'),
   'nat': async () => (has('nft') && has('turnserver') ? undefined : 'no nftables or coturn on this machine'),
   'kubo': async () => (has(kuboProgram) ? undefined : 'no kubo on this machine'),

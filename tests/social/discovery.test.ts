@@ -22,6 +22,7 @@ beforeAll(async () => {
 beforeEach(() => {
   web.responses.clear()
   web.requests.length = 0
+  web.dialed.length = 0
   node.delivery.setPublicUrl('https://self.example')
 })
 afterAll(async () => {

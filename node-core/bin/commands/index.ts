@@ -7,8 +7,10 @@ import { captureCommand } from './capture.ts'
 import { circleCommands } from './circles.ts'
 import { configCommands } from './config.ts'
 import { deleteCommand } from './delete.ts'
+import { deliveryCommands } from './delivery.ts'
 import { deviceCommands } from './devices.ts'
 import { doctorCommand } from './doctor.ts'
+import { domainCommands } from './domains.ts'
 import { exportCommand } from './export.ts'
 import { feedCommands } from './feed.ts'
 import { importCommand } from './import.ts'
@@ -59,6 +61,8 @@ export const commands: readonly Command[] = [
   ...deviceCommands,
   ...nodeCommands,
   peersCommand,
+  ...deliveryCommands,
+  ...domainCommands,
   ...tokenCommands,
   mcpCommand,
   ...tlsCommands,

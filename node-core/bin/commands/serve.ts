@@ -87,6 +87,10 @@ export const serveCommand = command({
     const running = await runningNode(config, context.account)
     if (running) return await alreadyRunning(context, running, config.dataDirectory, values.open)
     await using node = await context.open(config, { generate: values['generate-passphrase'] })
+    if (config.allowLoopbackPeers)
+      terminal.say(
+        'Warning: loopback peers are allowed, so other nodes can make this one call local services. Use this only for demos and tests.',
+      )
     const { url } = await node.listen()
     await writeAddress(config.dataDirectory, url)
     using _resting = collectWhileIdle()

@@ -261,3 +261,12 @@ describe('what is deleted', () => {
     await sound()
   })
 })
+
+it('deletes a conversation although the account is over its quota', async () => {
+  await using store = await testStore()
+  const { id: conversation } = await store.call('library.capture', { text: 'too much' })
+  await store.writer.write([{ sql: 'UPDATE account SET quota = 1', parameters: [] }])
+  await expect(store.call('library.capture', { text: 'more' })).rejects.toMatchObject({ code: 'quota-exceeded' })
+  await store.call('conversations.delete', { conversation })
+  expect((await store.call('conversations.list', {})).items).toEqual([])
+})

@@ -14,6 +14,7 @@ const assigned = String.raw`${secretName}\\?["'*]{0,2}(?:[ \t]{0,20}(?:=>|:=|[:=
 /** Secrets that secretlint misses. If a pattern has a group, only the group is redacted. */
 const secretPatterns = [
   /\b(?:AKIA|ASIA)[A-Z0-9]{16}\b/dg,
+  /\b(?:npm|hf)_[A-Za-z0-9]{34,}/dg,
   /\bAIza[\w-]{35,}/dg,
   /(?<![\w-])eyJ[\w-]{8,}\.[\w-]{2,}\.[\w-]*/dg,
   /(?<![\w-])(?:sk-|[sr]k_(?:live|test)_|gh[opusr]_|github_pat_|glpat-|xox[a-z]-|xai-|pplx-|gsk_|vivim_|ya29\.)[\w-]{16,}/dg,

@@ -10,6 +10,7 @@ const filler = (length: number) => 'aB3dE6gH9'.repeat(20).slice(0, length)
 
 it.each([
   [`ghp_${filler(36)}`, 'secret'],
+  [`shpat_${'0123abcd'.repeat(4)}`, 'secret'],
   [`npm_${filler(36)}`, 'secret'],
   [`sk-ant-api03-${filler(95)}`, 'secret'],
   [`AKIA${filler(16).toUpperCase()}`, 'secret'],
