@@ -33,7 +33,8 @@ export function Preview({
   const { alt = [], redact = [] } = source
   return (
     <>
-      <section ref={markRedactions} className={css.card} aria-label={text('social.share.preview')}>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, so the keyboard must reach it. */}
+      <section ref={markRedactions} className={css.preview} tabIndex={0} aria-label={text('social.share.preview')}>
         <p className={css.soft}>{text('social.share.preview')}</p>
         <PostBody content={content} loadFile={loadFile} expanded />
       </section>
