@@ -30,6 +30,8 @@ export async function seedDemo(alice: NodeClient, bob: NodeClient, sample: strin
 
   await Promise.all(
     [alice, bob].map(async (node) => {
+      // A throwaway account needs no reminder to write down its phrase.
+      await node.call('account.confirm-phrase', await node.call('account.phrase', {}))
       const { id } = await node.call('imports.open', { paths: [sample] })
       for await (const { event } of node.events('imports.events', { import: id })) if (event === 'done') break
     }),

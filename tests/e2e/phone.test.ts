@@ -72,6 +72,25 @@ describe('a phone', () => {
     await page.close()
   })
 
+  it('reads its cached feed offline', async () => {
+    await machine.done(['profile', 'set', '--handle', 'ada'])
+    await machine.done(['share', '--comment', 'Read on the train', '--link', '--yes'])
+    const page = await openHeld(context, node.origin, 2)
+    await page.getByRole('link', { name: 'Feed' }).click()
+    await page.getByText('Read on the train').waitFor()
+    await expect.poll(() => isKeeping(page)).toBe(false)
+    await context.setOffline(true)
+    try {
+      await page.reload()
+      await expect.poll(() => status(page).textContent()).toContain('Offline')
+      await page.getByText('Read on the train').waitFor()
+    } finally {
+      await context.setOffline(false)
+    }
+    await expect.poll(() => status(page).textContent()).not.toContain('Offline')
+    await page.close()
+  })
+
   it('writes notes and tags without its node, which has them afterwards as they were written', async () => {
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)

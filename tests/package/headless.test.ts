@@ -62,6 +62,14 @@ it('switches to the packaged Node when started on Node 20, and forwards signals'
   const serving = await machine.serve()
   expect((await machine.done(['list', '--json'])).json().items).toHaveLength(2)
   expect((await machine.vivim(['search'])).code).toBe(2)
+  await machine.done(['profile', 'set', '--handle', 'ada'])
+  expect((await machine.done(['share', '--comment', 'Ask jo@example.org', '--link', '--yes'])).stdout).toContain(
+    '[redacted email]',
+  )
+  const token = (await machine.done(['token', 'create', 'script'])).stdout.trim()
+  expect((await fetch(`${serving.origin}/api/v1/shares`, { headers: { authorization: `Bearer ${token}` } })).status).toBe(200)
+  const input = '{"jsonrpc":"2.0","id":1,"method":"tools/list"}\n'
+  expect((await machine.done(['mcp'], { input })).stdout).toContain('read_conversation')
   expect(await serving.stop()).toBe(0)
 })
 
