@@ -58,7 +58,7 @@ export type FediverseActor = ReturnType<Fediverse['actor']>
 export async function startFediverse({ open = false } = {}) {
   const defaultKeys = newKeys()
   const documents = new Map<string, Json>()
-  const requests: { url: string; headers: IncomingHttpHeaders }[] = []
+  const requests: { url: string; headers: IncomingHttpHeaders; body: string }[] = []
   const received: Json[] = []
   const publicKeys = new Map<string, Json>()
 
@@ -77,9 +77,9 @@ export async function startFediverse({ open = false } = {}) {
 
   async function respond(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
     const url = new URL(request.url ?? '', origin)
-    requests.push({ url: url.href, headers: request.headers })
     const body = await text(request)
-    if (body) {
+    requests.push({ url: url.href, headers: request.headers, body })
+    if (body && !documents.has(url.href)) {
       const activity = JSON.parse(body)
       if ((await signerOf(request, body)) !== activity.actor) return response.writeHead(401).end()
       received.push(activity)

@@ -1,10 +1,11 @@
+import type { ServerResponse } from 'node:http'
 import { randomUUID } from 'node:crypto'
-import { parseNodeInfo, signObject, signRequest, verifyObject } from '@fedify/fedify'
+import { parseNodeInfo, signRequest, verifyObject } from '@fedify/fedify'
 import { Accept, type Activity, Create, Follow, Note, Person, PUBLIC_COLLECTION } from '@fedify/vocab'
-import { afterAll, expect, it } from 'vitest'
+import { afterAll, expect, it, onTestFinished } from 'vitest'
 import { eventually, itemWith, relation, textsOf } from '../kit/federated.ts'
 import { loaders, startFedify } from '../kit/fedify.ts'
-import { ACTIVITY_JSON, actorOf, getJson, type Json, post } from '../kit/fediverse.ts'
+import { ACTIVITY_JSON, actorOf, getJson, type Json, post, startFediverse } from '../kit/fediverse.ts'
 import { socialNode } from '../kit/social.ts'
 
 const received: Activity[] = []
@@ -17,8 +18,8 @@ afterAll(async () => {
 const { context } = fedify
 const actor = context.getActorUri('bob')
 const person = await Person.fromJsonLd(await getJson(actorOf(alice)), loaders)
-const [rsa, ed25519] = await context.getActorKeyPairs('bob')
-if (!rsa || !ed25519) throw new Error('Fedify has no keys.')
+const [rsa] = await context.getActorKeyPairs('bob')
+if (!rsa) throw new Error('Fedify has no keys.')
 const inbox = `${alice.url}/inbox`
 const newId = (): URL => new URL(`/objects/${randomUUID()}`, actor)
 const send = (activity: Activity): Promise<void> => context.sendActivity({ identifier: 'bob' }, person, activity)
@@ -70,8 +71,14 @@ it('makes proofs that Fedify verifies, and that cover the extension', async () =
 })
 
 it('accepts a forwarded activity on Fedify’s proof, unless any property was changed', async () => {
-  const signed = await signObject(create('Forwarded'), ed25519.privateKey, ed25519.multikey.id ?? ed25519.keyId, loaders)
-  const activity: Json = await signed.toJsonLd({ format: 'compact', ...loaders })
+  const forwarder = await startFediverse()
+  onTestFinished(forwarder.close)
+  const inboxId = new URL('/inbox', forwarder.origin)
+  forwarder.documents.set(inboxId.href, (response: ServerResponse) => response.writeHead(202).end())
+  await context.sendActivity({ identifier: 'bob' }, { id: inboxId, inboxId }, create('Forwarded'))
+  // Fedify adds a Linked Data signature after the proof. It must neither break the proof nor replace it.
+  const activity: Json = JSON.parse(forwarder.requests[0]?.body ?? '')
+  expect(activity.signature.type).toBe('RsaSignature2017')
   for (const change of [
     { object: { ...activity.object, content: 'Forged' } },
     { object: { ...activity.object, aiChatUnit: {} } },

@@ -1,7 +1,12 @@
 /** What anyone can read without signing in. */
+import { hash } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
+import { Readable } from 'node:stream'
+import { blobIdOf } from '../../node-core/crypto/blob-id.ts'
+import { zipOf } from '../kit/zip.ts'
 import { DomUtils, parseDocument, parseFeed } from 'htmlparser2'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { follow, itemWith } from '../kit/federated.ts'
+import { eventually, follow, itemWith } from '../kit/federated.ts'
 import { ACTIVITY_JSON, actorOf, getJson, post, signedHeaders, startFediverse } from '../kit/fediverse.ts'
 import { type SocialNode, settled, socialNode } from '../kit/social.ts'
 
@@ -103,6 +108,40 @@ describe('posts', () => {
     for (const path of lists) expect(await read(path)).not.toContain('Hidden')
     expect((await get('/inbox')).status).toBe(401)
     expect((await get('/feed', { accept: 'text/html' })).headers.get('content-type')).not.toContain(ACTIVITY_JSON)
+  })
+
+  it('publishes a long conversation as an excerpt with its image and alt text, and whole on its page', async () => {
+    const picture = await readFile('resources/package/icons/32x32.png')
+    const blob = blobIdOf(hash('sha256', picture, 'buffer'))
+    const image = { type: 'attachment', kind: 'image', name: 'chart.png', mime: 'image/png', pointer: 'chart', blob }
+    const text = `\`\`\`js\na < b\n\`\`\`\n\n${`${'潮汐 "tide" '.repeat(50)}\n\n`.repeat(120)}The end`
+    const messages = [
+      { id: 'q', parent: null, role: 'user', parts: [image, { type: 'text', text: 'Explain' }] },
+      { id: 'a', parent: 'q', role: 'assistant', parts: [{ type: 'text', text }] },
+    ]
+    const counts = { conversations: 1, documents: 0, messages: 2, notes: 0, blobs: 1 }
+    const archive = await zipOf({
+      'vivim-export.json': { format: 'vivim-export', version: 1, exported: 0, counts, incomplete: [] },
+      'conversations/long.json': { source: 'chatgpt', key: 'long', messages },
+      [`blobs/${blob}.png`]: picture,
+    })
+    await alice.client().upload('imports.upload', { name: 'export.zip' }, Readable.from([archive]))
+    const items = [await eventually(async () => (await alice.call('conversations.list', {})).items[0]?.id ?? expect.unreachable())]
+    const { files } = await alice.call('shares.preview', { items })
+    const id = await publish('Long', { items, alt: files.map(({ unit }) => ({ unit, text: 'A chart' })) })
+
+    const activity = await read(`${me}/posts/${id}/activity`)
+    expect(Buffer.byteLength(activity)).toBeLessThan(64 * 1024)
+    const { content, attachment } = JSON.parse(activity).object
+    expect(content).toMatch(/Explain.*<pre><code class="language-js">a &lt; b.*Read the whole conversation/s)
+    expect(attachment).toMatchObject([{ type: 'Image', name: 'A chart' }])
+    const html = await read(`/acu/${id}`)
+    expect(html).toContain('The end')
+    expect(meta(html, 'og:image')).toBe(attachment[0].url)
+    await alice.client().upload('profile.set-avatar', {}, Readable.from([picture]))
+    for (const url of [attachment[0].url, (await getJson(me)).icon.url]) expect(await read(url)).toMatch(/^.PNG/)
+    await alice.call('shares.revoke', { share: id })
+    expect((await get(attachment[0].url)).status).toBe(404)
   })
 
   it('pages through the outbox', async () => {

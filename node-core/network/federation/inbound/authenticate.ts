@@ -37,6 +37,8 @@ export async function authenticate(
     if (!proof) throw error
   }
 
+  // A Linked Data signature is added after the proof, which therefore does not cover it.
+  const { signature: _ignored, ...secured } = activity
   // The second round picks up a rotated key.
   for (const maxAge of [undefined, RECHECK_MS]) {
     const actor = await deps.actors.get(account, id, maxAge).catch((error: unknown) => {
@@ -47,7 +49,7 @@ export async function authenticate(
     const key = signature && keyOf(actor, signature.keyId)
     if (key && signature?.madeBy(key)) return actor
     const proofKey = actor.keys.get(idOf(proof?.['verificationMethod']) ?? '')
-    if (proofKey?.asymmetricKeyType === 'ed25519' && verifyProof({ ...activity, proof }, didOf(proofKey))) return actor
+    if (proofKey?.asymmetricKeyType === 'ed25519' && verifyProof({ ...secured, proof }, didOf(proofKey))) return actor
   }
   throw badSignature('No key of the actor made this signature.')
 }
