@@ -7,12 +7,14 @@ import { createRecords, type Records } from '../features/records/records.ts'
 import type { Content } from './content.ts'
 import type { Devices } from './devices.ts'
 import type { OpenedStore } from './store.ts'
+import { grouped } from './workers/execute.ts'
 
 export function createFeatureContext(store: OpenedStore, content: Content, devices: Devices, metrics: Registry): FeatureContext {
   const { config, logger, clock, random, after, failed, accountOf, keysOf, reader, writer, onCommit, append } = store
   const recordStores = new Map<Did, Records>()
   return {
-    ...{ config, logger, metrics, clock, random, after, failed, accountOf, keysOf, reader, writer, onCommit },
+    ...{ config, logger, metrics, clock, random, after, failed, accountOf, keysOf, reader, onCommit },
+    writer: { append: (...call) => writer.append(...call), execute: grouped((statements) => writer.execute(statements)) },
     instance: devices.nodeKey,
     blobs: content.blobs,
     pubsub: memoryPubSub(failed('notifying a subscriber')),

@@ -1,5 +1,5 @@
-import type { ServerResponse } from 'node:http'
 import { randomUUID } from 'node:crypto'
+import type { ServerResponse } from 'node:http'
 import { parseNodeInfo, signRequest, verifyObject } from '@fedify/fedify'
 import { Accept, type Activity, Create, Follow, Note, Person, PUBLIC_COLLECTION } from '@fedify/vocab'
 import { afterAll, expect, it, onTestFinished } from 'vitest'

@@ -2,13 +2,13 @@
 import { hash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { Readable } from 'node:stream'
-import { blobIdOf } from '../../node-core/crypto/blob-id.ts'
-import { zipOf } from '../kit/zip.ts'
 import { DomUtils, parseDocument, parseFeed } from 'htmlparser2'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { blobIdOf } from '../../node-core/crypto/blob-id.ts'
 import { eventually, follow, itemWith } from '../kit/federated.ts'
 import { ACTIVITY_JSON, actorOf, getJson, post, signedHeaders, startFediverse } from '../kit/fediverse.ts'
 import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+import { zipOf } from '../kit/zip.ts'
 
 const alice = await socialNode({ handle: 'alice' })
 const carol = await socialNode({ handle: 'carol' })
@@ -126,7 +126,9 @@ describe('posts', () => {
       [`blobs/${blob}.png`]: picture,
     })
     await alice.client().upload('imports.upload', { name: 'export.zip' }, Readable.from([archive]))
-    const items = [await eventually(async () => (await alice.call('conversations.list', {})).items[0]?.id ?? expect.unreachable())]
+    const items = [
+      await eventually(async () => (await alice.call('conversations.list', {})).items[0]?.id ?? expect.unreachable()),
+    ]
     const { files } = await alice.call('shares.preview', { items })
     const id = await publish('Long', { items, alt: files.map(({ unit }) => ({ unit, text: 'A chart' })) })
 

@@ -9,18 +9,20 @@ interface Call extends PromiseWithResolvers<StatementResult[]> {
 const CALLS_PER_COMMIT = 128
 const MAX_QUEUED_CALLS = 20_000
 
-export function createExecutor(storage: Transactor): (statements: readonly Statement[]) => Promise<StatementResult[]> {
+type Execute = (statements: readonly Statement[]) => Promise<StatementResult[]>
+
+export const createExecutor = (storage: Transactor): Execute =>
+  grouped((statements) => storage.transaction((tx) => run(tx, statements)))
+
+/** Joins concurrent calls of an atomic `execute`. The sending thread uses it too, or an idle writer would commit each call alone. */
+export function grouped(execute: Execute): Execute {
   const queue: Call[] = []
   let draining = false
 
   async function commit(calls: readonly Call[]): Promise<void> {
     try {
-      const results = await storage.transaction(async (tx) => {
-        const all: StatementResult[][] = []
-        for (const call of calls) all.push(await run(tx, call.statements))
-        return all
-      })
-      for (const [n, call] of calls.entries()) call.resolve(results[n] ?? [])
+      const results = await execute(calls.flatMap(({ statements }) => statements))
+      for (const call of calls) call.resolve(results.splice(0, call.statements.length))
     } catch (error) {
       // One failing call must not fail the others, so each is retried alone.
       if (calls.length === 1) calls[0]?.reject(error)

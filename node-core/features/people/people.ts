@@ -1,4 +1,5 @@
 /** Assembles the people feature, and enforces blocks on all delivery traffic. */
+import { LRUCache } from 'lru-cache'
 import type { people } from '../../contract/api/people.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
@@ -29,8 +30,19 @@ export function createPeople(
   const requests = createRequests(deps, directory)
   const follows = createFollows(deps, directory, requests)
 
-  const has = async (account: Did, collection: Collection<unknown>, id: string): Promise<boolean> =>
-    (await records(account).get(collection, id)) !== undefined
+  // Every received message asks about its sender. An answer holds until the next commit to a log.
+  const answers = new LRUCache<string, { commit: number; found: boolean }>({ max: 2000 })
+  let commits = 0
+  context.onCommit(() => commits++)
+  async function has(account: Did, collection: Collection<unknown>, id: string): Promise<boolean> {
+    const key = `${account} ${collection.name} ${id}`
+    const commit = commits
+    const known = answers.get(key)
+    if (known?.commit === commit) return known.found
+    const found = (await records(account).get(collection, id)) !== undefined
+    answers.set(key, { commit, found })
+    return found
+  }
   const isBlocked = (account: Did, id: string) => has(account, blocked, id)
   const isHidden = async (account: Did, id: string) => (await has(account, muted, id)) || (await isBlocked(account, id))
   /** A block made on one node wins over a follow that another node stored concurrently. */
