@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Dialer, directDialer } from '../../node-core/adapters/web/connections.ts'
 import { follow, next, relation, textsOf } from '../kit/federated.ts'
-import { actorOf, type Json, newKeys, PUBLIC, post, signedHeaders, startFediverse } from '../kit/fediverse.ts'
+import { actorOf, type Json, newKeys, PUBLIC, post, type Signing, signedHeaders, startFediverse } from '../kit/fediverse.ts'
 import { sized, testSeed } from '../kit/soak.ts'
 import { settled, socialNode } from '../kit/social.ts'
 
@@ -31,7 +31,7 @@ afterAll(async () => {
 })
 
 describe('signatures', () => {
-  it.each([
+  it.each<readonly [string, Partial<Signing>]>([
     ['another server’s key', mallory.signing],
     ['the key of another user of the same server', neighbour.signing],
     ['another key under the actor’s keyId', { key: mallory.signing.key }],
