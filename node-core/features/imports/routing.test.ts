@@ -174,6 +174,7 @@ const samples: [source: string, name: string, content: unknown][] = [
     },
   ],
   ['sillytavern', 'tavern.jsonl', jsonl({ is_user: true, mes: 'Why' }, { mes: 'Because', swipes: ['Because', 'No'] })],
+  ['copilot', 'spaced.csv', 'Conversation, Time, Author, Message\nWhy, 2026-01-02, AI, "Because"\nWhy, 2026-01-02, Human, Why'],
   ['aider', 'aider.md', '# aider chat started at 2026-01-02 09:00:00\n\n#### Why  \n\nBecause\n'],
   ['perplexity', 'thread.md', '<img src="pplx-full-logo.png"/>\n\n# Why\n\nBecause'],
   ['transcript', 'chat.md', '**You:** Why\n\n---\n\n**Claude:** Because'],

@@ -49,7 +49,7 @@ export async function* csvRows(
 export function headerCandidates(head: string): { delimiter: string; names: string[] }[] {
   const declared = /^"?sep=(.)/i.exec(head)?.[1]
   return head.split(/[\r\n]+/, 30).flatMap((line) =>
-    (line.length > 2000 ? [] : declared ? [declared] : [',', ';', '\t', '|']).map((delimiter) => ({
+    (line.length > 2000 ? [] : declared ? [declared] : [', ', '; ', ',', ';', '\t', '|']).map((delimiter) => ({
       delimiter,
       names: line.split(delimiter),
     })),

@@ -45,8 +45,10 @@ export async function* surveyLogs(
     logs.push(log)
   }
   const records = logs.flat()
-  // Stored turns stay in their thread, with their notes and tags, even if chat ids or corrected times would split it.
-  const pinned = new Set(records.flatMap(({ stored, chat, former }) => (stored && (chat || former) ? [stored] : [])))
+  // Stored turns stay in their thread, with their notes and tags, even if chat ids or newly readable dates would split it.
+  const pinned = new Set(
+    records.flatMap(({ id, stored, chat }) => (stored && (chat || id.startsWith('undated')) ? [stored] : [])),
+  )
   const homes = new Map(records.flatMap(({ stored, chat }) => (stored && chat ? [[chat, stored] as const] : [])).reverse())
   const groupOf = ({ stored, chat }: Surveyed) => (stored && pinned.has(stored) ? stored : chat && (homes.get(chat) ?? chat))
   const plan = planThreads()
