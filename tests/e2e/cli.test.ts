@@ -263,7 +263,9 @@ describe('a node that runs', () => {
   it('keeps a text of one’s own, which is found at once', async () => {
     const kept = await run('capture', 'rye', 'needs', 'more', 'levainwater', '--tag', 'rye', '--json')
     expect(kept.json()).toMatchObject({ source: 'vivim', tags: ['rye'], messages: 1 })
-    expect((await run('search', 'levainwater', '--json')).json()).toMatchObject({ total: 1 })
+    expect((await run('search', 'levainwater', '--json')).json()).toMatchObject({
+      items: [{ kind: 'title' }, { kind: 'message' }],
+    })
     expect(await run('delete', kept.json().id, '--yes')).toMatchObject({ code: 0 })
     expect(await run('capture', ' ')).toMatchObject({ code: 2 })
   })

@@ -111,10 +111,10 @@ const bad: Bad[] = [
     place: /album\.zip|export/,
   },
   {
-    what: 'gzip',
+    what: 'a truncated gzip file',
     name: 'export.json.gz',
-    bytes: () => gzipSync(conversations(fine)),
-    code: 'import-unknown-format',
+    bytes: () => gzipSync(conversations(fine)).subarray(0, -10),
+    code: 'import-damaged',
     place: /export\.json\.gz|export/,
   },
   {
@@ -285,7 +285,7 @@ describe('what is bad in one conversation alone', () => {
   })
 
   it('broken UTF-8 is unreadable by its byte; what is beside it comes in', async () => {
-    const bytes = Buffer.from(JSON.stringify({ ...tree('latin', { a: null }, 'a'), title: 'caf@' }))
+    const bytes = Buffer.from(JSON.stringify({ ...tree('latin', { a: null }, 'a'), title: 'crème caf@' }))
     bytes[bytes.indexOf('@')] = 0xe9
     const whole = damaged(bytes)
     const report = await imported(whole)
@@ -313,7 +313,7 @@ describe('what is bad in one conversation alone', () => {
     expect(report.warnings).toMatchObject([
       {
         ref: expect.stringContaining('conversations.json #1 '),
-        reason: expect.stringContaining('message b answers one that is not there'),
+        reason: expect.stringContaining('message b replies to a missing message'),
       },
     ])
   })
