@@ -57,7 +57,7 @@ export function shareHandlers(
       circles: rosters.map((roster) => ({ id: roster.id, name: roster.name })),
       people: await Promise.all([...new Set([...policy.people, ...policy.except])].map((who) => people.person(account, who))),
       link: sent && policy.link ? `${origin ?? ''}/s/${id}#${share.linkKey}` : null,
-      url: origin && policy.public ? `${origin}/actor/${account}/posts/${share.key}` : null,
+      url: origin && policy.public ? `${origin}/acu/${id}` : null,
       stakeholders: await Promise.all(
         share.stakeholders.map(async (one, index) => ({
           person: await people.person(account, one.id),
