@@ -27,7 +27,9 @@ export function createPosts(deps: FeedDeps) {
   const waiting = people.defineRequest({
     name: 'share',
     schema: storedPost,
-    accept: async (account, _, post): Promise<void> => void (await put(account, post)),
+    async accept(account, _, post): Promise<void> {
+      if (await put(account, post)) sharing.keepPackage(account, post)
+    },
   })
   let source: PostSource | undefined
 
@@ -88,6 +90,7 @@ export function createPosts(deps: FeedDeps) {
     }
     if (post.author !== account) await responses.removeAll(account, post.id)
     await notifications.retractAll(account, post.id)
+    if (post.package) await sharing.releasePackage(account, post.id)
     await timeline.remove(account, post)
     notifications.refresh(account, 'feed')
   }

@@ -13,6 +13,8 @@ export interface RecordBatch extends RecordReader {
   afterCommit(callback: () => void): void
 }
 export interface Records extends RecordReader {
+  /** Call this before acting on the absence of a record, such as a block. Error: `unavailable` during a rebuild. */
+  assertIndexed(): Promise<void>
   /**
    * Runs `work`, then commits its writes in one transaction. Nothing is written if it throws. An account's updates run
    * one at a time, so `work` must neither wait for the network nor call `update` again: pass the batch on instead.
@@ -74,6 +76,7 @@ export function createRecords(deps: RecordsDeps): Records {
 
   return {
     ...committed,
+    assertIndexed: () => assertIndexed(deps),
     update(work) {
       if (queued >= MAX_QUEUED_UPDATES) return Promise.reject(new VivimError('too-many-requests'))
       queued++
@@ -85,13 +88,19 @@ export function createRecords(deps: RecordsDeps): Records {
   }
 }
 
+const selectRebuilding = "SELECT account FROM projection WHERE name = 'records' AND (position IS NOT NULL OR version = 0)"
+
 /** During a rebuild, existing records look absent, and an update would overwrite keys or ignore blocks. */
 async function assertIndexed({ reader, account }: RecordSource): Promise<void> {
-  const rebuilding = await reader.get(
-    "SELECT 1 FROM projection WHERE account = ? AND name = 'records' AND (position IS NOT NULL OR version = 0)",
-    [account],
-  )
+  const rebuilding = await reader.get(`${selectRebuilding} AND account = ?`, [account])
   if (rebuilding) throw new VivimError('unavailable', 'The index is being rebuilt.')
+}
+
+/** Like `Records.assertIndexed`, for a request that may concern any of `accounts`. */
+export async function assertAllIndexed(reader: RecordSource['reader'], accounts: readonly { id: number }[]): Promise<void> {
+  const rows = await reader.all<{ account: number }>(selectRebuilding)
+  if (rows.some(({ account }) => accounts.some(({ id }) => id === account)))
+    throw new VivimError('unavailable', 'The index is being rebuilt.')
 }
 
 function partOf<T>(collection: Collection<T>, key: string, given: T): PartOf<'social.recorded'> {

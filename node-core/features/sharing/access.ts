@@ -31,6 +31,8 @@ export const mayShareTo = (roster: Roster, who: string): boolean =>
 
 export async function loadAccess(context: SharingContext, account: Did, id: string): Promise<Access | undefined> {
   const records = context.records(account)
+  // A partly rebuilt index may have the share, but not yet an objection or the view count.
+  await records.assertIndexed()
   const share = await records.get(shares, id)
   if (!share) return undefined
   const { policy } = share

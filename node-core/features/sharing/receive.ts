@@ -10,6 +10,7 @@ import type { SharingContext } from './deps.ts'
 import { groupPurpose, postDelete, postDirect, postGroup, postIdOf, postPublish, postUpdate, wirePost } from './messages.ts'
 import { needsPackage, type OpenPackage } from './packages.ts'
 import { keptPackages } from './store.ts'
+import type { Sharing } from './types.ts'
 
 /** Further packages are fetched when the user opens them. */
 const MAX_PREFETCHES = 100
@@ -25,8 +26,11 @@ export function receivedPost(from: string, { url, ...wire }: z.output<typeof wir
   return isDid(from) ? { ...post, content: withoutFileUrls(post.content) } : { ...post, ...(url && { url }) }
 }
 
-/** Returns a function that waits for the downloads in progress. */
-export function receivePosts(context: SharingContext, open: OpenPackage, signal: AbortSignal): () => Promise<void> {
+interface Receiver extends Pick<Sharing, 'keepPackage' | 'releasePackage'> {
+  downloadsDone(): Promise<void>
+}
+
+export function receivePosts(context: SharingContext, open: OpenPackage, signal: AbortSignal): Receiver {
   const { delivery, circles } = context
   let prefetching = Promise.resolve()
   let waiting = 0
@@ -55,10 +59,13 @@ export function receivePosts(context: SharingContext, open: OpenPackage, signal:
   async function storePrivate(account: Did, post: StoredPost, inline: Uint8Array | undefined): Promise<void> {
     if (!(await context.posts().put(account, post))) return
     await updateKept(account, post.id)
+    if (inline && post.package && needsPackage(post)) await keep(account, post, post.package, inline)
+    else keepPackage(account, post)
+  }
+
+  function keepPackage(account: Did, post: StoredPost): void {
     const ref = post.package
-    if (!ref || !needsPackage(post)) return
-    if (inline) await keep(account, post, ref, inline)
-    else if (waiting < MAX_PREFETCHES) {
+    if (ref && needsPackage(post) && waiting < MAX_PREFETCHES) {
       waiting++
       prefetching = prefetching.then(() => keep(account, post, ref)).finally(() => waiting--)
     }
@@ -88,5 +95,9 @@ export function receivePosts(context: SharingContext, open: OpenPackage, signal:
     await context.posts().remove(account, { id, author: from, revision })
     if (isDid(from)) await updateKept(account, id)
   })
-  return () => prefetching
+  return {
+    keepPackage,
+    releasePackage: (account, id) => context.records(account).update((batch) => batch.delete(keptPackages, id)),
+    downloadsDone: () => prefetching,
+  }
 }

@@ -38,7 +38,7 @@ export function createSharing(base: FeatureContext, deps: SharingDeps): Sharing 
   const requests = createOffers(context, people, consentRequests)
   const reader = createPostReader(context, openPackage, requests)
   const task = createHomeTask(context, { name: 'publishing shares', isHome: (account) => delivery.isHome(account), run: publish })
-  const downloadsDone = receivePosts(context, openPackage, stopping.signal)
+  const { downloadsDone, ...packages } = receivePosts(context, openPackage, stopping.signal)
   receiveAnswers(context, publish)
   answerRequests(context)
   circles.onChange(publish)
@@ -54,6 +54,7 @@ export function createSharing(base: FeatureContext, deps: SharingDeps): Sharing 
   return {
     ...task,
     ...reader,
+    ...packages,
     handlers: { ...shareHandlers(context, openPackage, publish), ...consentHandlers(context, requests), ...reader.handlers },
     routes: linkRoutes(context),
     async stop() {

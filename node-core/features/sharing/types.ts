@@ -29,6 +29,10 @@ export interface Sharing {
   recipients(account: Did, id: string): Promise<ActorId[]>
   /** A post's whole content and files, fetched from the author if necessary. */
   open(account: Did, post: StoredPost): Promise<{ content: PostContent; files: Uint8Array[] }>
+  /** Downloads the package of a stored private post in the background, and keeps it. */
+  keepPackage(account: Did, post: StoredPost): void
+  /** Lets the package of a received post be swept. */
+  releasePackage(account: Did, id: string): Promise<void>
   /** Asks a VIVIM author for a post that the account may view. Error: `not-found`. */
   fetchPost(account: Did, author: Did, id: string): Promise<StoredPost>
   /** Active public shares, newest first, with excerpts of at most 20 KB. */

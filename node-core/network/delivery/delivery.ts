@@ -3,6 +3,7 @@ import type { delivery as methods } from '../../contract/api/delivery.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Feature, FeatureContext } from '../../features/feature.ts'
+import { assertAllIndexed } from '../../features/records/index.ts'
 import { type HttpClient, isLoopbackHost, type TxtLookup } from '../../ports/web.ts'
 import { cardLimits, verifyCard } from './card.ts'
 import { createContacts } from './contacts.ts'
@@ -139,7 +140,14 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
       if (!enabled()) throw new VivimError('not-found')
       return handshake.describe()
     },
-    routes: deliveryRoutes({ inbox, handshake, enabled, bridge, cardOf }),
+    routes: deliveryRoutes({
+      inbox,
+      handshake,
+      enabled,
+      bridge,
+      cardOf,
+      assertIndexed: () => assertAllIndexed(context.reader, context.accounts()),
+    }),
     handlers: {
       ...domains.handlers,
       'delivery.invite': (_input, { account }) => identities.invite(account),

@@ -15,7 +15,7 @@ export interface Gate {
   checkHost(peer: Card | ActorId): Promise<void>
   /** Counts a received message. Error: `too-many-requests`. */
   count(peer: Card | ActorId): void
-  /** Error: `forbidden`. */
+  /** Errors: `forbidden`, and `unavailable` while blocks and follows cannot be read. */
   filter(traffic: Parameters<Filter>[0]): Promise<void>
 }
 
@@ -23,7 +23,7 @@ const hostsOf = (peer: Card | ActorId): string[] =>
   (typeof peer === 'string' ? [peer] : peer.urls).map((url) => URL.parse(url)?.hostname ?? '')
 
 export function createGate(
-  { config }: FeatureContext,
+  { config, records }: FeatureContext,
   {
     domains,
     discovery,
@@ -51,6 +51,7 @@ export function createGate(
       if (count > config.rateLimit) throw new VivimError('too-many-requests')
     },
     async filter(traffic) {
+      await records(traffic.account).assertIndexed()
       for (const filter of filters) if (!(await filter(traffic))) throw new VivimError('forbidden')
     },
   }

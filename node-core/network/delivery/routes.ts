@@ -14,6 +14,7 @@ interface RouteDeps {
   inbox: Inbox
   handshake: Handshake
   enabled(): boolean
+  assertIndexed(): Promise<void>
   bridge(): Bridge | undefined
   cardOf(account: Did): Promise<Uint8Array | undefined>
 }
@@ -21,7 +22,7 @@ interface RouteDeps {
 const bytesIn = (body: unknown): Buffer => (Buffer.isBuffer(body) ? body : Buffer.alloc(0))
 
 export const deliveryRoutes =
-  ({ inbox, handshake, enabled, bridge, cardOf }: RouteDeps): FastifyPluginAsync =>
+  ({ inbox, handshake, enabled, bridge, cardOf, assertIndexed }: RouteDeps): FastifyPluginAsync =>
   async (app) => {
     // HTTP signatures cover the exact bytes.
     app.removeAllContentTypeParsers()
@@ -39,6 +40,8 @@ export const deliveryRoutes =
       if (!json) throw new VivimError('bad-request', 'The body must be a JSON object at most 32 levels deep.')
       const activityPub = isEnvelope(json) ? undefined : bridge()
       if (activityPub) {
+        // During a rebuild the bridge would find no recipient, and acknowledge the activity.
+        await assertIndexed()
         // Behind a proxy, the sender signed the public host.
         await activityPub.receive({ url: request.url, headers: { ...request.headers, host: request.hostName }, body, json })
         return reply.code(202).send()
