@@ -38,7 +38,10 @@ interface ListProps {
   readonly loadMore: () => Promise<boolean>
   /** Handles a row shortcut and returns whether it did. */
   readonly press: (key: string, entry: Entry) => boolean
-  readonly onMenu: (entry: Entry, button: HTMLElement) => void
+  readonly selection: ReadonlySet<ConversationId> | undefined
+readonly onSelect: (id: ConversationId, on: boolean) => void
+readonly onTag: (tag: string) => void
+readonly onMenu: (entry: Entry, button: HTMLElement) => void
   /** Called on moving up from the first row. */
   readonly leave: () => void
   readonly handle: RefObject<ListHandle | null>
@@ -174,7 +177,7 @@ export function ConversationList(props: ListProps) {
                 open={row.item.id === props.open}
                 active={row.item.id === current}
                 onActive={setActive}
-                onMenu={props.onMenu}
+                onMenu={props.onMenu} selected={props.selection?.has(row.item.id)} onSelect={props.onSelect} onTag={props.onTag}
               />
             )
           }

@@ -1,6 +1,4 @@
-import { NotebookPen } from 'lucide-react'
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
-import { Link } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language.tsx'
@@ -22,7 +20,10 @@ import { EmptyList } from './empty-states.tsx'
 import { type Entry, entryOf, entryOfHit } from './entries.ts'
 import css from './library.module.css'
 import { useLibraryState } from './library-state.ts'
+import { Views } from './views.tsx'
+import { lazyComponent } from '../../app/lazy-component.tsx'
 
+const bulkBar = lazyComponent(() => import('./bulk-bar.tsx'))
 const minute = 60_000
 /** Search throttle in milliseconds. */
 const throttleMs = 50
@@ -93,6 +94,11 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
     handle.current?.enter()
   }, [entries])
 
+// Undefined outside selection mode. Bulk actions skip rows that the filters hide.
+const [selection, setSelection] = useState<ReadonlySet<ConversationId>>()
+const select = useCallback((id: ConversationId, on: boolean) => setSelection((ids) => ids && new Set(on ? [...ids, id] : [...ids].filter((other) => other !== id))), [])
+const showTag = useCallback((tag: string) => change({ filters: { ...filters, tag: [tag] } }), [change, filters])
+
   const error = byTitle ? hits.error : list.error
   const Title = beside ? 'h2' : 'h1'
   return (
@@ -101,9 +107,7 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
         <div className={css.titles}>
           <Title className={css.name}>{text('app.library')}</Title>
           <span className={css.tools}>
-            <Link href="/notes" className={css.notes} aria-label={text('notes.title')} title={text('notes.title')}>
-              <NotebookPen size={16} strokeWidth={1.75} aria-hidden />
-            </Link>
+            <Button kind="quiet" onClick={() => setSelection(selection ? undefined : new Set())}>{text(selection ? 'app.cancel' : 'library.bulk.select')}</Button>
             <FilterButton
               label={text('library.filter')}
               filters={filters}
@@ -125,7 +129,8 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
             </FilterButton>
           </span>
         </div>
-        <SearchField
+        <Views filters={filters} change={(next) => change({ filters: next })} />
+<SearchField
           ref={field}
           label={text('library.find')}
           value={words}
@@ -164,7 +169,7 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
           loadMore={loadMore}
           press={actions.press}
           onMenu={actions.openMenu}
-          leave={toField}
+          leave={toField} selection={selection} onSelect={select} onTag={showTag}
           handle={handle}
           foot={(byTitle ? hits.isFetchingNextPage : list.loadingMore) && <p className={css.foot}>{text('app.loading')}</p>}
         />
@@ -178,7 +183,12 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
           showArchived={filters.archived === 'hidden' ? () => change({ filters: { ...filters, archived: 'both' } }) : undefined}
         />
       )}
-      {actions.element}
+      {selection && entries && <bulkBar.Part selected={entries.filter(({ id }) => selection.has(id))} open={open} deselect={(id) => select(id, false)} selectAll={() => setSelection(new Set(entries.map(({ id }) => id)))} done={() => {
+setSelection(undefined)
+tell({ words: text('library.bulk.done') })
+gone()
+}} />}
+{actions.element}
       <div className={css.told} role="status">
         {told && <span>{told.words}</span>}
         {told?.undo && (

@@ -1,4 +1,4 @@
-import { Archive, Ellipsis, Star } from 'lucide-react'
+import { Archive, Ellipsis, Square, SquareCheck, Star } from 'lucide-react'
 import { memo } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
@@ -22,7 +22,11 @@ export interface RowProps {
   /** Whether this row is the tab stop. */
   readonly active: boolean
   readonly onActive: (id: ConversationId) => void
-  readonly onMenu: (entry: Entry, button: HTMLElement) => void
+  /** Undefined outside selection mode. */
+readonly selected: boolean | undefined
+readonly onSelect: (id: ConversationId, on: boolean) => void
+readonly onTag: (tag: string) => void
+readonly onMenu: (entry: Entry, button: HTMLElement) => void
 }
 
 /** One conversation in the list. */
@@ -39,10 +43,12 @@ function FoundRow(props: RowProps) {
 
 const FirstWords = ({ id }: { id: ConversationId }) => useTitle(id, null)
 
-function Row({ entry, now, grouped, open, active, onActive, onMenu }: RowProps) {
+function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, onSelect, onTag }: RowProps) {
   const text = useText()
   const intl = useIntl()
   const { title, summary } = entry
+const selecting = selected !== undefined
+const Box = selected ? SquareCheck : Square
   return (
     <>
       <Link
@@ -51,9 +57,20 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu }: RowProps) 
         data-conversation={entry.id}
         tabIndex={active ? 0 : -1}
         aria-current={open ? 'page' : undefined}
-        onFocus={() => onActive(entry.id)}
+        onFocus={() => onActive(entry.id)} {...(selecting && { role: 'checkbox', 'aria-checked': selected })} onKeyDown={(event) => {
+if (!selecting || event.key !== ' ') return
+event.preventDefault()
+onSelect(entry.id, !selected)
+}} onClick={(event) => {
+const tag = (event.target as Element).getAttribute('data-tag')
+if (selecting) onSelect(entry.id, !selected)
+else if (tag) onTag(tag)
+else return
+event.preventDefault()
+}}
       >
-        <span className={css.title} data-untitled={!title || undefined} dir="auto">
+        {selecting && <Box className={css.box} size={18} aria-hidden />}
+<span className={css.title} data-untitled={!title || undefined} dir="auto">
           {title ? <Highlighted text={title} marks={entry.marks} /> : <FirstWords id={entry.id} />}
         </span>
         {entry.time !== null && (
@@ -74,7 +91,7 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu }: RowProps) 
             <span className={css.tags}>
               {summary.tags.map((tag) => (
                 <span key={tag}>
-                  <bdi>{tag}</bdi>
+                  <bdi data-tag={tag}>{tag}</bdi>
                 </span>
               ))}
             </span>

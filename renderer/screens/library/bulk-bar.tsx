@@ -1,0 +1,80 @@
+import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { useState } from 'react'
+import { useLocation } from 'wouter'
+import { conversations } from '../../../node-core/contract/api/conversations.ts'
+import { notes } from '../../../node-core/contract/api/notes.ts'
+import { MAX_TAG_LENGTH } from '../../../node-core/contract/content.ts'
+import type { ConversationId } from '../../../node-core/contract/ids.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language.tsx'
+import { Button } from '../../components/button.tsx'
+import { Confirm } from '../../components/confirm.tsx'
+import fields from '../../components/fields.module.css'
+import { ErrorNotice } from '../../components/notice.tsx'
+import type { Entry } from './entries.ts'
+import css from './library.module.css'
+import { forgetOpened } from './recent.ts'
+
+interface BulkBarProps {
+  readonly selected: readonly Entry[]
+  readonly open: ConversationId | undefined
+  readonly deselect: (id: ConversationId) => void
+  readonly selectAll: () => void
+  readonly done: () => void
+}
+
+/** Tags, archives or deletes the selection. After an error, unprocessed conversations stay selected. */
+export default function BulkBar({ selected, open, deselect, selectAll, done }: BulkBarProps) {
+  const text = useText()
+  const { call } = useClient()
+  const queries = useQueryClient()
+  const [, go] = useLocation()
+  const [tag, setTag] = useState('')
+  const [confirming, setConfirming] = useState(false)
+  const { mutate, isPending, error } = useMutation({
+    mutationFn: async (action: (id: ConversationId) => Promise<unknown>) => {
+      for (const { id } of selected) {
+        await action(id)
+        deselect(id)
+      }
+    },
+    onSuccess: done,
+    onSettled: () => {
+      for (const resource of ['tags', 'facets', 'conversations']) void queries.invalidateQueries({ queryKey: [resource] })
+    },
+  })
+  const remove = async (conversation: ConversationId) => {
+    await call(conversations['conversations.delete'], { conversation })
+    forgetOpened(conversation)
+    if (conversation === open) go('/')
+  }
+  const count = selected.length
+  const disabled = isPending || count === 0
+  const archived = count === 0 || selected.some(({ summary }) => !summary?.archived)
+  return (
+    <div className={css.bulk}>
+      <span role="status">{text('library.filter.chosen', { count })}</span>
+      <Button kind="quiet" disabled={isPending} onClick={selectAll}>{text('library.bulk.all')}</Button>
+      <form onSubmit={(event) => {
+          event.preventDefault()
+          mutate((target) => call(notes['tags.add'], { target, tag: tag.trim() }))
+        }}>
+        <input className={fields.field} dir="auto" aria-label={text('library.filter.tag')} placeholder={text('library.filter.tag')} maxLength={MAX_TAG_LENGTH} value={tag} onChange={(event) => setTag(event.target.value)} />
+        <Button type="submit" disabled={disabled || !tag.trim()}>{text('reader.tag.add')}</Button>
+      </form>
+      <Button disabled={disabled} onClick={() => mutate((conversation) => call(conversations['conversations.edit'], { conversation, archived }))}>
+        {text(archived ? 'library.archive' : 'library.unarchive')}
+      </Button>
+      <Button disabled={disabled} onClick={() => setConfirming(true)}>{text('library.delete')}</Button>
+      {error && <ErrorNotice error={error} />}
+      {confirming && (
+        <Confirm title={text('library.bulk.delete', { count })} action={text('library.delete.action')} danger close={() => setConfirming(false)} confirm={() => {
+            setConfirming(false)
+            mutate(remove)
+          }}>
+          {text('library.bulk.warning')}
+        </Confirm>
+      )}
+    </div>
+  )
+}
