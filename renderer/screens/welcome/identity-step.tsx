@@ -1,59 +1,38 @@
+import { useState } from 'react'
 import { Link } from 'wouter'
+import { MAX_NAME_LENGTH, people } from '../../../node-core/contract/api/people.ts'
 import { useText } from '../../app/language.tsx'
-import { CopyButton } from '../../components/copy-button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { useAccount } from '../../queries/account.ts'
-import { PhraseSteps } from '../settings/phrase-steps.tsx'
-import { CliStep } from './cli-step.tsx'
+import { Field } from '../../components/social/controls.tsx'
+import { useAction, useProfile } from '../../queries/social.ts'
+import { NetworkMode } from '../network/network-mode.tsx'
 import css from './welcome.module.css'
 
-/** Onboarding step: account identity and recovery phrase. */
-export function IdentityStep() {
+const suggestHandle = (name: string): string => name.normalize('NFKD').replace(/\W/g, '').toLowerCase().slice(0, 30)
+
+/** Onboarding step: name and network mode. Submitting an empty form creates no profile. */
+export function IdentityStep({ formId, next }: { formId: string; next: () => void }) {
   const text = useText()
-  const { data: account, error, refetch } = useAccount()
+  const profile = useProfile().data?.profile
+  const { mutate, error } = useAction()
+  const [typedName, setName] = useState<string>()
+  const [typedHandle, setHandle] = useState<string>()
+  const name = typedName ?? profile?.name ?? ''
+  const handle = typedHandle ?? profile?.handle ?? suggestHandle(name)
   return (
     <div className={css.content}>
       <p className={css.lead}>{text('welcome.identity.text')}</p>
-      {error && <ErrorNotice error={error} again={() => void refetch()} />}
-      {account && (
-        <dl className={css.identity}>
-          {account.name && (
-            <div>
-              <dt>{text('welcome.identity.name')}</dt>
-              <dd dir="auto">{account.name}</dd>
-            </div>
-          )}
-          <div>
-            <dt>{text('welcome.identity.did')}</dt>
-            <dd>
-              <code dir="ltr" title={account.did}>
-                {shortened(account.did)}
-              </code>
-              <CopyButton content={account.did} what={text('welcome.identity.copy')} />
-            </dd>
-          </div>
-        </dl>
-      )}
-      <p>
-        <Link href="/restore">{text('restore.link')}</Link>
-      </p>
-      <section className={css.section}>
-        <h2>{text('welcome.phrase')}</h2>
-        <p>{text(account?.phraseConfirmed ? 'welcome.phrase.confirmed' : 'welcome.phrase.text')}</p>
-        {account && !account.phraseConfirmed && (
-          <PhraseSteps
-            typed={
-              <>
-                <CliStep words="welcome.phrase.where" command="account phrase" />
-                <CliStep words="welcome.phrase.confirm" command="account confirm" />
-              </>
-            }
-          />
-        )}
-      </section>
+      <form id={formId} className={css.identity} onSubmit={(event) => {
+          event.preventDefault()
+          if (handle) mutate((call) => call(people['profile.set'], { name, handle }), { onSuccess: next })
+          else next()
+        }}>
+        <Field label={text('social.profile.name')} maxLength={MAX_NAME_LENGTH} value={name} onChange={(event) => setName(event.target.value)} />
+        <Field label={text('social.profile.handle')} required={name.trim() !== ''} pattern="\w([\w.\-]{0,28}\w)?" value={handle} onChange={(event) => setHandle(event.target.value)} />
+      </form>
+      {error && <ErrorNotice error={error} />}
+      <NetworkMode />
+      <p><Link href="/restore">{text('restore.link')}</Link></p>
     </div>
   )
 }
-
-/** Truncates the middle of a DID. */
-const shortened = (did: string): string => (did.length > 28 ? `${did.slice(0, 16)} … ${did.slice(-6)}` : did)

@@ -1,0 +1,26 @@
+import { useText } from '../../app/language.tsx'
+import { useAccount } from '../../queries/account.ts'
+import { PhraseSteps } from '../settings/phrase-steps.tsx'
+import { CliStep } from './cli-step.tsx'
+import css from './welcome.module.css'
+
+/** Asks the user to write down and confirm the recovery phrase. */
+export function PhraseSection() {
+  const text = useText()
+  const { data: account } = useAccount()
+  return (
+      <section className={css.section}>
+        <h2>{text('welcome.phrase')}</h2>
+        <p>{text(account?.phraseConfirmed ? 'welcome.phrase.confirmed' : 'welcome.phrase.text')}</p>
+        {account && !account.phraseConfirmed && (
+          <PhraseSteps
+            typed={
+              <>
+                <CliStep words="welcome.phrase.where" command="account phrase" />
+                <CliStep words="welcome.phrase.confirm" command="account confirm" />
+              </>
+            }
+          />
+        )}
+      </section>
+)}
