@@ -14,9 +14,11 @@ export function StatusButton() {
   const { data: status } = useStatus()
   const { figures } = useOfflineState()
   if (figures && (figures.away || figures.waiting + figures.refused.length > 0)) return <OfflineStatus figures={figures} />
+  // The recovery phrase reminder waits until the library has something to lose.
+  const warned = status?.warnings.some(({ code }) => code !== 'phrase-unconfirmed' || status.account.conversations > 0)
   const state = !reachable
     ? 'offline'
-    : status && (status.warnings.length > 0 || status.integrity.state === 'damaged')
+    : status && (warned || status.integrity.state === 'damaged')
       ? 'trouble'
       : status && status.imports.running + status.imports.waiting > 0
         ? 'importing'

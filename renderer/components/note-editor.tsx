@@ -1,4 +1,4 @@
-import { useRef, useState } from 'react'
+import { useEffect, useRef, useState } from 'react'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { useDrafts } from '../app/drafts-context.tsx'
 import { useText } from '../app/language.tsx'
@@ -21,6 +21,8 @@ export interface NoteEditorProps {
   /** The existing note to edit. */
   readonly note?: Note
   readonly label?: string
+  /** A new value moves focus back into an editor that is already open. */
+  readonly focusKey?: object
   /** The conversation whose notes are listed. Omit for all notes. */
   readonly conversation?: ConversationId
   /** `returns`: whether to restore focus. False if the user has moved on. */
@@ -30,7 +32,7 @@ export interface NoteEditorProps {
 }
 
 /** Creates or edits a note. Edits to an existing note sync live across devices. */
-export function NoteEditor({ target, note: given, label, conversation, close, announce }: NoteEditorProps) {
+export function NoteEditor({ target, note: given, label, focusKey, conversation, close, announce }: NoteEditorProps) {
   const text = useText()
   const write = useWriteNote(conversation)
   const saved = useNoteSaved(conversation)
@@ -40,6 +42,9 @@ export function NoteEditor({ target, note: given, label, conversation, close, an
   const [busy, setBusy] = useState(false)
   const handle = useRef<TextHandle>(null)
   const form = useRef<HTMLFormElement>(null)
+  useEffect(() => {
+    if (focusKey) form.current?.querySelector<HTMLElement>('[role="textbox"]')?.focus()
+  }, [focusKey])
   const drafts = useDrafts()
   const draft = noteDraft(conversation, target)
   const cancel = () => {

@@ -5,7 +5,6 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/axe.ts'
 import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
 import { type Machine, newMachine, type Serving } from '../kit/product.ts'
-import { readQr } from '../kit/read-qr.ts'
 import { requires } from '../kit/requires.ts'
 import { writeExport } from '../kit/written-exports.ts'
 
@@ -14,7 +13,6 @@ let node: Serving
 let browser: Browser
 let desktop: Page
 /** An empty page, for its canvas. */
-let eye: Page
 beforeAll(async () => {
   if (await chromiumMissing()) return
   machine = await newMachine()
@@ -22,7 +20,6 @@ beforeAll(async () => {
   node = await machine.serve()
   browser = await launchChromium()
   desktop = await (await browser.newContext({ locale: 'en' })).newPage()
-  eye = await browser.newPage()
   await desktop.goto(node.link)
   await desktop.locator('nav').waitFor()
 })
@@ -41,13 +38,19 @@ const phoneContext = (): Promise<BrowserContext> =>
     userAgent: 'Mozilla/5.0 (Linux; Android 15) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/150.0.0.0 Mobile Safari/537.36',
   })
 const dialog = (): Locator => desktop.getByRole('dialog')
-/** Opens the pairing dialog; answers what its QR code says, read as a camera would, and its code. */
+/** Opens the pairing dialog and returns its link and code. A loopback address gets no QR code. */
 async function begin(): Promise<{ link: string; code: string }> {
   await desktop.goto(`${node.origin}/settings/devices`)
   await desktop.getByRole('button', { name: 'Pair a device' }).click()
-  const picture = dialog().getByRole('img', { name: 'QR code of the pairing link' })
-  await picture.waitFor()
-  return { link: await readQr(picture, eye), code: (await dialog().locator('output').textContent()) ?? '' }
+  await desktop.context().grantPermissions(['clipboard-read', 'clipboard-write'])
+  await dialog()
+    .getByRole('button', { name: /^Copy.* link/ })
+    .click()
+  expect(await dialog().getByRole('img', { name: 'QR code of the pairing link' }).count()).toBe(0)
+  return {
+    link: await desktop.evaluate(() => navigator.clipboard.readText()),
+    code: (await dialog().locator('output').textContent()) ?? '',
+  }
 }
 const number = (where: Page | Locator): Promise<string | null> => where.locator('output').textContent()
 const heading = (page: Page, name: string): Locator => page.getByRole('heading', { name })
@@ -60,7 +63,7 @@ async function agree(): Promise<void> {
 }
 
 describe('pairing', () => {
-  it('lets a phone in by the QR code, after a look at its number on both screens, and throws it out at once', async () => {
+  it('lets a phone in by the link, after a look at its number on both screens, and throws it out at once', async () => {
     const context = await phoneContext()
     const phone = await context.newPage()
     const { link } = await begin()

@@ -54,24 +54,49 @@ export default function BulkBar({ selected, open, deselect, selectAll, done }: B
   return (
     <div className={css.bulk}>
       <span role="status">{text('library.filter.chosen', { count })}</span>
-      <Button kind="quiet" disabled={isPending} onClick={selectAll}>{text('library.bulk.all')}</Button>
-      <form onSubmit={(event) => {
+      <Button kind="quiet" disabled={isPending} onClick={selectAll}>
+        {text('library.bulk.all')}
+      </Button>
+      <form
+        onSubmit={(event) => {
           event.preventDefault()
           mutate((target) => call(notes['tags.add'], { target, tag: tag.trim() }))
-        }}>
-        <input className={fields.field} dir="auto" aria-label={text('library.filter.tag')} placeholder={text('library.filter.tag')} maxLength={MAX_TAG_LENGTH} value={tag} onChange={(event) => setTag(event.target.value)} />
-        <Button type="submit" disabled={disabled || !tag.trim()}>{text('reader.tag.add')}</Button>
+        }}
+      >
+        <input
+          className={fields.field}
+          dir="auto"
+          aria-label={text('library.filter.tag')}
+          placeholder={text('library.filter.tag')}
+          maxLength={MAX_TAG_LENGTH}
+          value={tag}
+          onChange={(event) => setTag(event.target.value)}
+        />
+        <Button type="submit" disabled={disabled || !tag.trim()}>
+          {text('reader.tag.add')}
+        </Button>
       </form>
-      <Button disabled={disabled} onClick={() => mutate((conversation) => call(conversations['conversations.edit'], { conversation, archived }))}>
+      <Button
+        disabled={disabled}
+        onClick={() => mutate((conversation) => call(conversations['conversations.edit'], { conversation, archived }))}
+      >
         {text(archived ? 'library.archive' : 'library.unarchive')}
       </Button>
-      <Button disabled={disabled} onClick={() => setConfirming(true)}>{text('library.delete')}</Button>
+      <Button disabled={disabled} onClick={() => setConfirming(true)}>
+        {text('library.delete')}
+      </Button>
       {error && <ErrorNotice error={error} />}
       {confirming && (
-        <Confirm title={text('library.bulk.delete', { count })} action={text('library.delete.action')} danger close={() => setConfirming(false)} confirm={() => {
+        <Confirm
+          title={text('library.bulk.delete', { count })}
+          action={text('library.delete.action')}
+          danger
+          close={() => setConfirming(false)}
+          confirm={() => {
             setConfirming(false)
             mutate(remove)
-          }}>
+          }}
+        >
           {text('library.bulk.warning')}
         </Confirm>
       )}

@@ -39,9 +39,9 @@ interface ListProps {
   /** Handles a row shortcut and returns whether it did. */
   readonly press: (key: string, entry: Entry) => boolean
   readonly selection: ReadonlySet<ConversationId> | undefined
-readonly onSelect: (id: ConversationId, on: boolean) => void
-readonly onTag: (tag: string) => void
-readonly onMenu: (entry: Entry, button: HTMLElement) => void
+  readonly onSelect: (id: ConversationId, on: boolean) => void
+  readonly onTag: (tag: string) => void
+  readonly onMenu: (entry: Entry, button: HTMLElement) => void
   /** Called on moving up from the first row. */
   readonly leave: () => void
   readonly handle: RefObject<ListHandle | null>
@@ -177,7 +177,10 @@ export function ConversationList(props: ListProps) {
                 open={row.item.id === props.open}
                 active={row.item.id === current}
                 onActive={setActive}
-                onMenu={props.onMenu} selected={props.selection?.has(row.item.id)} onSelect={props.onSelect} onTag={props.onTag}
+                onMenu={props.onMenu}
+                selected={props.selection?.has(row.item.id)}
+                onSelect={props.onSelect}
+                onTag={props.onTag}
               />
             )
           }

@@ -2,6 +2,7 @@ import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language.tsx'
+import { lazyComponent } from '../../app/lazy-component.tsx'
 import { Button } from '../../components/button.tsx'
 import { FilterButton } from '../../components/filters/filter-button.tsx'
 import { FilterChips } from '../../components/filters/filter-chips.tsx'
@@ -21,7 +22,6 @@ import { type Entry, entryOf, entryOfHit } from './entries.ts'
 import css from './library.module.css'
 import { useLibraryState } from './library-state.ts'
 import { Views } from './views.tsx'
-import { lazyComponent } from '../../app/lazy-component.tsx'
 
 const bulkBar = lazyComponent(() => import('./bulk-bar.tsx'))
 const minute = 60_000
@@ -94,10 +94,14 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
     handle.current?.enter()
   }, [entries])
 
-// Undefined outside selection mode. Bulk actions skip rows that the filters hide.
-const [selection, setSelection] = useState<ReadonlySet<ConversationId>>()
-const select = useCallback((id: ConversationId, on: boolean) => setSelection((ids) => ids && new Set(on ? [...ids, id] : [...ids].filter((other) => other !== id))), [])
-const showTag = useCallback((tag: string) => change({ filters: { ...filters, tag: [tag] } }), [change, filters])
+  // Undefined outside selection mode. Bulk actions skip rows that the filters hide.
+  const [selection, setSelection] = useState<ReadonlySet<ConversationId>>()
+  const select = useCallback(
+    (id: ConversationId, on: boolean) =>
+      setSelection((ids) => ids && new Set(on ? [...ids, id] : [...ids].filter((other) => other !== id))),
+    [],
+  )
+  const showTag = useCallback((tag: string) => change({ filters: { ...filters, tag: [tag] } }), [change, filters])
 
   const error = byTitle ? hits.error : list.error
   const Title = beside ? 'h2' : 'h1'
@@ -107,7 +111,9 @@ const showTag = useCallback((tag: string) => change({ filters: { ...filters, tag
         <div className={css.titles}>
           <Title className={css.name}>{text('app.library')}</Title>
           <span className={css.tools}>
-            <Button kind="quiet" onClick={() => setSelection(selection ? undefined : new Set())}>{text(selection ? 'app.cancel' : 'library.bulk.select')}</Button>
+            <Button kind="quiet" onClick={() => setSelection(selection ? undefined : new Set())}>
+              {text(selection ? 'app.cancel' : 'library.bulk.select')}
+            </Button>
             <FilterButton
               label={text('library.filter')}
               filters={filters}
@@ -130,7 +136,7 @@ const showTag = useCallback((tag: string) => change({ filters: { ...filters, tag
           </span>
         </div>
         <Views filters={filters} change={(next) => change({ filters: next })} />
-<SearchField
+        <SearchField
           ref={field}
           label={text('library.find')}
           value={words}
@@ -169,7 +175,10 @@ const showTag = useCallback((tag: string) => change({ filters: { ...filters, tag
           loadMore={loadMore}
           press={actions.press}
           onMenu={actions.openMenu}
-          leave={toField} selection={selection} onSelect={select} onTag={showTag}
+          leave={toField}
+          selection={selection}
+          onSelect={select}
+          onTag={showTag}
           handle={handle}
           foot={(byTitle ? hits.isFetchingNextPage : list.loadingMore) && <p className={css.foot}>{text('app.loading')}</p>}
         />
@@ -183,12 +192,20 @@ const showTag = useCallback((tag: string) => change({ filters: { ...filters, tag
           showArchived={filters.archived === 'hidden' ? () => change({ filters: { ...filters, archived: 'both' } }) : undefined}
         />
       )}
-      {selection && entries && <bulkBar.Part selected={entries.filter(({ id }) => selection.has(id))} open={open} deselect={(id) => select(id, false)} selectAll={() => setSelection(new Set(entries.map(({ id }) => id)))} done={() => {
-setSelection(undefined)
-tell({ words: text('library.bulk.done') })
-gone()
-}} />}
-{actions.element}
+      {selection && entries && (
+        <bulkBar.Part
+          selected={entries.filter(({ id }) => selection.has(id))}
+          open={open}
+          deselect={(id) => select(id, false)}
+          selectAll={() => setSelection(new Set(entries.map(({ id }) => id)))}
+          done={() => {
+            setSelection(undefined)
+            tell({ words: text('library.bulk.done') })
+            gone()
+          }}
+        />
+      )}
+      {actions.element}
       <div className={css.told} role="status">
         {told && <span>{told.words}</span>}
         {told?.undo && (

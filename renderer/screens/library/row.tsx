@@ -23,10 +23,10 @@ export interface RowProps {
   readonly active: boolean
   readonly onActive: (id: ConversationId) => void
   /** Undefined outside selection mode. */
-readonly selected: boolean | undefined
-readonly onSelect: (id: ConversationId, on: boolean) => void
-readonly onTag: (tag: string) => void
-readonly onMenu: (entry: Entry, button: HTMLElement) => void
+  readonly selected: boolean | undefined
+  readonly onSelect: (id: ConversationId, on: boolean) => void
+  readonly onTag: (tag: string) => void
+  readonly onMenu: (entry: Entry, button: HTMLElement) => void
 }
 
 /** One conversation in the list. */
@@ -47,8 +47,8 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, on
   const text = useText()
   const intl = useIntl()
   const { title, summary } = entry
-const selecting = selected !== undefined
-const Box = selected ? SquareCheck : Square
+  const selecting = selected !== undefined
+  const Box = selected ? SquareCheck : Square
   return (
     <>
       <Link
@@ -57,20 +57,23 @@ const Box = selected ? SquareCheck : Square
         data-conversation={entry.id}
         tabIndex={active ? 0 : -1}
         aria-current={open ? 'page' : undefined}
-        onFocus={() => onActive(entry.id)} {...(selecting && { role: 'checkbox', 'aria-checked': selected })} onKeyDown={(event) => {
-if (!selecting || event.key !== ' ') return
-event.preventDefault()
-onSelect(entry.id, !selected)
-}} onClick={(event) => {
-const tag = (event.target as Element).getAttribute('data-tag')
-if (selecting) onSelect(entry.id, !selected)
-else if (tag) onTag(tag)
-else return
-event.preventDefault()
-}}
+        onFocus={() => onActive(entry.id)}
+        {...(selecting && { role: 'checkbox', 'aria-checked': selected })}
+        onKeyDown={(event) => {
+          if (!selecting || event.key !== ' ') return
+          event.preventDefault()
+          onSelect(entry.id, !selected)
+        }}
+        onClick={(event) => {
+          const tag = (event.target as Element).getAttribute('data-tag')
+          if (selecting) onSelect(entry.id, !selected)
+          else if (tag) onTag(tag)
+          else return
+          event.preventDefault()
+        }}
       >
         {selecting && <Box className={css.box} size={18} aria-hidden />}
-<span className={css.title} data-untitled={!title || undefined} dir="auto">
+        <span className={css.title} data-untitled={!title || undefined} dir="auto">
           {title ? <Highlighted text={title} marks={entry.marks} /> : <FirstWords id={entry.id} />}
         </span>
         {entry.time !== null && (

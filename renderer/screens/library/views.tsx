@@ -9,7 +9,10 @@ import css from './views.module.css'
 
 /** The filter menu can search the rest. */
 const maxValues = 50
-const groups = [['tag', 'tags', Tag], ['project', 'projects', Folder]] as const
+const groups = [
+  ['tag', 'tags', Tag],
+  ['project', 'projects', Folder],
+] as const
 
 /** Sidebar shortcuts to starred conversations, notes, tags and projects. */
 export function Views({ filters, change }: { filters: Filters; change: (next: Filters) => void }) {
@@ -29,7 +32,12 @@ export function Views({ filters, change }: { filters: Filters; change: (next: Fi
           {text('notes.title')}
         </Link>
         {groups.map(([facet, name, Icon]) => (
-          <button key={facet} type="button" aria-expanded={open === facet} onClick={() => setOpen(open === facet ? undefined : facet)}>
+          <button
+            key={facet}
+            type="button"
+            aria-expanded={open === facet}
+            onClick={() => setOpen(open === facet ? undefined : facet)}
+          >
             <Icon size={14} aria-hidden />
             {text(`library.views.${name}`)}
           </button>
@@ -40,7 +48,12 @@ export function Views({ filters, change }: { filters: Filters; change: (next: Fi
         <div className={css.values}>
           {values.length === 0 && text('library.views.none')}
           {values.slice(0, maxValues).map(({ value }) => (
-            <button key={value} type="button" aria-pressed={filters[open].includes(value)} onClick={() => change(toggled(filters, open, value))}>
+            <button
+              key={value}
+              type="button"
+              aria-pressed={filters[open].includes(value)}
+              onClick={() => change(toggled(filters, open, value))}
+            >
               <bdi>{value}</bdi>
             </button>
           ))}

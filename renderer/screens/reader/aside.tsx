@@ -7,6 +7,7 @@ import { Confirm } from '../../components/confirm.tsx'
 import { errorText } from '../../components/notice.tsx'
 import { type Note, type Target, useDeleteNote } from '../../queries/notes.ts'
 import type { Unit } from '../../queries/units.ts'
+import { TagLink } from '../library/tag-link.tsx'
 import { type Editor, useRowActions } from './actions.ts'
 import css from './aside.module.css'
 import { useReaderConversation } from './conversation-context.ts'
@@ -34,7 +35,7 @@ export function Aside(props: {
       {[...messageNotes, ...notes].map((note) => (
         <NoteCard key={note.id} note={note} editing={editor?.kind === 'note' && editor.note?.id === note.id} />
       ))}
-      {adding && <NoteField target={adding.target} />}
+      {adding && <NoteField target={adding.target} focusKey={adding} />}
     </aside>
   )
 }
@@ -48,7 +49,7 @@ export function Tags({ tags, target, imported = [] }: { tags: readonly string[];
     <ul className={css.tags} aria-label={text('reader.tags')}>
       {tags.map((tag) => (
         <li key={tag} className={css.tag}>
-          <bdi>{tag}</bdi>
+          <TagLink tag={tag} />
           <button type="button" aria-label={text('reader.tag.remove', { tag })} onClick={() => untag(target, tag)}>
             <X size={12} strokeWidth={2} aria-hidden />
           </button>
@@ -56,7 +57,7 @@ export function Tags({ tags, target, imported = [] }: { tags: readonly string[];
       ))}
       {imported.map((tag) => (
         <li key={tag} className={css.tag} data-imported>
-          <bdi>{tag}</bdi>
+          <TagLink tag={tag} />
         </li>
       ))}
     </ul>

@@ -30,7 +30,7 @@ export function HeadAnnotations(props: {
       {notes.map((note) => (
         <NoteCard key={note.id} note={note} editing={here?.kind === 'note' && here.note?.id === note.id} />
       ))}
-      {here?.kind === 'note' && !here.note && <NoteField target={here.target} />}
+      {here?.kind === 'note' && !here.note && <NoteField target={here.target} focusKey={here} />}
     </div>
   )
 }

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import type { Command } from '../../app/commands.ts'
 import { commands } from '../../app/commands.ts'
 import english from '../../messages/en/index.ts'
 import { matchCommands } from './match-commands.ts'
+import type { PaletteCommand as Command } from './palette-commands.ts'
 
 const match = (typed: string) => {
   const idsOf = (some: readonly Command[]) => some.map(({ id }) => id)

@@ -1,6 +1,7 @@
 /** Matches commands against palette input. */
-import type { Command } from '../../app/commands.ts'
+
 import type { Text } from '../../app/language.tsx'
+import type { PaletteCommand as Command } from './palette-commands.ts'
 
 const mostNamed = 3
 const mostOthers = 6

@@ -5,12 +5,21 @@ import type { MessageId } from '../../messages/shape.ts'
 export type PaletteCommand = Omit<Command, 'id'> & { readonly id: string }
 
 const keywords = new Map<string, MessageId>(
-  (['keys', 'devices', 'sessions', 'api', 'storage', 'privacy', 'moderation'] as const).map((id) => [`settings-${id}`, `commands.${id}.words`]),
+  (['keys', 'devices', 'sessions', 'api', 'storage', 'privacy', 'moderation'] as const).map((id) => [
+    `settings-${id}`,
+    `commands.${id}.words`,
+  ]),
 )
 
 export const paletteCommands: readonly PaletteCommand[] = [
   ...commands.map((command) => ({ words: keywords.get(command.id) ?? command.name, ...command })),
   ...(['feed', 'circles', 'people', 'shares', 'network', 'notifications'] as const).map(
-    (id): PaletteCommand => ({ id, name: `social.nav.${id}`, words: `commands.${id}.words`, group: 'go', act: ({ go }) => go(`/${id}`) }),
+    (id): PaletteCommand => ({
+      id,
+      name: `social.nav.${id}`,
+      words: `commands.${id}.words`,
+      group: 'go',
+      act: ({ go }) => go(`/${id}`),
+    }),
   ),
 ]

@@ -2,7 +2,6 @@ import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { showCode } from '../../../node-core/contract/pairing.ts'
 import { useNow } from '../../app/clock.tsx'
-import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { useSession } from '../../app/session-context.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
@@ -26,14 +25,13 @@ export function PairingOptions(props: {
   const { pairing, link, addresses, certificate, openNetwork, opening } = props
   const text = useText()
   const intl = useIntl()
-  const host = useHost()
   const inBrowser = useSession() !== undefined
   const offered = [...new Set([...(inBrowser && !isLoopback(location.origin) ? [location.origin] : []), ...addresses])]
   const [chosen, setChosen] = useState<string>()
   const address = chosen ?? offered[0] ?? location.origin
   const closed = isLoopback(address)
-  // Hide a QR code that phones cannot use when LAN access can be enabled here.
-  const scans = !(closed && host.offers('network.set'))
+  // A phone cannot reach a loopback address.
+  const scans = !closed
   const left = Math.max(0, Math.ceil((pairing.expiresAt - useNow(1000)) / 1000))
   const time = `${intl.formatNumber(Math.floor(left / 60))}:${intl.formatNumber(left % 60, { minimumIntegerDigits: 2 })}`
   return (

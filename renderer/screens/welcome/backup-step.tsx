@@ -6,12 +6,13 @@ import { usePreference } from '../../app/preferences-context.tsx'
 import fields from '../../components/fields.module.css'
 import { MakeBackup } from '../settings/make-backup.tsx'
 import { CliStep } from './cli-step.tsx'
+import { PhraseSection } from './phrase-section.tsx'
 import css from './welcome.module.css'
 
 const themes = ['system', 'light', 'dark'] as const
 const chosen = <T extends string>(known: readonly T[], value: string): T | undefined => known.find((one) => one === value)
 
-/** Onboarding step: backup, theme and language. */
+/** Onboarding step: recovery phrase, backup, theme and language. */
 export function BackupStep() {
   const text = useText()
   const [preferences, change] = usePreference()
@@ -19,6 +20,7 @@ export function BackupStep() {
   return (
     <div className={css.content}>
       <p className={css.lead}>{text('welcome.safe.text')}</p>
+      <PhraseSection />
       <section className={css.section}>
         <h2>{text('welcome.backup')}</h2>
         <p>{text('welcome.backup.text')}</p>

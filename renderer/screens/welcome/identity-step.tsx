@@ -22,17 +22,34 @@ export function IdentityStep({ formId, next }: { formId: string; next: () => voi
   return (
     <div className={css.content}>
       <p className={css.lead}>{text('welcome.identity.text')}</p>
-      <form id={formId} className={css.identity} onSubmit={(event) => {
+      <form
+        id={formId}
+        className={css.identity}
+        onSubmit={(event) => {
           event.preventDefault()
           if (handle) mutate((call) => call(people['profile.set'], { name, handle }), { onSuccess: next })
           else next()
-        }}>
-        <Field label={text('social.profile.name')} maxLength={MAX_NAME_LENGTH} value={name} onChange={(event) => setName(event.target.value)} />
-        <Field label={text('social.profile.handle')} required={name.trim() !== ''} pattern="\w([\w.\-]{0,28}\w)?" value={handle} onChange={(event) => setHandle(event.target.value)} />
+        }}
+      >
+        <Field
+          label={text('social.profile.name')}
+          maxLength={MAX_NAME_LENGTH}
+          value={name}
+          onChange={(event) => setName(event.target.value)}
+        />
+        <Field
+          label={text('social.profile.handle')}
+          required={name.trim() !== ''}
+          pattern="\w([\w.\-]{0,28}\w)?"
+          value={handle}
+          onChange={(event) => setHandle(event.target.value)}
+        />
       </form>
       {error && <ErrorNotice error={error} />}
       <NetworkMode />
-      <p><Link href="/restore">{text('restore.link')}</Link></p>
+      <p>
+        <Link href="/restore">{text('restore.link')}</Link>
+      </p>
     </div>
   )
 }

@@ -9,18 +9,19 @@ export function PhraseSection() {
   const text = useText()
   const { data: account } = useAccount()
   return (
-      <section className={css.section}>
-        <h2>{text('welcome.phrase')}</h2>
-        <p>{text(account?.phraseConfirmed ? 'welcome.phrase.confirmed' : 'welcome.phrase.text')}</p>
-        {account && !account.phraseConfirmed && (
-          <PhraseSteps
-            typed={
-              <>
-                <CliStep words="welcome.phrase.where" command="account phrase" />
-                <CliStep words="welcome.phrase.confirm" command="account confirm" />
-              </>
-            }
-          />
-        )}
-      </section>
-)}
+    <section className={css.section}>
+      <h2>{text('welcome.phrase')}</h2>
+      <p>{text(account?.phraseConfirmed ? 'welcome.phrase.confirmed' : 'welcome.phrase.text')}</p>
+      {account && !account.phraseConfirmed && (
+        <PhraseSteps
+          typed={
+            <>
+              <CliStep words="welcome.phrase.where" command="account phrase" />
+              <CliStep words="welcome.phrase.confirm" command="account confirm" />
+            </>
+          }
+        />
+      )}
+    </section>
+  )
+}

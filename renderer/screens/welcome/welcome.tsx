@@ -1,4 +1,4 @@
-/** Onboarding: identity, import and backup. Shown once, and every step is optional. */
+/** Onboarding: name and network, import, then recovery. Shown once, and every step is optional. */
 import { type ReactNode, useEffect, useRef } from 'react'
 import { useLocation } from 'wouter'
 import { useEntryState } from '../../app/entry-state.ts'
@@ -16,12 +16,13 @@ import css from './welcome.module.css'
 interface Step {
   readonly name: MessageId
   readonly title: MessageId
-  readonly content: ReactNode
+  readonly content: (next: () => void) => ReactNode
 }
+const formId = 'welcome-profile'
 const steps: readonly Step[] = [
-  { name: 'welcome.identity', title: 'welcome.identity.title', content: <IdentityStep /> },
-  { name: 'welcome.chats', title: 'welcome.chats.title', content: <ChatsStep /> },
-  { name: 'welcome.safe', title: 'welcome.safe.title', content: <BackupStep /> },
+  { name: 'welcome.identity', title: 'welcome.identity.title', content: (next) => <IdentityStep formId={formId} next={next} /> },
+  { name: 'welcome.chats', title: 'welcome.chats.title', content: () => <ChatsStep /> },
+  { name: 'welcome.safe', title: 'welcome.safe.title', content: () => <BackupStep /> },
 ]
 const chats = 1
 
@@ -66,7 +67,7 @@ export default function Welcome() {
       <h1 className={css.title} ref={title} tabIndex={-1}>
         {text(step.title)}
       </h1>
-      {step.content}
+      {step.content(() => move(at + 1))}
       <div className={css.actions}>
         {at > 0 && <Button onClick={() => move(at - 1)}>{text('welcome.back')}</Button>}
         {at === 0 && (
@@ -74,9 +75,15 @@ export default function Welcome() {
             {text('welcome.skip-all')}
           </Button>
         )}
-        <Button kind="primary" onClick={() => (at < last ? move(at + 1) : finish())}>
-          {text(at === last ? 'welcome.finish' : at === chats && runs?.length === 0 ? 'welcome.skip' : 'welcome.next')}
-        </Button>
+        {at === 0 ? (
+          <Button key="submit" kind="primary" type="submit" form={formId}>
+            {text('welcome.next')}
+          </Button>
+        ) : (
+          <Button kind="primary" onClick={() => (at < last ? move(at + 1) : finish())}>
+            {text(at === last ? 'welcome.finish' : at === chats && runs?.length === 0 ? 'welcome.skip' : 'welcome.next')}
+          </Button>
+        )}
       </div>
     </Page>
   )
