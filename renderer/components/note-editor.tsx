@@ -43,7 +43,7 @@ export function NoteEditor({ target, note: given, label, focusKey, conversation,
   const handle = useRef<TextHandle>(null)
   const form = useRef<HTMLFormElement>(null)
   useEffect(() => {
-    if (focusKey) form.current?.querySelector<HTMLElement>('[role="textbox"]')?.focus()
+    if (focusKey) handle.current?.focus()
   }, [focusKey])
   const drafts = useDrafts()
   const draft = noteDraft(conversation, target)

@@ -14,6 +14,7 @@ import { createTextView } from './view.ts'
 /** The editor's imperative handle. */
 export interface TextHandle {
   text(): string
+  focus(): void
   /** Whether edits sync live and `save` persists them. */
   isLive(): boolean
   save(): Promise<void>
@@ -119,6 +120,7 @@ export default function TextEditor({ handle, note, begun = '', label, onText, on
   useImperativeHandle(
     handle,
     () => ({
+      focus: () => view.current?.focus(),
       text: () => source?.text.toString() ?? begin.current,
       isLive: () => source?.live !== undefined,
       save: () => source?.live?.save() ?? Promise.resolve(),
