@@ -120,7 +120,13 @@ export default function TextEditor({ handle, note, begun = '', label, onText, on
   useImperativeHandle(
     handle,
     () => ({
-      focus: () => view.current?.focus(),
+      focus() {
+        if (!view.current) return
+        const { node, offset } = view.current.domAtPos(view.current.state.selection.main.head)
+        view.current.focus()
+        // Focusing alone can leave the caret at the start of the text.
+        getSelection()?.collapse(node, offset)
+      },
       text: () => source?.text.toString() ?? begin.current,
       isLive: () => source?.live !== undefined,
       save: () => source?.live?.save() ?? Promise.resolve(),
