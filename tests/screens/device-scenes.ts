@@ -46,7 +46,7 @@ export const deviceScenes: readonly Scene[] = [
   },
   acted('pairing-code', 'sample', path, async (page) => {
     await page.getByRole('button', { name: 'Pair a device' }).click()
-    await dialog(page).getByRole('img').waitFor()
+    await dialog(page).locator('output').waitFor()
   }),
   { ...screen('pair-by-code', 'sample', '/'), browser: 'stranger', play: byCode },
   {
