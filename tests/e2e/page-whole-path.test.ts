@@ -63,7 +63,7 @@ const watchProgress = (page: Page, name: string) =>
     return seen
   }, `Importing ${name}`)
 /** The entry of an import that has ended, which leads to its report. */
-const past = (page: Page, path: string): Locator => link(page, new RegExp(`^${basename(path)}.*new or updated$`))
+const past = (page: Page, path: string): Locator => link(page, new RegExp(`^${basename(path)}.*new or updated`))
 
 /** What the hands do each in its own way. */
 interface Ways {
