@@ -1,9 +1,8 @@
 #!/bin/sh
-# Installs the Debian or Ubuntu packages that the full test suite needs, apart from Node and git:
-# Chromium's libraries, a virtual display and headed browser for desktop tests, a Secret Service for the
-# keychain tests, and network namespace and certificate tools for browser tests. Requires root or sudo.
+# Installs the programs that the full test suite needs on Debian or Ubuntu, apart from Node and git. Requires root or sudo.
 set -eu
 
+# Chromium's libraries, a Secret Service, network namespaces, certificate tools and a virtual display.
 packages='ca-certificates libnss3 libnspr4 libexpat1 dbus gnome-keyring libsecret-1-0 libsecret-tools
   iproute2 libnss3-tools xvfb'
 # Ubuntu ships Chromium only as a snap, which cannot see the test folders. Its CI runners include Google Chrome.
@@ -16,6 +15,10 @@ command -v firefox >/dev/null || ! grep -qx 'ID=debian' /etc/os-release || packa
 packages="$packages snac2 dnsmasq-base"
 # NAT routers and STUN for the peer-to-peer tests.
 packages="$packages nftables coturn"
+# Tunnel providers, a test certificate authority and an HTTP/3 proxy.
+packages="$packages openssh-client openssh-server tor i2pd pebble caddy"
+# The cluster.
+packages="$packages postgresql redis-server haproxy patroni etcd-server python3-etcd"
 
 as_root=''
 [ "$(id -u)" -eq 0 ] || as_root='sudo'
@@ -30,6 +33,10 @@ from_conda() {
   fi
 }
 from_conda kubo ipfs
+from_conda seaweedfs weed
+from_conda kubernetes-server kube-apiserver
+from_conda kubernetes-client kubectl
+from_conda docker-compose docker-compose
 
 missing=''
 for package in $packages; do
@@ -46,6 +53,21 @@ echo "Installing:$missing"
 if grep -qx 'VERSION_CODENAME=bookworm' /etc/os-release && ! grep -rqs '^[^#]*bookworm-backports' /etc/apt/sources.list*; then
   echo 'deb http://deb.debian.org/debian bookworm-backports main' | $as_root tee /etc/apt/sources.list.d/vivim-backports.list
 fi
+# The tests start their own servers. Keep Debian from starting system-wide ones, which would join public networks.
+if [ ! -e /usr/sbin/policy-rc.d ]; then
+  printf '#!/bin/sh\nexit 101\n' | $as_root tee /usr/sbin/policy-rc.d >/dev/null
+  $as_root chmod +x /usr/sbin/policy-rc.d
+  trap '$as_root rm -f /usr/sbin/policy-rc.d' EXIT
+fi
 $as_root apt-get update -q
 # shellcheck disable=SC2086 # a list of words
 $as_root apt-get install -q -y --no-install-recommends $missing
+if [ -d /run/systemd/system ]; then
+  for package in $missing; do
+    case $package in
+      tor | i2pd | caddy | coturn | snac2 | postgresql | redis-server | haproxy | patroni) $as_root systemctl disable "$package" || true ;;
+      etcd-server) $as_root systemctl disable etcd || true ;;
+      openssh-server) $as_root systemctl disable ssh || true ;;
+    esac
+  done
+fi

@@ -9,6 +9,7 @@ import { excuse } from './counts-reporter.ts'
 import { desktopMissing } from './desktop.ts'
 import { kuboProgram } from './internet.ts'
 import { networkMissing } from './network.ts'
+import { findProgram } from './programs.ts'
 import { terminalMissing } from './terminal.ts'
 import { screenMissing } from './windowed.ts'
 
@@ -49,15 +50,25 @@ export async function requires(context: TestContext, requirement: Requirement): 
   known.set(requirement, answer)
   const missing = await answer
   if (missing === undefined) return
-  // A network takes root, which not every machine of a CI gives; nothing can be installed against that.
+  // Network namespaces need root, which no installation can provide.
   if (requirement === 'network' && process.getuid?.() !== 0) return leaveOut(context, missing)
+  skipOrFail(context, missing)
+}
+
+/** Like {@link requires}, for programs that {@link findProgram} can locate. */
+export function requiresPrograms(context: TestContext, ...programs: string[]): void {
+  const missing = programs.filter((program) => !findProgram(program))
+  if (missing.length > 0) skipOrFail(context, `this machine lacks ${missing.join(', ')}`)
+}
+
+function skipOrFail(context: TestContext, missing: string): never {
   if (process.env['CI'] === 'true' && process.platform === 'linux') {
     throw new Error(`CI=true, and ${missing}. Install what the tests need: resources/scripts/ci-debian.sh`)
   }
-  context.skip(missing)
+  return context.skip(missing)
 }
 
-/** Leaves the calling test out for a reason that nobody can mend on this machine: no run fails for that. */
+/** Skips the calling test for a reason that no installation can fix. This never fails a run. */
 export function leaveOut(context: TestContext, reason: string): never {
   return context.skip(excuse + reason)
 }
