@@ -1,5 +1,6 @@
 /** Builds the context that every feature receives. */
 import type { Registry } from 'prom-client'
+import { memoryPresence } from '../adapters/presence-memory/presence.ts'
 import { memoryPubSub } from '../adapters/pubsub-memory/pubsub.ts'
 import type { Did } from '../contract/ids.ts'
 import type { FeatureContext } from '../features/feature.ts'
@@ -18,6 +19,7 @@ export function createFeatureContext(store: OpenedStore, content: Content, devic
     instance: devices.nodeKey,
     blobs: content.blobs,
     pubsub: memoryPubSub(failed('notifying a subscriber')),
+    presence: memoryPresence(clock),
     accounts: () => store.keyring.accounts,
     records(did) {
       const { id } = accountOf(did)

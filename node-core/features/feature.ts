@@ -9,6 +9,7 @@ import type { Logger } from '../http/problems.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import type { Clock, RandomBytes } from '../ports/clock.ts'
 import type { LiveChannel } from '../ports/live.ts'
+import type { PresenceStore } from '../ports/presence.ts'
 import type { PubSub } from '../ports/pubsub.ts'
 import type { KeysOf } from '../ports/sealer.ts'
 import type { Reader } from '../ports/storage.ts'
@@ -39,6 +40,7 @@ export interface FeatureContext {
   /** A blob that no record or conversation refers to is swept a day after it was stored. */
   readonly blobs: Blobs
   readonly pubsub: PubSub
+  readonly presence: PresenceStore
   /** Calls `listener` with the account's local number after each commit to its log, local or synced. */
   onCommit(listener: (account: number) => void): void
 }
