@@ -172,8 +172,8 @@ it('starts an AppImage again, with its arguments, once the app has ended', async
   writeFileSync(image, `#!/bin/sh\nprintf '<%s>' "$@" >>'${said}'\n`, { mode: 0o755 })
   const app = `
     import { execFileSync } from 'node:child_process'
-    import { startAfterwards } from ${JSON.stringify(new URL('linux.ts', import.meta.url).href)}
-    startAfterwards(${JSON.stringify(image)}, ['--data=/a b', '$HOME "x"'])
+    import { launchAfterExit } from ${JSON.stringify(new URL('linux.ts', import.meta.url).href)}
+    launchAfterExit(${JSON.stringify(image)}, ['--data=/a b', '$HOME "x"'])
     execFileSync(${JSON.stringify(image)}, ['runs still'])
   `
   execFileSync(process.execPath, ['--input-type=module', '--eval', app])

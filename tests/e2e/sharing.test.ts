@@ -48,14 +48,14 @@ it('creates a profile, follows, and joins a circle', async () => {
   await cy.call('people.follow', { who: ada.address })
 
   await bo.go('People')
-  await bo.page.getByLabel('Address').fill(ada.address)
+  await bo.page.getByRole('textbox', { name: 'Address' }).fill(ada.address)
   await accessible(bo.page)
   await press(bo.page, 'Find people')
   await press(bo.page, 'Follow')
   await expect.poll(async () => (await bo.call('people.list', {})).items).toMatchObject([{ following: 'accepted' }])
 
   await ada.page.getByText('Add members').click()
-  await ada.page.getByLabel('Address').fill(bo.address)
+  await ada.page.getByRole('textbox', { name: 'Address' }).fill(bo.address)
   await press(ada.page, 'Invite')
   await bo.go('Circles')
   await press(bo.page, 'Accept')

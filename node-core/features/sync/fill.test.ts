@@ -315,7 +315,7 @@ describe('what is deleted', () => {
     await eraseLateNoteWrites({ reader: store.reader, keysOf: store.keyring.keysOf, append }, store.account.id)
   }
 
-  it('goes with what was said of it elsewhere at the same time, whichever came first', async () => {
+  it('takes concurrent tags and titles with it, and leaves a concurrent note as a standalone note', async () => {
     await first.import([conversation('a', 'quince')])
     await sync()
     await second.call('tags.add', { target: id(), tag: 'medlar' })
@@ -329,9 +329,10 @@ describe('what is deleted', () => {
     await sync()
     await tidy(second)
     await sync()
-    expect([await kept(first), await kept(second)]).toEqual([[], []])
     await same()
     for (const store of [first, second]) {
+      expect(await kept(store)).toEqual([{ type: 'library.note-written' }])
+      expect((await store.call('notes.list', {})).items).toMatchObject([{ target: null, text: 'almond' }])
       expect(await problems(store)).toEqual([])
       expect(await leftoverTombstones(store.reader, store.account.id, store.keys)).toEqual([])
       const { used, stored } = (await store.reader.get<{ used: number; stored: number }>(
