@@ -22,6 +22,10 @@ const commands = {
     await ensureBuilt()
     return await runNode([join(root, 'resources/demo/demo.ts')])
   },
+  async cluster() {
+    await ensureBuilt()
+    return await runNode([join(root, 'resources/cluster/main.ts')])
+  },
   async test(args) {
     await ensureBuilt()
     return await test(args, { suite: 'quick' })
