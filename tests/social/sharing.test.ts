@@ -145,6 +145,33 @@ it('releases nothing before consent, and asks again when the content changes', a
   expect([await has(bo, share), await reasonFor(bo, share)]).toEqual([false, 'awaiting-consent'])
 })
 
+it.each(['@cy@HOST', '@_@example.org', '@git@example.org'])(
+  'sends nothing to %s, whom only the conversation mentions',
+  async (name) => {
+    const { id } = await ada.call('library.capture', { text: `Also tell ${name.replace('HOST', cy.host)} about it` })
+    const preview = await ada.call('shares.preview', { items: [id] })
+    expect([preview.stakeholders, preview.content.units[0]?.text]).toEqual([[], 'Also tell @[redacted email] about it'])
+    const share = await publish(ada, 'Private', { people: [bo.did] }, { items: [id] })
+    expect((await cy.call('consents.list', {})).items.map((request) => request.id)).not.toContain(share)
+  },
+)
+
+it('warns that a person mentioned in a draft will see it', async () => {
+  const { id } = await ada.call('shares.create', { comment: `Copy to @${cy.address}`, draft: true })
+  expect((await ada.call('shares.preview', { share: id })).stakeholders).toMatchObject([{ reachable: true }])
+})
+
+it('previews and edits the policy of a share whose conversation was deleted', async () => {
+  const { id: conversation } = await ada.call('library.capture', { text: 'Soon gone' })
+  const share = await publish(ada, 'Kept', { people: [bo.did] }, { items: [conversation] })
+  await ada.call('conversations.delete', { conversation })
+  const { content, digest } = await ada.call('shares.preview', { share })
+  expect(content.units).toMatchObject([{ text: 'Soon gone' }])
+  await ada.call('shares.edit', { share, digest, policy: { people: [cy.did] } })
+  await settled(ada)
+  expect([await has(bo, share), await has(cy, share)]).toEqual([false, true])
+})
+
 it('gives a new follower recent public posts', async () => {
   const id = await publish(bo, 'Before you followed')
   await follow(cy, bo)

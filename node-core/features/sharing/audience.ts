@@ -7,12 +7,12 @@ import { type PostContent, textOf } from '../../contract/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { resolveVivimAccount } from '../circles/index.ts'
 import { mayShareTo } from './access.ts'
+import { mentionAddress } from './content/detect.ts'
 import type { SharingContext } from './deps.ts'
 import { canonicalPolicy, mapActions } from './rules.ts'
 
 const MAX_MENTIONS = 20
-const mentionPattern =
-  /(?<![\w@/])@\w[\w.-]{0,127}@(?:(?:[a-z\d-]{1,63}\.){1,8}[a-z]{2,24}(?::\d{1,5})?|[a-z\d.-]{1,63}:\d{1,5})/gi
+const mentionPattern = new RegExp(String.raw`(?<![\w@/])@${mentionAddress}`, 'gi')
 
 export const ownerOnly: Policy = {
   ...{ public: false, link: false, circles: [], people: [], except: [] },
@@ -96,7 +96,8 @@ export async function findStakeholders(
   return Promise.all(
     distinct.map(async ({ id, ...rest }) => ({
       ...rest,
-      reachable: !!id && isDid(id),
+      // A mention that was not looked up may well get the content, so the preview must warn of it.
+      reachable: id ? isDid(id) : !options.lookUp,
       ...(id && { person: await people.person(account, id) }),
     })),
   )

@@ -1,15 +1,15 @@
 /** Creates and changes the account's shares. Nothing here sends anything: the publisher does. */
 import { isDeepStrictEqual } from 'node:util'
-import type { PolicyInput, ShareSource } from '../../contract/api/shares.ts'
-import { VivimError } from '../../contract/errors.ts'
+import type { PolicyInput, SharePreview, ShareSource } from '../../contract/api/shares.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { ConsentRule, Policy } from '../../contract/policy.ts'
-import { type PostContent, textOf } from '../../contract/post.ts'
+import type { PostContent } from '../../contract/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { circleEpochs, findStakeholders, hasAudience, ownerOnly, resolvePolicy } from './audience.ts'
 import { type Composed, compose } from './content/compose.ts'
-import { clip, excerptOf } from './content/excerpt.ts'
+import { excerptOf, quotedText } from './content/excerpt.ts'
 import { type AccountCall, selectUnits } from './content/select.ts'
 import type { SharingContext } from './deps.ts'
 import { postIdOf } from './messages.ts'
@@ -37,13 +37,13 @@ async function quoteOf(context: SharingContext, account: Did, id: string): Promi
   return {
     id,
     author: post.author,
-    text: clip(post.content.warning ?? textOf(post.content), 500),
+    text: quotedText(post.content),
     ...(post.url && { url: post.url }),
   }
 }
 
 /** Builds the content for `given`, or for an edit of `old`. An edit keeps the same units unless it selects again. */
-export async function prepare(
+async function prepare(
   context: SharingContext,
   call: AccountCall,
   given: ShareSource,
@@ -60,6 +60,25 @@ export async function prepare(
     source.quote === old?.source.quote || !source.quote ? old?.content.quote : await quoteOf(context, call.account, source.quote)
   const composed = await compose({ units, title, quote, readBlob: (id) => readBlob(context, call.account, id) }, source)
   return { ...composed, source, selection: { count: units.length, hash, title }, omitted: selected.omitted }
+}
+
+/** Without content changes, an edit keeps the stored snapshot, even if its conversation has changed or is gone. */
+export async function previewOf(
+  context: SharingContext,
+  open: OpenPackage,
+  call: AccountCall,
+  given: ShareSource,
+  share: StoredShare | undefined,
+): Promise<Omit<SharePreview, 'stakeholders'> & { source: ShareSource }> {
+  const old = share?.snapshot
+  if (!old || Object.keys(definedFields(given)).length > 0) return prepare(context, call, given, old)
+  // Only a rebuild can list the redactions, because the snapshot does not hold the redacted text.
+  const rebuilt = await prepare(context, call, given, old).catch((error: unknown) => {
+    if (!isVivimError(error, 'not-found', 'conflict', 'too-large')) throw error
+  })
+  if (rebuilt?.digest === old.digest) return rebuilt
+  const { content } = old.truncated ? await open(call.account, { id: share.id, author: call.account }, old.package) : old
+  return { content, digest: old.digest, source: old.source, redactions: [], files: [], omitted: 0 }
 }
 
 async function takeSnapshot(

@@ -10,7 +10,7 @@ import { findStakeholders } from './audience.ts'
 import { clip } from './content/excerpt.ts'
 import type { AccountCall } from './content/select.ts'
 import type { SharingContext } from './deps.ts'
-import { prepare, revokeShare, type ShareChange, saveShare } from './editor.ts'
+import { previewOf, revokeShare, type ShareChange, saveShare } from './editor.ts'
 import type { OpenPackage } from './packages.ts'
 import type { Publish } from './publisher.ts'
 import { decide, mapActions } from './rules.ts'
@@ -77,7 +77,7 @@ export function shareHandlers(
   return {
     async 'shares.preview'({ share, ...given }, call) {
       const old = share ? await editable(call.account, share) : undefined
-      const { content, digest, redactions, files, omitted, source } = await prepare(context, call, given, old?.snapshot)
+      const { content, digest, redactions, files, omitted, source } = await previewOf(context, open, call, given, old)
       const stakeholders = await findStakeholders(context, call.account, source, content, { lookUp: !old?.draft })
       return { content, digest, redactions, files, omitted, stakeholders }
     },

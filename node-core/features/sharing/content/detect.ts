@@ -8,6 +8,7 @@ export interface Span {
   end: number
 }
 
+const COMMENT_FILTER = '@secretlint/secretlint-rule-filter-comments'
 const secretName = '(?:password|passwd|passphrase|pwd|_pass|secret|token|(?:api|access|secret|private|account)[_ -]?key)'
 const assigned = String.raw`${secretName}\\?["'*]{0,2}(?:[ \t]{0,20}(?:=>|:=|[:=])| is:?)\*{0,2}[ \t]{0,20}`
 
@@ -18,6 +19,14 @@ const secretPatterns = [
   /\bAIza[\w-]{35,}/dg,
   /(?<![\w-])eyJ[\w-]{8,}\.[\w-]{2,}\.[\w-]*/dg,
   /(?<![\w-])(?:sk-|[sr]k_(?:live|test)_|gh[opusr]_|github_pat_|glpat-|xox[a-z]-|xai-|pplx-|gsk_|vivim_|ya29\.)[\w-]{16,}/dg,
+  /(?<![\w-])(?:whsec_|pypi-AgE|do[opr]_v1_|GOCSPX-|AGE-SECRET-KEY-1)[\w-]{16,}/dg,
+  // Telegram bot tokens, Discord webhooks and signed URLs.
+  /(?<!\d)\d{8,12}:AA[\w-]{33}/dg,
+  /\/api\/webhooks\/\d{10,25}\/([\w-]{30,})/dg,
+  /[?&](?:sig|X-(?:Amz|Goog)-Signature)=([\w%+/=-]{20,})/dg,
+  // Passwords on command lines.
+  /\bcurl\b[^\n\0]{0,200}? (?:-u|--user) ["']?[^\s\0:]{1,100}:(?![$<{])([^\s\0"'`]{4,200})/dg,
+  /--(?:password|token|api-key) (?=[\w.-]{0,200}[\d!@#%^&+/])([^\s\0"'`-][^\s\0"'`]{4,200})/dg,
   /\b(?:Bearer|Authorization: (?:Basic|Token)) ([\w.~+/=-]{16,})/dgi,
   /:\/\/[^\s:/@]{0,100}:([^\s/@]{1,200})@/dg,
   // A key without its last line is redacted to the end of its field.
@@ -36,6 +45,16 @@ const emailPattern = new RegExp(
   String.raw`(?<![${letter}\d])[${letter}\d][${letter}\d._%+'\\-]{0,63}(?:@|%40)(?:[${letter}\d-]{1,63}\.){1,8}[${letter}]{2,24}`,
   'dgu',
 )
+export const mentionAddress = String.raw`\w[\w.-]{0,127}@(?:(?:[a-z\d-]{1,63}\.){1,8}[a-z]{2,24}(?::\d{1,5})?|[a-z\d.-]{1,63}:\d{1,5})`
+/** A mentioned person is sent the share for review, so text that someone else wrote must never mention anyone by default. */
+const mentionPattern = new RegExp(`@(${mentionAddress})`, 'dgi')
+/** Git remotes and image names such as `icon@2x.png` have the shape of an email address. */
+const notEmail = /^git@|@\dx\.(?:png|jpe?g|webp|gif|avif)$/
+const phoneLabel = /(?:phone|\btel(?:efon\w{0,6}|[eé]fono)?|\b(?:call|mobile?|cell|fax|whatsapp))\b\D{0,20}$/i
+/** Plain numbers, decimals, dates and IP addresses. */
+const notPhone =
+  /^(?:[1-9]\d*|\d+\.\d+|[1-9]\d?(?:\.\d{3})+(?:,\d+)?|\d\d[./-]\d\d[./-]\d{2,4}(?: \d\d?)?|\d{1,3}(?:\.\d{1,3}){3})$/
+const digitsOf = (text: string): string => text.replaceAll(/\D/g, '')
 /** Catches numbers in a familiar layout that libphonenumber considers unassigned. */
 const phonePattern = /(?<![\w.-])(?:\+1[ .-]?)?(?:\(\d{3}\) ?|\d{3}[.-])\d{3}[.-]\d{4}(?![\w-])/dg
 
@@ -54,7 +73,7 @@ async function lintSecrets(content: string): Promise<Span[]> {
   // The profiler would keep the timing marks of every run.
   secretLintProfiler.setEnabled(false)
   // The preset's filter rule would let a "secretlint-disable" comment in the text turn scanning off.
-  const rules = preset.rules.filter(({ meta }) => meta.type === 'scanner').map((rule) => ({ id: rule.meta.id, rule }))
+  const rules = preset.rules.filter(({ meta }) => meta.id !== COMMENT_FILTER).map((rule) => ({ id: rule.meta.id, rule }))
   const { messages } = await lintSource({
     source: { content, filePath: 'share.txt', ext: '.txt', contentType: 'text' },
     options: { config: { rules }, noPhysicFilePath: true },
@@ -75,11 +94,10 @@ async function findPhones(text: string, region: string | undefined): Promise<Spa
   return found
     .filter(({ number, startsAt, endsAt }) => {
       const written = text.slice(startsAt, endsAt)
-      // Digits alone, such as 2147483647, are a phone number only with a trunk prefix or a label.
-      const labelled = /(?:phone|tel|call|mobile|cell|fax|whatsapp)\D{0,20}$/i.test(
-        text.slice(Math.max(0, startsAt - 30), startsAt),
-      )
-      return labelled || written.startsWith('+') || (number.isValid() && !/^(?:[1-9]\d*|\d+\.\d+)$/.test(written))
+      if (written.startsWith('+') || phoneLabel.test(text.slice(Math.max(0, startsAt - 30), startsAt))) return true
+      // In some countries almost any run of digits is a valid number, so it must also have its trunk prefix.
+      const prefixed = /^(?:00|011)/.test(written) || digitsOf(written).endsWith(digitsOf(number.formatNational()))
+      return prefixed && number.isValid() && !notPhone.test(written)
     })
     .map(({ startsAt, endsAt }) => ({ kind: 'phone', start: startsAt, end: endsAt }))
 }
@@ -88,7 +106,8 @@ async function findPhones(text: string, region: string | undefined): Promise<Spa
 export const detect = async (text: string, region: string | undefined): Promise<Span[]> => [
   ...(await lintSecrets(text.replaceAll('\0', '\n'))),
   ...secretPatterns.flatMap((pattern) => matchSpans(text, pattern, 'secret')),
-  ...matchSpans(text, emailPattern, 'email'),
+  ...matchSpans(text, emailPattern, 'email').filter(({ start, end }) => !notEmail.test(text.slice(start, end))),
+  ...matchSpans(text, mentionPattern, 'email'),
   ...(await findPhones(text, region)),
   ...matchSpans(text, phonePattern, 'phone'),
 ]

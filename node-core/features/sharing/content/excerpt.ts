@@ -1,10 +1,13 @@
 /** The start of a post, small enough to travel in a message and to list in a feed. */
-import type { PostContent, PostUnit } from '../../../contract/post.ts'
+import { type PostContent, type PostUnit, textOf } from '../../../contract/post.ts'
 
 const EXCERPT_BYTES = 20_000
 const sizeOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value))
 export const clip = (text: string, length: number): string =>
   text.length <= length ? text : `${text.slice(0, length).replace(/[\ud800-\udbff]$/, '')}…`
+
+/** The text that a quote shows. A content warning takes the place of the content. */
+export const quotedText = (content: PostContent): string => clip(content.warning ?? textOf(content), 500)
 
 function shortened({ title, comment, warning, model, quote, attachments }: PostContent, length: number): PostContent {
   return {
