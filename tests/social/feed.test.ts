@@ -7,7 +7,7 @@ import {
   threadMessage,
   threadRequest,
 } from '../../node-core/features/feed/messages.ts'
-import { postDelete, postPublish } from '../../node-core/features/sharing/index.ts'
+import { postDelete, postIdOf, postPublish } from '../../node-core/features/sharing/index.ts'
 import {
   circleOf,
   feedIds,
@@ -167,6 +167,18 @@ describe('threads', () => {
     expect((await bob.call('feed.thread', { id })).replies).toMatchObject([{ text: 'aloud', verified: false }])
   })
 
+  it('keeps a private Fediverse exchange from a circle that is given the post later', async () => {
+    const id = await publish(alice, 'Public at first')
+    const actor = `${carol.url}/users/dan`
+    const whisper = { key: `${actor}/secret`, post: { id, author: alice.did }, text: 'whispered', published: 1, public: false }
+    await receive(alice, actor, replyMessage, whisper)
+    const [received] = (await alice.call('feed.thread', { id })).replies
+    await alice.call('feed.reply', { id: received?.id ?? '', text: 'whispered back' })
+    await alice.call('shares.edit', { share: id, policy: { public: false, circles: [circle] } })
+    await settled(alice)
+    expect(await bob.delivery.request(bob.did, alice.did, threadRequest, { post: id, have: [] })).toMatchObject({ replies: [] })
+  })
+
   it('brings a public thread to a person whom a reply mentions', async () => {
     const id = await publish(alice, 'Who knows Rust?')
     await reply(bob, id, `@${carol.address} does`)
@@ -192,6 +204,19 @@ describe('actions', () => {
     const id = await publish(bob, 'So true', { public: true }, { quote: await publish(alice, 'Quotable'), rule: 'author' })
     expect(await itemAt(carol, id)).toMatchObject({ quoteAuthor: { id: alice.did }, content: { quote: { text: 'Quotable' } } })
     expect(await noticesAbout(alice, id)).toContain('quote')
+  })
+
+  it('attributes no invented quote to another person', async () => {
+    const original = await publish(bob, 'What Bob said')
+    async function shown(id: string, author: string) {
+      const post = publicPost(bob.did, 'Look')
+      await send(alice, bob, postPublish, { ...post, content: { ...post.content, quote: { id, author, text: 'Invented' } } })
+      const item = await itemAt(bob, postIdOf(alice.did, post.key))
+      return [item?.content.quote?.text, item?.quoteVerified]
+    }
+    expect(await shown(original, bob.did)).toEqual(['What Bob said', true])
+    expect(await shown(original, carol.did)).toEqual([undefined, undefined])
+    expect(await shown('a'.repeat(26), carol.did)).toEqual(['Invented', false])
   })
 
   it('saves a whole long post once, searchable and with its author', async () => {

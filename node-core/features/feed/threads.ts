@@ -42,8 +42,9 @@ export const replyOf = (author: string, revision: number, body: ReplyBody): Stor
 })
 const relayedForm = ({ proof, author, revision, body }: StoredReply): Relayed =>
   proof ? { proof } : { from: author, time: revision, body }
-/** A reply that was written in private stays so, even if its post is public. */
-const isShareable = (post: StoredPost, { body }: StoredReply): boolean => body.public || post.audience !== 'public'
+/** A reply that was written in private stays so, even if its post is public. A private Fediverse exchange is never relayed. */
+const isShareable = (post: StoredPost, { author, body }: StoredReply): boolean =>
+  body.public || (post.audience !== 'public' && isDid(author) && isDid(body.parent?.author ?? author))
 
 export function createThreads(deps: FeedDeps, posts: Posts) {
   const { clock, delivery, people, notifications, sharing, responses, withPost } = deps

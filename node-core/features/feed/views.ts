@@ -1,8 +1,9 @@
 /** Builds feed pages and threads for the API. Mutes, blocks and expiry apply on every read. */
 import type { FeedItem, Reply } from '../../contract/api/feed.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
-import { textOf } from '../../contract/post.ts'
+import { type StoredPost, textOf } from '../../contract/post.ts'
 import { foldTag } from '../../contract/post-text.ts'
+import { quotedText } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
 import type { StoredReply } from './responses.ts'
 import { isExpired, tagsOf } from './rules.ts'
@@ -39,16 +40,22 @@ export function createViews(deps: FeedDeps) {
     return (await people.isSubscribed(account, post.author)) || (await resharerOf(account, entry)) !== undefined
   }
 
+  /** A quote is only the quoter's claim. If the quoted post is stored here, its own author and text are shown instead. */
+  async function quoteOf(account: Did, { author, content: { quote } }: StoredPost) {
+    if (!quote || (await people.isBlocked(account, quote.author))) return {}
+    const quoted = (await timeline.get(account, quote.id))?.post
+    if (quoted && (quoted.author !== quote.author || (quoted.author !== author && !quoted.permissions.quote))) return {}
+    if (author === account || author === quote.author) return { quote, verified: true }
+    return quoted ? { quote: { ...quote, text: quotedText(quoted.content) }, verified: true } : { quote, verified: false }
+  }
+
   async function item(account: Did, entry: TimelineEntry): Promise<FeedItem> {
     const { key: _key, revision: _revision, package: _package, ...post } = entry.post
     const { id, content } = post
     const counted = await responses.reactions(account, id)
     const reported = await responses.totals.get(account, id)
     const resharer = await resharerOf(account, entry)
-    const quoted = content.quote && (await timeline.get(account, content.quote.id))?.post
-    const forbidden = quoted && quoted.author !== post.author && !quoted.permissions.quote
-    const quote =
-      content.quote && !forbidden && !(await people.isBlocked(account, content.quote.author)) ? content.quote : undefined
+    const { quote, verified } = await quoteOf(account, entry.post)
     return {
       ...post,
       content: { ...content, quote },
@@ -59,6 +66,7 @@ export function createViews(deps: FeedDeps) {
       tags: tagsOf(entry.post),
       resharedBy: resharer ? await people.person(account, resharer) : null,
       quoteAuthor: quote ? await people.person(account, quote.author) : null,
+      ...(quote && { quoteVerified: verified }),
       replies: await responses.count(account, id, 'reply'),
       likes: Math.max(counted.likes, reported?.likes ?? 0),
       reshares: Math.max(counted.reshares, reported?.reshares ?? 0),

@@ -33,7 +33,12 @@ export function PostCard({ post, whole, onTag }: { post: FeedItem; whole?: boole
           {post.updated && ` · ${text('social.edited')}`}
         </span>
       </PersonRow>
-      {post.quoteAuthor && <p className={css.soft}>{text('social.quoting', { name: post.quoteAuthor.name })}</p>}
+      {post.quoteAuthor && (
+        <p className={css.soft}>
+          {text('social.quoting', { name: post.quoteAuthor.name })}
+          {!post.quoteVerified && ` · ${text('social.unverified')}`}
+        </p>
+      )}
       <ReceivedPost key={post.updated} post={post} limit={whole ? undefined : 4} />
       {onTag && post.tags.length > 0 && (
         <div>
