@@ -1,6 +1,6 @@
 /** Each activity type in both directions, against a server that requires signed requests. */
 import type { ServerResponse } from 'node:http'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { feedOf, follow, itemWith, next, relation, textsOf } from '../kit/federated.ts'
 import {
   ACTIVITY_JSON,
@@ -67,6 +67,13 @@ describe('interoperability', () => {
 })
 
 describe('outgoing', () => {
+  it('refuses a follow that could never be answered, for want of a public URL', async () => {
+    const actor = server.actor('unanswerable')
+    await alice.call('people.lookup', { who: actor.address })
+    using _ = vi.spyOn(alice.delivery, 'publicUrl').mockReturnValue(undefined)
+    await expect(alice.call('people.follow', { who: actor.address })).rejects.toMatchObject({ code: 'conflict' })
+  })
+
   it('sends a post once per shared inbox, then its edit with `updated`, then its deletion', async () => {
     await send(server.actor('second'), 'Follow', me)
     await settled(alice)

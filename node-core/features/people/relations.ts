@@ -1,5 +1,6 @@
 /** Handlers that list and change relationships. */
 import type { PersonDetails, people } from '../../contract/api/people.ts'
+import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { isDid } from '../../network/delivery/index.ts'
@@ -57,7 +58,12 @@ export function relationHandlers(
       await requireProfile(records(account))
       return await details(account, await directory.resolve(account, who, true))
     },
-    'people.follow': change(follows.follow, directory.resolve),
+    'people.follow': change(async (batch, account, id) => {
+      // The request would stay pending for ever, because the other server could neither check nor answer it.
+      if (!isDid(id) && !delivery.publicUrl() && (await delivery.isHome(account)))
+        throw new VivimError('conflict', 'Following a Fediverse account needs a public address. Give this node one first.')
+      await follows.follow(batch, account, id)
+    }, directory.resolve),
     'people.unfollow': change(follows.unfollow),
     'people.remove-follower': change(follows.removeFollower),
     'people.mute': change(async (batch, account, id) => {
