@@ -13,6 +13,9 @@ import { Fold } from './controls.tsx'
 import css from './social.module.css'
 import { useImage } from './use-image.ts'
 
+/** Some services use a summary of several sentences as the title. */
+const LONG_TITLE = 80
+
 export type LoadFile = (index: number) => Promise<Blob>
 
 /** `expanded` shows the content despite a content warning. `limit` caps the number of units. */
@@ -46,7 +49,7 @@ export function PostBody({
       {(title || units.length > 0) && (
         <div className={css.conversation}>
           {title && (
-            <h2 className={css.title} dir="auto">
+            <h2 className={css.title} data-long={title.length > LONG_TITLE || undefined} dir="auto">
               {title}
             </h2>
           )}

@@ -29,13 +29,15 @@ export default function ShareDialog({
 }) {
   const text = useText()
   const client = useClient()
-  const [source, setSource] = useState<ShareSource>(share ? initial : { region: localRegion(), ...initial })
+  // An edit sends only its changes. Naming the conversation again would add the messages written since it was shared.
+  const [changes, setChanges] = useState<ShareSource>(share ? {} : { region: localRegion(), ...initial })
+  const source = { ...initial, ...changes }
   const [policy, setPolicy] = useState<PolicyInput>(share && share.state !== 'draft' ? share.policy : {})
   const [chosenRule, setRule] = useState(share?.rule)
   const [sent, setSent] = useState<Share>()
-  const change = (changes: ShareSource): void => setSource((current) => ({ ...current, ...changes }))
-  const previewed = useThrottled(source, 400)
-  const enabled = Boolean(useProfile().data?.profile && (previewed.items?.length || previewed.comment?.trim()))
+  const change = (more: ShareSource): void => setChanges((current) => ({ ...current, ...more }))
+  const previewed = useThrottled(changes, 400)
+  const enabled = Boolean(useProfile().data?.profile && (source.items?.length || (previewed.comment ?? initial.comment)?.trim()))
   const preview = useQuery({
     queryKey: ['share-preview', share?.id, previewed],
     queryFn: ({ signal }) => client.call(shares['shares.preview'], { ...previewed, share: share?.id }, signal),
@@ -48,9 +50,9 @@ export default function ShareDialog({
   const canWait = involved.every(({ reachable }) => reachable) && involved.some(({ reason }) => reason !== 'quoted')
   const rule = chosenRule ?? (canWait || source.stakeholders?.length ? 'unanimous' : 'author')
   const hasAudience = policy.public || policy.link || policy.circles?.length || policy.people?.length
-  const ready = hasAudience && enabled && preview.isSuccess && !preview.isPlaceholderData && previewed === source
+  const ready = hasAudience && enabled && preview.isSuccess && !preview.isPlaceholderData && previewed === changes
   const send: Action = async (call) => {
-    const input = { ...source, policy, rule, digest: preview.data?.digest }
+    const input = { ...changes, policy, rule, digest: preview.data?.digest }
     const saved = await (share
       ? call(shares['shares.edit'], { share: share.id, ...input })
       : call(shares['shares.create'], input))
@@ -111,7 +113,7 @@ export default function ShareDialog({
           {text(policy.public ? 'social.share.public' : 'social.share.private')} {text('social.share.keep')}
         </p>
       </NeedsProfile>
-      <div className={dialog.actions}>
+      <div className={`${dialog.actions} ${css.footer}`}>
         <Button onClick={close}>{text('app.cancel')}</Button>
         <ActionButton
           kind="primary"

@@ -46,9 +46,13 @@ export default function NotificationsScreen() {
                     ? 'social.notice.circle-invite'
                     : 'social.notice.request',
                 { name: from.name },
-              )}{' '}
-              <bdi>{summary}</bdi>
+              )}
             </p>
+            {summary && (
+              <p className={css.soft} dir="auto">
+                {summary}
+              </p>
+            )}
           </article>
         )}
       </PagedList>

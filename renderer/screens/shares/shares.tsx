@@ -40,10 +40,17 @@ function ShareList() {
 function ShareFacts({ share }: { share: Share }) {
   const text = useText()
   const open = (['public', 'link'] as const).filter((kind) => share.policy[kind]).map((kind) => text(`social.audience.${kind}`))
+  const excluded = share.people.filter(({ id }) => share.policy.except.includes(id))
+  const included = [...share.circles, ...share.people.filter((person) => !excluded.includes(person))]
   return (
     <div className={css.row}>
       <span className={css.badge}>{text(`social.state.${share.state}`)}</span>
-      <bdi className={css.soft}>{[...open, ...[...share.circles, ...share.people].map(({ name }) => name)].join(', ')}</bdi>
+      <bdi className={css.soft}>{[...open, ...included.map(({ name }) => name)].join(', ')}</bdi>
+      {excluded.length > 0 && (
+        <span className={css.soft}>
+          {text('social.policy.except')}: <bdi>{excluded.map(({ name }) => name).join(', ')}</bdi>
+        </span>
+      )}
       <span className={css.soft}>
         <TimeAgo time={share.created} />
       </span>
@@ -61,6 +68,11 @@ function ShareDetails({ id }: { id: string }) {
   return (
     <>
       <ShareFacts share={share} />
+      {share.stakeholders.map(({ person, answer }) => (
+        <PersonRow key={person.id} person={person}>
+          <span className={css.badge}>{text(answer ? `social.answer.${answer}` : 'social.pending')}</span>
+        </PersonRow>
+      ))}
       {content && (
         <>
           <div className={css.row}>
@@ -88,11 +100,6 @@ function ShareDetails({ id }: { id: string }) {
           </Fold>
         </>
       )}
-      {share.stakeholders.map(({ person, answer }) => (
-        <PersonRow key={person.id} person={person}>
-          <span className={css.badge}>{text(answer ? `social.answer.${answer}` : 'social.pending')}</span>
-        </PersonRow>
-      ))}
       {history.length > 0 && (
         <Fold title={text('social.shares.history')}>
           {history.map(({ person, answer, time, statement }) => (

@@ -1,0 +1,46 @@
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { axeFindings } from '../kit/axe.ts'
+import { conversation, raw } from '../kit/chatgpt.ts'
+import { launchChromium } from '../kit/chromium.ts'
+import { requires } from '../kit/requires.ts'
+import { press, socialUser } from '../kit/social-browser.ts'
+import { stranger } from '../kit/strangers.ts'
+
+it('edits the policy of a share without adding the messages written since', async (test) => {
+  await requires(test, 'chromium')
+  await using cleanup = new AsyncDisposableStack()
+  const browser = cleanup.adopt(await launchChromium(), (one) => one.close())
+  const { call, machine, node, page } = await socialUser(cleanup, browser, 'ada')
+  async function importMessages(...texts: string[]): Promise<void> {
+    const path = join(machine.folder, 'conversations.json')
+    const messages = texts.map((text, n) => raw(`m${n}`, { content_type: 'text', parts: [text] }))
+    await writeFile(path, JSON.stringify([conversation(messages, { update_time: 1_700_000_000 + texts.length })]))
+    await machine.done(['import', path])
+  }
+  await call('profile.set', { handle: 'ada' })
+  await importMessages('Meant to be shared')
+  const items = (await call('conversations.list', {})).items.map(({ id }) => id)
+  const excluded = stranger().card.account
+  const { id: share } = await call('shares.create', { items, policy: { link: true, except: [excluded] } })
+  await importMessages('Meant to be shared', 'Written later')
+  expect((await call('shares.preview', { items })).content.units).toHaveLength(2)
+
+  await page.setViewportSize({ width: 390, height: 600 })
+  await page.goto(`${node.origin}/shares/${share}`)
+  await page.getByText('Hide from:').waitFor()
+  await press(page, 'Edit')
+  const dialog = page.getByRole('dialog')
+  await dialog.getByRole('region').getByText('Meant to be shared').waitFor()
+  const button = await dialog.getByRole('button', { name: 'Save', exact: true }).boundingBox()
+  expect(button?.y).toBeLessThan(570)
+  expect(await axeFindings(page)).toEqual([])
+  await dialog.getByRole('checkbox', { name: 'Public' }).check()
+  await press(dialog, 'Save')
+  await press(dialog, 'Done')
+  expect(await call('shares.get', { share })).toMatchObject({
+    policy: { public: true },
+    content: { units: [{ text: 'Meant to be shared' }] },
+  })
+})
