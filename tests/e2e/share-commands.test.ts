@@ -26,6 +26,10 @@ it('shares with a circle on another node from the command line', async () => {
     .toMatchObject([{ id, text: 'Flour\n\nOrder rye from [redacted email]' }])
   await ada.run('share', 'edit', id, '--deny', 'save', '--yes')
   expect((await ada.machine.done(['share', 'view-as', id, bo.address])).stdout).toMatch(/view: allowed.*save: not-permitted/s)
+  for (const word of ['rye', 'Order']) await ada.run('share', 'edit', id, '--redact', word, '--yes')
+  await expect
+    .poll(async () => (await bo.run('feed')).items)
+    .toMatchObject([{ text: 'Flour\n\n[redacted] [redacted] from [redacted email]' }])
   await ada.run('share', 'revoke', id)
   await expect.poll(async () => (await bo.run('feed')).items).toEqual([])
 })

@@ -18,7 +18,9 @@ function postLines(item: FeedItem, text: string): string[] {
     ...(resharedBy ? [`Reshared by ${nameOf(resharedBy)}`] : []),
     ...(content.warning ? [`Content warning: ${oneLine(content.warning)}`] : []),
     ...indented(text),
-    ...(quoteAuthor ? [`Quoting ${nameOf(quoteAuthor)}: ${oneLine(content.quote?.text ?? '')}`] : []),
+    ...(quoteAuthor
+      ? [`Quoting ${nameOf(quoteAuthor)}${item.quoteVerified ? '' : ' (unverified)'}: ${oneLine(content.quote?.text ?? '')}`]
+      : []),
     counts(item),
     '',
   ]

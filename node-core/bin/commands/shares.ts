@@ -31,7 +31,15 @@ const previewLines = ({ content, redactions, files, stakeholders }: SharePreview
 /** Previews, confirms and sends. With `share`, it edits that share, and sends it if it is a draft. */
 function send(context: Context, values: ShareValues, source: ShareSource, share?: string): Promise<0> {
   const { terminal, signal } = context
-  const preview = (node: NodeClient): Promise<SharePreview> => node.call('shares.preview', { ...source, share }, signal)
+  /** Lists add to those of an existing share, so that an edit never lifts a redaction, an exception or a veto. */
+  async function withEarlier(node: NodeClient): Promise<{ content: ShareSource; except: string[] | undefined }> {
+    const old = share ? await node.call('shares.get', { share }, signal) : undefined
+    const add = (earlier: readonly string[] = [], more: string[] | undefined) => more && [...new Set([...earlier, ...more])]
+    const lists = (['redact', 'keep', 'stakeholders'] as const).map((name) => [name, add(old?.source[name], source[name])])
+    return { content: { ...source, ...Object.fromEntries(lists) }, except: add(old?.policy.except, ifAny(values.except)) }
+  }
+  const preview = async (node: NodeClient): Promise<SharePreview> =>
+    node.call('shares.preview', { ...(await withEarlier(node)).content, share }, signal)
   if (values.preview) return printResult(context, preview, previewLines)
   if (!share && !namesAudience(values)) throw new VivimError('bad-request', 'Choose --public, --circle, --to or --link.')
   if (!values.yes && !terminal.interactive)
@@ -45,9 +53,10 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
     return shown.digest
   }
   async function save(node: NodeClient): Promise<Share> {
-    const policy = await policyOf(node, values, signal)
+    const { content, except } = await withEarlier(node)
+    const policy = { ...(await policyOf(node, values, signal)), except }
     const digest = values.yes ? undefined : await confirm(node)
-    const input = { ...source, policy, digest, rule: consentRule.optional().parse(values.consent) }
+    const input = { ...content, policy, digest, rule: consentRule.optional().parse(values.consent) }
     if (!share) return node.call('shares.create', input, signal)
     const edited = await node.call('shares.edit', { share, ...input }, signal)
     return edited.state === 'draft' && namesAudience(values) ? node.call('shares.confirm', { share, digest }, signal) : edited

@@ -17,6 +17,7 @@ const feedItem = post
     tags: z.array(z.string()).describe('Hashtags in lower case, without the #.'),
     resharedBy: person.nullable(),
     quoteAuthor: person.nullable(),
+    quoteVerified: z.boolean().optional().describe('False if only the quoting post vouches for the quote.'),
     replies: count,
     likes: count,
     reshares: count,
