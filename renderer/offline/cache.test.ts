@@ -170,7 +170,8 @@ describe('what is held answers', () => {
     expect(await answer(notes['notes.list'], {})).toMatchObject({ items: [note] })
     const find = async (more: object) =>
       search['search.find'].output.parse(await answer(search['search.find'], { q: 'needle', ...more })).items
-    expect(await find({})).toMatchObject([{ conversation: null, kind: 'note', note: note.id }])
+    for (const more of [{}, { nearest: true }])
+      expect(await find(more)).toMatchObject([{ conversation: null, kind: 'note', note: note.id }])
     for (const more of [{ conversation: idOf(1) }, { source: ['chatgpt'] }, { kind: ['title'] }, { role: ['user'] }])
       expect(await find(more)).toEqual([])
   })

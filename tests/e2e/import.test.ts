@@ -245,7 +245,7 @@ describe('an import', () => {
     const report = JSON.parse(await readFile(await download.path(), 'utf8'))
     const told: { code: string; reason: string }[] = [...report.conversations.unreadable, ...report.warnings]
     expect(new Set(told.map(({ code }) => code))).toEqual(
-      new Set(['no-object', 'no-messages', 'cycle', 'not-json', 'entry-deep', 'orphan', 'not-utf8', 'not-utf8-throughout']),
+      new Set(['no-object', 'no-messages', 'cycle', 'not-json', 'entry-deep', 'orphan', 'windows-1252']),
     )
     const speak = async (language: string) => {
       await page.evaluate((to) => {

@@ -424,7 +424,7 @@ describe('what a person adds', () => {
     await page.getByRole('textbox', { name: 'Title' }).fill('My bread')
     await page.keyboard.press('Enter')
     await page.getByRole('heading', { level: 1, name: 'My bread' }).waitFor()
-    await button('Star').click()
+    await button(/^Star$/).click()
     await button('Remove star').waitFor()
 
     await page.reload()

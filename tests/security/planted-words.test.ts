@@ -169,7 +169,7 @@ describe('words at rest', () => {
     try {
       const page = await profile.newPage()
       await page.goto(link)
-      await page.getByText(word('account')).waitFor()
+      await page.getByLabel('Display name').waitFor()
       // what the interface answers, as a page gets it
       const text = await page.evaluate(
         async ([token, found]) => {
@@ -185,7 +185,7 @@ describe('words at rest', () => {
       expect(text).toContain(plantsOf('claude')['prose'])
       expect(text).toContain(word('note'))
       await page.reload()
-      await page.getByText(word('account')).waitFor()
+      await page.getByLabel('Display name').waitFor()
       await usedByAPerson(page, (await machine.done(['link', '--json', '--account', http.account])).json().link)
     } finally {
       await profile.close()
