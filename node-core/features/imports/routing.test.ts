@@ -177,6 +177,18 @@ const samples: [source: string, name: string, content: unknown][] = [
   ['copilot', 'spaced.csv', 'Conversation, Time, Author, Message\nWhy, 2026-01-02, AI, "Because"\nWhy, 2026-01-02, Human, Why'],
   ['aider', 'aider.md', '# aider chat started at 2026-01-02 09:00:00\n\n#### Why  \n\nBecause\n'],
   ['perplexity', 'thread.md', '<img src="pplx-full-logo.png"/>\n\n# Why\n\nBecause'],
+  ['copilot', 'tight.csv', 'Conversation, Time, Author, Message\nWhy, 2026-01-02, AI,"Because"\nWhy, 2026-01-02, Human, Why'],
+  ['transcript', 'model.md', '## User\nWhy\n## GPT-4o mini\nBecause'],
+  [
+    'transcript',
+    'extension.json',
+    {
+      messages: [
+        { role: 'Prompt', say: 'Why' },
+        { role: 'Response', say: 'Because' },
+      ],
+    },
+  ],
   ['transcript', 'chat.md', '**You:** Why\n\n---\n\n**Claude:** Because'],
   [
     'transcript',
@@ -250,4 +262,32 @@ it('groups Gemini turns by chat and infers their verb, but leaves stored turns i
     'gemini B user:B assistant:Because',
   ])
   expect((await imported({ 'a.json': turns }, linked)).shown).toEqual((await imported({ 'a.json': turns })).shown)
+})
+
+it.each(['### Question', '## Question', '## Answer', '### User', '### System'])(
+  'keeps “%s” inside an answer',
+  async (heading) => {
+    const { shown } = await imported({ 'quiz.md': `## User\nQuiz\n## Assistant\nOne\n\n${heading}\n\nTwo` })
+    expect(shown.map((text) => text.replaceAll('\n', ''))).toEqual([
+      `transcript Quiz user:Quiz assistant:One assistant:${heading} assistant:Two`,
+    ])
+  },
+)
+
+it('keeps conversations apart that start alike, and still extends them', async () => {
+  const chat = (...texts: string[]) => ({
+    messages: texts.map((content, at) => ({ role: at % 2 ? 'assistant' : 'user', content })),
+  })
+  const [cats, dogs] = [
+    ['Cats', 'Purr'],
+    ['Dogs', 'Bark'],
+  ] as const
+  const greeted = await imported({ 'a.json': chat('Hi!', 'Hello', ...cats) }, { 'b.json': chat('Hi!', 'Hello', ...dogs) })
+  expect(greeted.shown).toHaveLength(2)
+  const { shown, report } = await imported(
+    { 'pets.jsonl': jsonl(chat('Ready?', 'Yes', ...cats), chat('Ready?', 'Yes', ...dogs)) },
+    { 'pets.jsonl': jsonl(chat('Ready?', 'Yes', ...cats), chat('Ready?', 'Yes', ...dogs, 'Loud?', 'Very')) },
+  )
+  expect(shown.map((text) => text.split(':').at(-1))).toEqual(['Purr', 'Very'])
+  expect(report?.messages).toMatchObject({ added: 2, branches: 0 })
 })

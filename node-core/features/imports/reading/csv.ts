@@ -22,7 +22,8 @@ export async function* csvRows(
   if (file.size === 0) throw importError('import-empty', file.path, importReason('empty'))
   assertText(file.path, await file.head(4096))
   const parser = parse({
-    delimiter,
+    // Some writers leave out the space before a quoted field.
+    delimiter: delimiter.length > 1 ? [delimiter, delimiter.trimEnd()] : delimiter,
     bom: true,
     record_delimiter: ['\r\n', '\n', '\r'],
     relax_quotes: true,

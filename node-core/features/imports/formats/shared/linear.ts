@@ -26,10 +26,15 @@ export function buildMessage(
   return message
 }
 
+/** A greeting and its answer are the same in many unrelated conversations. */
+const isGreeting = ({ parts: [part] }: Message): boolean =>
+  part?.type === 'text' &&
+  /^(?:hi|hello|hey|test|hola|hallo|bonjour|salut|ciao|olá|привет|你好|こんにちは|مرحبا)(?: there)?[\s.!?！]*$/i.test(part.text)
+
 /**
  * Links messages in order. Returns undefined if there are none.
  * A message without an id gets a hash of its content and predecessor, and a conversation without a key gets the id of the
- * first answer. So a longer copy extends the conversation, and a copy that differs later on adds a branch.
+ * first answer after any greeting. So a longer copy extends the conversation, and a copy that differs later on adds a branch.
  */
 export function linearConversation(
   source: Source,
@@ -42,7 +47,9 @@ export function linearConversation(
   for (const [at, message] of messages.entries())
     message.id = unique(message.id || digestOf([messages[at - 1]?.id, message.role, message.parts]))
   chain(messages)
-  const asked = messages.findIndex(({ role, folded }) => role === 'user' && !folded)
+  const prompts = messages.filter(({ role, folded }) => role === 'user' && !folded)
+  const prompt = prompts.find((message) => !isGreeting(message)) ?? prompts[0]
+  const asked = prompt ? messages.indexOf(prompt) : -1
   const key = facts.key ?? digestOf([facts.created, (messages[asked + 1] ?? last).id])
   const conversation: Conversation = { source, key, messages, current: last.id }
   const dated = messages.filter((message) => message.time !== undefined)

@@ -10,7 +10,10 @@ import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { type MarkdownLine, markdownLines, markdownText } from '../shared/markdown-lines.ts'
 
 const users = 'user|you|me|human|prompt|question'
-const assistants = 'assistant|ai|model|response|answer|chatgpt|claude|gemini|(?:github )?copilot|cursor|grok|deepseek|perplexity'
+const models = String.raw`(?:(?:chat)?gpt|claude|gemini|grok|deepseek|llama|mistral|qwen)(?:[ -](?:v?\d[\w.]{0,8}|opus|sonnet|haiku|pro|flash|mini|turbo)){0,3}`
+const assistants = `assistant|ai|bot|model|response|answer|(?:github )?copilot|cursor|perplexity|${models}`
+/** Labels that name a kind of text instead of a speaker. Answers use the same words as headings. */
+const genericLabel = /^\P{L}*(?:prompt|question|response|answer|model)/iu
 const speaker = String.raw`(?:\p{Extended_Pictographic}\S* )?(?:(${users})|${assistants}|(system))(?: said| asked| says)?(?: \([^)]{1,60}\))?`
 /** Label styles: `## User`, `**User**`, `**User:** text` and `User: text`. */
 const labelStyles = [
@@ -19,9 +22,32 @@ const labelStyles = [
   `^${speaker}:(?= |$)`,
 ].map((pattern) => new RegExp(pattern, 'iu'))
 
-function labelOf({ line, fenced }: MarkdownLine, style: RegExp): { role: Role; rest: string } | undefined {
+interface Label {
+  role: Role
+  rest: string
+  generic: boolean
+  /** The heading level, or 0. */
+  level: number
+}
+
+function labelOf({ line, fenced }: MarkdownLine, style: RegExp): Label | undefined {
   const match = fenced ? null : style.exec(line)
-  return match ? { role: match[1] ? 'user' : match[2] ? 'system' : 'assistant', rest: line.slice(match[0].length) } : undefined
+  if (!match) return undefined
+  const role = match[1] ? 'user' : match[2] ? 'system' : 'assistant'
+  return { role, rest: line.slice(match[0].length), generic: genericLabel.test(line), level: line.search(/[^#]/) }
+}
+
+/** Each line's label. A line whose wording or heading level differs from the file's own labels is part of a message. */
+function labelsOf(lines: readonly MarkdownLine[], style: RegExp): (Label | undefined)[] {
+  const labels = lines.map((line) => labelOf(line, style))
+  const user = labels.find((label) => label?.role === 'user')
+  const answers = labels.filter((label) => label?.role === 'assistant')
+  const alike = answers.filter((label) => label?.generic === user?.generic)
+  const assistant = alike.find((label) => label?.level === user?.level) ?? alike[0] ?? answers[0]
+  return labels.map((label) => {
+    const usual = label?.role === 'assistant' ? assistant : user
+    return label?.level === usual?.level && (!label?.generic || usual?.generic) ? label : undefined
+  })
 }
 
 /** A transcript's first label comes within this many lines. Other documents may quote a dialogue further down. */
@@ -67,8 +93,9 @@ export const markdown: Format = fileFormat({
     if (!style) return yield { type: 'unreadable', ref: file.path, reason: importReason('file-unknown') }
     const before: string[] = []
     const turns: Turn[] = []
-    for (const line of lines) {
-      const label = labelOf(line, style)
+    const labels = labelsOf(lines, style)
+    for (const [at, line] of lines.entries()) {
+      const label = labels[at]
       if (label) turns.push({ role: label.role, lines: [label.rest] })
       else (turns.at(-1)?.lines ?? before).push(line.line)
     }

@@ -13,14 +13,20 @@ import { fileFormat, recordsOf } from '../shared/file-format.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
 
 const listFields = ['messages', 'conversations', 'conversation', 'contents', 'history', 'items']
-const contentFields = ['content', 'value', 'parts', 'text']
+const contentFields = ['content', 'value', 'parts', 'text', 'say']
 const prefixes = ['', '[].', 'conversations[].', 'chats[].'].flatMap((outer) => [
   outer,
   ...listFields.map((list) => `${outer}${list}[].`),
 ])
 
-const speakerOf = (name: Json | undefined): Role | undefined =>
-  roleOf(name) ?? (name === 'gpt' || name === 'chatgpt' ? 'assistant' : name === 'observation' ? 'tool' : undefined)
+const speakers = new Map<Json | undefined, Role>([
+  ['gpt', 'assistant'],
+  ['chatgpt', 'assistant'],
+  ['observation', 'tool'],
+  ['Prompt', 'user'],
+  ['Response', 'assistant'],
+])
+const speakerOf = (name: Json | undefined): Role | undefined => roleOf(name) ?? speakers.get(name)
 
 export const plainMessages: Format = fileFormat({
   source: 'transcript',
@@ -39,6 +45,7 @@ export const plainMessages: Format = fileFormat({
   },
   async *read(file, context) {
     const loose: Message[] = []
+    const keys = new Set<string>()
     for await (const found of recordsOf(file, context.signal)) {
       if ('type' in found) {
         yield found
@@ -46,7 +53,7 @@ export const plainMessages: Format = fileFormat({
       }
       const { ref, record } = found
       const list = listFields.find((field) => arr(record[field]))
-      if (list) yield await readConversation(record, list, context)
+      if (list) yield withDistinctKey(await readConversation(record, list, context), keys)
       else if (record['role'] ?? record['from']) loose.push(await readMessage(record, context))
       else yield { type: 'unreadable', ref, reason: importReason('no-messages', { field: 'messages' }) }
     }
@@ -66,6 +73,16 @@ async function readConversation(record: JsonObject, list: string, context: Forma
   // Ids such as "1" recur in unrelated files, so an id only narrows the content-based key.
   const id = ident(record['id'])
   if (conversation && id) conversation.key += `/${digestOf(id)}`
+  return conversation
+}
+
+/** Records of one file are separate conversations even if they start alike. Later answers then tell them apart. */
+function withDistinctKey(conversation: Conversation | undefined, keys: Set<string>): Conversation | undefined {
+  if (!conversation) return undefined
+  const { key, messages } = conversation
+  for (const { id } of messages.filter(({ role }) => role === 'assistant').slice(1))
+    if (keys.has(conversation.key)) conversation.key = `${key}/${id}`
+  keys.add(conversation.key)
   return conversation
 }
 
