@@ -33,14 +33,15 @@ export function createTools(call: ApiCall, { tags, projects }: Access): Tools {
 
   return {
     async search({ query, limit, cursor }) {
-      const page = await call('search.find', { q: query, prefix: false, limit, cursor, ...filters })
+      const page = await call('search.find', { q: query, prefix: false, nearest: true, limit, cursor, ...filters })
       const items: ToolResult[] = []
       for (const { conversation, kind, unit, role, snippet } of page.items) {
         // Checked again, because the query can hold filters of its own.
         const about = conversation ? await describe(conversation.id) : tags.length + projects.length === 0 && {}
         if (about) items.push({ ...about, kind, unit, role, text: snippet.text })
       }
-      return { items, next: page.next }
+      const note = page.nearest && items.length > 0 && { note: 'Nothing has all the words. These are the nearest matches.' }
+      return { ...note, items, next: page.next }
     },
 
     async read_conversation({ conversation, start, cursor }) {
