@@ -1,6 +1,5 @@
 /** Handlers for `contract/api/conversations.ts`. */
 import type { conversations } from '../../contract/api/conversations.ts'
-import type { Message } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, fromBase32, type MessageId, splitMessageId, splitUnitId } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
@@ -10,13 +9,12 @@ import { facetCounts } from './facets/facet-counts.ts'
 import { tagsOfMany } from './facets/tag-reads.ts'
 import { detailOf } from './reading/detail.ts'
 import { cursorOf, listQuery } from './reading/list.ts'
-import { atMessage, leafOf, parentsFirst } from './reading/pages.ts'
+import { atMessage, leafOf } from './reading/pages.ts'
 import { pathHandlers } from './reading/path-handlers.ts'
 import { cursorAt, hexOf, pathOf, positionOfCursor } from './reading/paths.ts'
-import type { AccountRef, ConversationTree, Library } from './reading/read.ts'
-import { idOfEntry, messageView, siblingsIn, summaryOf, unitView } from './reading/views.ts'
+import type { AccountRef, IndexedConversation, Library } from './reading/read.ts'
+import { idOfEntry, messageView, siblingsOf, summaryOf, unitView } from './reading/views.ts'
 import type { StoredRow } from './store/load.ts'
-import type { TreeEntry } from './store/tree-block.ts'
 import { unitsOf } from './text/units.ts'
 
 export interface LibraryHandlerDeps {
@@ -37,20 +35,14 @@ export function libraryHandlers({
   pageBytes,
 }: LibraryHandlerDeps): Handlers<typeof conversations> {
   const { reader } = library
-  const treeOf = async (account: AccountRef, id: ConversationId): Promise<ConversationTree> =>
-    library.tree(await library.find(account, id))
+  const treeOf = async (account: AccountRef, id: ConversationId): Promise<IndexedConversation> =>
+    library.indexed(await library.find(account, id))
 
   const detail = (account: AccountRef, id: ConversationId) => detailOf(library, account, id)
-  const one = async (
-    account: AccountRef,
-    id: MessageId,
-  ): Promise<{ tree: ConversationTree; entry: TreeEntry; message: Message }> => {
-    const { conversation, message: key } = splitMessageId(id)
+  const one = async (account: AccountRef, id: MessageId) => {
+    const { conversation, message } = splitMessageId(id)
     const tree = await treeOf(account, conversation)
-    const entry = tree.entries.find((candidate) => candidate.id === hexOf(key))
-    const [message] = entry ? await library.messages(tree, [entry]) : []
-    if (!entry || !message) throw new VivimError('not-found')
-    return { tree, entry, message }
+    return { tree, ...(await library.message(tree, hexOf(message))) }
   }
 
   return {
@@ -83,7 +75,7 @@ export function libraryHandlers({
     'conversations.get': ({ conversation }, { account }) => detail(accountOf(account), conversation),
     async 'conversations.tree'({ conversation, cursor, limit }, { account }) {
       const tree = await treeOf(accountOf(account), conversation)
-      const nodes = parentsFirst(tree.entries)
+      const nodes = tree.index.preorder()
       const start = cursor ? positionOfCursor(nodes, cursor).at : 0
       return {
         items: nodes.slice(start, start + limit).map((entry) => ({
@@ -95,8 +87,8 @@ export function libraryHandlers({
           ...(entry.folded ? { folded: true } : {}),
           units: entry.units,
         })),
-        next: cursorAt(nodes[start + limit], 0),
-        current: tree.view.leaf ? idOfEntry(conversation, tree.view.leaf.id) : null,
+        next: cursorAt(nodes.entry(start + limit), 0),
+        current: leafOf(conversation, tree.index.path()),
       }
     },
     async 'conversations.messages'({ conversation, leaf, cursor, limit, start }, { account }) {
@@ -110,8 +102,8 @@ export function libraryHandlers({
           const message = messages[n]
           return message ? [messageView(conversation, entry, message)] : []
         }),
-        next: cursorAt(path[from + limit], 0),
-        previous: from === 0 ? null : cursorAt(path[Math.max(0, from - limit)], 0),
+        next: cursorAt(path.entry(from + limit), 0),
+        previous: from === 0 ? null : cursorAt(path.entry(Math.max(0, from - limit)), 0),
         leaf: leafOf(conversation, path),
       }
     },
@@ -146,7 +138,7 @@ export function libraryHandlers({
       const { tree, entry, message } = await one(accountOf(account), messageId)
       const found = unitsOf(message)[index]
       if (!found) throw new VivimError('not-found')
-      return unitView(tree.id, entry, message, found, siblingsIn(tree)(entry))
+      return unitView(tree.id, entry, message, found, siblingsOf(tree, entry))
     },
     'facets.get': (_, { account }) => facetCounts(library, accountOf(account)),
   }

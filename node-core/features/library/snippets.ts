@@ -28,8 +28,8 @@ export function ownImport(source: string, key: string): string | undefined {
 export function snippetHandlers(parts: SnippetHandlerDeps): Handlers<typeof snippets> {
   const { library, accountOf, append, clock, random } = parts
   const summary = async (account: AccountRef, id: ConversationId) => {
-    const tree = await library.tree(await library.find(account, id))
-    return summaryOf(tree, await tagsOf(library, account, tree.row.id))
+    const shown = await library.find(account, id)
+    return summaryOf(shown, await tagsOf(library, account, shown.row.id))
   }
   return {
     async 'library.capture'({ text, title, tags, key: given }, { account: did }) {

@@ -49,9 +49,9 @@ export function noteHandlers({ library, accountOf, append, random }: NoteHandler
     const { id: local, incarnation } = shown.row
     const whole: EventTarget = { conversation: fromBase32(conversation), ...(incarnation > 0 ? { incarnation } : {}) }
     if (!message) return { target: whole, local }
-    const tree = await library.tree(shown)
+    const { index: tree } = await library.indexed(shown)
     const key = splitMessageId(message).message
-    const entry = tree.entries.find((one) => one.id === Buffer.from(key).toString('hex'))
+    const entry = tree.entry(tree.find(Buffer.from(key).toString('hex')))
     if (!entry || (index !== undefined && index >= entry.units)) throw new VivimError('not-found')
     return { target: { ...whole, message: key, ...(index !== undefined ? { unit: index } : {}) }, local }
   }

@@ -31,10 +31,8 @@ export async function editUnit(
   const { message, index } = splitUnitId(unit)
   const { conversation, message: key } = splitMessageId(message)
   const shown = await library.find(account, conversation)
-  const tree = await library.tree(shown)
-  const entry = tree.entries.find(({ id }) => id === Buffer.from(key).toString('hex'))
-  const [content] = entry ? await library.messages(tree, [entry]) : []
-  const found = content && unitsOf(content)[index]
+  const { message: content } = await library.message(await library.indexed(shown), Buffer.from(key).toString('hex'))
+  const found = unitsOf(content)[index]
   if (!found) throw new VivimError('not-found')
   const original = found.text
   if (content.parts[found.part]?.type !== 'text' || original === '' || original.length > MAX_EDITABLE_LENGTH)

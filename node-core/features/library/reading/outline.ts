@@ -4,10 +4,10 @@ import type { conversations } from '../../../contract/api/conversations.ts'
 import type { Message, Part } from '../../../contract/content.ts'
 import { unitIdOf } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
-import type { TreeEntry } from '../store/tree-block.ts'
 import { unitsOf } from '../text/units.ts'
 import { cursorAt, type PathPosition, unitsBefore } from './paths.ts'
-import type { ConversationTree, Library } from './read.ts'
+import type { IndexedConversation, Library } from './read.ts'
+import type { NodeList } from './tree-index.ts'
 import { idOfEntry } from './views.ts'
 
 type Outline = Output<(typeof conversations)['conversations.outline']>
@@ -23,8 +23,8 @@ const PER_TURN = 50
 /** Returns up to `limit` entries starting at `from`. Skips hidden and collapsed messages. */
 export async function outlineOf(
   library: Library,
-  tree: ConversationTree,
-  path: readonly TreeEntry[],
+  tree: IndexedConversation,
+  path: NodeList,
   from: PathPosition,
   limit: number,
 ): Promise<Outline> {
@@ -39,7 +39,7 @@ export async function outlineOf(
       const message = messages[read.indexOf(entry)]
       const id = idOfEntry(tree.id, entry.id)
       for (const { unit, ...found } of message ? entriesOf(message) : []) {
-        if (entry === path[from.at] && unit < from.unit) continue
+        if (at === from.at && entry === some[0] && unit < from.unit) continue
         if (items.length === limit) return { items, next: cursorAt(entry, unit) }
         items.push({ unit: unitIdOf(id, unit), message: id, index: index + unit, ...found })
       }

@@ -1,24 +1,22 @@
 /** Paginates units along a path and messages in a tree. */
 import { VivimError } from '../../../contract/errors.ts'
 import { type ConversationId, type MessageId, splitMessageId } from '../../../contract/ids.ts'
-import { childrenOf } from '../../../contract/tree.ts'
-import type { TreeEntry } from '../store/tree-block.ts'
 import { unitsOf } from '../text/units.ts'
 import { hexOf, type PathPosition } from './paths.ts'
-import type { ConversationTree, Library } from './read.ts'
-import { idOfEntry, siblingsIn, type UnitView, unitView } from './views.ts'
+import type { IndexedConversation, Library } from './read.ts'
+import type { NodeList } from './tree-index.ts'
+import { idOfEntry, siblingsOf, type UnitView, unitView } from './views.ts'
 
 /** The units between two positions on a path. */
 export async function unitsBetween(
   library: Library,
-  tree: ConversationTree,
-  path: readonly TreeEntry[],
+  tree: IndexedConversation,
+  path: NodeList,
   from: PathPosition,
   to: PathPosition,
 ): Promise<UnitView[]> {
   const entries = path.slice(from.at, to.unit > 0 ? to.at + 1 : to.at)
   const messages = await library.messagesAt(tree, entries)
-  const siblings = siblingsIn(tree)
   return entries.flatMap((entry, n) => {
     const message = messages[n]
     if (!message) return []
@@ -26,36 +24,24 @@ export async function unitsBetween(
     const last = from.at + n === to.at ? to.unit : Number.POSITIVE_INFINITY
     return unitsOf(message)
       .filter((unit) => unit.index >= first && unit.index < last)
-      .map((unit) => unitView(tree.id, entry, message, unit, unit.index === 0 ? siblings(entry) : undefined))
+      .map((unit) => unitView(tree.id, entry, message, unit, unit.index === 0 ? siblingsOf(tree, entry) : undefined))
   })
 }
 
 /** Position of a message on a path. Error: `not-found`. */
-export function atMessage(path: readonly TreeEntry[], id: MessageId): PathPosition {
-  const at = path.findIndex((entry) => entry.id === hexOf(splitMessageId(id).message))
+export function atMessage(path: NodeList, id: MessageId): PathPosition {
+  const at = path.indexOf(hexOf(splitMessageId(id).message))
   if (at === -1) throw new VivimError('not-found', 'start is not on this path.')
   return { at, unit: 0 }
 }
 /** Position of a unit on a path. Error: `not-found`. */
-export function atUnit(path: readonly TreeEntry[], id: string): PathPosition {
+export function atUnit(path: NodeList, id: string): PathPosition {
   const [conversation, message, unit] = id.split('-')
   return { ...atMessage(path, `${conversation}-${message}` as MessageId), unit: Number(unit ?? 0) }
 }
 
 /** Id of a path's last message. */
-export const leafOf = (conversation: ConversationId, path: readonly TreeEntry[]): MessageId | null => {
-  const last = path.at(-1)
+export const leafOf = (conversation: ConversationId, path: NodeList): MessageId | null => {
+  const last = path.entry(path.length - 1)
   return last ? idOfEntry(conversation, last.id) : null
-}
-
-/** A tree's entries in depth-first pre-order. */
-export function parentsFirst(entries: readonly TreeEntry[]): TreeEntry[] {
-  const children = childrenOf(entries)
-  const out: TreeEntry[] = []
-  const stack = [...(children.get(null) ?? [])].reverse()
-  for (let entry = stack.pop(); entry; entry = stack.pop()) {
-    out.push(entry)
-    stack.push(...[...(children.get(entry.id) ?? [])].reverse())
-  }
-  return out
 }

@@ -7,7 +7,7 @@ import { outlineOf } from './outline.ts'
 import { createPageCache } from './page-cache.ts'
 import { atUnit, leafOf, unitsBetween } from './pages.ts'
 import { cursorAt, endOf, hexOf, isFirst, move, pathOf, positionOfCursor, unitsBefore } from './paths.ts'
-import type { AccountRef, ConversationTree, Library } from './read.ts'
+import type { AccountRef, IndexedConversation, Library } from './read.ts'
 
 export interface PathHandlerDeps {
   library: Library
@@ -33,7 +33,7 @@ export function pathHandlers({
     account: AccountRef,
     conversation: ConversationId,
     name: string,
-    make: (tree: ConversationTree) => Promise<object>,
+    make: (tree: IndexedConversation) => Promise<object>,
   ): Promise<Encoded> {
     const key = `${account.id}/${conversation}/${name}`
     const now = generation()
@@ -46,7 +46,7 @@ export function pathHandlers({
       known.about.generation = now
       return known.body
     }
-    const text = JSON.stringify(await make(await library.tree(shown)))
+    const text = JSON.stringify(await make(await library.indexed(shown)))
     return pages.set(key, { generation: now, version, etag: String(version) }, text).body
   }
 
@@ -69,8 +69,8 @@ export function pathHandlers({
           const before = move(path, from, -limit)
           return {
             items: await unitsBetween(library, tree, path, from, to),
-            next: cursorAt(path[to.at], to.unit),
-            previous: isFirst(from) ? null : cursorAt(path[before.at], before.unit),
+            next: cursorAt(path.entry(to.at), to.unit),
+            previous: isFirst(from) ? null : cursorAt(path.entry(before.at), before.unit),
             leaf: leafOf(conversation, path),
             total: unitsBefore(path, endOf(path)),
             offset: unitsBefore(path, from),

@@ -1,21 +1,25 @@
 /** Loads conversations, trees and messages. All content reads go through this module. */
+import { setImmediate } from 'node:timers/promises'
+import { LRUCache } from 'lru-cache'
 import type { Message, Source } from '../../../contract/content.ts'
 import { sources } from '../../../contract/content.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import { type ConversationId, type Did, fromBase32, toBase32 } from '../../../contract/ids.ts'
 import { decodeChunk, openChunk } from '../../../log/chunk.ts'
 import { decode } from '../../../log/dag-cbor-read.ts'
-import type { AccountKeys, KeysOf } from '../../../ports/sealer.ts'
+import type { KeysOf } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import { createFacetIndex, type FacetIndex } from '../facets/facet-index.ts'
 import type { Spilled } from '../ingest/encode.ts'
-import { type ContributionValue, storedContributionOf } from '../store/content.ts'
+import { storedContributionOf } from '../store/content.ts'
 import { findRow, headOf, rowAt, type StoredRow } from '../store/load.ts'
-import { conversationHash, type Head, openTree, openTreeAt } from '../store/rows.ts'
+import { conversationHash, type Head, openTree, openTreeRecords } from '../store/rows.ts'
 import { states } from '../store/tables.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import { inOrder, type View, viewOf } from '../store/view.ts'
 import { createCache } from './cache.ts'
+import { StoredMessages } from './stored-messages.ts'
+import { TreeIndex } from './tree-index.ts'
 
 export interface LibraryReaderDeps {
   reader: Reader
@@ -43,6 +47,12 @@ export interface ConversationTree extends VisibleConversation {
   view: View
 }
 
+export interface IndexedConversation extends VisibleConversation {
+  index: TreeIndex
+  blobs: ConversationTree['blobs']
+}
+type CachedTree = Pick<IndexedConversation, 'index' | 'blobs'> & { version: number }
+
 /** The tree fields needed to load messages. */
 type MessageSource = Pick<ConversationTree, 'account' | 'row' | 'blobs'>
 
@@ -55,30 +65,32 @@ export interface Library {
   /** Looks up by local id. Undefined if the conversation is not visible. */
   at(account: AccountRef, local: number): Promise<VisibleConversation | undefined>
   shownOf(account: AccountRef, row: StoredRow): VisibleConversation | undefined
+  /** Decodes every entry. Use `indexed` to read only some. */
   tree(shown: VisibleConversation): Promise<ConversationTree>
-  /** Finds one entry by search ordinal without decoding the whole tree. */
-  entry(shown: VisibleConversation, ordinal: number): Promise<{ entry: TreeEntry; blobs: ConversationTree['blobs'] } | undefined>
+  indexed(shown: VisibleConversation): Promise<IndexedConversation>
+  /** Loads one message by its hexadecimal id. Error: `not-found`. */
+  message(conversation: IndexedConversation, id: string): Promise<{ entry: TreeEntry; message: Message }>
   /** Loads messages in entry order, with attachment blob ids. An element is undefined if its chunk was erased. */
   messagesAt(tree: MessageSource, entries: readonly TreeEntry[]): Promise<(Message | undefined)[]>
   /** Like `messagesAt`, but omits erased messages. */
-  messages(tree: ConversationTree, entries: readonly TreeEntry[]): Promise<Message[]>
+  messages(tree: MessageSource, entries: readonly TreeEntry[]): Promise<Message[]>
   /** Provider-specific conversation metadata. */
-  extra(tree: ConversationTree): Promise<Record<string, unknown> | undefined>
+  extra(shown: VisibleConversation): Promise<Record<string, unknown> | undefined>
   release(): void
 }
 
 const selectTree = 'SELECT tree FROM conversation_tree WHERE account = ? AND conversation = ?'
 
-interface ChunkRow {
-  n: number
-  chunk: number
-  digest: Uint8Array
-  sealed: Uint8Array | null
-}
+const selectChunk = `SELECT k.digest, k.sealed FROM contribution c JOIN chunk k ON k.id = c.chunk
+  WHERE c.account = ? AND c.conversation = ? AND c.n = ?`
+
+/** Trees too large for the usual cache are kept only while someone reads them. The budget fits 500,000 messages. */
+const LARGE_TREES = { maxSize: 64 * 1024 * 1024, ttl: 60_000, ttlAutopurge: true, updateAgeOnGet: true }
 
 export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryReaderDeps): Library {
-  const chunks = createCache<ContributionValue>(cacheBytes / 2)
-  const trees = createCache<ConversationTree>(cacheBytes / 2)
+  const chunks = createCache<StoredMessages>(cacheBytes / 2)
+  const trees = createCache<CachedTree>(cacheBytes / 2)
+  const largeTrees = new LRUCache<string, CachedTree>(LARGE_TREES)
 
   const shownOf = (account: AccountRef, row: StoredRow | undefined): VisibleConversation | undefined => {
     if (!row || row.state !== states.shown) return undefined
@@ -86,31 +98,22 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
     return head && { account, row, head, id: toBase32(head.id) as ConversationId, source: sources[row.source] ?? 'vivim' }
   }
 
-  async function contributions(
-    account: number,
-    keys: AccountKeys,
-    local: number,
-    wanted: ReadonlySet<number>,
-  ): Promise<Map<number, ContributionValue>> {
-    const found = new Map<number, ContributionValue>()
-    const missing: number[] = []
-    for (const n of wanted) {
-      const cached = chunks.get(`${account}/${local}/${n}`)
-      if (cached) found.set(n, cached)
-      else missing.push(n)
-    }
-    for (const n of missing) {
-      const row = await reader.get<ChunkRow>(
-        'SELECT c.n, c.chunk, k.digest, k.sealed FROM contribution c JOIN chunk k ON k.id = c.chunk WHERE c.account = ? AND c.conversation = ? AND c.n = ?',
-        [account, local, n],
-      )
-      if (!row?.sealed) continue
-      const bytes = openChunk(account, row.digest, row.sealed, keys.sealer)
-      const value = storedContributionOf(decodeChunk(bytes))
-      chunks.set(`${account}/${local}/${n}`, value, { size: bytes.length * 3 })
-      found.set(n, value)
-    }
-    return found
+  /** Undefined if the chunk was erased. */
+  async function contribution(account: number, local: number, n: number): Promise<StoredMessages | undefined> {
+    const key = `${account}/${local}/${n}`
+    const cached = chunks.get(key)
+    if (cached) return cached
+    const row = await reader.get<{ digest: Uint8Array; sealed: Uint8Array | null }>(selectChunk, [account, local, n])
+    if (!row?.sealed) return undefined
+    const messages = new StoredMessages(openChunk(account, row.digest, row.sealed, keysOf(account).sealer))
+    chunks.set(key, messages, { size: 500 + messages.chunk.length })
+    return messages
+  }
+
+  async function sealedTree({ account, row }: VisibleConversation): Promise<Uint8Array> {
+    const stored = await reader.get<{ tree: Uint8Array }>(selectTree, [account.id, row.id])
+    if (!stored) throw new VivimError('not-found')
+    return stored.tree
   }
 
   /** Loads a message from its blob. Returns placeholder content if the blob has not synced yet. */
@@ -134,57 +137,54 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
     shownOf,
     async tree(shown) {
       const { account, row, head } = shown
-      const key = `${account.id}/${row.id}/${row.version}`
-      const cached = trees.get(key)
-      if (cached) return cached
-      const keys = keysOf(account.id)
-      const stored = await reader.get<{ tree: Uint8Array }>(selectTree, [account.id, row.id])
-      if (!stored) throw new VivimError('not-found')
-      const { entries, blobs } = openTree(account.id, keys, row.name, stored.tree)
-      const view = viewOf({ ...head, source: shown.source, entries, blobs })
-      const tree = { ...shown, entries: inOrder(entries), blobs, view }
-      trees.set(key, tree, { size: 400 + entries.length * 300 })
-      return tree
+      const { entries, blobs } = openTree(account.id, keysOf(account.id), row.name, await sealedTree(shown))
+      return { ...shown, entries: inOrder(entries), blobs, view: viewOf({ ...head, source: shown.source, entries, blobs }) }
     },
-    async entry(shown, ordinal) {
-      const { account, row } = shown
-      const cached = trees.get(`${account.id}/${row.id}/${row.version}`)
-      if (cached) {
-        const entry = cached.entries.find((one) => one.ordinal === ordinal)
-        return entry && { entry, blobs: cached.blobs }
-      }
-      const stored = await reader.get<{ tree: Uint8Array }>(selectTree, [account.id, row.id])
-      return stored && openTreeAt(ordinal, account.id, keysOf(account.id), row.name, stored.tree)
+    async indexed(shown) {
+      const { account, row, head } = shown
+      const key = `${account.id}/${row.id}`
+      const cached = trees.get(key) ?? largeTrees.get(key)
+      if (cached?.version === row.version) return { ...shown, index: cached.index, blobs: cached.blobs }
+      const { models, records, blobs } = openTreeRecords(account.id, keysOf(account.id), row.name, await sealedTree(shown))
+      const index = new TreeIndex(models, records, head.registers.current?.[0])
+      const size = index.bytes + Object.keys(blobs).length * 200
+      const large = size > trees.maxEntrySize
+      ;(large ? trees : largeTrees).delete(key)
+      ;(large ? largeTrees : trees).set(key, { index, blobs, version: row.version }, { size })
+      // Let other requests run between decrypting a large tree and building its tables.
+      if (large) await setImmediate()
+      return { ...shown, index, blobs }
     },
-    async messagesAt(tree, entries) {
-      const { account, row } = tree
-      const values = await contributions(
-        account.id,
-        keysOf(account.id),
-        row.id,
-        new Set(entries.map((entry) => entry.contribution)),
-      )
+    async message(conversation, id) {
+      const entry = conversation.index.entry(conversation.index.find(id))
+      const [message] = entry ? await library.messagesAt(conversation, [entry]) : []
+      if (!entry || !message) throw new VivimError('not-found')
+      return { entry, message }
+    },
+    async messagesAt({ account, row, blobs }, entries) {
+      const opened = new Map<number, StoredMessages | undefined>()
       const messages: (Message | undefined)[] = []
-      for (const entry of entries) {
-        const stored = values.get(entry.contribution)?.messages[entry.index]
+      for (const { contribution: n, index } of entries) {
+        if (!opened.has(n)) opened.set(n, await contribution(account.id, row.id, n))
+        const stored = opened.get(n)?.at(index)
         const message = stored && 'spilled' in stored ? await spilledMessage(account.did, stored) : stored
-        messages.push(message && withBlobs(message, tree.blobs))
+        messages.push(message && withBlobs(message, blobs))
       }
       return messages
     },
     messages: async (tree, entries) => (await library.messagesAt(tree, entries)).filter((message) => message !== undefined),
-    async extra(tree) {
-      const register = tree.head.registers.extra
-      if (!register) return undefined
-      const values = await contributions(tree.account.id, keysOf(tree.account.id), tree.row.id, new Set([register[1]]))
-      const extra = values.get(register[1])?.extra
+    async extra({ account, row, head }) {
+      const register = head.registers.extra
+      const stored = register && (await contribution(account.id, row.id, register[1]))
+      const extra = stored && storedContributionOf(decodeChunk(stored.chunk)).extra
       if (typeof extra?.spilled !== 'string') return extra
-      const bytes = await ignoreMissingBlob(readBlob(tree.account.did, extra.spilled))
+      const bytes = await ignoreMissingBlob(readBlob(account.did, extra.spilled))
       return bytes && decode(bytes)
     },
     release() {
       chunks.clear()
       trees.clear()
+      largeTrees.clear()
       library.facets.release()
     },
   }

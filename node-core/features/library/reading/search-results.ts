@@ -98,11 +98,10 @@ export function createHitResolver(
           unitWith: () => undefined,
         }
       }
-      const found = await library.entry(shown, ordinal)
-      if (!found) return undefined
-      const { entry, blobs } = found
-      const [message] = await library.messagesAt({ ...shown, blobs }, [entry])
-      if (!message) return undefined
+      const indexed = await library.indexed(shown)
+      const entry = indexed.index.records.withOrdinal(ordinal)
+      const [message] = entry ? await library.messagesAt(indexed, [entry]) : []
+      if (!entry || !message) return undefined
       const id = idOfEntry(shown.id, entry.id)
       return {
         conversation: about,

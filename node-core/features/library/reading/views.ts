@@ -4,12 +4,11 @@ import type { conversationSummary, conversations, unit } from '../../../contract
 import type { Json, Message, Part } from '../../../contract/content.ts'
 import { type ConversationId, type MessageId, messageIdOf, unitIdOf } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
-import { childrenOf } from '../../../contract/tree.ts'
 import { distinctTags } from '../facets/taggings.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
 import type { Unit } from '../text/units.ts'
 import { citationsOf } from './citations.ts'
-import type { ConversationTree, VisibleConversation } from './read.ts'
+import type { IndexedConversation, VisibleConversation } from './read.ts'
 
 export type Summary = z.output<typeof conversationSummary>
 export type UnitView = z.output<typeof unit>
@@ -151,20 +150,14 @@ function changeOf(raw: Json | undefined): { change?: string } {
   return typeof command === 'string' ? { change: command } : {}
 }
 
-/** Returns a lookup for a message's position among its siblings, which is undefined if it has none. */
-export function siblingsIn(tree: ConversationTree): (entry: TreeEntry) => UnitView['siblings'] {
-  const children = childrenOf(tree.entries)
-  const known = new Set(tree.entries.map((entry) => entry.id))
-  return (entry) => {
-    const all = children.get(entry.parent !== null && known.has(entry.parent) ? entry.parent : null) ?? []
-    if (all.length < 2) return undefined
-    const index = all.indexOf(entry)
-    const idAt = (at: number): MessageId | undefined => {
-      const one = all[at]
-      return one && idOfEntry(tree.id, one.id)
-    }
-    const previous = idAt(index - 1)
-    const next = idAt(index + 1)
-    return { index, count: all.length, ...(previous ? { previous } : {}), ...(next ? { next } : {}) }
-  }
+/** A message's position among its siblings. Undefined if it has none. */
+export function siblingsOf({ id, index: tree }: IndexedConversation, entry: TreeEntry): UnitView['siblings'] {
+  const node = tree.find(entry.id)
+  const all = tree.siblings(node)
+  if (all.length < 2) return undefined
+  const index = all.indexOf(node)
+  const [previous, next] = [all[index - 1], all[index + 1]].map((one) =>
+    one === undefined ? undefined : idOfEntry(id, tree.records.entry(one).id),
+  )
+  return { index, count: all.length, ...(previous ? { previous } : {}), ...(next ? { next } : {}) }
 }

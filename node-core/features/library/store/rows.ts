@@ -5,7 +5,7 @@ import { encode } from '../../../log/dag-cbor.ts'
 import { decode } from '../../../log/dag-cbor-read.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { ConversationState } from '../rules.ts'
-import { decodeTree, encodeTree, entryWith, type TreeEntry } from './tree-block.ts'
+import { decodeTree, encodeTree } from './tree-block.ts'
 import { type View, viewOf } from './view.ts'
 
 /** A state's plaintext and encrypted columns. */
@@ -101,24 +101,12 @@ export function openTree(
   name: Uint8Array,
   tree: Uint8Array,
 ): Pick<ConversationState, 'entries' | 'blobs'> {
-  const { models, records, blobs } = treeIn(account, keys, name, tree)
+  const { models, records, blobs } = openTreeRecords(account, keys, name, tree)
   return { entries: decodeTree(models, records), blobs }
 }
 
-/** Like {@link openTree}, but decodes only the entry with `ordinal`, if any. */
-export function openTreeAt(
-  ordinal: number,
-  account: number,
-  keys: AccountKeys,
-  name: Uint8Array,
-  tree: Uint8Array,
-): { entry: TreeEntry; blobs: ConversationState['blobs'] } | undefined {
-  const { models, records, blobs } = treeIn(account, keys, name, tree)
-  const entry = entryWith(ordinal, models, records)
-  return entry && { entry, blobs }
-}
-
-const treeIn = (
+/** Decrypts a tree without decoding its entries. Error: `seal-broken`. */
+export const openTreeRecords = (
   account: number,
   keys: AccountKeys,
   name: Uint8Array,

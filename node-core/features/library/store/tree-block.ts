@@ -79,12 +79,62 @@ export function decodeTree(models: readonly string[], bytes: Uint8Array): TreeEn
   return entries
 }
 
-/** Decodes only the entry with `ordinal`. */
-export function entryWith(ordinal: number, models: readonly string[], bytes: Uint8Array): TreeEntry | undefined {
-  const records = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  for (let at = 0; at < records.length; at += WIDTH)
-    if (records.readUInt32LE(at + 56) === ordinal) return entryIn(models, records, at)
-  return undefined
+/** Reads single fields of encoded entries, by record number. */
+export class TreeRecords {
+  readonly count: number
+  readonly #models: readonly string[]
+  readonly #bytes: Buffer
+  readonly #view: DataView
+
+  constructor(models: readonly string[], bytes: Uint8Array) {
+    this.count = bytes.length / WIDTH
+    this.#models = models
+    this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+  }
+
+  entry(n: number): TreeEntry {
+    return entryIn(this.#models, this.#bytes, n * WIDTH)
+  }
+  /** One 32-bit half of the id. */
+  idWord(n: number, half: 0 | 1): number {
+    return this.#view.getInt32(n * WIDTH + 4 * half, true)
+  }
+  /** One 32-bit half of the parent's id. Both are 0 for a root. */
+  parentWord(n: number, half: 0 | 1): number {
+    return this.#view.getInt32(n * WIDTH + 8 + 4 * half, true)
+  }
+  time(n: number): number | undefined {
+    const time = this.#view.getFloat64(n * WIDTH + 24, true)
+    return Number.isNaN(time) ? undefined : time
+  }
+  units(n: number): number {
+    return this.#view.getUint32(n * WIDTH + 48, true)
+  }
+
+  /** The entry with a search ordinal. */
+  withOrdinal(ordinal: number): TreeEntry | undefined {
+    // Ordinals usually count the records from 1, so start there and wrap around.
+    for (let step = 0; step < this.count; step++) {
+      const n = (ordinal + step + this.count - 1) % this.count
+      if (this.#view.getUint32(n * WIDTH + 56, true) === ordinal) return this.entry(n)
+    }
+    return undefined
+  }
+
+  /** The records sorted by the provider's order, then by id. */
+  inOrder(): TreeRecords {
+    const [bytes, view] = [this.#bytes, this.#view]
+    const compare = (a: number, b: number): number =>
+      view.getUint32(a + 52, true) - view.getUint32(b + 52, true) || bytes.compare(bytes, b, b + 8, a, a + 8)
+    let at = WIDTH
+    while (at < bytes.length && compare(at - WIDTH, at) <= 0) at += WIDTH
+    if (at >= bytes.length) return this
+    const sorted = Buffer.alloc(bytes.length)
+    const offsets = Array.from({ length: this.count }, (_, n) => n * WIDTH).sort(compare)
+    for (const [n, from] of offsets.entries()) bytes.copy(sorted, n * WIDTH, from, from + WIDTH)
+    return new TreeRecords(this.#models, sorted)
+  }
 }
 
 function entryIn(models: readonly string[], records: Buffer, at: number): TreeEntry {

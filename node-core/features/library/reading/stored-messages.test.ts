@@ -1,0 +1,26 @@
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { encode } from '../../../log/dag-cbor.ts'
+import { decode } from '../../../log/dag-cbor-read.ts'
+import { StoredMessages } from './stored-messages.ts'
+
+const chunkOf = (body: object): Uint8Array => encode([new Uint8Array(16), [{ key: 'messages' }, body]])
+
+it('decodes any one message as the whole chunk would', () => {
+  fc.assert(
+    fc.property(fc.array(fc.jsonValue(), { maxLength: 30, size: 'max' }), fc.jsonValue(), (values, extra) => {
+      const messages = [...values, 'x'.repeat(70_000), 2 ** 40, new Uint8Array(300)]
+      const stored = new StoredMessages(chunkOf({ extra: { messages: extra }, orders: [], messages }))
+      const expected = decode<unknown[]>(encode(messages))
+      for (const index of [2, messages.length, ...messages.keys()]) expect(stored.at(index)).toEqual(expected[index])
+    }),
+    { seed: 1, numRuns: 50 },
+  )
+})
+
+it('rejects a chunk without messages or without its end', () => {
+  expect(() => new StoredMessages(chunkOf({ orders: [] }))).toThrow(expect.objectContaining({ code: 'event-schema' }))
+  expect(() => new StoredMessages(chunkOf({ messages: [[1, 2]] }).subarray(0, -1)).at(0)).toThrow(
+    expect.objectContaining({ code: 'event-chunks' }),
+  )
+})
