@@ -32,7 +32,7 @@ const cold = await withNode(async (_, load) => {
       pathsOf(() => ids.pop() ?? ''),
     ),
   )
-  return { rate: (result.length * 1000) / milliseconds, count: result.length, p99: percentile([...result], 0.99) }
+  return { rate: (result.length * 1000) / milliseconds, count: result.length, p99: percentile(result, 0.99) }
 })
 say(`${Math.round(cold.rate)} cold pages/s`)
 

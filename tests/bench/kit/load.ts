@@ -2,8 +2,11 @@
 import { connect, type Socket } from 'node:net'
 
 export interface Load {
-  /** Asks `count` times; `next` names the path of each request. Answers the milliseconds of every one. */
-  run(count: number, next: () => string): Promise<Float64Array>
+  /**
+   * Sends `count` requests, or as many as start `within` that many milliseconds, and returns the duration of each. `next`
+   * gives a path to GET, or a path and JSON to POST.
+   */
+  run(count: number, next: () => string | { path: string; json: string }, within?: number): Promise<number[]>
   close(): void
 }
 
@@ -13,20 +16,22 @@ const headEnd = Buffer.from('\r\n\r\n')
 export async function openLoad(origin: string, headers: Record<string, string>, connections: number): Promise<Load> {
   const { hostname, port } = new URL(origin)
   const lines = Object.entries({ host: `${hostname}:${port}`, ...headers }).map(([name, value]) => `${name}: ${value}\r\n`)
-  const tail = ` HTTP/1.1\r\n${lines.join('')}\r\n`
+  const tail = ` HTTP/1.1\r\n${lines.join('')}`
+  const requestOf = (asked: string | { path: string; json: string }): string =>
+    typeof asked === 'string'
+      ? `GET ${asked}${tail}\r\n`
+      : `POST ${asked.path}${tail}content-type: application/json\r\ncontent-length: ${Buffer.byteLength(asked.json)}\r\n\r\n${asked.json}`
   const sockets = await Promise.all(Array.from({ length: connections }, () => opened(hostname, Number(port))))
   return {
-    async run(count, next) {
-      const times = new Float64Array(count)
+    async run(count, next, within = Number.POSITIVE_INFINITY) {
+      const times: number[] = []
+      const deadline = performance.now() + within
       let sent = 0
       await Promise.all(
         sockets.map(async (socket) => {
-          for (;;) {
-            const n = sent++
-            if (n >= count) return
-            const started = performance.now()
-            await answered(socket, `GET ${next()}${tail}`)
-            times[n] = performance.now() - started
+          for (let started = performance.now(); sent++ < count && started < deadline; started = performance.now()) {
+            await answered(socket, requestOf(next()))
+            times.push(performance.now() - started)
           }
         }),
       )

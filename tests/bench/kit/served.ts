@@ -113,7 +113,7 @@ async function startProcess(folder: string, flags: readonly string[]): Promise<{
   return { child, output }
 }
 
-async function ended(child: ChildProcess): Promise<void> {
+export async function ended(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return
   const end = new Promise((resolve) => child.once('exit', resolve))
   child.kill('SIGTERM')
