@@ -74,6 +74,10 @@ it('confines an assistant to its tags, pages long text, only drafts shares, and 
   const { token } = await node.call('tokens.create', { name: 'helper', scopes: ['write'], tags: ['work'] })
   const tool = await overHttp(token)
   expect((await tool('search', { query: 'pelican' })).items).toMatchObject([{ conversation: work.id }])
+  expect(await tool('search', { query: 'what did I say about a pelican' })).toMatchObject({
+    note: expect.stringContaining('nearest'),
+    items: [{ conversation: work.id }],
+  })
   expect(await tool('search', { query: 'diary tag:private', limit: 1 })).toEqual({ items: [], next: null })
   expect(await tool('read_conversation', { conversation: diary.id })).toHaveProperty('error')
   expect(await tool('draft_share', { items: [diary.id] })).toHaveProperty('error')
