@@ -19,7 +19,7 @@ export const pagePolicy =
   `default-src 'none'; img-src 'self'; style-src 'sha256-${hash('sha256', style, 'base64')}'; ` +
   "base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-const PAGE_CHARACTERS = 200_000
+export const PAGE_CHARACTERS = 200_000
 const CARD_CHARACTERS = 700
 const REPLY_CHARACTERS = 2000
 const REPLY_DELIMITERS = 60

@@ -1,11 +1,13 @@
 /** Public responses. Each URL has one cacheable form and redirects to the other, because many CDNs ignore `Vary`. */
 import { hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
+import { isImage } from '../pages/view.ts'
 import { ACTIVITY_JSON } from '../vocabulary.ts'
 import type { SiteResponse } from './routes.ts'
 
+export const HTML = 'text/html; charset=utf-8'
 /** Also the longest time for which a cache may show a revoked post. */
-const MAX_AGE_SECONDS = 60
+export const MAX_AGE_SECONDS = 60
 const MAX_CACHED_CHARACTERS = 8_000_000
 
 /** The cache lifetime in seconds, ending no later than the first of `posts` expires. */
@@ -19,6 +21,16 @@ export const publicHeaders = (type: string, version: string, seconds = MAX_AGE_S
   'etag': `"${hash('sha256', version, 'base64url')}"`,
   'vary': 'Accept',
 })
+
+/** Anything but an image, audio or video is a download, and nothing can run on the server's origin. */
+export function mediaHeaders(type: string, version: string, seconds: number): Record<string, string> {
+  const inline = isImage(type) || /^(?:audio|video)\/[a-z\d-]+$/.test(type)
+  return {
+    ...publicHeaders(inline ? type : 'application/octet-stream', version, seconds),
+    'content-disposition': inline ? 'inline' : 'attachment',
+    'content-security-policy': "default-src 'none'; sandbox",
+  }
+}
 
 export const cacheable = (type: string, body: string, seconds?: number): SiteResponse => ({
   headers: publicHeaders(type, body, seconds),

@@ -28,6 +28,12 @@ const paths = {
   profilePage: ['/@:handle'],
   postPage: ['/@:handle/:id'],
   timelinePage: ['/public', '/hashtag/:tag'],
+  edgeIndex: ['/edge/actor/:did'],
+  edgeNote: ['/edge/actor/:did/posts/:id'],
+  edgeFile: ['/edge/actor/:did/posts/:id/files/:index'],
+  edgeAvatar: ['/edge/actor/:did/avatar/:version'],
+  edgeProfile: ['/edge/@:handle'],
+  edgePost: ['/edge/@:handle/:id'],
 } as const
 
 export interface SiteRequest {

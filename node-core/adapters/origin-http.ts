@@ -1,0 +1,30 @@
+/** GET requests to a server that the operator configured, which may be on a private network. Follows no redirects. */
+import { isVivimError, VivimError } from '../contract/errors.ts'
+
+const TIMEOUT_MS = 30_000
+
+/** Errors: `peer-unreachable`; `too-large` for a body over `limit` bytes. */
+export const originClient =
+  (origin: string, stopped: AbortSignal) =>
+  async (path: string, limit: number): Promise<{ status: number; body: Buffer }> => {
+    const request = new AbortController()
+    const abort = (): void => request.abort()
+    const timer = setTimeout(abort, TIMEOUT_MS)
+    stopped.addEventListener('abort', abort)
+    try {
+      const response = await fetch(origin + path, { redirect: 'manual', signal: request.signal })
+      const pieces: Uint8Array[] = []
+      let size = 0
+      for await (const piece of response.body ?? []) {
+        size += piece.length
+        if (size > limit) throw new VivimError('too-large')
+        pieces.push(piece)
+      }
+      return { status: response.status, body: Buffer.concat(pieces) }
+    } catch (cause) {
+      throw isVivimError(cause) ? cause : new VivimError('peer-unreachable', undefined, { cause })
+    } finally {
+      clearTimeout(timer)
+      stopped.removeEventListener('abort', abort)
+    }
+  }

@@ -1,0 +1,85 @@
+/** The edge's HTTP endpoint. It serves a fixed set of public paths, and redirects every other read to the origin. */
+import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
+import { isVivimError, toProblem, VivimError } from '../../../contract/errors.ts'
+import { openRoutes } from '../../../contract/open-routes.ts'
+import { missingPage, pagePolicy } from '../pages/pages.ts'
+import { HTML } from '../site/responses.ts'
+import type { EdgeCache } from './cache.ts'
+import type { Content } from './render.ts'
+
+interface HandlerDeps {
+  readonly cache: EdgeCache
+  readonly originUrl: string
+  /** Sent with every response, unless it has its own value. */
+  readonly commonHeaders: Readonly<Record<string, string>>
+  base(): string
+}
+
+const PROFILE = /^\/@\w[\w.-]{0,63}$/
+const POST = /^\/@\w[\w.-]{0,63}\/\w{26}$/
+const OBJECT = /^\/actor\/did:key:\w{1,64}\/(?:posts\/\w{26}(?:\/files\/\d{1,2})?|avatar\/[\w-]{1,100})$/
+const CURSOR = /^[\w-]{1,100}$/
+
+/** The cache key of a public URL. It drops tracking parameters, which would each cause a miss. */
+function publicPath(url: string): string | undefined {
+  const [path = ''] = url.split('?', 1)
+  if (POST.test(path) || OBJECT.test(path)) return path
+  if (!PROFILE.test(path)) return undefined
+  const page = new URLSearchParams(url.slice(path.length)).get('page')
+  return page && CURSOR.test(page) ? `${path}?page=${page}` : path
+}
+
+export function createEdgeHandler({ cache, originUrl, commonHeaders, base }: HandlerDeps): RequestListener {
+  const hitHeaders = new WeakMap<Content, Record<string, string>>()
+  const headersOf = ({ headers, body }: Content, status: string): Record<string, string> => ({
+    ...commonHeaders,
+    ...headers,
+    'content-length': String(body.length),
+    'cache-status': `vivim; ${status}`,
+  })
+
+  function sendContent(
+    request: IncomingMessage,
+    response: ServerResponse,
+    { body }: Content,
+    headers: Record<string, string>,
+  ): void {
+    const unchanged = request.headers['if-none-match']?.includes(headers['etag'] ?? '')
+    response.writeHead(unchanged ? 304 : 200, headers).end(unchanged ? undefined : body)
+  }
+  const send = (response: ServerResponse, status: number, headers: Record<string, string>, body?: string): void =>
+    void response.writeHead(status, { ...commonHeaders, ...headers }).end(body)
+  function sendError(response: ServerResponse, error: VivimError, headers: Record<string, string>): void {
+    send(response, error.status, { 'content-type': 'application/problem+json', ...headers }, JSON.stringify(toProblem(error)))
+  }
+
+  async function sendMiss(request: IncomingMessage, response: ServerResponse, path: string): Promise<void> {
+    try {
+      const found = await cache.load(path)
+      if (!found) return send(response, 404, { 'content-type': HTML, 'content-security-policy': pagePolicy }, missingPage(base()))
+      sendContent(request, response, found.content, headersOf(found.content, found.stale ? 'hit; detail=stale' : 'fwd=miss'))
+    } catch (error) {
+      const known = isVivimError(error, 'too-many-requests', 'peer-unreachable')
+      sendError(response, known ? error : new VivimError('peer-failed'), { 'retry-after': '10' })
+    }
+  }
+
+  return (request, response) => {
+    const { method, url = '/' } = request
+    if (method !== 'GET' && method !== 'HEAD')
+      return sendError(response, new VivimError('method-not-allowed'), { allow: 'GET, HEAD', connection: 'close' })
+    // Most hits name their cache key exactly, and need no parsing.
+    let content = cache.fresh(url)
+    const path = content ? url : publicPath(url)
+    if (path !== undefined) {
+      content ??= cache.fresh(path)
+      if (!content) return void sendMiss(request, response, path)
+      if (!hitHeaders.has(content)) hitHeaders.set(content, headersOf(content, 'hit'))
+      return sendContent(request, response, content, hitHeaders.get(content) ?? {})
+    }
+    const probe = [openRoutes.healthz, openRoutes.readyz].find((route) => route.path === url)
+    if (probe) return send(response, 200, { 'content-type': 'application/json' }, JSON.stringify(probe.example))
+    // The leading slash keeps the request from naming another host.
+    send(response, 307, { location: originUrl + (url.startsWith('/') && url !== '/' ? url : '/public') })
+  }
+}
