@@ -1,9 +1,12 @@
 /** Assembles the circles feature. */
+import type { anonymousPosts } from '../../contract/api/anonymous-posts.ts'
 import type { circles as methods } from '../../contract/api/circles.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 import { createHomeTask } from '../home-task.ts'
+import { anonymousHandlers, receiveAnonymous } from './anonymous/author.ts'
+import { createIssuer } from './anonymous/issuer.ts'
 import { circleHandlers, resolveVivimAccount } from './handlers.ts'
 import { receiveFromOwners } from './member.ts'
 import { createOffers } from './offers.ts'
@@ -30,7 +33,10 @@ const rosterOf = (circle: StoredCircle): Roster => ({
   epoch: hasCurrentKey(circle) ? circle.epoch.id : undefined,
 })
 
-export function createCircles(context: FeatureContext, deps: CirclesDeps): Circles & Feature<typeof methods> {
+export function createCircles(
+  context: FeatureContext,
+  deps: CirclesDeps,
+): Circles & Feature<typeof methods & typeof anonymousPosts> {
   const { delivery, people } = deps
   const listeners: ((account: Did) => Promise<unknown>)[] = []
   async function changed(account: Did): Promise<void> {
@@ -39,6 +45,9 @@ export function createCircles(context: FeatureContext, deps: CirclesDeps): Circl
   const offers = createOffers(context, people, invitations)
   const owner = createOwner(context, deps, changed)
   receiveFromOwners(context, deps, offers, changed)
+  const issuer = createIssuer(context, deps)
+  deps.forwarder.onRequest(issuer.accept)
+  receiveAnonymous(context, deps)
 
   async function visibleCircle(account: Did, id: string, viewer: string | undefined): Promise<StoredCircle | undefined> {
     const circle = await context.records(account).get(circles, id)
@@ -48,11 +57,14 @@ export function createCircles(context: FeatureContext, deps: CirclesDeps): Circl
 
   return {
     ...createHomeTask(context, {
-      name: 'rotating circle keys',
+      name: 'rotating circle keys and credentials',
       isHome: (account) => delivery.isHome(account),
-      run: owner.rotateDue,
+      async run(account) {
+        const nextRotation = await owner.rotateDue(account)
+        return (await issuer.issueDue(account)) ? context.clock.now() : nextRotation
+      },
     }),
-    handlers: circleHandlers(context, { ...deps, owner, offers, changed }),
+    handlers: { ...circleHandlers(context, { ...deps, owner, offers, changed }), ...anonymousHandlers(context, deps, issuer) },
     onChange: (listener) => void listeners.push(listener),
     async roster(account, id) {
       const circle = await joinedCircle(context.records(account), account, id)

@@ -24,7 +24,15 @@ import {
 } from './store.ts'
 
 type Settings = StoredCircle['settings']
-const defaults: Settings = { name: '', description: '', visibility: 'secret', history: false, rotateDays: 30, version: 0 }
+const defaults: Settings = {
+  name: '',
+  description: '',
+  visibility: 'secret',
+  history: false,
+  anonymous: false,
+  rotateDays: 30,
+  version: 0,
+}
 
 interface HandlerDeps extends CirclesDeps {
   owner: Owner
@@ -47,13 +55,13 @@ async function editedSettings(
   given: Omit<Input<(typeof methods)['circles.edit']>, 'circle'>,
 ): Promise<Settings> {
   const { name = old.name, description = old.description, visibility = old.visibility } = given
-  const { history = old.history, rotateDays = old.rotateDays } = given
+  const { history = old.history, anonymous = old.anonymous, rotateDays = old.rotateDays } = given
   if (
     name !== old.name &&
     (await joinedCircles(records, account)).some((one) => one.owner === account && one.settings.name === name)
   )
     throw new VivimError('already-there', 'You have a circle with that name.')
-  return { name, description, visibility, history, rotateDays, version: old.version + 1 }
+  return { name, description, visibility, history, anonymous, rotateDays, version: old.version + 1 }
 }
 
 export function circleHandlers(

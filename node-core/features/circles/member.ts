@@ -3,7 +3,6 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { FeatureContext } from '../feature.ts'
-import type { RecordReader } from '../records/index.ts'
 import { circleCards, circleInvite, circleRefresh, circleRemoved, circleUpdate } from './messages.ts'
 import type { Offers } from './offers.ts'
 import { can, findMember, mergeCircles, storedCircle } from './rules.ts'
@@ -14,13 +13,10 @@ import {
   epochKeys,
   epochName,
   forgetCircle,
+  hasAccepted,
   hasCurrentKey,
   type Invitation,
-  invitations,
 } from './store.ts'
-
-const hasAccepted = async (records: RecordReader, id: string): Promise<boolean> =>
-  Boolean((await records.get(invitations, id))?.accepted || (await records.get(circles, id)))
 
 export function receiveFromOwners(
   context: FeatureContext,

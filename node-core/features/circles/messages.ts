@@ -1,11 +1,11 @@
 /** Messages between a circle's owner and its members. Delivery encrypts each to its recipient with HPKE. */
 import { z } from 'zod'
-import { assignableRole, circleSettings } from '../../contract/api/circles.ts'
+import { assignableRole } from '../../contract/api/circles.ts'
 import { count } from '../../contract/api/fields.ts'
 import { circleId } from '../../contract/policy.ts'
 import { symmetricKey } from '../../contract/post.ts'
 import { defineMessage } from '../../network/delivery/index.ts'
-import { circleState, command } from './rules.ts'
+import { circleState, command, storedSettings } from './rules.ts'
 
 export const CARDS_PER_MESSAGE = 20
 const card = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
@@ -13,7 +13,7 @@ const card = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
 /** `version` is that of the recipient's register, here and in `circleRemoved`. */
 export const invitationBody = z.object({
   nonce: circleId,
-  settings: circleSettings,
+  settings: storedSettings,
   role: assignableRole,
   memberCount: count,
   version: count,

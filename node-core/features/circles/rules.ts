@@ -16,10 +16,12 @@ const memberStates = ['removed', 'active', 'invited'] as const
 const member = z.object({ id: did, role: z.enum(circleRoles), state: z.enum(memberStates), version: count, since: count })
 export type Member = z.output<typeof member>
 
+export const storedSettings = circleSettings.extend({ anonymous: z.boolean().default(false) })
+
 export const circleState = z.object({
   /** The circle's id is a hash of its owner and this. */
   nonce: circleId,
-  settings: circleSettings.extend({ version: count }),
+  settings: storedSettings.extend({ version: count }),
   members: z.array(member).max(MAX_MEMBERS + MAX_REMOVED + 200),
   /** `roster` is a hash of the active members that the key was made for. */
   epoch: z.object({ id: circleId, number: count, created: time, roster: circleId }),

@@ -10,13 +10,16 @@ import type { Delivery } from '../../network/delivery/index.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import { defineCollection, type RecordBatch, type RecordReader } from '../records/index.ts'
+import { forgetAnonymous } from './anonymous/store.ts'
 import { invitationBody } from './messages.ts'
 import { activeMembers, can, findMember, type Member, mergeCircles, type StoredCircle, storedCircle } from './rules.ts'
+import type { Forwarder } from './types.ts'
 
 export interface CirclesDeps {
   delivery: Delivery
   people: People
   notifications: Notifications
+  forwarder: Forwarder
 }
 
 export const circles = defineCollection({ name: 'circles.circle', schema: storedCircle, merge: mergeCircles })
@@ -39,6 +42,9 @@ export const rosterHash = (members: readonly Member[]): string =>
 /** False after concurrent changes on two of the owner's devices, or while a member lacks an update. */
 export const hasCurrentKey = ({ epoch, members }: StoredCircle): boolean => epoch.roster === rosterHash(members)
 
+export const hasAccepted = async (records: RecordReader, id: string): Promise<boolean> =>
+  Boolean((await records.get(invitations, id))?.accepted || (await records.get(circles, id)))
+
 export async function joinedCircle(records: RecordReader, account: Did, id: string): Promise<StoredCircle | undefined> {
   const circle = await records.get(circles, id)
   return circle && can(findMember(circle, account), 'view') ? circle : undefined
@@ -57,4 +63,5 @@ export async function forgetCircle(batch: RecordBatch, id: string): Promise<void
   batch.delete(circles, id)
   batch.delete(invitations, id)
   for (const { key } of await batch.all(epochKeys, id)) batch.delete(epochKeys, key)
+  await forgetAnonymous(batch, id)
 }

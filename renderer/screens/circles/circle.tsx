@@ -12,6 +12,7 @@ import { Posts } from '../../components/social/post-card.tsx'
 import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
 import { useAction, useRead } from '../../queries/social.ts'
+import { AnonymousPosts } from './anonymous-posts.tsx'
 
 export default function CircleScreen({ id: circle }: { id: string }) {
   const text = useText()
@@ -42,6 +43,7 @@ export default function CircleScreen({ id: circle }: { id: string }) {
           />
         </Fold>
       </div>
+      <AnonymousPosts circle={data} />
       <Posts filter={{ circle }} />
     </SocialPage>
   )
@@ -121,6 +123,7 @@ function CircleSettings({ circle }: { circle: CircleDetail }) {
           description: field('description'),
           visibility: circleVisibility.parse(field('visibility')),
           history: data.has('history'),
+          anonymous: data.has('anonymous'),
           rotateDays: Number(field('days')),
         })
       }
@@ -134,6 +137,7 @@ function CircleSettings({ circle }: { circle: CircleDetail }) {
         options={circleVisibility.options.map((one) => [one, text(`social.visibility.${one}`)])}
       />
       <Checkbox label={text('social.circle.history')} name="history" defaultChecked={circle.history} />
+      <Checkbox label={text('anonymous.allow')} name="anonymous" defaultChecked={circle.anonymous} />
       <Field
         label={text('social.circle.rotate')}
         name="days"

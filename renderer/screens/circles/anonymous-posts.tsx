@@ -1,0 +1,79 @@
+import { VenetianMask } from 'lucide-react'
+import { useId } from 'react'
+import { anonymousPosts, MAX_ANONYMOUS_LENGTH } from '../../../node-core/contract/api/anonymous-posts.ts'
+import type { CircleDetail } from '../../../node-core/contract/api/circles.ts'
+import { useText } from '../../app/language.tsx'
+import { Notice } from '../../components/notice.tsx'
+import { ActionButton, Fold, Form, PagedList, Pending, TextArea } from '../../components/social/controls.tsx'
+import css from '../../components/social/social.module.css'
+import { TimeAgo } from '../../components/time-ago.tsx'
+import { usePages, useRead } from '../../queries/social.ts'
+import own from './anonymous-posts.module.css'
+
+/** Earlier posts stay visible after the owner turns the setting off. */
+export function AnonymousPosts({ circle: { id: circle, anonymous, role, state } }: { circle: CircleDetail }) {
+  const text = useText()
+  const heading = useId()
+  const pages = usePages(anonymousPosts['anonymous-posts.list'], { circle })
+  if (state !== 'active' || (!anonymous && !pages.items?.length)) return null
+  return (
+    <section className={css.stack} aria-labelledby={heading}>
+      <h2 id={heading} className={css.title}>
+        {text('anonymous.title')}
+      </h2>
+      <Composer circle={circle} />
+      <PagedList pages={pages} empty={<p className={css.soft}>{text('anonymous.empty')}</p>}>
+        {(post) => (
+          <article key={post.id} className={css.card}>
+            <div className={css.row}>
+              <span className={css.person}>
+                <span className={css.avatar}>
+                  <VenetianMask size={20} aria-hidden />
+                </span>
+                <b>{text('anonymous.author')}</b>
+              </span>
+              <span className={css.soft}>
+                <TimeAgo time={post.published} />
+              </span>
+            </div>
+            <p className={own.text} dir="auto">
+              {post.text}
+            </p>
+            {role === 'owner' && (
+              <div className={css.row}>
+                <ActionButton
+                  kind="quiet"
+                  label={text('anonymous.delete')}
+                  warning={text('social.final')}
+                  action={(call) => call(anonymousPosts['anonymous-posts.delete'], { circle, post: post.id })}
+                />
+              </div>
+            )}
+          </article>
+        )}
+      </PagedList>
+    </section>
+  )
+}
+
+function Composer({ circle }: { circle: string }) {
+  const text = useText()
+  const { data, error } = useRead(anonymousPosts['anonymous-posts.status'], { circle })
+  if (!data) return <Pending error={error} />
+  const { state, possibleAuthors } = data
+  // The form stays during a change of keys, so that a draft is not lost.
+  if (state !== 'ready' && state !== 'waiting') return <p className={css.soft}>{text(`anonymous.state.${state}`)}</p>
+  return (
+    <Fold title={text('anonymous.submit')}>
+      <Form
+        submit={text('anonymous.submit')}
+        action={(call, field) => call(anonymousPosts['anonymous-posts.create'], { circle, text: field('text') })}
+      >
+        <TextArea label={text('anonymous.text')} name="text" required rows={4} maxLength={MAX_ANONYMOUS_LENGTH} />
+        <Notice kind="warning">
+          <p>{state === 'waiting' ? text('anonymous.state.waiting') : text('anonymous.warning', { count: possibleAuthors })}</p>
+        </Notice>
+      </Form>
+    </Fold>
+  )
+}

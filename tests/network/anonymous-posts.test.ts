@@ -1,0 +1,189 @@
+/** Anonymous circle posts between real nodes and relays, with real BBS proofs. */
+import { generateKeyPairSync, randomBytes } from 'node:crypto'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { z } from 'zod'
+import { createHost } from '../../node-core/app/relay.ts'
+import { toBase32 } from '../../node-core/contract/ids.ts'
+import { type Credential, proveMembership } from '../../node-core/crypto/bbs.ts'
+import { didOf } from '../../node-core/crypto/ed25519.ts'
+import { peerIdOf } from '../../node-core/crypto/peer-id.ts'
+import { type Submission, scopeOf, sealRequest, subjectOf } from '../../node-core/features/circles/anonymous/request.ts'
+import { credentials } from '../../node-core/features/circles/anonymous/store.ts'
+import { circles, epochKeys, epochName } from '../../node-core/features/circles/store.ts'
+import { bytes, defineRpc, serveRpc } from '../../node-core/network/p2p/index.ts'
+import { createForwarder } from '../../node-core/network/relay/forward.ts'
+import { openMail } from '../../node-core/network/relay/mail-cipher.ts'
+import { barePeer } from '../kit/bare-peer.ts'
+import { eventually } from '../kit/federated.ts'
+import { loopbackRelay, peerNode } from '../kit/peer-nodes.ts'
+import { type SocialNode, settled } from '../kit/social.ts'
+
+const cleanup = new AsyncDisposableStack()
+let ownersRelay: Awaited<ReturnType<typeof loopbackRelay>>
+let membersRelay: typeof ownersRelay
+let owner: SocialNode
+let bob: SocialNode
+let carol: SocialNode
+let dan: SocialNode
+let circle: string
+let forwarder: ReturnType<typeof createForwarder>
+
+const stateOf = async (node: SocialNode) => (await node.call('anonymous-posts.status', { circle })).state
+const ready = (...nodes: SocialNode[]) =>
+  eventually(async () => {
+    await settled(owner, bob, carol, dan)
+    for (const node of nodes) expect(await stateOf(node)).toBe('ready')
+  })
+const textsAt = async (node: SocialNode) => (await node.call('anonymous-posts.list', { circle })).items.map(({ text }) => text)
+const post = (node: SocialNode, text: string) => node.call('anonymous-posts.create', { circle, text })
+async function join(member: SocialNode): Promise<void> {
+  await owner.call('circles.invite', { circle, who: await member.invite() })
+  await settled(owner, member)
+  await member.call('circles.accept', { circle })
+  await settled(owner, member)
+}
+
+const credentialOf = async ({ context, did }: SocialNode) =>
+  (await context.records(did).get(credentials, circle)) ?? expect.unreachable()
+async function submissionBy({ did }: SocialNode, credential: Credential, epoch: string, text: string): Promise<Submission> {
+  const content = { salt: toBase32(randomBytes(16)), text }
+  return { ...content, proof: await proveMembership(credential, scopeOf(circle, epoch), did, subjectOf(content)) }
+}
+/** Sends a submission under the circle's current key, as if a member had passed that key on. Only the proof can stop it. */
+async function submit(submission: Submission): Promise<void> {
+  const records = owner.context.records(owner.did)
+  const stored = (await records.get(circles, circle)) ?? expect.unreachable()
+  const { key } = (await records.get(epochKeys, epochName(circle, stored.epoch.id))) ?? expect.unreachable()
+  const request = await sealRequest(stored, key, submission, randomBytes(12))
+  await forwarder.send(await owner.delivery.card(owner.did), request)
+}
+
+beforeAll(async () => {
+  ownersRelay = cleanup.use(await loopbackRelay())
+  membersRelay = cleanup.use(await loopbackRelay())
+  owner = cleanup.use(await peerNode('owner', { relays: [ownersRelay.address] }))
+  bob = cleanup.use(await peerNode('bob', { relays: [membersRelay.address] }))
+  carol = cleanup.use(await peerNode('carol', { relays: [ownersRelay.address] }))
+  dan = cleanup.use(await peerNode('dan'))
+  circle = (await owner.call('circles.create', { name: 'Team' })).id
+  await join(bob)
+
+  const { privateKey } = generateKeyPairSync('ed25519')
+  const stranger = { ...bob.context, instance: { did: didOf(privateKey), privateKey } }
+  const host = cleanup.adopt(createHost(stranger), ({ stop }) => stop())
+  forwarder = createForwarder(stranger, host)
+  await host.start()
+})
+afterAll(() => cleanup.disposeAsync())
+
+it('needs the owner’s permission, three possible authors, and a relay that is not the owner', async () => {
+  await expect(post(bob, 'Early')).rejects.toMatchObject({ code: 'forbidden' })
+  await owner.call('circles.edit', { circle, anonymous: true })
+  await settled(owner)
+  expect(await stateOf(bob)).toBe('too-few')
+  await join(carol)
+  await join(dan)
+  await ready(owner, bob, carol)
+  await expect(post(dan, 'Direct')).rejects.toMatchObject({ code: 'network-off' })
+  await dan.call('network.configure', { relays: (await owner.call('network.status', {})).addresses.slice(0, 1) })
+  expect(await stateOf(dan)).toBe('needs-relay')
+  await dan.call('network.configure', { relays: [] })
+  expect(await textsAt(owner)).toEqual([])
+})
+
+it('reaches every member, without a signed message from the author', async () => {
+  using request = vi.spyOn(bob.delivery, 'request')
+  using send = vi.spyOn(bob.delivery, 'send')
+  await post(bob, 'First')
+  await post(carol, 'Second')
+  await settled(owner)
+  for (const node of [owner, bob, carol, dan]) expect(await textsAt(node)).toEqual(['Second', 'First'])
+  expect([...request.mock.calls, ...send.mock.calls]).toEqual([])
+})
+
+it('refuses a proof that was moved to another post', async () => {
+  const credential = await credentialOf(bob)
+  const submission = await submissionBy(bob, credential, credential.epoch, 'Proved')
+  await expect(submit({ ...submission, text: 'Moved' })).rejects.toMatchObject({ code: 'proof-invalid' })
+  await expect(submit({ ...submission, salt: toBase32(randomBytes(16)) })).rejects.toMatchObject({ code: 'proof-invalid' })
+  await submit(submission)
+  expect((await textsAt(owner))[0]).toBe('Proved')
+})
+
+it('puts nothing of the author or the credential in a proof', async () => {
+  const credential = await credentialOf(bob)
+  const make = async () => Buffer.from((await submissionBy(bob, credential, credential.epoch, 'Same')).proof)
+  const [first, second] = [await make(), await make()]
+  const known = Buffer.concat([second, credential.signature, Buffer.from(bob.did + peerIdOf(bob.context.instance.did))])
+  for (let at = 0; at + 8 <= first.length; at++) expect(known.includes(first.subarray(at, at + 8))).toBe(false)
+})
+
+it('lets only the owner delete a post, and ignores a replay of it', async () => {
+  const credential = await credentialOf(bob)
+  const submission = await submissionBy(bob, credential, credential.epoch, 'Unkind')
+  await submit(submission)
+  const id = (await owner.call('anonymous-posts.list', { circle })).items[0]?.id ?? expect.unreachable()
+  await expect(bob.call('anonymous-posts.delete', { circle, post: id })).rejects.toMatchObject({ code: 'forbidden' })
+  await owner.call('anonymous-posts.delete', { circle, post: id })
+  await submit(submission)
+  await settled(owner)
+  for (const node of [owner, carol]) expect(await textsAt(node)).not.toContain('Unkind')
+})
+
+it('refuses the proof of a removed member, and gives a viewer no credential', async () => {
+  const viewers = await credentialOf(dan)
+  await owner.call('circles.set-role', { circle, who: dan.did, role: 'viewer' })
+  await ready(owner, bob, carol)
+  expect([await stateOf(dan), await credentialOf(dan)]).toEqual(['not-allowed', viewers])
+  await owner.call('circles.set-role', { circle, who: dan.did, role: 'member' })
+  await ready(carol)
+
+  const old = await credentialOf(carol)
+  await owner.call('circles.remove', { circle, who: carol.did })
+  await ready(owner, bob)
+  const { epoch, publicKey } = await credentialOf(bob)
+  for (const submission of [
+    await submissionBy(carol, old, old.epoch, 'Removed'),
+    await submissionBy(carol, { ...old, publicKey }, epoch, 'Removed'),
+  ])
+    await expect(submit(submission)).rejects.toMatchObject({ code: 'proof-invalid' })
+  await post(bob, 'Still a member')
+  await post(owner, 'From the owner')
+  expect((await textsAt(owner)).slice(0, 3)).toEqual(['From the owner', 'Still a member', 'Proved'])
+})
+
+it('refuses posts once the setting is off', async () => {
+  const credential = await credentialOf(bob)
+  await owner.call('circles.edit', { circle, anonymous: false })
+  await expect(submit(await submissionBy(bob, credential, credential.epoch, 'Late'))).rejects.toMatchObject({
+    code: 'proof-invalid',
+  })
+})
+
+it('shows the owner’s node only its own relay and a message of fixed size, and reports when it is offline', async () => {
+  await dan.call('network.configure', { relays: [ownersRelay.address] })
+  await owner.call('circles.edit', { circle, anonymous: true })
+  await ready(bob, dan)
+  const key = owner.context.instance.privateKey
+  await owner.stop()
+  await expect(post(bob, 'Unheard')).rejects.toMatchObject({ code: 'peer-unreachable' })
+
+  // This peer takes the place of the owner's node, and records all that it can learn.
+  await using observer = await barePeer({ key })
+  const seen: { from: string; size: number; plain: Buffer }[] = []
+  await serveRpc(observer, defineRpc('anonymous/receive', bytes, z.null()), async (message, from) => {
+    seen.push({ from, size: message.length, plain: Buffer.from(await openMail(message, key)) })
+    return null
+  })
+  await observer.reserve(ownersRelay.address)
+  await post(bob, 'Short')
+  await post(dan, '長'.repeat(4000))
+  const expected = { from: ownersRelay.target.id, size: 16_432 }
+  expect(seen).toMatchObject([expected, expected])
+  const names = [bob, dan].flatMap(({ did, context }) => {
+    const instance = context.instance.did
+    return [did, context.accountOf(did).device, instance, peerIdOf(instance)]
+  })
+  for (const { plain } of seen) expect([circle, ...names].filter((name) => plain.includes(name))).toEqual([circle])
+  expect([owner, bob, carol, dan].flatMap(({ errors }) => errors)).toEqual([])
+})
