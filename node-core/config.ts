@@ -4,6 +4,7 @@ import { homedir, hostname, tmpdir } from 'node:os'
 import { isAbsolute, join, resolve } from 'node:path'
 import { z } from 'zod'
 import { VivimError } from './contract/errors.ts'
+import { didPattern } from './contract/ids.ts'
 import { announceAddress, listenAddress, peerAddress, peerId } from './contract/multiaddr.ts'
 import { isAddressRange } from './http/proxies.ts'
 
@@ -48,10 +49,10 @@ export const settings = z.strictObject({
   deviceName: z.string().min(1).max(200).optional().describe('What this node is called on other devices.'),
   network: z.enum(['off', 'lan', 'internet']).optional().describe('Peer-to-peer networking. Off until it is set.'),
   roles: z
-    .array(z.enum(['pds', 'relay']))
+    .array(z.enum(['pds', 'relay', 'edge']))
     .min(1)
     .default(['pds'])
-    .describe('pds hosts accounts; relay helps other nodes connect.'),
+    .describe('pds hosts accounts; relay helps other nodes connect; edge caches a node’s public posts.'),
   p2pListen: z.array(listenAddress).max(16).default([]).describe('Addresses for the peer to listen on, instead of the defaults.'),
   p2pAnnounce: z.array(announceAddress).max(4).default([]).describe('Public addresses that lead to the peer.'),
   bootstrap: z.array(peerAddress).max(16).default([]).describe('Peers to stay connected to.'),
@@ -66,6 +67,10 @@ export const settings = z.strictObject({
   mailboxBytes: integerSetting(16_384, MAX_INTEGER).default(67_108_864).describe('Relay: the size of each mailbox.'),
   mailboxTotalBytes: integerSetting(0, MAX_INTEGER).default(4_294_967_296).describe('Relay: the size of all mailboxes together.'),
   mailboxDays: integerSetting(1, 30).default(30).describe('Relay: how long messages and unused mailboxes are kept.'),
+  edgeOrigin: originText.optional().describe('Edge: the node whose public posts are served.'),
+  edgeAuthors: z.array(z.string().regex(didPattern)).default([]).describe('Edge: the accounts to serve. Empty means all.'),
+  edgeCacheBytes: integerSetting(65_536, MAX_INTEGER).default(268_435_456).describe('Edge: the size of the cache in memory.'),
+  edgeStaleHours: integerSetting(0, 720).default(24).describe('Edge: how long copies are served while the origin is offline.'),
   allowLoopbackPeers: z.boolean().default(false).describe('Allow plain HTTP to peers on this machine. For demos and tests.'),
   directories: z.array(originText).max(8).default([]).describe('Directories to ask for the addresses of a DID.'),
   rateLimit: integerSetting(1, MAX_INTEGER)
@@ -89,7 +94,7 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   uploadLimit: 'a whole number of bytes from 1',
   deviceName: 'a name of 1 to 200 characters',
   network: 'off, lan or internet',
-  roles: 'pds, relay, or pds,relay',
+  roles: 'pds, relay, edge, pds,relay or relay,edge',
   p2pListen: 'multiaddrs, like /ip4/0.0.0.0/tcp/4748',
   p2pAnnounce: 'up to 4 multiaddrs, like /dns/relay.example.org/tcp/4748',
   bootstrap: 'multiaddrs with a peer id, like /ip4/192.168.1.5/tcp/4748/p2p/12D3KooW…',
@@ -104,6 +109,10 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   mailboxBytes: 'a whole number of bytes from 16384',
   mailboxTotalBytes: 'a whole number of bytes',
   mailboxDays: 'a whole number from 1 to 30',
+  edgeOrigin: 'an address without a path, like https://vivim.example.org',
+  edgeAuthors: 'DIDs, like did:key:z6Mk…',
+  edgeCacheBytes: 'a whole number of bytes from 65536',
+  edgeStaleHours: 'a whole number from 0 to 720',
   allowLoopbackPeers: 'true or false',
   directories: 'up to 8 addresses without a path, like https://relay.example.org',
   rateLimit: 'a whole number from 1',

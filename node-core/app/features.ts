@@ -13,6 +13,7 @@ import { createTokens } from '../features/tokens/tokens.ts'
 import { createDelivery, type DeliveryDeps } from '../network/delivery/delivery.ts'
 import { createFederation } from '../network/federation/federation.ts'
 import { linkCircleTopics } from '../network/p2p/circle-topics.ts'
+import { createForwarder } from '../network/relay/forward.ts'
 import type { CleanupStack } from './cleanup.ts'
 import type { Content } from './content.ts'
 import type { Devices } from './devices.ts'
@@ -46,7 +47,7 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
   const p2p = add(createP2p(context, { delivery, owner: core.store.first.did }))
   const notifications = add(createNotifications(context))
   const people = add(createPeople(context, { delivery, notifications }))
-  const circles = add(createCircles(context, { delivery, people, notifications }))
+  const circles = add(createCircles(context, { delivery, people, notifications, forwarder: createForwarder(context, p2p.host) }))
   linkCircleTopics(context, p2p.host, delivery, circles)
   const sharing = add(
     createSharing(context, { delivery, people, notifications, circles, transfer: p2p.transfer, library: core.content.handlers }),

@@ -12,6 +12,7 @@ import { listenForProbes } from '../http/probes.ts'
 import type { Logger } from '../http/problems.ts'
 import { cardRules } from '../network/p2p/delivery-link.ts'
 import { createPeerHost, type PeerHost } from '../network/p2p/host.ts'
+import { serveForwarding } from '../network/relay/forward.ts'
 import { isMember, serveRelay } from '../network/relay/server.ts'
 import { createRelayStore, relayMigrations } from '../network/relay/store.ts'
 import { findStunServers } from '../network/relay/stun.ts'
@@ -52,6 +53,7 @@ export async function openRelayServices(context: RoleContext, closing: CleanupSt
   const store = createRelayStore(storage, context.clock, context.config)
   return async (peer) => {
     await serveRelay(peer, store, context)
+    await serveForwarding(peer, context.config)
   }
 }
 

@@ -21,6 +21,7 @@ export const catalogue = {
   'too-large': entry(413, 'The size limit was exceeded.'),
   'unsupported-media-type': entry(415, 'Unsupported media type.'),
   'range-not-satisfiable': entry(416, 'The range lies outside the file.'),
+  'too-early': entry(425, 'The request arrived before the TLS handshake ended. Send it again.', true),
   'too-many-requests': entry(429, 'Too many requests; wait a little.', true),
   'cancelled': entry(499, 'It was cancelled.'),
   'internal': entry(500, 'Something went wrong inside the node. Nothing was lost.', true),

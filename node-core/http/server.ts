@@ -16,6 +16,7 @@ import type { Clock } from '../ports/clock.ts'
 import type { LiveChannel } from '../ports/live.ts'
 import type { Tls } from '../ports/tls.ts'
 import { identify, type TokenCheck } from './callers.ts'
+import { isEarlyWrite } from './early-data.ts'
 import type { After } from './events.ts'
 import { commonHeaders } from './headers.ts'
 import { createHosts, type Hosts, isEveryAddress, isLoopbackAddress, localHosts } from './hosts.ts'
@@ -200,6 +201,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
       // Health probes arrive under remapped ports and container addresses, and their responses reveal nothing.
       const isProbe = (request.url === '/healthz' || request.url === '/readyz') && request.headers.origin === undefined
       if (!isProbe) hostsOf(request).check(host, request.headers.origin, secure)
+      if (isEarlyWrite(request.raw)) throw new VivimError('too-early')
       if (isLocal(request)) needs.assertUnlocked?.(request.headers['vivim-account'])
     } catch (error) {
       return done(error instanceof Error ? error : new VivimError('internal'))

@@ -15,8 +15,8 @@ command -v firefox >/dev/null || ! grep -qx 'ID=debian' /etc/os-release || packa
 packages="$packages snac2 dnsmasq-base"
 # NAT routers and STUN for the peer-to-peer tests.
 packages="$packages nftables coturn"
-# Tunnel providers, a test certificate authority and an HTTP/3 proxy.
-packages="$packages openssh-client openssh-server tor i2pd pebble caddy"
+# Tunnel providers, a test certificate authority and an HTTP/3 client.
+packages="$packages openssh-client openssh-server tor i2pd pebble ngtcp2-client"
 # The cluster.
 packages="$packages postgresql redis-server haproxy patroni etcd-server python3-etcd"
 
@@ -33,6 +33,7 @@ from_conda() {
   fi
 }
 from_conda kubo ipfs
+from_conda caddy caddy
 from_conda seaweedfs weed
 from_conda kubernetes-server kube-apiserver
 from_conda kubernetes-client kubectl
@@ -65,7 +66,7 @@ $as_root apt-get install -q -y --no-install-recommends $missing
 if [ -d /run/systemd/system ]; then
   for package in $missing; do
     case $package in
-      tor | i2pd | caddy | coturn | snac2 | postgresql | redis-server | haproxy | patroni) $as_root systemctl disable "$package" || true ;;
+      tor | i2pd | coturn | snac2 | postgresql | redis-server | haproxy | patroni) $as_root systemctl disable "$package" || true ;;
       etcd-server) $as_root systemctl disable etcd || true ;;
       openssh-server) $as_root systemctl disable ssh || true ;;
     esac

@@ -8,6 +8,7 @@ import type { Values } from '../cli/options.ts'
 import { findCircle, nameOf, oneOf, pageLines, pageOptions, printResult, readPages } from '../cli/social.ts'
 import { validators } from '../cli/validators.ts'
 import type { NodeClient } from '../client/client.ts'
+import { anonymousPostCommands } from './anonymous-posts.ts'
 
 const lineOf = ({ id, name, state, role, memberCount }: Circle): string =>
   `${id}  ${oneLine(name)}  ${state === 'active' ? role : state}, ${pluralize(memberCount, 'member')}`
@@ -35,11 +36,13 @@ const settingOptions = {
     summary: 'secret (default), private or visible',
   },
   'history': { type: 'string', value: 'on|off', takes: oneOf(['on', 'off']), summary: 'whether new members get earlier shares' },
+  'anonymous': { type: 'string', value: 'on|off', takes: oneOf(['on', 'off']), summary: 'whether members may post anonymously' },
   'rotate-days': { type: 'string', value: 'N', takes: validators.amount, summary: 'replaces the key at this age' },
 } as const
-const settingsOf = ({ visibility, history, 'rotate-days': days }: Values<typeof settingOptions>) => ({
+const settingsOf = ({ visibility, history, anonymous, 'rotate-days': days }: Values<typeof settingOptions>) => ({
   visibility: circleVisibility.optional().parse(visibility),
   history: history === undefined ? undefined : history === 'on',
+  anonymous: anonymous === undefined ? undefined : anonymous === 'on',
   rotateDays: days === undefined ? undefined : Number(days),
 })
 
@@ -125,6 +128,7 @@ export const circleCommands: readonly Command[] = [
         node.call('circles.edit', { circle, name: values.name, ...settingsOf(values) }, signal),
       ),
   }),
+  ...anonymousPostCommands,
   simple('rotate', 'rotate', 'replaces a circle’s key'),
   simple('leave', 'leave', 'leaves a circle or declines an invitation'),
   simple('delete', 'delete', 'deletes a circle that you own'),

@@ -15,7 +15,7 @@ const repeatable = (key: keyof Settings, value: string, summary: string) =>
   ({ ...option(key, value, summary, (text) => [text]), multiple: true }) as const
 
 export const networkOptions = {
-  'role': option('roles', 'ROLES', 'pds (default), relay, or pds,relay', (text) => text.split(',')),
+  'role': option('roles', 'ROLES', 'pds (default), relay, edge, pds,relay or relay,edge', (text) => text.split(',')),
   'network': option('network', 'MODE', 'peer-to-peer networking: off, lan or internet'),
   'p2p-listen': repeatable('p2pListen', 'MULTIADDR', 'starts the peer on this address'),
   'p2p-announce': repeatable('p2pAnnounce', 'MULTIADDR', 'a public address that leads to the peer'),
@@ -23,6 +23,7 @@ export const networkOptions = {
   'relay': repeatable('relays', 'MULTIADDR', 'a relay through which this node is reached'),
   'relay-allow': repeatable('relayAllow', 'PEER', 'as a relay: serves only these peer ids'),
   'stun-port': option('stunPort', 'N', 'as a relay: the port of coturn on this host'),
+  'origin': option('edgeOrigin', 'URL', 'as an edge: the node whose public posts it serves'),
 } as const satisfies Options
 
 export function networkOverrides(values: Values<typeof networkOptions>): SettingOverrides {
@@ -36,6 +37,7 @@ export function networkOverrides(values: Values<typeof networkOptions>): Setting
     relays: given(values.relay),
     relayAllow: given(values['relay-allow']),
     stunPort: values['stun-port'],
+    edgeOrigin: values.origin,
   }
 }
 

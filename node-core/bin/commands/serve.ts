@@ -11,6 +11,7 @@ import type { NodeClient } from '../client/client.ts'
 import { runningNode } from '../client/connect.ts'
 import { inProcessClient } from '../client/in-process.ts'
 import { collectWhileIdle } from '../idle-gc.ts'
+import { serveEdge } from './serve-edge.ts'
 import { networkOptions, networkOverrides, serveRelayOnly } from './serve-network.ts'
 
 export const serveCommand = command({
@@ -65,6 +66,7 @@ export const serveCommand = command({
     ['serve --open', 'also opens the browser'],
     ['serve --network lan', 'shares with people on your local network'],
     ['serve --role relay', 'a relay without an account'],
+    ['serve --role edge --origin https://vivim.example.org', 'a cache of that node’s public posts'],
     ['serve --port 0 --data /srv/vivim --passphrase-file /run/keys/vivim', 'on a server'],
     ['serve --public-url https://vivim.example.org --trusted-proxy 10.0.0.2', 'behind a proxy that terminates TLS'],
     ['serve --host 0.0.0.0 --tls-cert cert.pem --tls-key key.pem', 'with a certificate of your own'],
@@ -83,6 +85,7 @@ export const serveCommand = command({
       ...(values['trusted-proxy'].length > 0 ? { trustedProxies: values['trusted-proxy'] } : {}),
       ...(values['public-name'].length > 0 ? { names: values['public-name'] } : {}),
     })
+    if (config.roles.includes('edge')) return await serveEdge(context, config)
     if (!config.roles.includes('pds')) return await serveRelayOnly(context, config)
     const running = await runningNode(config, context.account)
     if (running) return await alreadyRunning(context, running, config.dataDirectory, values.open)

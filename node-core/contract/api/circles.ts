@@ -12,6 +12,7 @@ export const circleSettings = z.object({
   description: z.string().max(1000),
   visibility: circleVisibility,
   history: z.boolean().describe('Whether members receive shares from before they joined.'),
+  anonymous: z.boolean().describe('Whether members may post as “a member of this circle”.'),
   rotateDays: z.int().min(1).max(365).describe('The key is replaced at this age.'),
 })
 const optionalSettings = circleSettings.partial().shape

@@ -1,6 +1,7 @@
 /** Every API method, by name. */
 
 import { accounts } from './account.ts'
+import { anonymousPosts } from './anonymous-posts.ts'
 import { auth } from './auth.ts'
 import { backups } from './backups.ts'
 import { circles } from './circles.ts'
@@ -52,6 +53,7 @@ export const api = {
   ...people,
   ...feed,
   ...circles,
+  ...anonymousPosts,
   ...shares,
   ...tokens,
   ...assistant,

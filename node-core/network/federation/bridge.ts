@@ -13,6 +13,7 @@ import { createClient } from './remote/client.ts'
 import { circleEndpoints } from './site/circles.ts'
 import { discoveryEndpoints } from './site/discovery.ts'
 import { documentEndpoints } from './site/documents.ts'
+import { edgeEndpoints } from './site/edge.ts'
 import { pageEndpoints } from './site/pages.ts'
 import { createRenderCache } from './site/responses.ts'
 import type { Site } from './site/routes.ts'
@@ -54,6 +55,7 @@ export function createBridge(context: FeatureContext, features: FederationDeps):
       ...discoveryEndpoints(deps),
       ...documentEndpoints(deps, render),
       ...pageEndpoints(deps, render),
+      ...edgeEndpoints(deps),
       ...circleEndpoints(deps),
     },
   }

@@ -1,3 +1,4 @@
+import anonymous from './anonymous.json' with { type: 'json' }
 import app from './app.json' with { type: 'json' }
 import capture from './capture.json' with { type: 'json' }
 import commands from './commands.json' with { type: 'json' }
@@ -20,6 +21,7 @@ import tokens from './tokens.json' with { type: 'json' }
 import welcome from './welcome.json' with { type: 'json' }
 
 export default {
+  ...anonymous,
   ...app,
   ...capture,
   ...commands,

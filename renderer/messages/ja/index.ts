@@ -1,4 +1,5 @@
 import type { Messages } from '../shape.ts'
+import anonymous from './anonymous.json' with { type: 'json' }
 import app from './app.json' with { type: 'json' }
 import capture from './capture.json' with { type: 'json' }
 import commands from './commands.json' with { type: 'json' }
@@ -21,6 +22,7 @@ import tokens from './tokens.json' with { type: 'json' }
 import welcome from './welcome.json' with { type: 'json' }
 
 export default {
+  ...anonymous,
   ...app,
   ...capture,
   ...commands,
