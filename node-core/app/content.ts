@@ -1,9 +1,11 @@
 /** Wires up the content features: files, library, search, import, export and maintenance. */
 
+import type { Did } from '../contract/ids.ts'
 import { doctorHandlers } from '../features/admin/doctor.ts'
 import { createMaintenance } from '../features/admin/maintenance.ts'
 import { archiveOf } from '../features/export/archive.ts'
 import { type Exporter, exportHandlers } from '../features/export/export.ts'
+import type { OpenAccount } from '../features/identity/keyring.ts'
 import { rotateKeys } from '../features/identity/rotate.ts'
 import { importHandlers } from '../features/imports/handlers.ts'
 import { countItems, isImportUndone } from '../features/imports/intake/reads.ts'
@@ -30,7 +32,9 @@ export type Content = Awaited<ReturnType<typeof createContent>>
 
 export async function createContent(store: OpenedStore, closing: CleanupStack) {
   const { config, reader, writer, keyring, keysOf, accountOf, accountAt, append, random, clock, generation } = store
-  const blobs = await openBlobs(config.dataDirectory, accountOf, random)
+  /** Closed accounts whose files are being deleted. */
+  const deleting = new Map<Did, OpenAccount>()
+  const blobs = await openBlobs(config.dataDirectory, (did) => deleting.get(did) ?? accountOf(did), random)
   const library = createLibrary({
     ...{ reader, keysOf, cacheBytes: CACHE_BYTES.opened },
     readBlob: (owner, id) => readWholeBlob(blobs, owner, id),
@@ -42,7 +46,7 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
     await writer.countSeals(keyring.takeUsed())
     for (const account of keyring.accounts) {
       const rotated = await rotateKeys({ reader, keychain: store.keychain, random, writer }, account)
-      if (!rotated) continue
+      if (!rotated || !keyring.has(account.id)) continue
       await writer.open(rotated)
       keyring.open(rotated)
       indexes.forget(account.id)
@@ -122,5 +126,40 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
     ...doctorHandlers({ reader, writer, keysOf, blobs, clock, accounts: () => keyring.accounts, forget, remake }),
     'events.stream': changeStream({ tailOf: store.tailOf, accountOf, reader }),
   }
-  return { blobs, library, jobs, upkeep, watching, remake, exporters, handlers }
+  /** Closed accounts that may still have entries in the caches. */
+  const closed = new Set<number>()
+  return {
+    ...{ blobs, library, jobs, upkeep, watching, remake, exporters, handlers },
+    /** Prepares the caches and projections of an account that opens while the node runs. */
+    async refreshAccount({ id }: OpenAccount): Promise<void> {
+      if (closed.has(id)) {
+        closed.clear()
+        forget()
+      }
+      await remake(id)
+    },
+    async startAccount(account: OpenAccount): Promise<void> {
+      await jobs.resumeInterrupted(account)
+      upkeep.watch(account)
+      await watching.start(account)
+    },
+    async stopAccount(account: OpenAccount): Promise<void> {
+      closed.add(account.id)
+      upkeep.unwatch(account.id)
+      indexes.forget(account.id)
+      await Promise.all([watching.forget(account), jobs.interrupt(account)])
+    },
+    /** Deletes the blobs and staged uploads of a closed account. */
+    async deleteFiles(account: OpenAccount): Promise<void> {
+      deleting.set(account.did, account)
+      try {
+        await blobs.sweep(account.did, new Set(), Number.POSITIVE_INFINITY)
+      } finally {
+        deleting.delete(account.did)
+      }
+      const sql = "SELECT staged FROM import WHERE account = ? AND staged <> ''"
+      for (const { staged } of await reader.all<{ staged: string }>(sql, [account.id]))
+        await openStaging(config.dataDirectory, account, random).remove(staged)
+    },
+  }
 }

@@ -42,8 +42,7 @@ export async function createDevices(
   })
   closing.push(() => standing.close())
   store.onCommit((account) => {
-    const open = store.keyring.accounts.find(({ id }) => id === account)
-    if (open) standing.touched(open)
+    if (store.keyring.has(account)) standing.touched(store.accountAt(account))
   })
   const owner = store.first.device
   const tls = await openTls(config, {

@@ -4,16 +4,25 @@ import { memoryPresence } from '../adapters/presence-memory/presence.ts'
 import { memoryPubSub } from '../adapters/pubsub-memory/pubsub.ts'
 import type { Did } from '../contract/ids.ts'
 import type { FeatureContext } from '../features/feature.ts'
+import type { AccountHost } from '../features/identity/host.ts'
 import { createRecords, type Records } from '../features/records/records.ts'
 import type { Content } from './content.ts'
 import type { Devices } from './devices.ts'
 import type { OpenedStore } from './store.ts'
 import { grouped } from './workers/execute.ts'
 
-export function createFeatureContext(store: OpenedStore, content: Content, devices: Devices, metrics: Registry): FeatureContext {
+export function createFeatureContext(
+  store: OpenedStore,
+  content: Content,
+  devices: Devices,
+  metrics: Registry,
+  host: AccountHost,
+): FeatureContext {
   const { config, logger, clock, random, after, failed, accountOf, keysOf, reader, writer, onCommit, append } = store
   const recordStores = new Map<Did, Records>()
+  store.onClose(({ did }) => recordStores.delete(did))
   return {
+    host,
     ...{ config, logger, metrics, clock, random, after, failed, accountOf, keysOf, reader, onCommit },
     writer: { append: (...call) => writer.append(...call), execute: grouped((statements) => writer.execute(statements)) },
     instance: devices.nodeKey,

@@ -79,6 +79,10 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
     stalled,
     clocks,
     following,
+    async closeAccount(account: number): Promise<void> {
+      await following.stop(account)
+      await acknowledged.forget(account)
+    },
     /** Calls `listener` when another node reports that this device's chain has forked. */
     onForked: (listener: (account: number, by: Did) => void): void => void ofForks.push(listener),
     /** Lets sync use libp2p. */

@@ -10,7 +10,7 @@ import { createOperations } from '../features/admin/operations.ts'
 import type { Integrity } from '../features/admin/status.ts'
 import { createWorkPolicy } from '../features/admin/work-policy.ts'
 import { type AccountDeps, createAccount, openAccounts } from '../features/identity/accounts.ts'
-import { createKeyring, type OpenAccount } from '../features/identity/keyring.ts'
+import { createKeyring, isAccountClosed, type OpenAccount } from '../features/identity/keyring.ts'
 import type { Logger } from '../http/problems.ts'
 import { createWakeups, type Tail } from '../log/consumer.ts'
 import type { Keychain } from '../ports/keychain.ts'
@@ -40,6 +40,7 @@ export async function openStore(config: Config, { keychain, logger, onStart }: S
   const wakeups = createWakeups()
   const listeners: ((account: number) => void)[] = []
   const ofForks: ((account: number) => void)[] = []
+  const closeListeners: ((account: OpenAccount) => void)[] = []
   let integrity: Integrity = { state: 'sound', checked: null, problems: [] }
   let generation = 0
 
@@ -108,6 +109,17 @@ export async function openStore(config: Config, { keychain, logger, onStart }: S
     onCommit: (listener: (account: number) => void): void => void listeners.push(listener),
     /** Calls `listener` with the local account ID when a device's chain forks. */
     onFork: (listener: (account: number) => void): void => void ofForks.push(listener),
+    /** Drops an account's keys in both threads. */
+    async closeAccount(account: OpenAccount): Promise<void> {
+      const seals = keyring.takeUsed()
+      keyring.close(account.id)
+      generation++
+      // Features treat a commit as the signal that what they read from the log is out of date.
+      for (const listener of listeners) listener(account.id)
+      for (const listener of closeListeners) listener(account)
+      await writer.forget(account.id, seals)
+    },
+    onClose: (listener: (account: OpenAccount) => void): void => void closeListeners.push(listener),
     /** Increases on each commit or invalidation. Cached results are valid while it is unchanged. */
     generation: (): number => generation,
     stale: (): void => void generation++,
@@ -116,7 +128,7 @@ export async function openStore(config: Config, { keychain, logger, onStart }: S
     failed:
       (where: string) =>
       (error: unknown, what = where): void => {
-        logger.error({ err: error }, what)
+        if (!isAccountClosed(error)) logger.error({ err: error }, what)
       },
   }
 }

@@ -184,7 +184,7 @@ export function createAccept(parts: AcceptDeps) {
   /** The latest call per account. */
   const last = new Map<number, Promise<unknown>>()
   // Calls are prepared concurrently but stored in order, because later events may depend on earlier ones.
-  return function accept(call: AcceptContext, incoming: readonly IncomingEvent[]): Promise<Outcome[]> {
+  function accept(call: AcceptContext, incoming: readonly IncomingEvent[]): Promise<Outcome[]> {
     const taken = take(call, incoming, last.get(call.account) ?? Promise.resolve())
     last.set(
       call.account,
@@ -192,6 +192,11 @@ export function createAccept(parts: AcceptDeps) {
     )
     return taken
   }
+  /** Drops the cached state of an account that was closed. */
+  accept.forget = (account: number): void => {
+    for (const cache of [authorities, unnamed, last]) cache.delete(account)
+  }
+  return accept
 }
 
 const batchFor = (projection: Projection): ProjectionBatch =>

@@ -339,7 +339,7 @@ export const insertChunk = 'INSERT INTO chunk (id, digest, size, sealed) VALUES 
 export const upsertDevice = `INSERT INTO device (account, id, did, part, parent, first, seq, head, position, milliseconds, counter, used)
   VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
   ON CONFLICT (account, id) DO UPDATE SET seq = excluded.seq, head = excluded.head, position = excluded.position,
-    milliseconds = excluded.milliseconds, counter = excluded.counter, used = used + excluded.used`
+    milliseconds = excluded.milliseconds, counter = excluded.counter, used = device.used + excluded.used`
 
 /** Selects the quota (0: unlimited) and the bytes used by the log and files. */
 export const selectUsed =

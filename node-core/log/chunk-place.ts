@@ -1,17 +1,26 @@
-/** Packs account, event position and part index into one ordered integer key per chunk. */
+/**
+ * Packs account, event position and part index into one ordered key per chunk, which must be a safe integer.
+ * The first 8,191 accounts have positive keys, with 30 bits for the position. Later accounts have negative keys, with 22.
+ */
 import { VivimError } from '../contract/errors.ts'
 
 /** 10 bits for the part: an event has at most 1,000. */
 const PARTS = 2 ** 10
-/** 30 bits for the position and 13 for the account keep the key a safe integer. */
-const POSITIONS = 2 ** 30
-const ACCOUNTS = 2 ** 13
+const EARLY = { accounts: 2 ** 13, positions: 2 ** 30 } as const
+const LATE = { accounts: 2 ** 21 - 1, positions: 2 ** 22 } as const
 
-/** A chunk's key. Error: `internal` beyond 8,191 accounts or 2^30 events per account. */
+/** The highest account number. */
+export const MAX_ACCOUNT = EARLY.accounts + LATE.accounts - 1
+
+const positionsOf = (account: number): number => (account < EARLY.accounts ? EARLY : LATE).positions
+
+/** A chunk's key. Error: `internal` if the account, position or part is out of range. */
 export function chunkKeyOf(account: number, position: number, part: number): number {
-  if (account >= ACCOUNTS || position >= POSITIONS || part >= PARTS)
+  const positions = positionsOf(account)
+  if (account > MAX_ACCOUNT || position >= positions || part >= PARTS)
     throw new VivimError('internal', 'The chunk key space is exhausted.')
-  return (account * POSITIONS + position) * PARTS + part
+  const slot = account < EARLY.accounts ? account : EARLY.accounts - 1 - account
+  return (slot * positions + position) * PARTS + part
 }
 
 /** The inclusive key range for chunks of events at positions `from` through `to`. */
@@ -20,4 +29,14 @@ export const chunkKeyRange = (account: number, from: number, to: number): [numbe
   chunkKeyOf(account, to, PARTS - 1),
 ]
 /** The key range for all of an account's chunks. */
-export const chunksOfAccount = (account: number): [number, number] => chunkKeyRange(account, 0, POSITIONS - 1)
+export const chunksOfAccount = (account: number): [number, number] => chunkKeyRange(account, 0, positionsOf(account) - 1)
+
+/** Makes the derived columns understand negative keys. They are virtual, so no row is rewritten. */
+export const chunkKeysMigration = `
+ALTER TABLE chunk DROP COLUMN account;
+ALTER TABLE chunk DROP COLUMN position;
+ALTER TABLE chunk ADD COLUMN account INTEGER
+  GENERATED ALWAYS AS (CASE WHEN id < 0 THEN 8191 - (id >> 32) ELSE id >> 40 END) VIRTUAL;
+ALTER TABLE chunk ADD COLUMN position INTEGER
+  GENERATED ALWAYS AS ((id >> 10) & CASE WHEN id < 0 THEN 4194303 ELSE 1073741823 END) VIRTUAL;
+`

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type TestStore, testStore } from '../../tests/kit/store.ts'
 import { openMemoryStorage } from '../adapters/storage-memory/storage.ts'
-import { chunkKeyOf, chunkKeyRange, chunksOfAccount } from './chunk-place.ts'
+import { chunkKeyOf, chunkKeyRange, chunkKeysMigration, chunksOfAccount, MAX_ACCOUNT } from './chunk-place.ts'
 import { chunksByDigest, positionByEventId, updateDigestIndex } from './digest-index.ts'
 import { logMigration } from './tables.ts'
 
@@ -52,11 +52,11 @@ describe('names', () => {
 
 describe('a chunk’s number', () => {
   it('says where it stands, to the store as well', async () => {
-    const storage = await openMemoryStorage({ migrations: [{ version: 1, name: 'log', sql: logMigration }] })
-    const place = fc.tuple(
-      fc.integer({ min: 1, max: 2 ** 13 - 1 }),
-      fc.integer({ min: 1, max: 2 ** 30 - 1 }),
-      fc.integer({ min: 0, max: 999 }),
+    const storage = await openMemoryStorage({ migrations: [{ version: 1, name: 'log', sql: logMigration + chunkKeysMigration }] })
+    const upTo = (max: number, min = 1) => fc.integer({ min, max })
+    const place = fc.oneof(
+      fc.tuple(upTo(2 ** 13 - 1), upTo(2 ** 30 - 1), upTo(999, 0)),
+      fc.tuple(upTo(MAX_ACCOUNT, 2 ** 13), upTo(2 ** 22 - 1), upTo(999, 0)),
     )
     await fc.assert(
       fc.asyncProperty(place, async ([account, position, part]) => {
@@ -79,7 +79,8 @@ describe('a chunk’s number', () => {
 
   it('is refused where none is left', () => {
     for (const [account, position, part] of [
-      [2 ** 13, 1, 0],
+      [MAX_ACCOUNT + 1, 1, 0],
+      [2 ** 13, 2 ** 22, 0],
       [1, 2 ** 30, 0],
       [1, 1, 1024],
     ] as const)

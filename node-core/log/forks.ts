@@ -10,16 +10,16 @@ import { readAuthorityEvents } from './stored-authority.ts'
 
 type PartRow = Pick<StoredDevice, 'id' | 'did' | 'part' | 'parent' | 'first' | 'seq' | 'head'>
 const selectParts = `SELECT id, did, part, parent, first, seq, head FROM device d
-  WHERE account = ? AND EXISTS (SELECT 1 FROM device o WHERE o.account = d.account AND o.did = d.did AND o.part <> x'')
+  WHERE account = ? AND EXISTS (SELECT 1 FROM device o WHERE o.account = d.account AND o.did = d.did AND length(o.part) > 0)
   ORDER BY did, part`
 
 /** Whether a device signed several events with the same sequence number. */
 export const isForked = async (reader: Reader, account: number, device: Did): Promise<boolean> =>
-  (await reader.get("SELECT 1 FROM device WHERE account = ? AND did = ? AND part <> x''", [account, device])) !== undefined
+  (await reader.get('SELECT 1 FROM device WHERE account = ? AND did = ? AND length(part) > 0', [account, device])) !== undefined
 
 /** Whether a device is revoked or forked, and so can no longer sign. */
 export const isRevokedOrForked = async (reader: Reader, account: number, device: Did): Promise<boolean> =>
-  (await reader.get("SELECT 1 FROM device WHERE account = ? AND did = ? AND (part <> x'' OR cut IS NOT NULL)", [
+  (await reader.get('SELECT 1 FROM device WHERE account = ? AND did = ? AND (length(part) > 0 OR cut IS NOT NULL)', [
     account,
     device,
   ])) !== undefined

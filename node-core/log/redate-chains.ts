@@ -1,6 +1,7 @@
 /** Truncates chains when future-dated events are removed. The digest index must be up to date. */
 import type { Did } from '../contract/ids.ts'
 import type { Transaction } from '../ports/storage.ts'
+import { chunkKeyOf } from './chunk-place.ts'
 
 /** Chain segments as they were before truncation, by local id. */
 export type EndedChains = ReadonlyMap<number, { did: Did; cut: number | null }>
@@ -15,11 +16,12 @@ const selectEnd = `SELECT e.seq, e.id, e.position, e.milliseconds, e.counter FRO
   JOIN event e ON e.account = s.account AND e.position = s.position
   WHERE s.account = ? AND s.device = ? AND e.milliseconds <= ? ORDER BY s.seq DESC LIMIT 1`
 const selectBytes = `SELECT coalesce(sum(length(k.sealed)), 0) AS bytes FROM event e
-  JOIN chunk k ON k.id BETWEEN (e.account << 40) + (e.position << 10) AND (e.account << 40) + (e.position << 10) + 1023
+  JOIN chunk k ON k.id BETWEEN ? + (e.position << 10) AND ? + (e.position << 10) + 1023
   WHERE e.account = ? AND e.device = ? AND e.milliseconds > ?`
 
 /** Truncates each chain to its last event at or before `latest`. Deletes chains that become empty. */
 export async function truncateChains(tx: Transaction, account: number, latest: number): Promise<EndedChains> {
+  const firstKey = chunkKeyOf(account, 0, 0)
   const rows = await tx.all<ChainRow>('SELECT id, did, cut, milliseconds FROM device WHERE account = ?', [account])
   for (const { id } of rows.filter(({ milliseconds }) => milliseconds > latest)) {
     const end = await tx.get<{ seq: number; id: Uint8Array; position: number; milliseconds: number; counter: number }>(
@@ -28,7 +30,7 @@ export async function truncateChains(tx: Transaction, account: number, latest: n
     )
     // These sequence numbers will be reused.
     await tx.run('DELETE FROM event_seq WHERE account = ? AND device = ? AND seq > ?', [account, id, end?.seq ?? 0])
-    const late = await tx.get<{ bytes: number }>(selectBytes, [account, id, latest])
+    const late = await tx.get<{ bytes: number }>(selectBytes, [firstKey, firstKey, account, id, latest])
     if (end)
       await tx.run(
         `UPDATE device SET seq = ?, head = ?, position = ?, milliseconds = ?, counter = ?, used = used - ?

@@ -20,7 +20,7 @@ const selectAwaited = `SELECT k.id, k.digest FROM chunk_awaited a JOIN chunk k O
   ORDER BY a.chunk LIMIT ?`
 /** Cap on the count of missing chunks. */
 const MANY = 1000
-const countAwaited = `SELECT count(*) AS count FROM (SELECT 1 FROM chunk_awaited WHERE chunk BETWEEN ? AND ? LIMIT ${MANY})`
+const countAwaited = `SELECT count(*) AS count FROM (SELECT 1 FROM chunk_awaited WHERE chunk BETWEEN ? AND ? LIMIT ${MANY}) awaited`
 
 /** Keys and digests of up to `limit` missing chunks after the key `after`. */
 export const awaitedChunks = (reader: Reader, account: number, after: number, limit: number) =>

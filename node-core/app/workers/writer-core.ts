@@ -61,9 +61,36 @@ export function createWriter({ storage, clock, random, readBlob, onCommit, onFor
     if (!projection) throw new VivimError('not-found', `There is no projection “${name}”.`)
     return projection
   }
+  const countSeals: Writer['countSeals'] = async (others) => {
+    const all = [...keyring.takeUsed(), ...others]
+    await storage.transaction(async (tx) => {
+      for (const { account, kind, number, seals } of all) {
+        await tx.run('UPDATE data_key SET sealed = sealed + ? WHERE account = ? AND kind = ? AND number = ?', [
+          seals,
+          account,
+          kind,
+          number,
+        ])
+      }
+    })
+  }
   return {
+    countSeals,
     async open(account) {
+      // A transaction that was running when the account closed may have cached its chain again.
+      if (!keyring.has(account.id)) log.forget(account.id)
       keyring.open(account)
+    },
+    async forget(account, seals) {
+      try {
+        await countSeals(seals)
+      } finally {
+        keyring.close(account)
+        log.forget(account)
+        accept.forget(account)
+        next.delete(account)
+        forked.delete(account)
+      }
     },
     async append(account, changes, root) {
       wroteAt = clock.monotonic()
@@ -123,19 +150,6 @@ export function createWriter({ storage, clock, random, readBlob, onCommit, onFor
     facts: () => storage.facts(),
     shrink: () => storage.shrink(stopping.signal),
     copyTo: (path) => storage.copyTo(path, stopping.signal),
-    async countSeals(others) {
-      const all = [...keyring.takeUsed(), ...others]
-      await storage.transaction(async (tx) => {
-        for (const { account, kind, number, seals } of all) {
-          await tx.run('UPDATE data_key SET sealed = sealed + ? WHERE account = ? AND kind = ? AND number = ?', [
-            seals,
-            account,
-            kind,
-            number,
-          ])
-        }
-      })
-    },
     async close() {
       stopping.abort()
       await storage[Symbol.asyncDispose]()

@@ -60,6 +60,10 @@ const opened = (async (): Promise<Writer> => {
       accounts.set(account.did, account)
       await writer.open(account)
     },
+    forget: (account, seals) =>
+      writer.forget(account, seals).finally(() => {
+        for (const { id, did } of accounts.values()) if (id === account) accounts.delete(did)
+      }),
     close: async () => {
       await writer.close()
       // Reply first, then exit explicitly, since open ports would keep the thread alive.

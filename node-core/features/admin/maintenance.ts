@@ -34,6 +34,8 @@ export interface MaintenanceDeps {
 export interface Maintenance {
   /** Starts maintenance for an account. */
   watch(account: { id: number; did: Did }): void
+  /** Stops maintenance for an account. A step that is running still finishes. */
+  unwatch(account: number): void
   /** Runs work that was deferred until an import ended. */
   imported(account: { id: number; did: Did }): void
   /** Schedules an index merge shortly after a commit. */
@@ -57,7 +59,8 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
   const running = new Set<Promise<void>>()
   const waiting = new Map<number, () => void>()
   const merging = new Map<number, Promise<void>>()
-  const timers = new Set<() => void>()
+  const watched = new Map<number, AbortController>()
+  const isStopped = (account: number): boolean => stopping.signal.aborted || !watched.has(account)
 
   /** Runs a background task that `close` waits for. */
   function background(what: string, work: () => Promise<void>): Promise<void> {
@@ -76,7 +79,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     const before = merging.get(account) ?? Promise.resolve()
     const next = before.then(() =>
       background('merging the search index', async () => {
-        while (!stopping.signal.aborted && (await writer.mergeSearch(account, purge)));
+        while (!isStopped(account) && (await writer.mergeSearch(account, purge)));
       }),
     )
     merging.set(account, next)
@@ -85,20 +88,22 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
   /** Replaces search documents that an older version wrote, then drops the old ones from disk. */
   async function reindex(account: number): Promise<void> {
     let steps = 0
-    while (!stopping.signal.aborted && (await writer.reindexSearch(account))) {
+    while (!isStopped(account) && (await writer.reindexSearch(account))) {
       if (++steps % REINDEX_STEPS_PER_MERGE === 0) await merge(account, false)
       await pace.when('upkeep', stopping.signal)
     }
     if (steps > 0) await merge(account, true)
   }
-  function every(milliseconds: number, work: () => void): void {
-    const cancel = after(milliseconds, () => {
-      timers.delete(cancel)
-      if (stopping.signal.aborted) return
-      work()
-      every(milliseconds, work)
-    })
-    timers.add(cancel)
+  function every(milliseconds: number, work: () => void, signal = stopping.signal): void {
+    let cancel: () => void
+    const schedule = (): void => {
+      cancel = after(milliseconds, () => {
+        work()
+        if (!signal.aborted) schedule()
+      })
+    }
+    schedule()
+    signal.addEventListener('abort', () => cancel(), { once: true })
   }
 
   /** Deletes unreferenced blobs. Skipped during imports, whose new blobs are not referenced yet. */
@@ -118,7 +123,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
    * during an import.
    */
   async function sweep(account: { id: number; did: Did }): Promise<void> {
-    const quiet = (): boolean => !parts.importing() && !stopping.signal.aborted
+    const quiet = (): boolean => !parts.importing() && !isStopped(account.id)
     const keep = quiet() ? await blobsInUse(reader, account.id, keysOf(account.id)) : undefined
     if (keep) await blobs.sweep(account.did, keep, clock.now() - DAY, quiet)
     if (quiet()) await countFiles(account)
@@ -138,7 +143,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     void background('sweeping files', async () => {
       await pace.when('upkeep', stopping.signal)
       sweeping.delete(account.id)
-      if (!stopping.signal.aborted) await sweep(account)
+      if (!isStopped(account.id)) await sweep(account)
     })
   }
 
@@ -189,24 +194,32 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
   every(TICK, () => void background('counting key usage', parts.countSeals))
   return {
     watch(account) {
+      const ending = new AbortController()
+      const { signal } = ending
+      watched.set(account.id, ending)
       void background('erasing deleted data', () =>
-        runConsumer(parts.tailOf(account.id), parts.transactor, eraser(account), stopping.signal),
+        runConsumer(parts.tailOf(account.id), parts.transactor, eraser(account), signal),
       )
       void background('erasing undone imports', () => erase(account))
       void merge(account.id, false)
       void background('updating the search index', () => reindex(account.id))
       notes(account, 0)
-      every(TICK, () => notes(account, clock.now() - RECENT_NOTES_MS))
-      every(DAY, () => void background('erasing undone imports', () => erase(account)))
-      every(TICK, () => void background('removing files', () => removeOrphans(account)))
+      every(TICK, () => notes(account, clock.now() - RECENT_NOTES_MS), signal)
+      every(DAY, () => void background('erasing undone imports', () => erase(account)), signal)
+      every(TICK, () => void background('removing files', () => removeOrphans(account)), signal)
       sweepLater(account)
-      every(DAY, () => sweepLater(account))
+      every(DAY, () => sweepLater(account), signal)
+    },
+    unwatch(account) {
+      watched.get(account)?.abort()
+      waiting.get(account)?.()
+      for (const state of [watched, waiting, merging, behind]) state.delete(account)
     },
     imported(account) {
       void background('removing files', () => removeOrphans(account))
     },
     touched(account) {
-      if (stopping.signal.aborted || waiting.has(account)) return
+      if (isStopped(account) || waiting.has(account)) return
       waiting.set(
         account,
         after(MERGE_DELAY_MS, () => {
@@ -217,7 +230,8 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     },
     async close() {
       stopping.abort()
-      for (const cancel of [...waiting.values(), ...timers]) cancel()
+      for (const ending of watched.values()) ending.abort()
+      for (const cancel of waiting.values()) cancel()
       await Promise.all([...running, ...merging.values()])
     },
   }

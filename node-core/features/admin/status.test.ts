@@ -17,7 +17,8 @@ it('the status says how long the node has been running, though its clock was set
     nodes: async () => [],
     clockTrouble: async () => undefined,
     commandOptions: () => '',
-    admit: async () => {},
+    host: { create: async () => account },
+    isOpen: () => true,
   })
   clock.advance(5000)
   clock.advance(-3_600_000)

@@ -13,8 +13,8 @@ import type { Keychain } from '../../ports/keychain.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { listDevices } from '../devices/index.ts'
-import type { OpenAccount } from '../identity/index.ts'
-import { type AccountDeps, confirmPhrase, createAccount, phraseOf, rootKeyOf } from '../identity/index.ts'
+import type { AccountHost, OpenAccount } from '../identity/index.ts'
+import { type AccountDeps, confirmPhrase, phraseOf, rootKeyOf } from '../identity/index.ts'
 import type { ImportJobs } from '../imports/index.ts'
 import type { ClockProblem } from '../sync/index.ts'
 import type { Writer } from '../writer.ts'
@@ -45,6 +45,7 @@ export interface StatusDeps {
   /** Accounts of the store whose keys are not in the keychain. */
   missing: readonly Did[]
   find(did: Did): OpenAccount
+  isOpen(did: Did): boolean
   /** Bytes of an account's staged files. */
   stagingBytes(account: number): Promise<number>
   accountDeps: AccountDeps
@@ -52,8 +53,7 @@ export interface StatusDeps {
   nodes(account: number): Promise<Output<(typeof accounts)['status.get']>['nodes']>
   /** Any clock problem detected for an account. */
   clockTrouble(account: number): Promise<ClockProblem | undefined>
-  /** Starts serving a new account. */
-  admit(account: OpenAccount): Promise<void>
+  host: Pick<AccountHost, 'create'>
 }
 
 interface Row {
@@ -166,13 +166,12 @@ export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & P
         items: rows.map(({ id, did, created, name }) => ({
           did,
           created,
-          name: parts.missing.includes(did) ? null : nameIn(id, name),
+          name: parts.isOpen(did) ? nameIn(id, name) : null,
         })),
       }
     },
     async 'accounts.create'({ name, phrase }) {
-      const account = await createAccount(parts.accountDeps, phrase)
-      await parts.admit(account)
+      const account = await parts.host.create(phrase)
       if (name !== undefined) {
         const sealed = parts.keysOf(account.id).sealer.seal(place(account.id), Buffer.from(name))
         await parts.writer.write([{ sql: 'UPDATE account SET name = ? WHERE id = ?', parameters: [sealed, account.id] }])

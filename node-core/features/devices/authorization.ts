@@ -41,6 +41,8 @@ export interface DeviceAuthorization {
   refresh(account: { id: number; did: Did }): Promise<void>
   /** Refreshes in the background after a commit. */
   touched(account: { id: number; did: Did }): void
+  /** Drops the state of an account that is closing. */
+  forget(account: Did): Promise<void>
   close(): void
 }
 
@@ -116,6 +118,12 @@ export function createDeviceAuthorization(parts: DeviceAuthorizationDeps): Devic
     refresh,
     touched(account) {
       if (!closed) refresh(account).catch(onError)
+    },
+    async forget(account) {
+      await turns.get(account)?.catch(() => {})
+      known.get(account)?.timer?.()
+      known.delete(account)
+      turns.delete(account)
     },
     close() {
       closed = true

@@ -21,6 +21,7 @@ import { decodeBundle, encodeBundle, type KeyBundle, keychainEntryName } from '.
 import { type DataKeyRow, dataKeyKinds, newDataKey, openDataKeys } from './data-keys.ts'
 import { firstDeviceEvent } from './first-event.ts'
 import { genesisOf } from './genesis.ts'
+import { selectLastAccount } from './host.ts'
 import type { OpenAccount } from './keyring.ts'
 import { commitmentTo, type RootKey } from './roots.ts'
 
@@ -88,7 +89,7 @@ async function insertAccount(parts: AccountDeps, given: string | undefined): Pro
   }
   const device = didOf(privateKeyOf(bundle.device))
   await keychain.set(keychainEntryName(device), encodeBundle(bundle))
-  const last = await reader.get<{ most: number | null }>('SELECT max(id) AS most FROM account')
+  const last = await reader.get<{ most: number | null }>(selectLastAccount)
   const id = (last?.most ?? 0) + 1
   const recovery = x25519Of(deriveSeed(seed, 'recovery')).publicKey
   const to = { account: id, did, kek: createSecretKey(bundle.kek), recovery }
@@ -125,7 +126,8 @@ export async function openAccounts(parts: AccountDeps): Promise<{ opened: OpenAc
   return { opened, missing }
 }
 
-async function openAccount(parts: AccountDeps, row: AccountRow): Promise<OpenAccount> {
+/** Errors: `keys-missing`, `seal-broken`, keychain errors. */
+export async function openAccount(parts: AccountDeps, row: AccountRow): Promise<OpenAccount> {
   const stored = await parts.keychain.get(keychainEntryName(row.device))
   if (!stored)
     throw new VivimError(

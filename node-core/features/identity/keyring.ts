@@ -1,6 +1,6 @@
 /** A thread's open accounts: their in-memory keys, signers and ciphers. */
 import type { KeyObject } from 'node:crypto'
-import { VivimError } from '../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { AesSealer, keyedHash, type SealerKeys } from '../../crypto/seal.ts'
 import type { Signer } from '../../log/append.ts'
@@ -30,6 +30,9 @@ interface Open extends AccountKeys {
 export interface Keyring {
   /** Opens an account or updates its keys. */
   open(account: OpenAccount): void
+  /** Drops an account's keys. Call `takeUsed` first. */
+  close(account: number): void
+  has(account: number | Did): boolean
   readonly accounts: readonly OpenAccount[]
   /** Looks up by local ID or DID. Error: `unavailable`. */
   get(account: number | Did): OpenAccount
@@ -40,17 +43,27 @@ export interface Keyring {
   takeUsed(): { account: number; kind: 'store' | 'search'; number: number; seals: number }[]
 }
 
+const NOT_OPEN = 'The account is not open.'
+export const accountClosed = (): VivimError => new VivimError('unavailable', NOT_OPEN)
+/** Whether work failed because its account was closed meanwhile. */
+export const isAccountClosed = (error: unknown): boolean => isVivimError(error, 'unavailable') && error.detail === NOT_OPEN
+
 export function createKeyring(random: RandomBytes): Keyring {
   const open = new Map<number, Open>()
-  const counted = new Map<AesSealer, number>()
+  const numbers = new Map<Did, number>()
+  const counted = new WeakMap<AesSealer, number>()
+  let list: OpenAccount[] | undefined
+  const numberOf = (account: number | Did): number => (typeof account === 'number' ? account : (numbers.get(account) ?? 0))
   const find = (account: number): Open => {
     const found = open.get(account)
-    if (!found) throw new VivimError('unavailable', 'The account is not open.')
+    if (!found) throw accountClosed()
     return found
   }
   return {
     open(account) {
       const sealer = AesSealer.from(account.store, random)
+      list = undefined
+      numbers.set(account.did, account.id)
       open.set(account.id, {
         account,
         sealer,
@@ -59,15 +72,18 @@ export function createKeyring(random: RandomBytes): Keyring {
         signer: { did: account.device, key: account.deviceKey, sealer },
       })
     },
+    close(account) {
+      const found = open.get(account)
+      if (found) numbers.delete(found.account.did)
+      open.delete(account)
+      list = undefined
+    },
+    has: (account) => open.has(numberOf(account)),
     get accounts() {
-      return [...open.values()].map((one) => one.account)
+      list ??= [...open.values()].map((one) => one.account)
+      return list
     },
-    get(account) {
-      if (typeof account === 'number') return find(account).account
-      const found = [...open.values()].find((one) => one.account.did === account)
-      if (!found) throw new VivimError('unavailable', 'The account is not open.')
-      return found.account
-    },
+    get: (account) => find(numberOf(account)).account,
     signer: (account) => open.get(account)?.signer,
     keysOf: find,
     searchSealer: (account) => find(account).search,

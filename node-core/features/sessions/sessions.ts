@@ -152,6 +152,22 @@ export async function createSessions({
   await ignoreStorageFull(sweep())
 
   return {
+    /** Loads the stored sessions of an account that was opened later. */
+    async load(account: Did): Promise<void> {
+      for (const record of await store.all(account)) if (!owed.has(record.id)) admit(record)
+    },
+
+    /** Ends the streams and links of an account that is closing. Its stored sessions stay valid. */
+    unload(account: Did): void {
+      links.revoke(account)
+      for (const [id, { record, ended }] of live) {
+        if (record.account !== account) continue
+        ended.abort(new VivimError('unavailable'))
+        live.delete(id)
+        challenges.forget(id)
+      }
+    },
+
     /** Creates a sign-in link and returns its path and fragment. */
     createLink(account: Did, capabilities: readonly Capability[]): { link: string; expires: number } {
       const { secret, expires } = links.create({ account, capabilities })

@@ -43,8 +43,8 @@ export interface SessionRecord {
 }
 
 export interface SessionStore {
-  /** The sessions of all open accounts. */
-  all(): Promise<SessionRecord[]>
+  /** The sessions of `account`, or of all open accounts. */
+  all(account?: Did): Promise<SessionRecord[]>
   put(record: SessionRecord): Promise<void>
   touch(record: SessionRecord): Promise<void>
   delete(records: readonly SessionRecord[]): Promise<void>
@@ -68,6 +68,8 @@ const storedKey = z
   .string()
   .transform((text): unknown => JSON.parse(text))
   .pipe(publicKey)
+const selectAll = `SELECT a.did, s.id, s.created, s.used, s.capabilities, s.key, s.name, s.device, s.family, s.turn
+  FROM session s JOIN account a ON a.id = s.account`
 const accountOf = '(SELECT id FROM account WHERE did = ?)'
 
 /** Sessions in the store's table; `sealerOf` gives the sealer of an account's data key. */
@@ -102,10 +104,8 @@ export function createSessionStore({
     }
   }
   return {
-    async all() {
-      const rows = await storage.all<Row>(
-        'SELECT a.did, s.id, s.created, s.used, s.capabilities, s.key, s.name, s.device, s.family, s.turn FROM session s JOIN account a ON a.id = s.account',
-      )
+    async all(account) {
+      const rows = await (account ? storage.all<Row>(`${selectAll} WHERE a.did = ?`, [account]) : storage.all<Row>(selectAll))
       return rows.flatMap((row) => read(row) ?? [])
     },
     async put({ id, account, name, created, used, capabilities: list, key, device }) {

@@ -74,6 +74,13 @@ export function createAcknowledged({ reader, clock, write }: AcknowledgedDeps) {
     async synced(account: number): Promise<ReadonlyMap<Did, number>> {
       return new Map([...(await of(account))].map(([device, { synced }]) => [device, synced]))
     },
+    /** Flushes and drops the entries of an account that is closing. */
+    async forget(account: number): Promise<void> {
+      const devices = accounts.get(account)
+      accounts.delete(account)
+      const dirty = [...((await devices) ?? [])].filter(([, known]) => known.dirty)
+      if (dirty.length > 0) await write(dirty.map(([device, known]) => put(account, device, known)))
+    },
     /** Flushes unsaved entries. */
     async close(): Promise<void> {
       await Promise.all(writing)

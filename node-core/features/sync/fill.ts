@@ -106,7 +106,12 @@ export function createBackfiller(parts: FillDeps): Backfiller {
     return { id, added }
   }
   const countFiles = (account: number, added: number): Promise<void> =>
-    writer.write([{ sql: 'UPDATE account SET files = max(0, files + ?) WHERE id = ?', parameters: [added, account] }])
+    writer.write([
+      {
+        sql: 'UPDATE account SET files = CASE WHEN files + ? > 0 THEN files + ? ELSE 0 END WHERE id = ?',
+        parameters: [added, added, account],
+      },
+    ])
 
   /** Deletes a file's temporary pieces. */
   async function dropPieces(account: AccountRef, of: BlobId, pieces: FilePieces | undefined): Promise<void> {

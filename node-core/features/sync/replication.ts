@@ -237,6 +237,15 @@ export function createReplication(parts: ReplicationDeps) {
       return toNodeStatus(follow(account, node), await readLogSnapshot(reader, account.id), pace)
     },
     remove,
+    /** Stops replicating an account that is closing. */
+    async stop(account: number): Promise<void> {
+      const own = [...all.values()].filter((one) => one.account === account)
+      for (const { stop, node } of own) {
+        stop.abort()
+        all.delete(node.id)
+      }
+      await Promise.all(own.map(({ done }) => done))
+    },
     async close(): Promise<void> {
       for (const { stop } of all.values()) stop.abort()
       await Promise.all([...all.values()].map(({ done }) => done))

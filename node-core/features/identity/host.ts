@@ -1,0 +1,23 @@
+/** The life cycle of a store's accounts. Implementation: `app/accounts.ts`. */
+import type { Did } from '../../contract/ids.ts'
+import type { OpenAccount } from './keyring.ts'
+
+export interface AccountHost {
+  /** Creates an account, from `phrase` if given, and opens it here. Errors: `phrase-invalid`, `already-there`. */
+  create(phrase?: string): Promise<OpenAccount>
+  /** Opens a stored account if it is not open. Errors: `not-found`; `unavailable` if another process holds it. */
+  open(did: Did): Promise<OpenAccount>
+  /** Stops the account's background work, ends its streams, and drops its keys and caches. Idempotent. */
+  close(did: Did): Promise<void>
+  /** Deletes the account's rows, blobs and keys. Errors: those of `open`; `conflict` for the store's first account. */
+  remove(did: Did): Promise<void>
+  /** A one-time sign-in link (path and fragment) with every capability, for an open account. */
+  link(did: Did): Promise<string>
+}
+
+/** Account numbers are never reused, so nothing that is cached under one can reach another account. */
+export const removedAccountsMigration = `
+CREATE TABLE removed_account (id INTEGER PRIMARY KEY) STRICT;
+`
+export const selectLastAccount = `SELECT max(id) AS most FROM (
+  SELECT max(id) AS id FROM account UNION ALL SELECT max(id) FROM removed_account) numbers`
