@@ -2,6 +2,7 @@
 
 import { cacheMigration } from '../features/cache/tables.ts'
 import { formerDevicesMigration } from '../features/identity/former-devices.ts'
+import { removedAccountsMigration } from '../features/identity/host.ts'
 import { importsMigration } from '../features/imports/tables.ts'
 import { watchingMigration } from '../features/imports/watching/store.ts'
 import { libraryUpgradeMigration } from '../features/library/projection/upgrade.ts'
@@ -12,6 +13,7 @@ import { sessionsMigration } from '../features/sessions/store.ts'
 import { acknowledgedMigration } from '../features/sync/acknowledged.ts'
 import { nodesMigration } from '../features/sync/nodes/known-nodes.ts'
 import { tokensMigration } from '../features/tokens/tables.ts'
+import { chunkKeysMigration } from '../log/chunk-place.ts'
 import { logMigration } from '../log/tables.ts'
 import { deliveryMigration } from '../network/delivery/tables.ts'
 import { federationMigration } from '../network/federation/tables.ts'
@@ -36,6 +38,8 @@ const networkTables = [
   deliveryMigration,
   cacheMigration,
   formerDevicesMigration,
+  removedAccountsMigration,
+  chunkKeysMigration,
   federationMigration,
 ]
 

@@ -11,7 +11,6 @@ import { createDispatch, type Dispatch } from '../dispatch.ts'
 import { statusHandlers } from '../features/admin/status.ts'
 import { rootHandlers } from '../features/devices/root-handlers.ts'
 import type { FeatureContext } from '../features/feature.ts'
-import type { OpenAccount } from '../features/identity/keyring.ts'
 import { stagedBytes, sweepStaged } from '../features/imports/staged.ts'
 import { noteChannel } from '../features/notes/live-channel.ts'
 import { createLiveNotes } from '../features/notes/live-notes.ts'
@@ -22,6 +21,7 @@ import { createMetrics } from '../http/metrics.ts'
 import { createHttp } from '../http/server.ts'
 import type { Delivery } from '../network/delivery/index.ts'
 import type { WorkPolicyState } from '../ports/work-policy.ts'
+import { type Accounts, createAccounts } from './accounts.ts'
 import { bearerTokens } from './bearer-tokens.ts'
 import { createCleanupStack } from './cleanup.ts'
 import { commandOptions } from './command-options.ts'
@@ -89,7 +89,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     const renewal = createRenewal(store, nodes, devices, closing)
     await watchFormerDevices(store, closing)
     const { sessions, standing, instance, tls } = devices
-    const { jobs, upkeep, watching } = content
+    const { jobs, watching } = content
 
     const liveNotes = createLiveNotes({
       ...{ reader, keysOf, accountOf, append, random, after },
@@ -101,7 +101,15 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     nodes.speak(replicatedNotes(liveNotes, after))
     const metrics = createMetrics()
     registerMetrics(metrics.registry, store, content, nodes)
-    const context = createFeatureContext(store, content, devices, metrics.registry)
+    const host: Accounts = createAccounts({
+      store,
+      content,
+      nodes,
+      devices,
+      settle: liveNotes.settle,
+      hooks: () => features.hooks,
+    })
+    const context = createFeatureContext(store, content, devices, metrics.registry, host)
     const outbound = createOutbound(config, () => address, options.outbound)
     const features = await createFeatures(
       context,
@@ -109,14 +117,6 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       closing,
     )
 
-    /** Starts serving an account created while the node is running. */
-    const admit = async (account: OpenAccount): Promise<void> => {
-      keyring.open(account)
-      upkeep.watch(account)
-      await standing.refresh(account)
-      await nodes.following.start(account)
-      for (const feature of features.hooks) await feature.openAccount?.(account)
-    }
     const staging = stagingDirectory(config.dataDirectory)
     const handlers: Handlers<Api> = {
       ...content.handlers,
@@ -130,7 +130,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       },
       ...rootHandlers({ ...{ keysOf, accountOf, standing, renew: renewal.renew }, accountDeps: store.accountDeps }),
       ...statusHandlers({
-        ...{ reader, writer, keysOf, clock, jobs, admit, instance },
+        ...{ reader, writer, keysOf, clock, jobs, host, instance, isOpen: keyring.has },
         ...{ keychain: store.keychain, blobs: content.blobs, missing: store.missing, accountDeps: store.accountDeps },
         ...{ find: accountOf, started: store.started, integrity: store.integrity, version: config.version },
         address: () => address,
@@ -163,13 +163,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     serveSync(features.p2p.host, http.acceptPeer)
 
     await sweepStaged(reader, staging, opened, keysOf)
-    for (const account of opened) {
-      await jobs.resumeInterrupted(account)
-      upkeep.watch(account)
-      await watching.start(account)
-      await nodes.following.start(account)
-      for (const feature of features.hooks) await feature.openAccount?.(account)
-    }
+    for (const account of opened) await host.start(account)
     ready = true
     return {
       dispatch,

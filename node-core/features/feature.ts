@@ -13,7 +13,7 @@ import type { PresenceStore } from '../ports/presence.ts'
 import type { PubSub } from '../ports/pubsub.ts'
 import type { KeysOf } from '../ports/sealer.ts'
 import type { Reader } from '../ports/storage.ts'
-import type { OpenAccount } from './identity/index.ts'
+import type { AccountHost, OpenAccount } from './identity/index.ts'
 import type { Records } from './records/index.ts'
 import type { Writer } from './writer.ts'
 
@@ -33,6 +33,8 @@ export interface FeatureContext {
   accounts(): readonly OpenAccount[]
   /** Error: `unavailable` if the account is not open. */
   accountOf(did: Did): OpenAccount
+  /** Usable once all features are created. */
+  readonly host: AccountHost
   readonly keysOf: KeysOf
   records(account: Did): Records
   readonly reader: Reader
@@ -52,6 +54,11 @@ export interface FeatureHooks {
   readonly channels?: readonly LiveChannel[]
   /** Called for each account at startup, and for each account that is opened later. */
   openAccount?(account: OpenAccount): void | Promise<void>
+  /**
+   * Called when an account closes while the node runs, with its keys still available. Drop everything that is kept in memory
+   * for it: another process may change the account before it opens here again. Writes may fail.
+   */
+  closeAccount?(account: OpenAccount): void | Promise<void>
   /** Called once the node is listening. Not called when a CLI command opens the store without serving it. */
   start?(): void | Promise<void>
   /** Called at shutdown in reverse order, whether or not `start` was. */

@@ -57,6 +57,10 @@ export function createHomeTask(context: FeatureContext, { name, isHome, run }: H
   })
   return {
     openAccount: wake,
+    closeAccount({ did }) {
+      timers.get(did)?.cancel()
+      timers.delete(did)
+    },
     start() {
       started = true
       context.accounts().forEach(wake)

@@ -19,6 +19,8 @@ export interface EncodedChange {
 export interface Writer {
   /** Opens an account for writing, or gives it newer data keys. */
   open(account: OpenAccount): Promise<void>
+  /** Saves an account's key usage, and drops its keys and cached chain state. */
+  forget(account: number, seals: Parameters<Writer['countSeals']>[0]): Promise<void>
   /** Appends events; see {@link createLog}. `root`: signed by the account's root key instead of this device. */
   append(account: number, changes: readonly (Change | EncodedChange)[], root?: { did: Did; key: KeyObject }): Promise<Appended[]>
   /** Validates and stores events from the account's other devices; see {@link createAccept}. */

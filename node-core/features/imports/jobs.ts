@@ -30,6 +30,8 @@ export interface ImportJobs {
   counts(account: ImportOwner): { running: number; waiting: number }
   /** Resumes interrupted imports. */
   resumeInterrupted(account: ImportOwner): Promise<void>
+  /** Interrupts the imports of an account that is closing. They resume when it opens again. */
+  interrupt(account: ImportOwner): Promise<void>
   /** Interrupts the running import, which resumes at the next startup. */
   close(): Promise<void>
 }
@@ -44,10 +46,11 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
   const loose = new Map<string, { account: number; record: ImportRecord }>()
   const queue: Job[] = []
   let current: Job | undefined
+  let interrupted: Job | undefined
   let closing = false
   let idle = Promise.resolve()
 
-  const { runOne, isTakenBack, settleFailed } = createJobRun(parts, () => closing)
+  const { runOne, isTakenBack, settleFailed } = createJobRun(parts, () => closing || interrupted === current)
   const save = (job: Job): Promise<void> => saveJob(parts, job)
 
   function begin(account: ImportOwner, record: ImportRecord): Job {
@@ -244,6 +247,16 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
         if (await isTakenBack({ account, record })) await settleFailed(account, record)
         else await enqueue(begin(account, record))
       }
+    },
+    async interrupt({ id }) {
+      for (const job of queue.splice(0)) job.account.id === id ? release(job) : queue.push(job)
+      const job = current
+      if (job?.account.id === id) {
+        interrupted = job
+        giveWay(job)
+        while (live.has(hex(job.record.id))) await new Promise<void>((resolve) => job.listeners.add(resolve))
+      }
+      for (const [key, { account }] of loose) if (account === id) loose.delete(key)
     },
     async close() {
       closing = true

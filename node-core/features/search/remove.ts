@@ -18,7 +18,7 @@ const removeBlocks = `DELETE FROM search_block WHERE account = ? AND segment = ?
 const removeSegment = 'DELETE FROM search_segment WHERE account = ? AND id = ?'
 const leastSeq = `SELECT min(seq) AS least FROM search_segment WHERE account = ? AND state = ${live}`
 const lastOfStep = `SELECT max(before_seq) AS last FROM (SELECT before_seq FROM search_deleted
-WHERE account = ? AND before_seq <= ? ORDER BY before_seq LIMIT ${deletionsPerStep})`
+WHERE account = ? AND before_seq <= ? ORDER BY before_seq LIMIT ${deletionsPerStep}) step`
 const removeDeletions = 'DELETE FROM search_deleted WHERE account = ? AND before_seq <= ?'
 
 interface Gone {

@@ -169,9 +169,11 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
       },
     },
     async openAccount({ did }) {
+      identities.forget(did)
       await identities.get(did)
       maintenance.review(did)
     },
+    closeAccount: ({ did }) => maintenance.forget(did),
     start: maintenance.start,
     async stop() {
       const stopped = tasks.stop()

@@ -131,6 +131,10 @@ export function createIdentities(context: FeatureContext, addresses: () => Promi
     ...{ get, required, claim, needsClaim, signer },
     anyActive: (): boolean => active.size > 0,
     invalidate: (account: Did): void => void loaded.delete(account),
+    forget(account: Did): void {
+      loaded.delete(account)
+      signers.delete(account)
+    },
     isHome: async (account: Did): Promise<boolean> => (await get(account))?.here === true,
     canSign: async (account: Did): Promise<boolean> =>
       (await get(account)) !== undefined && (await credentialsOf(account)).chain !== undefined,

@@ -23,6 +23,8 @@ export interface Maintenance {
   claimHome(account: Did): Promise<void>
   /** Counts new rows, and enforces the limits of the tables when there are many. */
   grew(account: Did, rows: number): void
+  /** Stops the work for an account that is closing. */
+  forget(account: Did): void
   onCard(listener: (card: Contact) => void): void
 }
 
@@ -59,6 +61,7 @@ export function createMaintenance(
 
   async function sweep(account: Did): Promise<void> {
     added.delete(account)
+    if (!context.accounts().some(({ did }) => did === account)) return
     const statements = sweepStatements(context.accountOf(account).id, context.clock.now())
     const [abandoned] = await context.writer.execute(statements.slice(0, 1))
     for (const { message } of abandoned?.rows ?? []) outbox.progressed(account, String(message))
@@ -87,6 +90,11 @@ export function createMaintenance(
       const total = (added.get(account) ?? 0) + rows
       added.set(account, total)
       if (total >= ROWS_BETWEEN_SWEEPS) tasks.run(`sweep ${account}`, () => sweep(account))
+    },
+    forget(account) {
+      published.delete(account)
+      identities.forget(account)
+      outbox.forget(account)
     },
     onCard(listener) {
       listeners.push(listener)

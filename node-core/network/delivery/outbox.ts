@@ -55,6 +55,8 @@ export interface Outbox extends Pick<Delivery, 'send' | 'cancel'> {
   invalidate(): void
   /** Starts or stops delivering for the account, and looks for messages that its other nodes wrote. */
   review(account: Did, isHome: boolean): Promise<void>
+  /** Stops delivering for an account that is closing, and keeps its queue. */
+  forget(account: Did): void
   progressed(account: Did, key: string): void
   /** Writes the account's progress to its log now. */
   checkpoint(account: Did): Promise<void>
@@ -112,7 +114,7 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
   }
 
   async function expand(account: Did, { fresh }: Progress): Promise<void> {
-    while (fresh.size > 0 && !tasks.signal.aborted) {
+    while (fresh.size > 0 && progress.get(account)?.fresh === fresh && !tasks.signal.aborted) {
       const messages: { key: string; time: number; targets: Target[] }[] = []
       let rows = 0
       for (const key of fresh) {
@@ -176,8 +178,9 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
   }
 
   /** Runs as an update, so that no local message is committed but not yet known. */
-  const scan = (account: Did, { known }: Progress): Promise<void> =>
-    context.records(account).update(async (batch) => {
+  async function scan(account: Did, { known }: Progress): Promise<void> {
+    if (progress.get(account)?.known !== known) return
+    await context.records(account).update(async (batch) => {
       if ((await batch.count(outboxMessages)) === known.size) return
       const gone = new Set(known)
       let cursor: string | undefined
@@ -188,9 +191,11 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
       } while (cursor)
       for (const key of gone) progressed(account, key)
     })
+  }
 
   return {
     ...{ queue, progressed, checkpoint },
+    forget: (account) => void progress.delete(account),
     invalidate: () => cache.clear(),
     async review(account, isHome) {
       const state = progress.get(account)

@@ -42,6 +42,8 @@ export interface Watching {
   start(account: ImportOwner): Promise<void>
   /** Starts scanning. Folders can be added and removed before this. */
   begin(): void
+  /** Stops watching for an account that is closing. Its folders stay saved. */
+  forget(account: ImportOwner): Promise<void>
   /** Errors: `not-found`, `bad-request` (no folder), `already-there`. */
   add(account: ImportOwner, folder: Omit<StoredFolder, 'added'>, given: boolean): Promise<WatchedFolderStatus>
   /** Error: `not-found`. */
@@ -173,7 +175,10 @@ export function createWatching(parts: WatchingDeps): Watching {
 
   return {
     async start(account) {
-      for (const kept of await readFolders(reader, ownerOf(account))) take(account, kept)
+      for (const kept of await readFolders(reader, ownerOf(account))) {
+        const { folder } = take(account, kept)
+        if (begun) folder.begin()
+      }
     },
     begin() {
       begun = true
@@ -196,6 +201,11 @@ export function createWatching(parts: WatchingDeps): Watching {
       all.delete(keyOf(account, path))
       await watched.folder.close(true)
       await write(dropFolder(ownerOf(account), path))
+    },
+    async forget({ id }) {
+      const own = [...all].filter(([, one]) => one.account.id === id)
+      for (const [key] of own) all.delete(key)
+      await Promise.all(own.map(([, { folder }]) => folder.close()))
     },
     list: (account) => [...all.values()].filter((one) => one.account.id === account.id).map(standingOf),
     stop() {

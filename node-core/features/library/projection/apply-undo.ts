@@ -91,7 +91,7 @@ export async function applyUndone(context: ApplyContext, importId: Uint8Array): 
   const { tx, event } = context
   const { account } = event
   await tx.run(
-    'INSERT INTO undone_import (account, import, milliseconds, erased) VALUES (?, ?, ?, 0) ON CONFLICT (account, import) DO UPDATE SET milliseconds = min(milliseconds, excluded.milliseconds)',
+    'INSERT INTO undone_import (account, import, milliseconds, erased) VALUES (?, ?, ?, 0) ON CONFLICT (account, import) DO UPDATE SET milliseconds = excluded.milliseconds WHERE excluded.milliseconds < undone_import.milliseconds',
     [account, importId, event.time[0]],
   )
   const affected = await tx.all<{ conversation: number }>(

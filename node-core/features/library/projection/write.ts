@@ -139,6 +139,7 @@ export const recordImportOutcome = (
 ) =>
   tx.run(
     `INSERT INTO import_item (account, import, conversation, outcome, added) VALUES (?, ?, ?, ?, ?)
-     ON CONFLICT (account, import, conversation) DO UPDATE SET outcome = min(outcome, excluded.outcome), added = added + excluded.added`,
+     ON CONFLICT (account, import, conversation) DO UPDATE SET added = import_item.added + excluded.added,
+       outcome = CASE WHEN excluded.outcome < import_item.outcome THEN excluded.outcome ELSE import_item.outcome END`,
     [account, importId, conversation, outcome, added],
   )
