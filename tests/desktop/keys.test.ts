@@ -1,4 +1,4 @@
-/** Keys and locks of the desktop app: with a keychain, without one, locked, emptied, and both locks (security case 24). */
+/** Keys and locks of the desktop app: with a keychain, without one, locked, emptied, and both locks. */
 import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { readdir, writeFile } from 'node:fs/promises'

@@ -67,7 +67,7 @@ describe('the staged app', () => {
   })
 })
 
-it('blows the fuses that keep the binary to its own code (security case 22)', () => {
+it('blows the fuses that keep the binary to its own code', () => {
   expect(fuses).toMatchObject({
     runAsNode: false,
     enableNodeOptionsEnvironmentVariable: false,

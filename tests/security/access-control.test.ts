@@ -1,7 +1,4 @@
-/**
- * Security case 31: every method, asked by a caller of every kind, against one table. A new method that is not in the
- * table fails here, and so does one whose door opens wider or less than the table says.
- */
+/** Calls every method as every kind of caller and compares the result with one table. A new method must be listed here. */
 import { generateKeyPairSync } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { api } from '../../node-core/contract/api/index.ts'

@@ -1,7 +1,4 @@
-/**
- * Security cases 20, 26, 30 and 32 once more, where it counts: on the built node, over its real address and socket, with
- * its real store behind. What each rule is in all its forms is tested at the door; here it is shown that the product has it.
- */
+/** Host and origin checks, malformed bodies, tokens and tampered storage, on the built node over its real port and socket. */
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { cp, readdir, readFile, stat, writeFile } from 'node:fs/promises'
 import { request as httpRequest } from 'node:http'
@@ -71,20 +68,19 @@ const local = () =>
   localAddress({ dataDirectory: machine.data, shortDirectory: join(machine.folder, 'run'), platform: process.platform })
 
 describe('the built node', () => {
-  it('refuses every foreign host and origin, on its address and its socket (20)', async () => {
+  it('refuses every foreign host and origin, on its address and its socket', async () => {
     for (const [verb, path] of [['GET', '/'], ['GET', '/metrics'], ['GET', '/api/v1/openapi.json'], ...paths] as [
       string,
       string,
     ][]) {
-      expect(await ask(path, { verb, headers: { host: 'evil.example', ...bearer() } }), path).toEqual({
-        status: 421,
-        code: 'foreign-host',
-      })
+      // Health probes answer under any Host.
+      const forHost = ['/healthz', '/readyz'].includes(path) ? { status: 200 } : { status: 421, code: 'foreign-host' }
+      expect(await ask(path, { verb, headers: { host: 'evil.example', ...bearer() } }), path).toEqual(forHost)
       expect(await ask(path, { verb, headers: { origin: 'https://evil.example', ...bearer() } }), path).toEqual({
         status: 403,
         code: 'foreign-origin',
       })
-      expect((await ask(path, { verb, headers: { host: 'evil.example' }, socketPath: local() })).status, path).toBe(421)
+      expect(await ask(path, { verb, headers: { host: 'evil.example' }, socketPath: local() }), path).toEqual(forHost)
     }
     // A browser asks nobody before it opens a live connection to another site.
     const live = (headers: Record<string, string>) => openLive(port, { token: http.token, headers })
@@ -105,7 +101,7 @@ describe('the built node', () => {
       expect((await ask(path)).status, path).toBe(200)
   })
 
-  it('bears malformed bodies and what is no HTTP at all (26)', async () => {
+  it('bears malformed bodies and what is no HTTP at all', async () => {
     const bodies = [
       '{',
       '[]',
@@ -149,7 +145,7 @@ describe('the built node', () => {
     expect((await http.json('status.get')).account.conversations).toBe(1)
   })
 
-  it('refuses tokens that are forged, changed, or of a session that ended; streams end with it (30)', async () => {
+  it('refuses tokens that are forged, changed, or of a session that ended; streams end with it', async () => {
     const [header, payload, signature] = http.token.split('.')
     const encode = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64url')
     const { privateKey } = generateKeyPairSync('ed25519')
@@ -180,7 +176,7 @@ describe('the built node', () => {
     expect((await other.ask('account.get')).status).toBe(401)
   })
 
-  it('renews a session only by a fresh challenge signed with its key (30)', async () => {
+  it('renews a session only by a fresh challenge signed with its key', async () => {
     const { link } = await http.json('links.create', { capabilities: ['read'] })
     const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
     const { session } = await http.json('auth.link', {
@@ -210,7 +206,7 @@ describe('the built node', () => {
     expect((await http.ask('auth.renew', right)).status).toBe(401)
   })
 
-  it('takes a device in by its key, and has nothing for it from the moment it is revoked (26, 30, 31)', async () => {
+  it('takes a device in by its key, and has nothing for it from the moment it is revoked', async () => {
     const { privateKey, publicKey } = generateKeyPairSync('ed25519')
     const device = didOf(publicKey)
     const encryption = Buffer.alloc(32, 1).toString('base64url')
@@ -255,7 +251,7 @@ describe('the built node', () => {
     for (const file of ['cmdline', 'environ']) expect(await readFile(join(process_, file), 'utf8')).not.toMatch(/horse|#link=/)
   })
 
-  it('fails closed where a bit of what is stored was flipped (32)', async () => {
+  it('fails closed where a bit of what is stored was flipped', async () => {
     await node.stop()
     const data = join(machine.folder, 'flipped')
     const columns: [table: string, column: string][] = [

@@ -1,7 +1,4 @@
-/**
- * Security cases 21 and 22, and Electron's checklist: asked of the sources of main, preload and page, and of the bundles
- * that are made of them. Each question is also asked of a text from which the defence was taken, and has to notice.
- */
+/** Electron's security checklist, applied to the sources and bundles. Each check must also fail when its defence is removed. */
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'

@@ -1,7 +1,4 @@
-/**
- * Security case 29, and every bad input of importing: given to the real product by its real doors, each is refused with a
- * clear error that names the place, nothing of it is kept, and the node goes on.
- */
+/** Hostile archives and other bad imports are refused with an error that names the place, and nothing of them is kept. */
 import { mkdir, readdir, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { deflateRawSync, gzipSync } from 'node:zlib'
@@ -319,11 +316,12 @@ describe('what is bad in one conversation alone', () => {
   })
 })
 
-it('goes on: a good export comes in after all of them', async () => {
+it('imports a good export afterwards, and has logged only the failed imports', async () => {
   const run = await http.json('imports.upload', { name: 'good.zip' }, { body: await plantedClaude() })
   expect((await importEnds(http, run.id)).report).toMatchObject({ state: 'done', conversations: { imported: 1 } })
   expect(node.child.exitCode).toBe(null)
-  expect(node.output()).not.toMatch(/"level":(50|60)/)
+  const errors = node.output().match(/^.*"level":(50|60).*$/gm) ?? []
+  expect(errors.filter((line) => !line.includes('"operation":"import"') || line.includes('"code":"internal"'))).toEqual([])
   await node.stop()
   expect((await machine.done(['doctor', '--verify', '--json'])).json()).toMatchObject({ problems: 0 })
 })

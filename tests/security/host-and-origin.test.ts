@@ -1,4 +1,4 @@
-/** Security case 20: a foreign Host or Origin gets 4xx on every local door, and the door's work is not done. */
+/** A foreign Host or Origin gets 4xx on every endpoint. */
 import { connect } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { api } from '../../node-core/contract/api/index.ts'

@@ -1,4 +1,4 @@
-/** Security case 26: a malformed body never ends the process, and a closed account's tokens stop working at once. */
+/** A malformed body never ends the process, and a closed account's tokens stop working at once. */
 import { connect } from 'node:net'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'

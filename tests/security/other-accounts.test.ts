@@ -1,7 +1,4 @@
-/**
- * Security case 25: account B, signed in to the same node, gets “not found” for every id of A's, by every method that takes
- * one, streams and files too; its listings show nothing of A's; and after all of it A's data is as it was.
- */
+/** A second account on the node gets 404 for every id of the first, sees none of its data in lists, and changes none of it. */
 import { createHash } from 'node:crypto'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -1,7 +1,4 @@
-/**
- * Security case 28, on the built node: whoever has the link or the code of a pairing gets nothing by it until somebody with
- * the right to has seen the device and its number and confirmed; every other page is told; and revoking ends it all at once.
- */
+/** A pairing link or code grants nothing until an admin confirms the fingerprint. Other devices are told, and revocation is immediate. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { plainDevice } from '../kit/plain-device.ts'
 import { type PlainHttp, signIn } from '../kit/plain-http.ts'

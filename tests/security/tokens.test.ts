@@ -1,4 +1,4 @@
-/** Security case 30, through the door: forged, foreign, expired and replayed proofs are refused. Forms of tokens: sessions.test.ts. */
+/** Forged, foreign, expired and replayed tokens and proofs are refused over HTTP. */
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { encode as dagCbor } from '@ipld/dag-cbor'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'

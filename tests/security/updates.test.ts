@@ -1,7 +1,4 @@
-/**
- * Security case 23: an unsigned, wrongly signed or downgraded update is refused, as is one that is cut off, changed, or
- * meant for others. The real updater against a server on loopback.
- */
+/** The real updater refuses unsigned, wrongly signed, downgraded, truncated and altered updates from a server on loopback. */
 import { createHash, generateKeyPairSync, type KeyObject, sign } from 'node:crypto'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestOptions, request, type ServerResponse } from 'node:http'

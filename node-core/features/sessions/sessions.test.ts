@@ -187,7 +187,7 @@ describe('renewal', () => {
   })
 })
 
-describe('tokens (security case 30)', () => {
+describe('tokens', () => {
   const claims = () => ({ sid: 'a'.repeat(26) as SessionId, cap: ['read'] })
   const forge = (key = nodeKey.privateKey, audience: Did = nodeKey.did, issuer: Did = nodeKey.did, typ = 'at+jwt') => {
     const now = Math.floor(at.clock.now() / 1000)
