@@ -129,6 +129,14 @@ it('enforces roles, and rotates a key by age', async () => {
   await expect.poll(async () => (await cy.call('circles.get', { circle })).epoch).toBe(epoch + 1)
 })
 
+it('withdraws the shares of a member who leaves', async () => {
+  const circle = await circleOf(ada, 'Leaving', [bo])
+  const id = await publish(bo, 'While a member', { circles: [circle] })
+  expect(await has(ada, id)).toBe(true)
+  await bo.call('circles.leave', { circle })
+  await expect.poll(() => has(ada, id)).toBe(false)
+})
+
 it('counts simultaneous views against the limit', async () => {
   const id = await publish(ada, 'Twice', { link: true, maxViews: 2 })
   const responses = await Promise.all(Array.from({ length: 5 }, () => fetch(`${ada.url}/s/${id}/package`)))

@@ -1,4 +1,6 @@
 /** Finds secrets, email addresses and phone numbers in text. Every pattern is anchored or bounded, to run in linear time. */
+import { setImmediate } from 'node:timers/promises'
+import type { NumberFound } from 'libphonenumber-js'
 import type { Redaction } from '../../../contract/api/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 
@@ -8,6 +10,8 @@ export interface Span {
   end: number
 }
 
+const PHONE_WINDOW = 10_000
+const PHONE_OVERLAP = 200
 const COMMENT_FILTER = '@secretlint/secretlint-rule-filter-comments'
 const secretName = '(?:password|passwd|passphrase|pwd|_pass|secret|token|(?:api|access|secret|private|account)[_ -]?key)'
 const assigned = String.raw`${secretName}\\?["'*]{0,2}(?:[ \t]{0,20}(?:=>|:=|[:=])| is:?)\*{0,2}[ \t]{0,20}`
@@ -90,7 +94,17 @@ async function findPhones(text: string, region: string | undefined): Promise<Spa
   const { findPhoneNumbersInText, isSupportedCountry } = await import('libphonenumber-js')
   const country = region ?? new Intl.Locale(new Intl.DateTimeFormat().resolvedOptions().locale).region ?? 'US'
   if (region && !isSupportedCountry(region)) throw new VivimError('bad-request', 'region: not a known country code.')
-  const found = findPhoneNumbersInText(text, { ...(isSupportedCountry(country) && { defaultCountry: country }), extended: true })
+  const options = { ...(isSupportedCountry(country) && { defaultCountry: country }), extended: true }
+  const found: NumberFound[] = []
+  // Tables of numbers take seconds to scan, so other requests get a turn between overlapping windows.
+  for (let at = 0; at < text.length; at += PHONE_WINDOW) {
+    if (at > 0) await setImmediate()
+    const from = Math.max(0, at - PHONE_OVERLAP)
+    for (const one of findPhoneNumbersInText(text.slice(from, at + PHONE_WINDOW + PHONE_OVERLAP), options)) {
+      const startsAt = from + one.startsAt
+      if (startsAt >= at && startsAt < at + PHONE_WINDOW) found.push({ ...one, startsAt, endsAt: from + one.endsAt })
+    }
+  }
   return found
     .filter(({ number, startsAt, endsAt }) => {
       const written = text.slice(startsAt, endsAt)

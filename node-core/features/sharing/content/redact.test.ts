@@ -70,6 +70,18 @@ it.each([
   expect(await redacted(label + number, { region })).toBe(`${label}[redacted phone]`)
 })
 
+it('finds every phone number in a long text, and lets other work run meanwhile', async () => {
+  await redacted('Loads the libraries')
+  let ran = false
+  setImmediate(() => {
+    ran = true
+  })
+  expect(await redacted('at +44 20 7946 0958\n'.repeat(3).concat('x ').repeat(700))).toBe(
+    'at [redacted phone]\n'.repeat(3).concat('x ').repeat(700),
+  )
+  expect(ran).toBe(true)
+})
+
 it('undoes and adds redactions', async () => {
   const text = 'Ask Dr. Who at a@example.org'
   const keep = (await redact([{ text }], {})).map(({ id }) => id)
