@@ -109,11 +109,10 @@ export default function ShareDialog({
             options={consentRule.options.map((one) => [one, text(`social.rule.${one}`)])}
           />
         </Fold>
-        <p className={css.soft}>
-          {text(policy.public ? 'social.share.public' : 'social.share.private')} {text('social.share.keep')}
-        </p>
+        <p className={css.soft}>{text(policy.public ? 'social.share.public' : 'social.share.private')}</p>
       </NeedsProfile>
       <div className={`${dialog.actions} ${css.footer}`}>
+        <p className={css.soft}>{text('social.share.keep')}</p>
         <Button onClick={close}>{text('app.cancel')}</Button>
         <ActionButton
           kind="primary"
