@@ -49,7 +49,7 @@ async function run(): Promise<void> {
   memory.setPermissionCheckHandler(() => false)
   memory.protocol.handle('try', (request) => {
     const url = new URL(request.url)
-    if (url.pathname === '/stream') return stream(request.signal)
+    if (url.pathname === '/stream') return stream()
     if (url.pathname === '/echo')
       return new Response(request.body, { headers: { 'x-origin': request.headers.get('origin') ?? '' } })
     if (url.pathname === '/away') return Response.redirect('https://example.org/')
@@ -115,8 +115,12 @@ async function ask(): Promise<void> {
   notification.show()
 }
 
-/** Says one thing, and then nothing until the page goes away. */
-function stream(signal: AbortSignal): Response {
-  signal.addEventListener('abort', () => note('aborted'))
-  return new Response(new ReadableStream({ start: (controller) => controller.enqueue(new TextEncoder().encode('first')) }))
+/** Sends one chunk and stays open. Electron never aborts the request's signal, and only cancels the body. */
+function stream(): Response {
+  return new Response(
+    new ReadableStream({
+      start: (controller) => controller.enqueue(new TextEncoder().encode('first')),
+      cancel: () => note('aborted'),
+    }),
+  )
 }
