@@ -14,7 +14,7 @@ import own from './anonymous-posts.module.css'
 export function AnonymousPosts({ circle: { id: circle, anonymous, role, state } }: { circle: CircleDetail }) {
   const text = useText()
   const heading = useId()
-  const pages = usePages(anonymousPosts['anonymous-posts.list'], { circle })
+  const pages = usePages(anonymousPosts['anonymous-posts.list'], { circle, limit: 5 })
   if (state !== 'active' || (!anonymous && !pages.items?.length)) return null
   return (
     <section className={css.stack} aria-labelledby={heading}>

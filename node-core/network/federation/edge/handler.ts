@@ -30,22 +30,19 @@ function publicPath(url: string): string | undefined {
 }
 
 export function createEdgeHandler({ cache, originUrl, commonHeaders, base }: HandlerDeps): RequestListener {
-  const hitHeaders = new WeakMap<Content, Record<string, string>>()
-  const headersOf = ({ headers, body }: Content, status: string): Record<string, string> => ({
-    ...commonHeaders,
-    ...headers,
-    'content-length': String(body.length),
-    'cache-status': `vivim; ${status}`,
-  })
+  const hitHeaders = new WeakMap<Content, string[]>()
+  /** Names and values in one list, which Node writes faster than an object. */
+  const headersOf = ({ headers, body }: Content, status: string): string[] =>
+    Object.entries({
+      ...commonHeaders,
+      ...headers,
+      'content-length': `${body.length}`,
+      'cache-status': `vivim; ${status}`,
+    }).flat()
 
-  function sendContent(
-    request: IncomingMessage,
-    response: ServerResponse,
-    { body }: Content,
-    headers: Record<string, string>,
-  ): void {
-    const unchanged = request.headers['if-none-match']?.includes(headers['etag'] ?? '')
-    response.writeHead(unchanged ? 304 : 200, headers).end(unchanged ? undefined : body)
+  function sendContent(request: IncomingMessage, response: ServerResponse, content: Content, headers: string[]): void {
+    const unchanged = request.headers['if-none-match']?.includes(content.headers['etag'] ?? '')
+    response.writeHead(unchanged ? 304 : 200, headers).end(unchanged ? undefined : content.body)
   }
   const send = (response: ServerResponse, status: number, headers: Record<string, string>, body?: string): void =>
     void response.writeHead(status, { ...commonHeaders, ...headers }).end(body)
@@ -75,7 +72,7 @@ export function createEdgeHandler({ cache, originUrl, commonHeaders, base }: Han
       content ??= cache.fresh(path)
       if (!content) return void sendMiss(request, response, path)
       if (!hitHeaders.has(content)) hitHeaders.set(content, headersOf(content, 'hit'))
-      return sendContent(request, response, content, hitHeaders.get(content) ?? {})
+      return sendContent(request, response, content, hitHeaders.get(content) ?? [])
     }
     const probe = [openRoutes.healthz, openRoutes.readyz].find((route) => route.path === url)
     if (probe) return send(response, 200, { 'content-type': 'application/json' }, JSON.stringify(probe.example))
