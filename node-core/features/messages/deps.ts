@@ -1,0 +1,13 @@
+import type { shares } from '../../contract/api/shares.ts'
+import type { Handler } from '../../contract/method.ts'
+import type { Delivery } from '../../network/delivery/index.ts'
+import type { FeatureContext } from '../feature.ts'
+import type { Notifications } from '../notifications/index.ts'
+import type { People } from '../people/index.ts'
+
+export interface MessagesDeps extends FeatureContext {
+  delivery: Delivery
+  people: People
+  notifications: Notifications
+  preview: Handler<(typeof shares)['shares.preview']>
+}

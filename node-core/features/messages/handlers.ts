@@ -1,0 +1,240 @@
+/** The methods that change chats. They work on any of the account's nodes. */
+import { chatLimits, type chats } from '../../contract/api/chats.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import { type Call, Encoded, type Handlers, type Input } from '../../contract/method.ts'
+import type { PostContent } from '../../contract/post.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import {
+  isGroup,
+  isLive,
+  memberOf,
+  othersIn,
+  type StoredChat,
+  type StoredMessage,
+  unreadRecords,
+  verifiedRecords,
+} from './collections.ts'
+import type { MessagesDeps } from './deps.ts'
+import { type Files, OPAQUE } from './files.ts'
+import type { History } from './history.ts'
+import type { Live } from './live.ts'
+import type { Advance } from './outgoing.ts'
+import { announceLeaving, applyRoster, directChat, nextRevision } from './roster.ts'
+import { safetyNumber } from './safety-number.ts'
+import type { TakeTurn, Turn } from './turn.ts'
+import type { Views } from './views.ts'
+import { directId, groupId, messageId, type Roster } from './wire.ts'
+
+type Send = (typeof chats)['chats.send']
+
+interface HandlerDeps {
+  history: History
+  views: Views
+  files: Files
+  live: Live
+  takeTurn: TakeTurn
+  advance: Advance
+  discard(account: Did, chat: string): Promise<void>
+}
+
+export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<typeof chats> {
+  const { records, people, notifications, blobs, clock, random } = deps
+  const { history, views, files, live, takeTurn, advance, discard } = parts
+  const viewOf = async (account: Did, id: string) => views.chatView(account, await views.find(account, id))
+
+  async function resolve(account: Did, who: string): Promise<Did> {
+    await people.requireProfile(account)
+    const id = isDid(who) && (await deps.delivery.contact(account, who)) ? who : await people.resolve(account, who)
+    if (id === account) throw new VivimError('bad-request', 'That is your own account.')
+    if (!isDid(id)) throw new VivimError('bad-request', 'Only VIVIM accounts can receive encrypted messages.')
+    return id
+  }
+  async function unblocked(account: Did, who: Did): Promise<Did> {
+    if (await people.isBlocked(account, who)) throw new VivimError('forbidden', 'You have blocked this person.')
+    return who
+  }
+
+  async function editGroup(account: Did, id: string, edit: (chat: StoredChat, revision: number) => Partial<Roster> | undefined) {
+    await takeTurn(account, id, async (turn) => {
+      const { chat } = turn
+      if (!isGroup(chat) || chat.state !== 'active' || chat.owner !== account)
+        throw new VivimError('forbidden', 'Only a group’s owner can change it.')
+      const revision = nextRevision(chat, clock.now())
+      const changes = edit(chat, revision)
+      if (changes) await applyRoster(turn, { ...chat, ...changes, revision })
+      await advance(turn)
+    })
+    return viewOf(account, id)
+  }
+
+  function accept(turn: Turn): void {
+    if (turn.chat.state === 'request') turn.chat = { ...turn.chat, state: 'active' }
+  }
+  async function leave(turn: Turn): Promise<void> {
+    if (!isGroup(turn.chat) || !isLive(turn.chat)) return
+    await turn.note('departed', turn.account)
+    turn.chat = announceLeaving(turn, turn.chat, clock.now())
+  }
+
+  async function sharedContent({ share, digest }: Input<Send>, call: Call<Send>): Promise<PostContent | undefined> {
+    if (!share) return undefined
+    const preview = await deps.preview({ ...share, attachments: false }, call)
+    if (preview instanceof Encoded) throw new TypeError('expected a plain preview')
+    if (digest !== undefined && digest !== preview.digest)
+      throw new VivimError('conflict', 'The content has changed since the preview.')
+    if (Buffer.byteLength(JSON.stringify(preview.content)) > chatLimits.sharedBytes)
+      throw new VivimError('too-large', 'A message can include 128 KiB from the library. Select less, or share it instead.')
+    return preview.content
+  }
+
+  async function attachments(account: Did, given: Input<Send>['files']): Promise<StoredMessage['files']> {
+    return await Promise.all(
+      given.map(async ({ blob, name, mime = OPAQUE }) => {
+        const size = await blobs.size(account, blob)
+        if (size === undefined) throw new VivimError('blob-not-found')
+        if (size > chatLimits.fileBytes) throw new VivimError('too-large', 'An attachment can be at most 32 MiB.')
+        return { blob, name, mime, size, key: Buffer.from(random(32)).toString('base64url') }
+      }),
+    )
+  }
+
+  const safetyView = async (account: Did, person: Did) => ({
+    number: safetyNumber(account, person),
+    verified: (await records(account).get(verifiedRecords, person)) === true,
+  })
+
+  return {
+    ...views.handlers,
+    async 'chats.open'({ who }, { account }) {
+      const peer = await resolve(account, who)
+      const id = directId(account, peer)
+      await takeTurn(
+        account,
+        id,
+        async () => {},
+        async () => directChat(account, peer, 'active'),
+      )
+      return viewOf(account, id)
+    },
+    async 'chats.create'({ name, members: given }, { account }) {
+      await people.requireProfile(account)
+      const ids = new Set([account])
+      for (const who of given) ids.add(await unblocked(account, await resolve(account, who)))
+      const key = toBase32(random(16))
+      const revision = clock.now()
+      const members = [...ids].map((id) => ({ id, added: revision, since: 0 }))
+      const chat: StoredChat = { id: groupId(key), key, name, owner: account, revision, members, state: 'active', cleared: 0 }
+      const start = async (turn: Turn): Promise<void> => {
+        await turn.note('created', account)
+        await advance(turn)
+      }
+      await takeTurn(account, chat.id, start, async () => chat)
+      return viewOf(account, chat.id)
+    },
+    'chats.rename': ({ chat, name }, { account }) => editGroup(account, chat, () => ({ name })),
+    async 'chats.add'({ chat: id, who }, { account }) {
+      await views.find(account, id)
+      const added = await unblocked(account, await resolve(account, who))
+      return editGroup(account, id, (chat, revision) => {
+        if (memberOf(chat, added)) return undefined
+        if (chat.members.length >= chatLimits.members)
+          throw new VivimError('too-large', `A group can have ${chatLimits.members} members.`)
+        return { members: [...chat.members, { id: added, added: revision }] }
+      })
+    },
+    async 'chats.remove'({ chat: id, who }, { account }) {
+      await views.find(account, id)
+      const removed = isDid(who) ? who : await resolve(account, who)
+      if (removed === account) throw new VivimError('bad-request', 'Leave the group instead.')
+      return editGroup(account, id, (chat) => {
+        if (!memberOf(chat, removed)) throw new VivimError('not-found', 'That person is not in the group.')
+        return { members: chat.members.filter((member) => member.id !== removed) }
+      })
+    },
+    async 'chats.accept'({ chat }, { account }) {
+      await takeTurn(account, chat, async (turn) => {
+        accept(turn)
+        await advance(turn)
+      })
+      await notifications.retractAll(account, chat)
+      return viewOf(account, chat)
+    },
+    async 'chats.leave'({ chat }, { account }) {
+      if (!isGroup(await views.find(account, chat))) throw new VivimError('bad-request', 'Only a group can be left.')
+      await takeTurn(account, chat, leave)
+      return viewOf(account, chat)
+    },
+    async 'chats.delete'({ chat }, { account }) {
+      const declined = await takeTurn(account, chat, async (turn) => {
+        if (turn.chat.state === 'request' && !isGroup(turn.chat)) return true
+        const cleared = await history.nextTime(account, turn.chat)
+        await leave(turn)
+        turn.chat = { ...turn.chat, cleared }
+        return false
+      })
+      await (declined ? discard(account, chat) : history.clear(account, chat))
+      await notifications.retractAll(account, chat)
+      return {}
+    },
+    'chats.upload': (_, { account, body }) => files.upload(account, body),
+    async 'chats.send'(input, call) {
+      const { account } = call
+      const { chat: id, text, key = toBase32(random(16)) } = input
+      if (!text.trim() && input.files.length === 0 && !input.share) throw new VivimError('bad-request', 'The message is empty.')
+      const shared = await sharedContent(input, call)
+      const content = {
+        key,
+        text: text.toWellFormed(),
+        files: await attachments(account, input.files),
+        ...(shared && { shared }),
+      }
+      const message = await takeTurn(account, id, async (turn) => {
+        const { chat } = turn
+        if (!isLive(chat)) throw new VivimError('not-a-member')
+        if (!isGroup(chat)) for (const who of othersIn(chat, account)) await unblocked(account, who)
+        const fresh = {
+          ...content,
+          id: messageId(id, account, key),
+          chat: id,
+          from: account,
+          time: await history.nextTime(account, chat),
+        }
+        const earlier = input.key && (await history.message(account, chat, fresh.id))
+        if (earlier) return earlier
+        accept(turn)
+        await advance(turn, fresh)
+        return fresh
+      })
+      const [view] = await views.messageViews(account, [message])
+      if (!view) throw new TypeError('expected one view for each message')
+      return view
+    },
+    async 'chats.file'({ chat: id, message, index }, { account }) {
+      const chat = await views.find(account, id)
+      if (!(await history.message(account, chat, message))) throw new VivimError('not-found')
+      if (chat.state === 'request') throw new VivimError('forbidden', 'Accept the request to open its files.')
+      return files.download(account, message, index)
+    },
+    async 'chats.read'({ chat, until = Infinity }, { account }) {
+      await views.find(account, chat)
+      await records(account).update(async (batch) => {
+        for (const { key, value } of await batch.all(unreadRecords, chat))
+          if (value.time <= until) batch.delete(unreadRecords, key)
+      })
+      await notifications.retractAll(account, chat)
+      return {}
+    },
+    async 'chats.typing'({ chat }, { account }) {
+      const found = await views.find(account, chat)
+      // An empty direct chat is not known to the other person yet.
+      if ((await history.latest(account, found, 1)).length > 0) live.announceTyping(account, found)
+      return {}
+    },
+    'safety-numbers.get': ({ person }, { account }) => safetyView(account, person),
+    async 'safety-numbers.verify'({ person, verified }, { account }) {
+      await records(account).update((batch) => batch.put(verifiedRecords, person, verified))
+      return safetyView(account, person)
+    },
+  }
+}

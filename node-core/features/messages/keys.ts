@@ -1,0 +1,144 @@
+/**
+ * Keeps a chat's MLS group in line with its roster. Only the owner's home node commits, so commits have one order without
+ * a server. Members join, rejoin and refresh their keys the same way: they send the owner a new key package.
+ */
+import type { Did } from '../../contract/ids.ts'
+import { memberOf, othersIn, rosterOf } from './collections.ts'
+import type { MessagesDeps } from './deps.ts'
+import type { History } from './history.ts'
+import { loadMls, type Turn } from './turn.ts'
+import { compare, joinMessage, type Position, type Update, updateMessage } from './wire.ts'
+
+const MINUTE = 60_000
+/** An unanswered invitation or key package is replaced after this time, if there is a reason to. */
+export const RETRY_MS = 10 * MINUTE
+const KEY_AGE_MS = 7 * 24 * 60 * MINUTE
+/** How far back the history is searched for each member's last message. */
+const CATCH_UP_SCAN = 500
+
+export const groupName = (chat: string, era: number): string => `${chat}/${era}`
+export const positionOf = ({ session: { group } }: Turn): Position => ({ era: group?.era ?? 0, epoch: group?.epoch ?? 0 })
+
+export type Keys = ReturnType<typeof createKeys>
+
+export function createKeys({ clock, delivery, accountOf }: MessagesDeps, history: History) {
+  const update = (turn: Turn, extra?: Partial<Update>): Update => ({
+    chat: turn.chat.id,
+    at: positionOf(turn),
+    roster: rosterOf(turn.chat),
+    ...extra,
+  })
+  function cancel(turn: Turn, message: string | undefined): void {
+    if (message) turn.writes.push((batch) => delivery.cancel(batch, message))
+  }
+
+  /** After a loss of state: plans to ask every member for the messages since their last stored one. */
+  async function catchUp(turn: Turn): Promise<void> {
+    const recent = await history.latest(turn.account, turn.chat, CATCH_UP_SCAN)
+    const floor = recent.length === CATCH_UP_SCAN ? (recent.at(-1)?.time ?? 0) : turn.chat.cleared
+    for (const who of othersIn(turn.chat, turn.account)) {
+      const after = recent.find(({ from, event }) => from === who && !event)?.time ?? floor
+      const missed = turn.session.missed[who]
+      turn.session.missed[who] = {
+        at: positionOf(turn),
+        noticed: clock.now(),
+        ...missed,
+        after: Math.min(after, missed?.after ?? after),
+      }
+    }
+  }
+
+  /** Sends the owner a key package. Existing keys stay in use until the welcome arrives. */
+  async function ask(turn: Turn, era = Math.max(positionOf(turn).era, turn.session.asked?.era ?? 0)): Promise<void> {
+    const { session, chat } = turn
+    cancel(turn, session.asked?.message)
+    const asked: NonNullable<typeof session.asked> = {
+      ...(await (await loadMls()).newKeyPackage(turn.authority)),
+      era,
+      time: clock.now(),
+    }
+    session.asked = asked
+    turn.changed = 'sent'
+    turn.send(joinMessage, { chat: chat.id, keyPackage: asked.keyPackage }, [chat.owner], (id) => {
+      asked.message = id
+    })
+  }
+
+  function invite(turn: Turn, who: Did): void {
+    cancel(turn, turn.session.invited[who]?.message)
+    const invited: (typeof turn.session.invited)[Did] = { time: clock.now() }
+    turn.session.invited[who] = invited
+    turn.changed = 'sent'
+    turn.send(updateMessage, update(turn), [who], (id) => {
+      invited.message = id
+    })
+  }
+
+  async function startEra(turn: Turn) {
+    const { account, chat, holder, session } = turn
+    const era = Math.max(clock.now(), (holder?.era ?? 0) + 1)
+    const group = { ...(await (await loadMls()).create(turn.authority, groupName(chat.id, era))), era, keyed: clock.now() }
+    session.group = group
+    turn.changed = 'sent'
+    turn.holder = { revision: 0, members: [], ...holder, device: accountOf(account).device, era }
+    if (!holder?.era) return group
+    // A restored roster may be older than the members'. They take it only with a higher revision.
+    turn.chat = { ...chat, revision: Math.max(clock.now(), chat.revision + 1) }
+    await catchUp(turn)
+    return group
+  }
+
+  /** The owner's part. `joining` is a member's key package. Error: `message-invalid`. */
+  async function lead(turn: Turn, sending: boolean, joining?: { who: Did; keyPackage: Uint8Array }): Promise<void> {
+    const { account, session } = turn
+    const before = session.group ?? (await startEra(turn))
+    const { chat, holder } = turn
+    const others = othersIn(chat, account)
+    // A member who was removed and added again since the last announcement has discarded their keys.
+    const remove = before.members.filter(
+      (who) => who !== account && (memberOf(chat, who)?.added ?? Infinity) > (holder?.revision ?? 0),
+    )
+    const staying = others.filter((who) => before.members.includes(who) && !remove.includes(who) && who !== joining?.who)
+    const announce = holder?.revision !== chat.revision
+    const refresh = sending && before.keyed < clock.now() - KEY_AGE_MS
+    if (joining || remove.length > 0 || refresh) {
+      const { group, commit, welcome } = await (await loadMls()).commit(turn.authority, before, {
+        remove,
+        ...(joining && { add: joining }),
+      })
+      const rejoined = !!joining && before.members.includes(joining.who) && !remove.includes(joining.who)
+      // A commit that only adds has no update path, so the owner's keys stay.
+      session.group = {
+        ...group,
+        era: before.era,
+        keyed: joining && !rejoined && remove.length === 0 ? before.keyed : clock.now(),
+      }
+      turn.changed = 'sent'
+      turn.send(updateMessage, update(turn, { commit }), staying)
+      if (joining) turn.send(updateMessage, update(turn, { welcome, rejoined }), [joining.who])
+    } else if (announce) turn.send(updateMessage, update(turn), staying)
+    for (const who of others) {
+      const invited = session.invited[who]
+      if (staying.includes(who) || who === joining?.who) delete session.invited[who]
+      else if (announce || !invited || (sending && invited.time < clock.now() - RETRY_MS)) invite(turn, who)
+    }
+    if (!announce || !holder) return
+    // Removed members learn of it without the commit.
+    const gone = holder.members.filter((who) => !others.includes(who))
+    turn.send(updateMessage, update(turn), gone)
+    turn.holder = { ...holder, revision: chat.revision, members: others }
+  }
+
+  /** A member's part. */
+  async function follow(turn: Turn, sending: boolean): Promise<void> {
+    const { group, asked, missed } = turn.session
+    const now = clock.now()
+    const ahead = turn.chat.members.flatMap(({ id }) => missed[id] ?? []).filter(({ at }) => compare(at, positionOf(turn)) > 0)
+    // A commit or welcome that never came shows as messages from a later epoch.
+    const stuck = ahead.some(({ noticed }) => noticed < now - RETRY_MS && noticed > (asked?.time ?? 0))
+    const needed = !group || (sending && group.keyed < now - KEY_AGE_MS)
+    if (stuck || (needed && (!asked || (sending && asked.time < now - RETRY_MS)))) await ask(turn)
+  }
+
+  return { ask, invite, lead, follow, catchUp }
+}

@@ -1,0 +1,101 @@
+/** Typing indicators, notifications and the event stream. Typing is never stored or queued. */
+import type { chats } from '../../contract/api/chats.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Output } from '../../contract/method.ts'
+import { unreachable } from '../people/index.ts'
+import { chatRecords, memberOf, othersIn, type StoredChat, type StoredMessage, unreadRecords } from './collections.ts'
+import type { MessagesDeps } from './deps.ts'
+import { typingRequest } from './wire.ts'
+
+type ChatEvent = Output<(typeof chats)['chats.stream']>
+
+const TYPING_MS = 6000
+const TYPING_INTERVAL_MS = 2500
+const MAX_BUFFERED_EVENTS = 1000
+
+export type Live = ReturnType<typeof createLive>
+
+export function createLive(deps: MessagesDeps, stopping: AbortSignal) {
+  const { delivery, records, pubsub, notifications, after } = deps
+  /** By account, chat and person: cancels the indicator's timer. */
+  const typing = new Map<string, () => void>()
+  const throttled = new Set<string>()
+  const publish = (account: Did, event: 'message' | 'typing', data: Record<string, string>): void =>
+    pubsub.publish(`messages/${account}`, { event, data })
+
+  function stopTyping(key: string): void {
+    typing.get(key)?.()
+    typing.delete(key)
+  }
+
+  delivery.answer(typingRequest, async ({ account, from, body: { chat: id } }) => {
+    const chat = await records(account).get(chatRecords, id)
+    // The reply is the same either way, so it does not tell whether a request was accepted.
+    if (chat?.state !== 'active' || !memberOf(chat, from)) return {}
+    const key = `${account} ${id} ${from}`
+    if (!typing.has(key)) notifications.refresh(account, 'messages')
+    stopTyping(key)
+    typing.set(
+      key,
+      after(TYPING_MS, () => {
+        typing.delete(key)
+        notifications.refresh(account, 'messages')
+      }),
+    )
+    publish(account, 'typing', { chat: id, from })
+    return {}
+  })
+
+  return {
+    typingIn: (account: Did, chat: StoredChat): Did[] =>
+      othersIn(chat, account).filter((who) => typing.has(`${account} ${chat.id} ${who}`)),
+    announceTyping(account: Did, chat: StoredChat): void {
+      const key = `${account} ${chat.id}`
+      if (chat.state !== 'active' || throttled.has(key)) return
+      throttled.add(key)
+      after(TYPING_INTERVAL_MS, () => throttled.delete(key))
+      const signal = AbortSignal.any([stopping, AbortSignal.timeout(TYPING_INTERVAL_MS)])
+      for (const who of othersIn(chat, account))
+        delivery
+          .request(account, who, typingRequest, { chat: chat.id }, signal)
+          .catch(unreachable)
+          .catch(deps.failed('announcing typing'))
+    },
+    /** Announces stored messages. A chat has one notification for each run of unread messages. */
+    async announce(account: Did, chat: StoredChat, messages: readonly StoredMessage[]): Promise<void> {
+      for (const { id, from, text, files, event } of messages) {
+        stopTyping(`${account} ${chat.id} ${from}`)
+        publish(account, 'message', { chat: chat.id, from, message: id })
+        if (event && event !== 'created') continue
+        if (from === account) continue
+        const first = chat.state === 'active' && (await records(account).count(unreadRecords, chat.id)) === 1
+        if (first) await notifications.retractAll(account, chat.id)
+        await notifications.notify(account, {
+          kind: 'message',
+          from,
+          subject: chat.id,
+          text: text || files[0]?.name || chat.name,
+        })
+      }
+      if (chat.state === 'request') notifications.refresh(account, 'messages')
+    },
+    async *stream(account: Did, signal: AbortSignal): AsyncGenerator<ChatEvent> {
+      const events: ChatEvent[] = [{ event: 'ready', data: {} }]
+      let wake = (): void => {}
+      signal.addEventListener('abort', () => wake(), { once: true })
+      const listener = (event: unknown): void => {
+        if (events.push(event as ChatEvent) > MAX_BUFFERED_EVENTS) events.shift()
+        wake()
+      }
+      await pubsub.subscribe(`messages/${account}`, listener, signal)
+      while (!signal.aborted) {
+        const event = events.shift()
+        if (event) yield event
+        else
+          await new Promise<void>((resolve) => {
+            wake = resolve
+          })
+      }
+    },
+  }
+}

@@ -1,0 +1,62 @@
+/** Assembles the messages feature. */
+import type { chats } from '../../contract/api/chats.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Feature, FeatureContext } from '../feature.ts'
+import { createHomeTask } from '../home-task.ts'
+import type { MessagesDeps } from './deps.ts'
+import { messagesExport } from './export.ts'
+import { createFiles } from './files.ts'
+import { chatHandlers } from './handlers.ts'
+import { createHistory } from './history.ts'
+import { receiveMessages } from './incoming.ts'
+import { createKeys } from './keys.ts'
+import { createLive } from './live.ts'
+import { createMaintenance } from './maintenance.ts'
+import { createAdvance } from './outgoing.ts'
+import { createSessions } from './sessions.ts'
+import { createTurns } from './turn.ts'
+import { createViews } from './views.ts'
+
+export function createMessages(
+  context: FeatureContext,
+  others: Omit<MessagesDeps, keyof FeatureContext>,
+): Feature<typeof chats> & { exporter: ReturnType<typeof messagesExport> } {
+  const deps = { ...context, ...others }
+  const stopping = new AbortController()
+  const history = createHistory(deps)
+  const sessions = createSessions(deps)
+  const keys = createKeys(deps, history)
+  const live = createLive(deps, stopping.signal)
+  const files = createFiles(deps, stopping.signal)
+  const views = createViews(deps, history, live)
+  const takeTurn = createTurns(deps, {
+    history,
+    sessions,
+    stored(account, chat, messages) {
+      for (const { from } of messages) files.heardFrom(account, from)
+      return live.announce(account, chat, messages)
+    },
+  })
+  const schedule = (account: Did, chat: string, at: number): void => maintenance.schedule(account, chat, at)
+  const advance = createAdvance(deps, keys, schedule)
+  const maintenance = createMaintenance(deps, { history, sessions, takeTurn, advance })
+  receiveMessages(deps, { history, keys, takeTurn, advance, schedule })
+  // Files have their own task, so that a large download delays no message.
+  const fetching = createHomeTask(deps, { name: 'fetching attachments', isHome: deps.delivery.isHome, run: files.prefetchAll })
+  const tasks = [maintenance.task, fetching]
+
+  return {
+    handlers: chatHandlers(deps, { history, views, files, live, takeTurn, advance, discard: maintenance.discard }),
+    exporter: messagesExport(deps, views),
+    async openAccount(account) {
+      for (const task of tasks) await task.openAccount?.(account)
+    },
+    async start() {
+      for (const task of tasks) await task.start?.()
+    },
+    async stop() {
+      stopping.abort()
+      await Promise.all(tasks.map((task) => task.stop?.()))
+    },
+  }
+}

@@ -1,0 +1,121 @@
+/** Encrypts the account's messages for the members who have keys, and keeps the rest until they do. */
+import type { Did } from '../../contract/ids.ts'
+import { hourlyBudget } from '../cache/index.ts'
+import {
+  isGroup,
+  isLive,
+  memberOf,
+  messageRecords,
+  othersIn,
+  type StoredMessage,
+  unsentGroup,
+  unsentRecords,
+} from './collections.ts'
+import type { MessagesDeps } from './deps.ts'
+import { type Keys, positionOf, RETRY_MS } from './keys.ts'
+import { loadMls, type Turn } from './turn.ts'
+import { compare, content, dataMessage, resendMessage } from './wire.ts'
+
+const MESSAGES_PER_TURN = 50
+const RESEND_REQUESTS_PER_HOUR = 30
+
+/** Notes that `message` must still be encrypted for `to`. */
+export function defer(turn: Turn, { id: message, chat, time }: StoredMessage, to: Did): void {
+  turn.writes.push((batch) => batch.put(unsentRecords, `${message} ${to}`, { chat, time, message, to }))
+}
+
+/** Does all of a chat's pending work, and sends `fresh` if given. */
+export type Advance = (turn: Turn, fresh?: StoredMessage) => Promise<void>
+
+export function createAdvance(
+  deps: MessagesDeps,
+  keys: Keys,
+  schedule: (account: Did, chat: string, at: number) => void,
+): Advance {
+  const { records, clock, people } = deps
+  const mayRequest = hourlyBudget(clock, RESEND_REQUESTS_PER_HOUR)
+
+  function requestMissed(turn: Turn): void {
+    const { account, chat, session } = turn
+    const at = positionOf(turn)
+    for (const [who, missed] of Object.entries(session.missed) as [Did, (typeof session.missed)[Did]][]) {
+      const reached = session.group && compare(missed.at, at) <= 0
+      if (reached && chat.state === 'request') continue
+      // No member can be ahead of the owner.
+      if (!reached && chat.owner !== account) {
+        if (missed.noticed + RETRY_MS >= clock.now()) schedule(account, chat.id, missed.noticed + RETRY_MS + 1)
+      } else if (memberOf(chat, who) && !mayRequest(`${account} ${chat.id} ${who}`))
+        schedule(account, chat.id, clock.now() + RETRY_MS)
+      else {
+        if (memberOf(chat, who)) turn.send(resendMessage, { chat: chat.id, after: missed.after, at }, [who])
+        delete session.missed[who]
+        turn.changed = 'sent'
+      }
+    }
+  }
+
+  function canRead(turn: Turn, who: Did): boolean {
+    const { group, asked, waits } = turn.session
+    if (!group?.members.includes(who) || (asked && asked.era > group.era)) return false
+    // Nothing is encrypted to an epoch that a removed member can still read.
+    if (!group.members.every((member) => memberOf(turn.chat, member))) return false
+    return !waits[who] || compare(waits[who], positionOf(turn)) <= 0
+  }
+
+  async function encrypt(turn: Turn, message: StoredMessage, to: readonly Did[]): Promise<void> {
+    const before = turn.session.group
+    if (!before || to.length === 0) return
+    // Parsing drops the local fields.
+    const plain = new TextEncoder().encode(JSON.stringify(content.parse(message)))
+    const { group, mls } = await (await loadMls()).encrypt(turn.authority, before, plain)
+    turn.session.group = { ...before, ...group }
+    turn.changed = 'sent'
+    turn.send(dataMessage, { chat: message.chat, at: positionOf(turn), id: message.id, time: message.time, mls }, to)
+  }
+
+  async function flush(turn: Turn, ready: readonly Did[]): Promise<void> {
+    const { account, chat } = turn
+    const backlog = []
+    for (const to of ready) {
+      const options = { group: unsentGroup(chat.id, to), ascending: true, limit: MESSAGES_PER_TURN }
+      const { items, next } = await records(account).list(unsentRecords, options)
+      backlog.push(...items)
+      if (next) schedule(account, chat.id, 0)
+    }
+    backlog.sort((a, b) => a.value.time - b.value.time)
+    for (const [id, entries] of Map.groupBy(backlog, ({ value }) => value.message)) {
+      const message = await records(account).get(messageRecords, id)
+      const to = entries.map(({ value }) => value).filter((one) => one.time > (memberOf(chat, one.to)?.since ?? Infinity))
+      if (message)
+        await encrypt(
+          turn,
+          message,
+          to.map((one) => one.to),
+        )
+      for (const { key } of entries) turn.writes.push((batch) => batch.delete(unsentRecords, key))
+    }
+  }
+
+  return async (turn, fresh) => {
+    const { account, chat } = turn
+    if (!isLive(chat)) return
+    const recipients: Did[] = []
+    for (const who of othersIn(chat, account)) if (!(await people.isBlocked(account, who))) recipients.push(who)
+    const [peer] = recipients
+    // A direct chat stays silent until there is something to say.
+    const dormant = async (): Promise<boolean> =>
+      !peer ||
+      !(fresh || turn.holder || turn.changed || (await records(account).count(unsentRecords, unsentGroup(chat.id, peer))))
+    let ready: Did[] = []
+    if (turn.home && (isGroup(chat) || !(await dormant()))) {
+      await (chat.owner === account ? keys.lead : keys.follow)(turn, fresh !== undefined)
+      requestMissed(turn)
+      ready = recipients.filter((who) => canRead(turn, who))
+      await flush(turn, ready)
+    }
+    if (!fresh) return
+    turn.messages.push(fresh)
+    await encrypt(turn, fresh, ready)
+    for (const who of recipients) if (!ready.includes(who)) defer(turn, fresh, who)
+  }
+}

@@ -1,0 +1,77 @@
+/**
+ * Ratchet state, stored outside the log. Rows are encrypted under a key derived from this node's device key, which is in
+ * no backup. A node with a new device key therefore finds no session, and rejoins.
+ */
+import { hkdfSync, type KeyObject } from 'node:crypto'
+import { deserialize, serialize } from 'node:v8'
+import { isVivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { NONCE_BYTES, openBox, sealBox } from '../../contract/share-package.ts'
+import type { FeatureContext } from '../feature.ts'
+import type { Group, KeyPackageSecrets } from './mls.ts'
+import type { Position } from './wire.ts'
+
+export interface Session {
+  /** `keyed` is when this account's leaf last got new keys. */
+  group?: Group & { era: number; keyed: number }
+  /** The key package that awaits a welcome, and its message in the outbox. */
+  asked?: KeyPackageSecrets & { era: number; time: number; message?: string }
+  /** The owner's last invitation to each member who has no leaf. */
+  invited: Record<Did, { time: number; message?: string }>
+  /** The time of the last key package that the owner accepted from each member. */
+  joined: Record<Did, number>
+  /** Messages that could not be decrypted, by sender. They are requested again once this node has reached `at`. */
+  missed: Record<Did, { after: number; at: Position; noticed: number }>
+  /** Members who can decrypt only from this position on. */
+  waits: Record<Did, Position>
+}
+export const emptySession = (): Session => ({ invited: {}, joined: {}, missed: {}, waits: {} })
+
+export type Sessions = ReturnType<typeof createSessions>
+
+export function createSessions({ accountOf, keysOf, reader, writer, random }: FeatureContext) {
+  const keys = new WeakMap<KeyObject, Uint8Array>()
+  function rowOf(account: Did, chat: string) {
+    const { id, deviceKey } = accountOf(account)
+    const key =
+      keys.get(deviceKey) ??
+      new Uint8Array(hkdfSync('sha256', deviceKey.export({ format: 'der', type: 'pkcs8' }), '', 'vivim/v1/mls-session', 32))
+    keys.set(deviceKey, key)
+    return {
+      key,
+      purpose: `mls_session/${account}/${chat}`,
+      parameters: [id, new Uint8Array(keysOf(id).keyed('mls-session', chat))],
+    }
+  }
+  return {
+    async get(account: Did, chat: string): Promise<Session | undefined> {
+      const { key, purpose, parameters } = rowOf(account, chat)
+      const row = await reader.get<{ sealed: Uint8Array }>(
+        'SELECT sealed FROM mls_session WHERE account = ? AND name = ?',
+        parameters,
+      )
+      try {
+        return row && deserialize(await openBox(key, purpose, row.sealed))
+      } catch (error) {
+        if (isVivimError(error, 'package-invalid')) return undefined
+        throw error
+      }
+    },
+    async put(account: Did, chat: string, session: Session): Promise<void> {
+      const { key, purpose, parameters } = rowOf(account, chat)
+      const sql = `INSERT INTO mls_session (account, name, sealed) VALUES (?, ?, ?)
+        ON CONFLICT (account, name) DO UPDATE SET sealed = excluded.sealed`
+      const sealed = await sealBox(key, purpose, serialize(session), random(NONCE_BYTES))
+      await writer.execute([{ sql, parameters: [...parameters, sealed] }])
+    },
+    async delete(account: Did, chat: string): Promise<void> {
+      const { parameters } = rowOf(account, chat)
+      await writer.execute([{ sql: 'DELETE FROM mls_session WHERE account = ? AND name = ?', parameters }])
+    },
+    async deleteAll(account: Did): Promise<void> {
+      const parameters = [accountOf(account).id]
+      if (await reader.get('SELECT 1 FROM mls_session WHERE account = ? LIMIT 1', parameters))
+        await writer.execute([{ sql: 'DELETE FROM mls_session WHERE account = ?', parameters }])
+    },
+  }
+}

@@ -1,0 +1,112 @@
+/** The read methods. */
+import type { Chat, ChatMessage, chats } from '../../contract/api/chats.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Cursor, Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import type { Person } from '../../contract/person.ts'
+import {
+  activityRecords,
+  isGroup,
+  messageRecords,
+  othersIn,
+  type StoredChat,
+  type StoredMessage,
+  unreadRecords,
+  unsentGroup,
+  unsentRecords,
+} from './collections.ts'
+import type { MessagesDeps } from './deps.ts'
+import type { History } from './history.ts'
+import type { Live } from './live.ts'
+
+const PREVIEW_LENGTH = 200
+/** Only this many of the latest waiting messages are marked as such. */
+const WAITING_SCAN = 200
+
+export type Views = ReturnType<typeof createViews>
+
+export function createViews({ records, people }: MessagesDeps, history: History, live: Live) {
+  async function find(account: Did, id: string): Promise<StoredChat> {
+    const chat = await history.chat(account, id)
+    if (!chat) throw new VivimError('not-found', 'There is no such chat.')
+    return chat
+  }
+
+  const lineOf = (account: Did, { id, chat, time, text, files, event }: StoredMessage, from: Person) => ({
+    ...{ id, chat, from, time, text, own: from.id === account, event: event ?? null },
+    files: files.map(({ name, mime, size, blob }) => ({ name, mime, size, stored: blob !== undefined })),
+  })
+
+  async function messageViews(account: Did, messages: readonly StoredMessage[]): Promise<ChatMessage[]> {
+    const waiting = new Map<string, number>()
+    for (const id of new Set(messages.filter(({ from }) => from === account).map(({ chat }) => chat))) {
+      const chat = await history.chat(account, id)
+      for (const who of chat ? othersIn(chat, account) : [])
+        for (const { value } of (await records(account).list(unsentRecords, { group: unsentGroup(id, who), limit: WAITING_SCAN }))
+          .items)
+          waiting.set(value.message, (waiting.get(value.message) ?? 0) + 1)
+    }
+    const senders = new Map<Did, Person>()
+    const views: ChatMessage[] = []
+    for (const message of messages) {
+      const from = senders.get(message.from) ?? (await people.person(account, message.from))
+      senders.set(message.from, from)
+      views.push({ ...lineOf(account, message, from), shared: message.shared ?? null, waiting: waiting.get(message.id) ?? 0 })
+    }
+    return views
+  }
+
+  async function chatView(account: Did, chat: StoredChat): Promise<Chat> {
+    const { id, state, owner } = chat
+    const group = isGroup(chat)
+    const members = await Promise.all(othersIn(chat, account).map((who) => people.person(account, who)))
+    const latest = await history.latest(account, chat, state === 'request' ? Infinity : 1)
+    const [last] = latest
+    const text = (last?.text || last?.shared?.title || '').slice(0, PREVIEW_LENGTH).toWellFormed()
+    return {
+      ...{ id, state, members, typing: live.typingIn(account, chat) },
+      kind: group ? 'group' : 'direct',
+      name: group ? chat.name : (members[0]?.name ?? ''),
+      owner: group ? owner : null,
+      manages: group && owner === account && state === 'active',
+      unread: state === 'request' ? latest.filter(({ event }) => !event).length : await records(account).count(unreadRecords, id),
+      last: last ? { ...lineOf(account, last, await people.person(account, last.from)), text } : null,
+    }
+  }
+
+  const handlers = {
+    'chats.get': async ({ chat }, { account }) => chatView(account, await find(account, chat)),
+    async 'chats.list'({ requests, cursor, limit }, { account }) {
+      if (requests) {
+        const all = (await history.requests(account)).filter(({ messages }) => messages.length > 0)
+        const start = Number(cursor) || 0
+        const items = await Promise.all(all.slice(start, start + limit).map(({ chat }) => chatView(account, chat)))
+        return { items, next: all.length > start + limit ? (String(start + limit) as Cursor) : null }
+      }
+      const { items, next } = await records(account).list(activityRecords, { cursor, limit })
+      const found = await Promise.all(items.map(({ key }) => history.chat(account, key)))
+      return {
+        items: await Promise.all(found.flatMap((chat) => (chat ? chatView(account, chat) : []))),
+        next: next as Cursor | null,
+      }
+    },
+    'chats.unread': async (_, { account }) => ({
+      messages: await records(account).count(unreadRecords),
+      requests: await history.requestCount(account),
+    }),
+    async 'chats.messages'({ chat, cursor, limit }, { account }) {
+      const state = chat && (await find(account, chat)).state
+      const page = await records(account).list(messageRecords, { group: chat, cursor, limit })
+      const requests = !state || state === 'request' ? await history.requests(account) : []
+      const before = cursor ? Number.parseInt(cursor, 10) : Infinity
+      const held = requests.flatMap(({ messages }) => messages).filter((one) => one.time < before && (!chat || one.chat === chat))
+      const merged = [...page.items.map(({ value }) => value), ...held].sort((a, b) => b.time - a.time)
+      // A record cursor with the lowest name continues strictly before its time.
+      const next = merged.length > limit ? `${merged[limit - 1]?.time}_${'0'.repeat(32)}` : page.next
+      return { items: await messageViews(account, merged.slice(0, limit)), next: next as Cursor | null }
+    },
+    'chats.stream': (_, { account, signal }) => live.stream(account, signal),
+  } satisfies Partial<Handlers<typeof chats>>
+
+  return { find, chatView, messageViews, handlers }
+}
