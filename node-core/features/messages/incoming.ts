@@ -202,17 +202,19 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
   )
 
   /** Plans to ask for a message again. The delay lets one request cover a whole backlog. */
-  function miss(turn: Turn, from: Did, { at, time }: wire.Data): void {
+  function miss(turn: Turn, from: Did, { at, time }: wire.Data, overflow = false): void {
     const { missed } = turn.session
     const before = missed[from]
-    if (!before && !memberOf(turn.chat, from) && Object.keys(missed).length >= chatLimits.members) throw new VivimError('not-a-member')
+    if (!before && !memberOf(turn.chat, from) && Object.keys(missed).length >= chatLimits.members)
+      throw new VivimError('not-a-member')
     missed[from] = {
+      overflow,
       after: turn.created ? 0 : Math.min(before?.after ?? Infinity, Math.max(0, time - 1)),
       at: before && wire.compare(before.at, at) > 0 ? before.at : at,
       noticed: before && before.noticed > (turn.session.asked?.time ?? 0) ? before.noticed : clock.now(),
     }
     turn.changed = 'received'
-    if (turn.chat.state === 'active' || !turn.session.group) schedule(turn.account, turn.chat.id, 0)
+    if (!overflow) schedule(turn.account, turn.chat.id, 0)
   }
 
   async function takeData(turn: Turn, from: Did, data: wire.Data): Promise<void> {
@@ -242,7 +244,8 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
     if (content.time <= chat.cleared || (await history.message(account, chat, id))) return
     const time = Math.min(content.time, clock.now() + FUTURE_MS)
     const message = { ...content, id, chat: chat.id, from, time, ...(shared && { shared: withoutFileUrls(shared) }) }
-    if (chat.state === 'request' && !fitsRequest(await history.latest(account, chat, Infinity), message)) miss(turn, from, data)
+    if (chat.state === 'request' && !fitsRequest(await history.latest(account, chat, Infinity), message))
+      miss(turn, from, data, true)
     else turn.messages.push(message)
   }
 

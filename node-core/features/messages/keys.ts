@@ -42,6 +42,7 @@ export function createKeys({ clock, delivery, accountOf }: MessagesDeps, history
       turn.session.missed[who] = {
         at: positionOf(turn),
         noticed: clock.now(),
+        overflow: false,
         ...missed,
         after: Math.min(after, missed?.after ?? after),
       }

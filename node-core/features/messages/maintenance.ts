@@ -88,6 +88,10 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, takeT
   return {
     task,
     discard,
+    forget(account: Did): void {
+      scans.delete(account)
+      timers.delete(account)
+    },
     /** Advances a chat at `at`, or shortly if that has passed. */
     schedule(account: Did, chat: string, at: number): void {
       const planned = timers.get(account) ?? new Map<string, number>()

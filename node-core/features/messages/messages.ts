@@ -51,6 +51,10 @@ export function createMessages(
     async openAccount(account) {
       for (const task of tasks) await task.openAccount?.(account)
     },
+    async closeAccount(account) {
+      maintenance.forget(account.did)
+      for (const task of tasks) await task.closeAccount?.(account)
+    },
     async start() {
       for (const task of tasks) await task.start?.()
     },

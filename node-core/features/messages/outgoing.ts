@@ -40,7 +40,7 @@ export function createAdvance(
     const at = positionOf(turn)
     for (const [who, missed] of Object.entries(session.missed) as [Did, (typeof session.missed)[Did]][]) {
       const reached = session.group && compare(missed.at, at) <= 0
-      if (reached && chat.state === 'request') continue
+      if (missed.overflow && chat.state === 'request') continue
       // No member can be ahead of the owner.
       if (!reached && chat.owner !== account) {
         if (missed.noticed + RETRY_MS >= clock.now()) schedule(account, chat.id, missed.noticed + RETRY_MS + 1)

@@ -20,8 +20,11 @@ export interface Session {
   invited: Record<Did, { time: number; message?: string }>
   /** The time of the last key package that the owner accepted from each member. */
   joined: Record<Did, number>
-  /** Messages that could not be decrypted, by sender. They are requested again once this node has reached `at`. */
-  missed: Record<Did, { after: number; at: Position; noticed: number }>
+  /**
+   * Messages that could not be decrypted, by sender. They are requested again once this node has reached `at`.
+   * With `overflow` they did not fit a stranger's request, and are requested only when it is accepted.
+   */
+  missed: Record<Did, { after: number; at: Position; noticed: number; overflow: boolean }>
   /** Members who can decrypt only from this position on. */
   waits: Record<Did, Position>
 }

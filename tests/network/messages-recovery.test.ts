@@ -1,0 +1,113 @@
+/** Messages across an account's nodes, a change of home node, and a restore. The tests build on each other. */
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { setTimeout } from 'node:timers/promises'
+import Database from 'better-sqlite3'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
+import { joinStore } from '../../node-core/app/join.ts'
+import { restoreBackup } from '../../node-core/app/restore/restore.ts'
+import { befriend, type ChatNode, chatNode, soon } from '../kit/chats.ts'
+import { opened, textOf } from '../kit/exported.ts'
+import { settled } from '../kit/social.ts'
+
+const machine = { clock: systemClock, random: systemRandom, device: { name: 'server', kind: 'server' } } as const
+let laptop: ChatNode
+let server: ChatNode
+let bo: ChatNode
+/** A direct chat, a group that the account owns, and one that Bo owns. */
+let chats: string[]
+beforeAll(async () => {
+  ;[laptop, bo] = await Promise.all([chatNode({ handle: 'ada' }), chatNode({ handle: 'bo' })])
+  const { pairing, link } = await laptop.call('pairings.create', {})
+  const user = {
+    wait: () => setTimeout(20),
+    agree: async () => false,
+    onProgress() {},
+    onFingerprint: (fingerprint: string) => void laptop.call('pairings.confirm', { pairing, fingerprint }),
+  }
+  server = await chatNode({
+    prepare: (data, keychain) =>
+      joinStore(
+        data,
+        { url: laptop.url + link, code: undefined },
+        { ...machine, ...user, keychain },
+        new AbortController().signal,
+      ),
+  })
+  await befriend(laptop, bo)
+  chats = [
+    (await bo.call('chats.open', { who: laptop.did })).id,
+    (await laptop.call('chats.create', { name: 'Ours', members: [bo.did] })).id,
+    (await bo.call('chats.create', { name: 'Theirs', members: [laptop.did] })).id,
+  ]
+})
+afterAll(() => Promise.all([laptop, server, bo].map((node) => node.close())))
+
+const sessions = async (node: ChatNode) => (await node.context.reader.all('SELECT 1 FROM mls_session')).length
+async function exchange(from: ChatNode, to: ChatNode, text: string): Promise<void> {
+  for (const chat of chats) await from.say(chat, text)
+  for (const chat of chats) await to.seesLast(chat, text)
+}
+
+it('reads and writes on another node, which holds no ratchet state', async () => {
+  await expect.poll(async () => (await bo.call('chats.list', {})).items.length, soon).toBe(2)
+  await exchange(bo, server, 'to the server')
+  await exchange(server, bo, 'from the server')
+  await server.call('chats.read', { chat: chats[0] ?? '' })
+  await expect.poll(async () => (await laptop.call('chats.unread', {})).messages, soon).toBe(2)
+  expect([await sessions(laptop), await sessions(server)]).toEqual([3, 0])
+})
+
+it('rejoins after each change of home node', async () => {
+  for (const [home, former] of [
+    [server, laptop],
+    [laptop, server],
+  ] as const) {
+    await home.call('delivery.set-home', {})
+    await exchange(home, bo, `from ${home.url}`)
+    await exchange(bo, home, `to ${home.url}`)
+    await expect.poll(() => sessions(former), soon).toBe(0)
+  }
+  expect([laptop, server, bo].flatMap(({ errors }) => errors)).toEqual([])
+})
+
+it('backs up history without secrets, then rejoins and recovers what was missed', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'vivim-backup-'))
+  onTestFinished(() => rm(folder, { recursive: true }))
+  await server.stop()
+  const [direct = ''] = chats
+  const { blob } = await laptop.client().upload('chats.upload', {}, Readable.from([Buffer.from('file content')]))
+  const { id: message } = await laptop.call('chats.send', { chat: direct, text: 'file', files: [{ blob, name: '../a.txt' }] })
+  await settled(laptop, bo)
+  const { phrase } = await laptop.call('account.phrase', {})
+  const { path } = await laptop.call('backups.create', { path: folder })
+  const { id: later } = await bo.call('chats.create', { name: 'After the backup', members: [laptop.did] })
+  chats.push(later)
+  await exchange(bo, laptop, 'lost with the laptop')
+  await laptop.stop()
+  for (const chat of chats) await bo.say(chat, 'in flight')
+
+  await using restored = await chatNode({
+    async prepare(dataDirectory, keychain) {
+      await restoreBackup(path, { ...machine, dataDirectory, keychain, phrase })
+      const store = new Database(join(dataDirectory, 'store.db'))
+      const rows = store.prepare('SELECT 1 FROM mls_session').all()
+      store.close()
+      expect(rows).toEqual([])
+    },
+  })
+  for (const chat of chats) await expect.poll(() => restored.texts(chat), soon).toEqual(await bo.texts(chat))
+  await exchange(restored, bo, 'back again')
+  const { bytes } = await restored.client().download('chats.file', { chat: direct, message, index: 0 })
+  expect((await buffer(bytes)).toString()).toBe('file content')
+  const { files } = await opened(await buffer((await restored.client().download('export.get', {})).bytes))
+  const exported = (name: string) => textOf(files.find((file) => file.path === `messages/${direct}/${name}`))
+  expect(await exported(`files/${message}-0-.._a.txt`)).toBe('file content')
+  expect(JSON.parse(await exported('messages-1.json'))[0]).toMatchObject({ text: 'to the server', from: { id: bo.did } })
+  expect(await exported('messages-1.json')).not.toContain('"key"')
+  expect([restored, bo].flatMap(({ errors }) => errors)).toEqual([])
+})
