@@ -1,0 +1,100 @@
+/** A chat's members, safety numbers and settings. */
+import { useLocation } from 'wouter'
+import { type Chat, chats } from '../../../node-core/contract/api/chats.ts'
+import type { Did } from '../../../node-core/contract/ids.ts'
+import type { Person } from '../../../node-core/contract/person.ts'
+import { useText } from '../../app/language.tsx'
+import { Button } from '../../components/button.tsx'
+import { ActionButton, Field, Fold, Form, Modal } from '../../components/social/controls.tsx'
+import { PersonRow } from '../../components/social/person.tsx'
+import social from '../../components/social/social.module.css'
+import { useRead } from '../../queries/social.ts'
+import css from './chats.module.css'
+
+export function Details({ chat, close }: { chat: Chat; close: () => void }) {
+  const text = useText()
+  const [, navigate] = useLocation()
+  const { id, name, kind, state, members, manages } = chat
+  return (
+    <Modal title={name} close={close}>
+      {members.map((member) => (
+        <Member key={member.id} chat={chat} member={member} />
+      ))}
+      {manages && (
+        <div>
+          <Fold title={text('chat.add')}>
+            <Form
+              submit={text('chat.add.submit')}
+              action={(call, field) => call(chats['chats.add'], { chat: id, who: field('who') })}
+            >
+              <Field label={text('social.who')} name="who" required autoCapitalize="none" />
+            </Form>
+          </Fold>
+          <Fold title={text('chat.rename')}>
+            <Form
+              keep
+              submit={text('social.save')}
+              action={(call, field) => call(chats['chats.rename'], { chat: id, name: field('name') })}
+            >
+              <Field label={text('chat.name')} name="name" required maxLength={200} defaultValue={name} />
+            </Form>
+          </Fold>
+        </div>
+      )}
+      <div className={social.row}>
+        <Button kind="primary" onClick={close}>
+          {text('app.done')}
+        </Button>
+        {kind === 'group' && state === 'active' && (
+          <ActionButton
+            label={text('chat.leave')}
+            warning={text('chat.leave.text')}
+            action={(call) => call(chats['chats.leave'], { chat: id })}
+          />
+        )}
+        <ActionButton
+          label={text('chat.delete')}
+          warning={text('chat.delete.text')}
+          action={async (call) => {
+            await call(chats['chats.delete'], { chat: id })
+            navigate('/messages')
+          }}
+        />
+      </div>
+    </Modal>
+  )
+}
+
+function Member({ chat, member }: { chat: Chat; member: Person }) {
+  const text = useText()
+  // Members are always VIVIM accounts.
+  const person = member.id as Did
+  const { number, verified } = useRead(chats['safety-numbers.get'], { person }).data ?? {}
+  return (
+    <div>
+      <PersonRow person={member}>
+        {chat.owner === person && <span className={social.badge}>{text('chat.owner')}</span>}
+        {verified && <span className={social.badge}>{text('chat.verified')}</span>}
+        {chat.manages && (
+          <ActionButton
+            label={text('chat.remove')}
+            warning={text('chat.remove.text', { name: member.name })}
+            action={(call) => call(chats['chats.remove'], { chat: chat.id, who: person })}
+          />
+        )}
+      </PersonRow>
+      <Fold title={text('chat.safety')}>
+        <p className={css.safety} dir="ltr">
+          {number}
+        </p>
+        <p className={social.soft}>{text('chat.safety.text', { name: member.name })}</p>
+        <div>
+          <ActionButton
+            label={text(verified ? 'chat.unverify' : 'chat.verify')}
+            action={(call) => call(chats['safety-numbers.verify'], { person, verified: !verified })}
+          />
+        </div>
+      </Fold>
+    </div>
+  )
+}

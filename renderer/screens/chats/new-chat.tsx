@@ -1,0 +1,66 @@
+import { useState } from 'react'
+import { useLocation } from 'wouter'
+import { chats } from '../../../node-core/contract/api/chats.ts'
+import { people } from '../../../node-core/contract/api/people.ts'
+import { useText } from '../../app/language.tsx'
+import { Button } from '../../components/button.tsx'
+import { Checkbox, Field, Form, Modal, PagedList, TextArea } from '../../components/social/controls.tsx'
+import { PersonRow } from '../../components/social/person.tsx'
+import social from '../../components/social/social.module.css'
+import { NetworkOff } from '../../components/social/social-page.tsx'
+import { usePages } from '../../queries/social.ts'
+
+export function NewChat({ close }: { close: () => void }) {
+  const text = useText()
+  const [, navigate] = useLocation()
+  const [group, setGroup] = useState(false)
+  const following = usePages(people['people.list'], { relation: 'following' })
+  const contacts = { ...following, items: following.items?.filter(({ vivim }) => vivim) }
+  function show(path: string): void {
+    close()
+    navigate(path)
+  }
+  return (
+    <Modal title={text(group ? 'chat.new.group' : 'chat.new')} close={close}>
+      <NetworkOff />
+      {group ? (
+        <Form
+          key="group"
+          submit={text('chat.create')}
+          action={async (call, field, data) => {
+            const members = [...data.getAll('member').map(String), ...field('others').split(/\s+/).filter(Boolean)]
+            show(`/messages/${(await call(chats['chats.create'], { name: field('name'), members })).id}`)
+          }}
+        >
+          <Field label={text('chat.name')} name="name" required maxLength={200} />
+          <PagedList pages={contacts}>
+            {({ id, name, handle }) => <Checkbox key={id} name="member" value={id} label={`${name} (@${handle})`} />}
+          </PagedList>
+          <TextArea label={text('chat.others')} name="others" autoCapitalize="none" />
+        </Form>
+      ) : (
+        <>
+          <Form
+            submit={text('chat.start')}
+            action={async (call, field) => show(`/messages/${(await call(chats['chats.open'], { who: field('who') })).id}`)}
+          >
+            <Field label={text('social.who')} name="who" required autoCapitalize="none" />
+          </Form>
+          <PagedList pages={contacts}>
+            {(person) => (
+              <PersonRow key={person.id} person={person}>
+                <Button onClick={() => show(`/messages?${new URLSearchParams({ to: person.id })}`)}>
+                  {text('chat.message')}
+                </Button>
+              </PersonRow>
+            )}
+          </PagedList>
+        </>
+      )}
+      <div className={social.row}>
+        <Button onClick={() => setGroup(!group)}>{text(group ? 'chat.new' : 'chat.new.group')}</Button>
+        <Button onClick={close}>{text('app.cancel')}</Button>
+      </div>
+    </Modal>
+  )
+}

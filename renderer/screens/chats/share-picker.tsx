@@ -1,0 +1,114 @@
+/** Picks library content, shows it as the members will see it, and sends it. */
+import { keepPreviousData, useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { chats } from '../../../node-core/contract/api/chats.ts'
+import { conversations } from '../../../node-core/contract/api/conversations.ts'
+import { search } from '../../../node-core/contract/api/search.ts'
+import { type ShareSource, shares } from '../../../node-core/contract/api/shares.ts'
+import type { ConversationId, UnitId } from '../../../node-core/contract/ids.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language.tsx'
+import { Button } from '../../components/button.tsx'
+import dialog from '../../components/dialog.module.css'
+import { ErrorNotice } from '../../components/notice.tsx'
+import { ActionButton, Checkbox, Field, Fold, Modal, PagedList, Pending } from '../../components/social/controls.tsx'
+import { Preview } from '../../components/social/share-preview.tsx'
+import social from '../../components/social/social.module.css'
+import { useThrottled } from '../../components/use-throttled.ts'
+import { usePages, useRead } from '../../queries/social.ts'
+import css from './chats.module.css'
+
+export function SharePicker({ chat, close }: { chat: string; close: () => void }) {
+  const text = useText()
+  const [conversation, setConversation] = useState<ConversationId>()
+  return (
+    <Modal key={conversation} title={text('chat.share')} close={close}>
+      {conversation ? (
+        <Confirmation chat={chat} conversation={conversation} close={close} />
+      ) : (
+        <Library pick={setConversation} close={close} />
+      )}
+    </Modal>
+  )
+}
+
+function Library({ pick, close }: { pick: (id: ConversationId) => void; close: () => void }) {
+  const text = useText()
+  const [query, setQuery] = useState('')
+  const q = useThrottled(query.trim(), 300)
+  const recent = useRead(conversations['conversations.list'], { limit: 10 })
+  const found = useRead(search['search.find'], { q, limit: 20 }, { enabled: q !== '' })
+  const items = q ? found.data?.items.flatMap((hit) => hit.conversation ?? []) : recent.data?.items
+  return (
+    <>
+      <Field
+        label={text('app.search')}
+        type="search"
+        maxLength={1000}
+        value={query}
+        onChange={({ target }) => setQuery(target.value)}
+      />
+      <div className={css.choices}>
+        {!items && <Pending error={(q ? found : recent).error} />}
+        {items?.length === 0 && <p className={social.soft}>{text('chat.share.none')}</p>}
+        {[...new Map(items?.map(({ id, title }) => [id, title]))].map(([id, title]) => (
+          <Button key={id} kind="quiet" onClick={() => pick(id)}>
+            <bdi>{title || text('chat.shared')}</bdi>
+          </Button>
+        ))}
+      </div>
+      <div className={dialog.actions}>
+        <Button onClick={close}>{text('app.cancel')}</Button>
+      </div>
+    </>
+  )
+}
+
+function Confirmation({ chat, conversation, close }: { chat: string; conversation: ConversationId; close: () => void }) {
+  const text = useText()
+  const client = useClient()
+  const [source, setSource] = useState<ShareSource>({ region: /-([A-Z]{2})\b/.exec(navigator.language)?.[1] })
+  const [chosen, setChosen] = useState<UnitId[]>([])
+  const units = usePages(conversations['conversations.units'], { conversation })
+  const parts = units.items?.filter(({ id }) => chosen.includes(id)).map(({ id }) => id)
+  const share = { items: parts?.length ? parts : [conversation], keep: source.keep, redact: source.redact, region: source.region }
+  const preview = useQuery({
+    queryKey: ['share-preview', share],
+    queryFn: ({ signal }) => client.call(shares['shares.preview'], { ...share, attachments: false }, signal),
+    placeholderData: keepPreviousData,
+    gcTime: 0,
+  })
+  return (
+    <>
+      {preview.error && <ErrorNotice error={preview.error} />}
+      {preview.data && (
+        <Preview preview={preview.data} source={source} change={(changes) => setSource({ ...source, ...changes })} />
+      )}
+      <Fold title={text('chat.share.parts')}>
+        <PagedList pages={{ ...units, items: units.items?.filter((unit) => unit.text.trim()) }}>
+          {({ id, text: content }) => (
+            <Checkbox
+              key={id}
+              label={content.slice(0, 120)}
+              checked={chosen.includes(id)}
+              onChange={({ target }) => setChosen(target.checked ? [...chosen, id] : chosen.filter((one) => one !== id))}
+            />
+          )}
+        </PagedList>
+      </Fold>
+      <p className={social.soft}>{text('chat.share.copy')}</p>
+      <div className={dialog.actions}>
+        <Button onClick={close}>{text('app.cancel')}</Button>
+        <ActionButton
+          kind="primary"
+          label={text('chat.send')}
+          disabled={!preview.isSuccess || preview.isPlaceholderData}
+          action={async (call) => {
+            await call(chats['chats.send'], { chat, share, digest: preview.data?.digest })
+            close()
+          }}
+        />
+      </div>
+    </>
+  )
+}

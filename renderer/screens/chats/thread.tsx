@@ -1,0 +1,129 @@
+/** One chat: its header, messages and composer. */
+import { ArrowLeft, Info, Lock } from 'lucide-react'
+import { Fragment, useEffect, useRef, useState, useSyncExternalStore } from 'react'
+import { useIntl } from 'react-intl'
+import { Link, useLocation } from 'wouter'
+import { type Chat, type ChatMessage, chats } from '../../../node-core/contract/api/chats.ts'
+import { people } from '../../../node-core/contract/api/people.ts'
+import { useText } from '../../app/language.tsx'
+import { useCapability } from '../../app/session-context.tsx'
+import { Button, IconButton } from '../../components/button.tsx'
+import { ActionButton, Pending } from '../../components/social/controls.tsx'
+import social from '../../components/social/social.module.css'
+import { NetworkOff } from '../../components/social/social-page.tsx'
+import { useAction, usePages, useRead } from '../../queries/social.ts'
+import { ChatAvatar } from './avatar.tsx'
+import { Bubble } from './bubble.tsx'
+import css from './chats.module.css'
+import { Composer } from './composer.tsx'
+import { Details } from './details.tsx'
+
+/** Messages from one person within this time are drawn as one run. */
+const RUN_MS = 5 * 60_000
+
+function onVisibilityChange(changed: () => void): () => void {
+  document.addEventListener('visibilitychange', changed)
+  return () => document.removeEventListener('visibilitychange', changed)
+}
+const dayOf = (message: ChatMessage | undefined) => message && new Date(message.time).toDateString()
+const sameRun = (a: ChatMessage | undefined, b: ChatMessage | undefined): boolean =>
+  !!a && !!b && !a.event && !b.event && a.from.id === b.from.id && b.time - a.time < RUN_MS && dayOf(a) === dayOf(b)
+
+export function Thread({ id }: { id: string }) {
+  const text = useText()
+  const intl = useIntl()
+  const mayWrite = useCapability('share')
+  const { data: chat, error } = useRead(chats['chats.get'], { chat: id })
+  const { items, more, error: listError } = usePages(chats['chats.messages'], { chat: id })
+  const [details, setDetails] = useState(false)
+  const scroller = useRef<HTMLDivElement>(null)
+  const visible = useSyncExternalStore(onVisibilityChange, () => !document.hidden)
+  const { mutate } = useAction()
+  const unread = visible && mayWrite && chat?.state === 'active' ? chat.unread : 0
+  const until = items?.[0]?.time
+  useEffect(() => {
+    if (unread > 0 && until !== undefined) mutate((call) => call(chats['chats.read'], { chat: id, until }))
+  }, [unread, until, id, mutate])
+  if (!chat || !items) return <Pending error={error ?? listError} />
+
+  const messages = items.toReversed()
+  const peer = chat.kind === 'direct' ? chat.members[0] : undefined
+  const typing = chat.members.filter((member) => chat.typing.some((one) => one === member.id)).map(({ name }) => name)
+  return (
+    <>
+      <header className={css.bar}>
+        <Link href="/messages" className={css.back} aria-label={text('chat.back')}>
+          <ArrowLeft size={20} aria-hidden />
+        </Link>
+        <ChatAvatar chat={chat} />
+        <div className={css.names}>
+          <h2>
+            <bdi>{chat.name}</bdi>
+          </h2>
+          <span className={social.soft}>
+            <bdi>{peer ? `@${peer.handle}` : intl.formatList([text('chat.you'), ...chat.members.map(({ name }) => name)])}</bdi>
+          </span>
+        </div>
+        <IconButton label={text('chat.details')} onClick={() => setDetails(true)}>
+          <Info size={20} aria-hidden />
+        </IconButton>
+      </header>
+      <NetworkOff />
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, so the keyboard must reach it. */}
+      <div ref={scroller} className={css.scroller} role="log" tabIndex={0} aria-label={chat.name}>
+        <div className={css.messages}>
+          {more ? (
+            <Button onClick={more}>{text('chat.earlier')}</Button>
+          ) : (
+            <p className={css.note}>
+              <Lock size={12} aria-hidden /> {text('chat.encrypted')}
+            </p>
+          )}
+          {messages.map((message, n) => (
+            <Fragment key={message.id}>
+              {dayOf(message) !== dayOf(messages[n - 1]) && (
+                <p className={css.note}>{intl.formatDate(message.time, { dateStyle: 'long' })}</p>
+              )}
+              <Bubble
+                message={message}
+                chat={chat}
+                first={!sameRun(messages[n - 1], message)}
+                last={!sameRun(message, messages[n + 1])}
+              />
+            </Fragment>
+          ))}
+        </div>
+      </div>
+      <p className={css.typing}>{typing.length > 0 && `${intl.formatList(typing)}: ${text('chat.typing')}`}</p>
+      {chat.state === 'active' && mayWrite && <Composer chat={id} sent={() => scroller.current?.scrollTo({ top: 0 })} />}
+      {chat.state === 'request' && <Request chat={chat} />}
+      {(chat.state === 'left' || chat.state === 'removed') && <p className={css.footer}>{text('chat.ended')}</p>}
+      {details && <Details chat={chat} close={() => setDetails(false)} />}
+    </>
+  )
+}
+
+function Request({ chat: { id: chat, owner, members } }: { chat: Chat }) {
+  const text = useText()
+  const [, navigate] = useLocation()
+  const from = members.find(({ id }) => id === owner) ?? members[0]
+  return (
+    <div className={css.footer}>
+      <p>{text('chat.request', { name: from?.name ?? '' })}</p>
+      <div className={social.row}>
+        <ActionButton kind="primary" label={text('social.accept')} action={(call) => call(chats['chats.accept'], { chat })} />
+        {[false, true].map((block) => (
+          <ActionButton
+            key={String(block)}
+            label={text(block ? 'social.verb.block' : 'social.decline')}
+            action={async (call) => {
+              await call(chats['chats.delete'], { chat })
+              if (block && from) await call(people['people.block'], { who: from.id })
+              navigate('/messages')
+            }}
+          />
+        ))}
+      </div>
+    </div>
+  )
+}
