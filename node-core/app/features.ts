@@ -6,6 +6,7 @@ import { createCircles } from '../features/circles/circles.ts'
 import { socialExport } from '../features/export/social.ts'
 import type { FeatureContext, FeatureHooks } from '../features/feature.ts'
 import { createFeed } from '../features/feed/index.ts'
+import { createMessages } from '../features/messages/index.ts'
 import { createNotifications } from '../features/notifications/index.ts'
 import { createPeople } from '../features/people/index.ts'
 import { createSharing } from '../features/sharing/sharing.ts'
@@ -52,6 +53,7 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
   const sharing = add(
     createSharing(context, { delivery, people, notifications, circles, transfer: p2p.transfer, library: core.content.handlers }),
   )
+  const messages = add(createMessages(context, { delivery, people, notifications, preview: sharing.handlers['shares.preview'] }))
   const feed = add(createFeed(context, { delivery, notifications, people, sharing, library: core.content.library }))
   add(createFederation(context, { delivery, people, circles, sharing, feed }))
   const tokens = add(createTokens(context))
@@ -60,6 +62,7 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
   const handlers = {
     ...circles.handlers,
     ...sharing.handlers,
+    ...messages.handlers,
     ...tokens.handlers,
     ...assistant.handlers,
     ...backups.handlers,
@@ -70,5 +73,6 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
     ...p2p.handlers,
   }
   core.content.exporters.push(socialExport(handlers, feed))
+  core.content.exporters.push(messages.exporter)
   return { hooks, handlers, tokens, p2p, delivery }
 }

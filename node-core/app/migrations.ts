@@ -7,6 +7,7 @@ import { importsMigration } from '../features/imports/tables.ts'
 import { watchingMigration } from '../features/imports/watching/store.ts'
 import { libraryUpgradeMigration } from '../features/library/projection/upgrade.ts'
 import { libraryMigration } from '../features/library/store/tables.ts'
+import { messagesMigration } from '../features/messages/tables.ts'
 import { recordsMigration } from '../features/records/tables.ts'
 import { searchMigration } from '../features/search/tables.ts'
 import { sessionsMigration } from '../features/sessions/store.ts'
@@ -37,6 +38,7 @@ const networkTables = [
   tokensMigration,
   deliveryMigration,
   cacheMigration,
+  messagesMigration,
   formerDevicesMigration,
   removedAccountsMigration,
   chunkKeysMigration,

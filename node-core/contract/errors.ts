@@ -67,6 +67,11 @@ export const catalogue = {
   'record-expired': entry(422, 'The account record has expired.', true),
   // sharing
   'package-invalid': entry(422, 'The shared content is damaged, or the key is wrong.'),
+  // messages
+  'not-a-member': entry(403, 'The sender or the recipient is not a member of that chat.'),
+  'commit-replayed': entry(409, 'The group’s key change was already applied.'),
+  'commit-out-of-order': entry(409, 'The group’s key change arrived before an earlier one. The member will rejoin.'),
+  'message-invalid': entry(422, 'The encrypted message or key change is invalid.'),
   // delivery
   'profile-needed': entry(409, 'Create a profile first, for example with “vivim profile set”.'),
   'network-off': entry(503, 'Networking is off. Turn it on, or give this node a public URL.', true),

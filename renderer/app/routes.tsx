@@ -16,6 +16,7 @@ const Feed = lazy(() => import('../screens/feed/feed.tsx'))
 const Thread = lazy(() => import('../screens/feed/thread.tsx'))
 const Notifications = lazy(() => import('../screens/feed/notifications.tsx'))
 const People = lazy(() => import('../screens/people/people.tsx'))
+const Chats = lazy(() => import('../screens/chats/chats.tsx'))
 const Circles = lazy(() => import('../screens/circles/circles.tsx'))
 const Circle = lazy(() => import('../screens/circles/circle.tsx'))
 const Shares = lazy(() => import('../screens/shares/shares.tsx'))
@@ -33,6 +34,7 @@ export const Routes = () => (
     <Route path="/circles" component={Circles} />
     <Route path="/network" component={Network} />
     <Route path="/post/:id">{({ id }) => <Thread key={id} id={id} />}</Route>
+    <Route path="/messages/:id?">{({ id }) => <Chats id={id} />}</Route>
     <Route path="/circles/:id">{({ id }) => <Circle key={id} id={id} />}</Route>
     <Route path="/shares/:id?">{({ id }) => <Shares key={id} id={id} />}</Route>
     <Route path="/search">

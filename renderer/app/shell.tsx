@@ -5,6 +5,7 @@ import {
   Download,
   LibraryBig,
   type LucideIcon,
+  MessageCircle,
   Network,
   Newspaper,
   Search,
@@ -25,6 +26,7 @@ import { useShortcuts } from './shortcuts.ts'
 import { StatusButton } from './status-button.tsx'
 
 const UnreadBadge = lazy(() => import('./unread-badge.tsx'))
+const UnreadChats = lazy(() => import('../screens/chats/unread-chats.tsx'))
 const NewDevices = lazy(() => import('./new-devices.tsx'))
 const UnsyncedWarning = lazy(() => import('./unsynced-warning.tsx'))
 
@@ -50,6 +52,7 @@ const navItems: readonly NavItem[] = [
   { to: '/import', name: 'app.import', icon: Download, holds: (path) => path.startsWith('/import') },
   { to: '/circles', name: 'social.nav.circles', icon: CircleDashed, holds: (path) => path.startsWith('/circles'), wide: true },
   { to: '/people', name: 'social.nav.people', icon: Users, holds: (path) => path.startsWith('/people'), wide: true },
+  { to: '/messages', name: 'chat.title', icon: MessageCircle, holds: (path) => path.startsWith('/messages') },
   { to: '/shares', name: 'social.nav.shares', icon: Share2, holds: (path) => path.startsWith('/shares'), wide: true },
   { to: '/network', name: 'social.nav.network', icon: Network, holds: (path) => path.startsWith('/network'), wide: true },
   { to: '/settings', name: 'app.settings', icon: Settings, holds: (path) => path.startsWith('/settings') },
@@ -93,6 +96,13 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
           <Link key={to} href={to} className={css.place} data-wide={wide} aria-current={holds(path) ? 'page' : undefined}>
             <Icon size={20} strokeWidth={1.75} aria-hidden />
             <span>{text(name)}</span>
+            {to === '/messages' && (
+              <ErrorBoundary fallback={null}>
+                <Suspense>
+                  <UnreadChats />
+                </Suspense>
+              </ErrorBoundary>
+            )}
           </Link>
         ))}
       </nav>

@@ -36,6 +36,7 @@ export const columns: Record<string, Record<string, Kind>> = {
   },
   delivery_seen: { account: 'number', name: 'once', created: 'number' },
   delivery_contact: { account: 'number', name: 'once', created: 'number', sealed: 'sealed' },
+  mls_session: { account: 'number', name: 'once', sealed: 'sealed' },
   delivery_home: { account: 'number', device: 'public' },
   domain_rule: { domain: 'public', rule: 'word', comment: 'public' },
   authority: { account: 'number', position: 'number' },

@@ -25,6 +25,9 @@ export async function copyInto(connection: Connection, path: string): Promise<vo
     copy.pragma('synchronous = FULL')
     copy.pragma('fullfsync = ON')
     copy.pragma('journal_mode = DELETE')
+    // Ratchet secrets must not outlive their use, so no copy keeps them.
+    copy.pragma('secure_delete = ON')
+    if (copy.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'mls_session'").get()) copy.exec('DELETE FROM mls_session')
     if (copy.pragma('quick_check(1)', { simple: true }) !== 'ok')
       throw new VivimError('storage-corrupt', 'The copy failed its integrity check.')
   } finally {

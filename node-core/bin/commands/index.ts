@@ -18,6 +18,7 @@ import { importsCommands } from './imports.ts'
 import { linkCommand } from './link.ts'
 import { listCommand } from './list.ts'
 import { mcpCommand } from './mcp.ts'
+import { messageCommands } from './messages.ts'
 import { nodeCommands } from './nodes.ts'
 import { noteCommands } from './notes.ts'
 import { pairCommand } from './pair.ts'
@@ -51,6 +52,7 @@ export const commands: readonly Command[] = [
   ...circleCommands,
   ...shareCommands,
   ...feedCommands,
+  ...messageCommands,
   exportCommand,
   ...backupCommands,
   restoreCommand,

@@ -4,6 +4,7 @@ import { accounts } from './account.ts'
 import { anonymousPosts } from './anonymous-posts.ts'
 import { auth } from './auth.ts'
 import { backups } from './backups.ts'
+import { chats } from './chats.ts'
 import { circles } from './circles.ts'
 import { conversations } from './conversations.ts'
 import { delivery } from './delivery.ts'
@@ -53,6 +54,7 @@ export const api = {
   ...people,
   ...feed,
   ...circles,
+  ...chats,
   ...anonymousPosts,
   ...shares,
   ...tokens,

@@ -16,7 +16,7 @@ import { createRequests } from './requests.ts'
 import type { People } from './types.ts'
 
 /** A block must not stop a withdrawal, a report, or the key changes of a circle that both people belong to. */
-const passesBlock = /^people\.(unfollow|reject|block|report)$|^(circles?|consent)\.|delete$/
+const passesBlock = /^people\.(unfollow|reject|block|report)$|^(circles?|consent)\.|^chats\.(update|join|leave)$|delete$/
 
 export function createPeople(
   context: FeatureContext,

@@ -1,6 +1,7 @@
 import anonymous from './anonymous.json' with { type: 'json' }
 import app from './app.json' with { type: 'json' }
 import capture from './capture.json' with { type: 'json' }
+import chat from './chat.json' with { type: 'json' }
 import commands from './commands.json' with { type: 'json' }
 import computer from './computer.json' with { type: 'json' }
 import content from './content.json' with { type: 'json' }
@@ -24,6 +25,7 @@ export default {
   ...anonymous,
   ...app,
   ...capture,
+  ...chat,
   ...commands,
   ...computer,
   ...content,

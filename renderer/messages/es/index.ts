@@ -2,6 +2,7 @@ import type { Messages } from '../shape.ts'
 import anonymous from './anonymous.json' with { type: 'json' }
 import app from './app.json' with { type: 'json' }
 import capture from './capture.json' with { type: 'json' }
+import chat from './chat.json' with { type: 'json' }
 import commands from './commands.json' with { type: 'json' }
 import computer from './computer.json' with { type: 'json' }
 import content from './content.json' with { type: 'json' }
@@ -25,6 +26,7 @@ export default {
   ...anonymous,
   ...app,
   ...capture,
+  ...chat,
   ...commands,
   ...computer,
   ...content,

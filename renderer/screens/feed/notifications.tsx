@@ -81,6 +81,7 @@ export default function NotificationsScreen() {
 function pathOf({ kind, subject, from }: Notification): string {
   if (kind.startsWith('circle')) return '/circles'
   if (kind.endsWith('request')) return '/notifications'
+  if (kind === 'message') return `/messages/${subject}`
   if (kind === 'report') return '/settings/moderation'
   if (kind.startsWith('follow') || !subject) return `/people?${new URLSearchParams({ id: from.id })}`
   return kind.startsWith('consent') ? `/shares/${subject}` : `/post/${subject}`

@@ -7,6 +7,7 @@ import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
 import { ActionButton, Field, Fold, Form, PagedList, Pending } from '../../components/social/controls.tsx'
+import { MessageLink } from '../../components/social/message-link.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import { Posts } from '../../components/social/post-card.tsx'
 import { ProfileForm } from '../../components/social/profile-form.tsx'
@@ -150,6 +151,7 @@ function PersonPage({ id }: { id: string }) {
         {!person.vivim && <p className={css.soft}>{text('social.people.fediverse')}</p>}
         {!person.self && !person.blocked && (
           <div className={css.row}>
+            {person.vivim && <MessageLink id={id} />}
             <VerbButton who={id} verb={person.muted ? 'unmute' : 'mute'} />
             <VerbButton who={id} verb="block" />
             {person.follower === 'accepted' && <VerbButton who={id} verb="remove-follower" />}
