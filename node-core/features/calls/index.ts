@@ -1,0 +1,2 @@
+/** WebRTC signalling for calls and direct file transfers. See docs/calls.md. */
+export { createCalls } from './calls.ts'

@@ -1,0 +1,22 @@
+/** Signals between accounts. They are requests: a call needs both nodes to be up, so nothing is queued. */
+import { z } from 'zod'
+import { callId, callKind, candidates, endReason, offeredFile, sdp } from '../../contract/api/calls.ts'
+import { did } from '../../contract/api/fields.ts'
+import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
+
+/** Binds a DTLS certificate to an account, for one side of one call. */
+export const fingerprintStatement = defineMessage(
+  'calls.fingerprints',
+  z.object({ id: callId, to: did, type: z.enum(['offer', 'answer']), fingerprints: z.array(z.string().max(256)).max(8) }),
+)
+
+const proof = z.instanceof(Uint8Array).refine(({ length }) => length <= 32_768) as z.ZodType<Uint8Array>
+
+export const offerRequest = defineRequest(
+  'calls.offer',
+  z.object({ id: callId, kind: callKind, file: offeredFile.nullable(), sdp, proof }),
+  z.null(),
+)
+export const answerRequest = defineRequest('calls.answer', z.object({ id: callId, sdp, proof }), z.null())
+export const iceRequest = defineRequest('calls.ice', z.object({ id: callId, ice: candidates }), z.null())
+export const endRequest = defineRequest('calls.end', z.object({ id: callId, reason: endReason }), z.null())
