@@ -5,6 +5,7 @@
 import { z } from 'zod'
 
 export const livePath = '/ws'
+export const wampPath = '/wamp'
 /** Subprotocols: JSON text with bytes in base64url, or binary DAG-CBOR. */
 export const liveProtocols = { json: 'vivim.v1.json', cbor: 'vivim.v1.cbor' } as const
 /** Browsers offer `[liveProtocols.json, tokenProtocol + accessToken]`. The node selects the first. */
@@ -28,3 +29,14 @@ export const liveMessage = z.strictObject({
   id: z.int().min(0).optional(),
   payload: z.unknown(),
 })
+
+/** Short names for topics. The name of any GET event stream, such as `events.stream`, is a topic too. */
+export const liveTopics: ReadonlyMap<string, string> = new Map([
+  ['presence', 'presence.stream'],
+  ['signal', 'calls.signals'],
+  ['activity', 'activities.stream'],
+])
+/** Maximum number of topics per connection. */
+export const liveSubscriptions = 16
+/** The payload of `subscribe` and `unsubscribe`. Other fields are the stream's input, such as `lastEventId`. */
+export const liveSubscription = z.looseObject({ topic: z.string().max(100) })

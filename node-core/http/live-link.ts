@@ -1,64 +1,31 @@
-/** One WebSocket connection: routes messages to channels in order and limits buffered output. */
-import type { Duplex } from 'node:stream'
+/** The protocol of `/ws`: routes messages to channels, and events from topics to the client. */
 import { decode, encode } from '@ipld/dag-cbor'
-import type { RawData, WebSocket } from 'ws'
-import { type Problem, toProblem, VivimError } from '../contract/errors.ts'
-import { liveCloseBase, liveMessage, liveMessageBytes } from '../contract/live.ts'
+import { isVivimError, type Problem, toProblem, VivimError } from '../contract/errors.ts'
+import { liveMessage, liveSubscription } from '../contract/live.ts'
+import { type Dispatch, parseInput } from '../dispatch.ts'
 import type { ChannelHandler, LiveCaller, LiveChannel } from '../ports/live.ts'
 import { toJson } from './cbor.ts'
-import type { After } from './events.ts'
+import type { Connection } from './live-connection.ts'
+import { createSubscriptions, type Subscriptions, type TopicEvent } from './live-topics.ts'
 import { toVivimError } from './problems.ts'
 
-/** Send buffer limit in bytes: two maximum-size messages. */
-const MAX_BUFFERED_BYTES = 2 * liveMessageBytes
-/** Timeout for the closing handshake, in milliseconds. */
-const CLOSE_GRACE_MS = 1000
-
-export type Encoding = 'json' | 'cbor'
-export interface LinkDeps {
-  readonly socket: WebSocket
-  /** The underlying socket. */
-  readonly stream: Pick<Duplex, 'cork' | 'uncork'>
+type Encoding = 'json' | 'cbor'
+interface LinkDeps {
+  readonly connection: Connection
   readonly caller: LiveCaller
   readonly encoding: Encoding
   readonly channels: ReadonlyMap<string, LiveChannel>
-  readonly after: After
+  readonly dispatch: Dispatch
   /** Called for server-side errors. */
   readonly onFault: (type: string, error: VivimError) => void
 }
 
-/** Serves a connection until it closes. Returns its heartbeat and close functions. */
-export function serveLink({ socket, stream, caller, encoding, channels, after, onFault }: LinkDeps) {
-  const gone = new AbortController()
-  const ends = new Map<string, ChannelHandler>()
-  let waiting = 0
-  let turn = Promise.resolve()
-  let alive = true
+/** Serves a connection until it closes. Returns the function to call at each heartbeat. */
+export function serveLink({ connection, caller, encoding, channels, dispatch, onFault }: LinkDeps): () => void {
+  const { signal, write, end } = connection
+  const handlers = new Map<string, ChannelHandler>()
+  let subscriptions: Subscriptions | undefined
 
-  const end = (error: VivimError): void => {
-    if (gone.signal.aborted) return
-    gone.abort(error)
-    socket.close(liveCloseBase + error.status, error.code)
-    const cancelTimer = after(CLOSE_GRACE_MS, () => socket.terminate())
-    socket.once('close', cancelTimer)
-  }
-  let together = false
-  /** Batches one tick's messages into a single write, since system calls dominate the cost. */
-  const gather = (): void => {
-    if (together) return
-    together = true
-    stream.cork()
-    process.nextTick(() => {
-      together = false
-      stream.uncork()
-    })
-  }
-  const write = (bytes: string | Uint8Array): void => {
-    if (gone.signal.aborted) return
-    gather()
-    socket.send(bytes, { binary: encoding === 'cbor' })
-    if (socket.bufferedAmount > MAX_BUFFERED_BYTES) end(new VivimError('connection-behind'))
-  }
   const send = (type: string, payload: object, id: number | undefined): void => {
     write(id === undefined ? encodeOnce(encoding, type, payload) : encoded(encoding, { type, id, payload }))
   }
@@ -68,69 +35,62 @@ export function serveLink({ socket, stream, caller, encoding, channels, after, o
     const payload: Problem = toProblem(error)
     write(encoded(encoding, { type: 'error', ...(id === undefined ? {} : { id }), payload }))
   }
-  const endOf = (type: string): ChannelHandler => {
-    const open = ends.get(type)
+  const handlerOf = (type: string): ChannelHandler => {
+    const open = handlers.get(type)
     if (open) return open
     const channel = channels.get(type)
     if (!channel) throw new VivimError('not-found')
     if (!caller.capabilities.includes(channel.capability)) throw new VivimError('forbidden')
-    const made = channel.open({
-      caller,
-      signal: gone.signal,
-      send: (payload, id) => send(type, payload, id),
-      drained: () => drained(socket, gone.signal),
-    })
-    ends.set(type, made)
+    const made = channel.open({ caller, signal, send: (payload, id) => send(type, payload, id), drained: connection.drained })
+    handlers.set(type, made)
     return made
   }
-  const take = async (bytes: Uint8Array): Promise<void> => {
-    if (gone.signal.aborted) return
-    const message = liveMessage.safeParse(read(encoding, bytes))
-    if (!message.success) return end(new VivimError('bad-request'))
+  const subscribe = async (payload: unknown, id: number | undefined): Promise<void> => {
+    const { topic, ...input } = parseInput(liveSubscription, payload)
+    subscriptions ??= createSubscriptions(dispatch, caller)
+    await subscriptions.add(topic, input, {
+      ready: () => send('subscribe', { topic }, id),
+      deliver: (event) => connection.stream(encodeEvent(encoding, topic, event)),
+      ended(error) {
+        if (isVivimError(error, 'connection-behind')) return end(error)
+        if (error !== undefined) fail(error, 'subscribe', id)
+        send('unsubscribe', { topic }, undefined)
+      },
+    })
+  }
+  const unsubscribe = (payload: unknown, id: number | undefined): void => {
+    const { topic } = parseInput(liveSubscription, payload)
+    subscriptions?.remove(topic)
+    send('unsubscribe', { topic }, id)
+  }
+
+  connection.onMessage(async (bytes) => {
+    const decoded = read(encoding, bytes)
+    const message = liveMessage.safeParse(decoded)
+    if (!message.success) {
+      if ((decoded as { type?: unknown } | undefined)?.type !== 'Create') return end(new VivimError('bad-request'))
+      return fail(new VivimError('bad-request', 'Only the node sends activities. Use POST /api/v1/shares.'), 'Create', undefined)
+    }
     const { type, id, payload } = message.data
     try {
-      await endOf(type).receive(payload, id)
+      if (type === 'subscribe') await subscribe(payload, id)
+      else if (type === 'unsubscribe') unsubscribe(payload, id)
+      else await handlerOf(type).receive(payload, id)
     } catch (error) {
-      if (!gone.signal.aborted) fail(error, type, id)
+      if (!signal.aborted) fail(error, type, id)
     }
-  }
-
-  socket.on('message', (data: RawData, binary: boolean) => {
-    alive = true
-    if (binary !== (encoding === 'cbor')) return end(new VivimError('bad-request'))
-    // Handle one message at a time, pausing the socket for backpressure.
-    if (waiting++ === 0) socket.pause()
-    turn = turn
-      .then(() => take(bytesOf(data)))
-      .finally(() => {
-        if (--waiting === 0) socket.resume()
-      })
   })
-  socket.on('pong', () => {
-    alive = true
-  })
-  socket.on('error', () => {})
-  socket.on('close', () => {
-    if (!gone.signal.aborted) gone.abort(new VivimError('cancelled'))
-    for (const { close } of ends.values()) close?.()
-    ends.clear()
+  connection.onClose(() => {
+    subscriptions?.close()
+    for (const { close } of handlers.values()) close?.()
+    handlers.clear()
   })
 
-  return {
-    end,
-    /** Sends a ping, or terminates the connection if the last one went unanswered. */
-    beat(): void {
-      if (!alive && waiting === 0) {
-        socket.terminate()
-        return
-      }
-      alive = false
-      socket.ping()
-      write(encodeOnce(encoding, 'heartbeat', nothing))
-    },
+  return () => {
+    write(encodeOnce(encoding, 'heartbeat', nothing))
+    for (const { beat } of handlers.values()) beat?.()
   }
 }
-export type ServedLink = ReturnType<typeof serveLink>
 
 const nothing = {}
 const encoded = (encoding: Encoding, message: object): string | Uint8Array =>
@@ -149,6 +109,24 @@ function encodeOnce(encoding: Encoding, type: string, payload: object): string |
   return bytes
 }
 
+const eventCache = { json: new WeakMap<TopicEvent, Uint8Array>(), cbor: new WeakMap<TopicEvent, Uint8Array>() }
+/** Presence, signals and activities have message types of their own. Other events name their topic. */
+function encodeEvent(encoding: Encoding, topic: string, sent: TopicEvent): string | Uint8Array {
+  const cached = eventCache[encoding].get(sent)
+  if (cached) return cached
+  const { id, event, data } = sent
+  const position = id === undefined ? {} : { eventId: id }
+  // DAG-CBOR cannot encode undefined, which the values of API methods may contain.
+  const encodeLoosely = (message: object) => encoded(encoding, encoding === 'cbor' ? JSON.parse(toJson(message)) : message)
+  if (event !== 'presence' && event !== 'signal' && event !== 'Create')
+    return encodeLoosely({ type: 'event', payload: { topic, event, data }, ...position })
+  const bytes = Buffer.from(
+    encodeLoosely(event === 'Create' ? { ...data, ...position } : { type: event, payload: data, ...position }),
+  )
+  eventCache[encoding].set(sent, bytes)
+  return bytes
+}
+
 /** Returns undefined if the bytes cannot be decoded. */
 function read(encoding: Encoding, bytes: Uint8Array): unknown {
   try {
@@ -156,20 +134,4 @@ function read(encoding: Encoding, bytes: Uint8Array): unknown {
   } catch {
     return undefined
   }
-}
-
-const bytesOf = (data: RawData): Uint8Array =>
-  Array.isArray(data) ? Buffer.concat(data) : data instanceof ArrayBuffer ? new Uint8Array(data) : data
-
-function drained(socket: WebSocket, gone: AbortSignal): Promise<void> {
-  if (socket.bufferedAmount === 0 || gone.aborted) return Promise.resolve()
-  return new Promise((resolve) => {
-    const go = () => {
-      gone.removeEventListener('abort', go)
-      resolve()
-    }
-    gone.addEventListener('abort', go, { once: true })
-    // The ping queues behind pending data, so its callback signals that the buffer has drained.
-    socket.ping(undefined, undefined, go)
-  })
 }

@@ -29,6 +29,8 @@ export interface LiveLink {
 export interface ChannelHandler {
   /** Called for one message at a time. A thrown error is sent as an `error` message and the connection stays open. */
   receive(payload: unknown, id: number | undefined): void | Promise<void>
+  /** Called at each heartbeat while the client responds. */
+  beat?(): void
   /** Called when the connection closes. */
   close?(): void
 }
