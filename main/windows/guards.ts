@@ -24,10 +24,10 @@ export function openOutside(url: string): void {
   if (mayOpenOutside(url)) void shell.openExternal(url)
 }
 
-/** Denies every permission that `isPermissionAllowed` does not allow, including camera and location. */
+/** Denies every permission that `isPermissionAllowed` does not allow, including location. */
 export function guardSession(session: Session): void {
-  session.setPermissionRequestHandler((_, permission, answer, { requestingUrl, isMainFrame }) =>
-    answer(isPermissionAllowed(permission, requestingUrl, isMainFrame)),
+  session.setPermissionRequestHandler((_, permission, answer, details) =>
+    answer(isPermissionAllowed(permission, details.requestingUrl, details.isMainFrame, details)),
   )
   // The origin is passed as a URL: `app://vivim/`.
   session.setPermissionCheckHandler((_, permission, origin, { isMainFrame }) =>

@@ -28,8 +28,12 @@ describe('the window’s policy', () => {
   it('denies every permission that is not listed, to every frame but the page itself', () => {
     expect(isPermissionAllowed('clipboard-sanitized-write', 'app://vivim/', true)).toBe(true)
     expect(isPermissionAllowed('fullscreen', 'app://vivim/c/1', true)).toBe(true)
+    expect(isPermissionAllowed('media', 'app://vivim/people', true, { mediaTypes: ['audio'] })).toBe(true)
+    expect(isPermissionAllowed('media', 'app://vivim/people', true, { mediaTypes: [] })).toBe(false)
+    expect(isPermissionAllowed('media', 'app://vivim/artifact-live.html', false)).toBe(false)
+    expect(isPermissionAllowed('media', 'https://example.org/', true)).toBe(false)
     for (const permission of [
-      'media',
+      'display-capture',
       'geolocation',
       'notifications',
       'clipboard-read',

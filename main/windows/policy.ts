@@ -22,12 +22,16 @@ export const mayOpenOutside = (url: string): boolean => {
   return target.protocol === 'https:' || target.protocol === 'http:' || target.protocol === 'mailto:'
 }
 
-/** Allowed permissions: writing to the clipboard and full-screen video. */
-const allowedPermissions: readonly string[] = ['clipboard-sanitized-write', 'fullscreen']
+/** Allowed permissions: writing to the clipboard, full-screen video, and the camera and microphone for calls. */
+const allowedPermissions: readonly string[] = ['clipboard-sanitized-write', 'fullscreen', 'media']
 
 /** Grants allowed permissions only to the app's own UI in a top-level frame. */
-export const isPermissionAllowed = (permission: string, url: string, isMainFrame: boolean): boolean =>
-  allowedPermissions.includes(permission) && isMainFrame && mayNavigate(url)
+export const isPermissionAllowed = (permission: string, url: string, isMainFrame: boolean, details: object = {}): boolean =>
+  allowedPermissions.includes(permission) && isMainFrame && mayNavigate(url) && !isScreenCapture(details)
+
+/** Before version 45, Electron reports screen capture as a `media` request without media types. */
+const isScreenCapture = (details: object): boolean =>
+  'mediaTypes' in details && Array.isArray(details.mediaTypes) && details.mediaTypes.length === 0
 
 /** The destination of an `app://` request. */
 export type Route = { to: 'node'; target: string } | { to: 'page'; path: string } | { to: 'nowhere' }
