@@ -58,6 +58,12 @@ export const settings = z.strictObject({
   bootstrap: z.array(peerAddress).max(16).default([]).describe('Peers to stay connected to.'),
   relays: z.array(peerAddress).max(4).default([]).describe('Relays through which this node is reached.'),
   stunServers: z.array(hostText).max(4).default([]).describe('STUN servers to use instead of the relays’.'),
+  turnServers: z
+    .array(z.string().regex(/^turns?:[\w.:[\]-]{1,255}(\?transport=(udp|tcp))?$/))
+    .max(4)
+    .default([])
+    .describe('TURN servers for calls, instead of the relays’. Needs turnSecret.'),
+  turnSecret: z.string().min(16).optional().describe('coturn’s static-auth-secret, for turnServers or a relay’s own coturn.'),
   ipfs: z.boolean().default(false).describe('Use the public IPFS network to find peers.'),
   ipfsBootstrap: z.array(peerAddress).max(16).default([]).describe('IPFS bootstrap peers, instead of the public ones.'),
   listed: z.boolean().default(false).describe('List this node’s contact cards in its relays’ directories.'),
@@ -100,6 +106,8 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   bootstrap: 'multiaddrs with a peer id, like /ip4/192.168.1.5/tcp/4748/p2p/12D3KooW…',
   relays: 'up to 4 multiaddrs with a peer id, like /dns/relay.example.org/tcp/4748/p2p/12D3KooW…',
   stunServers: 'up to 4 hosts with a port, like stun.example.org:3478',
+  turnServers: 'up to 4 URLs, like turn:turn.example.org:3478',
+  turnSecret: 'a secret of at least 16 characters',
   ipfs: 'true or false',
   ipfsBootstrap: 'multiaddrs with a peer id',
   listed: 'true or false',
@@ -119,7 +127,7 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   logRequests: 'true or false',
 }
 /** Never printed, and never accepted on the command line, which other users can read. */
-export const secretSettings: ReadonlySet<string> = new Set<keyof Settings>(['metricsToken'])
+export const secretSettings: ReadonlySet<string> = new Set<keyof Settings>(['turnSecret', 'metricsToken'])
 
 /** Returns an error message for an invalid setting, otherwise undefined. */
 export function validateSetting(key: string, value: unknown): string | undefined {

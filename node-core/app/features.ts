@@ -21,6 +21,7 @@ import type { Devices } from './devices.ts'
 import { internalApi } from './internal-api.ts'
 import type { Nodes } from './nodes.ts'
 import { createP2p } from './p2p.ts'
+import { createRealtime } from './realtime.ts'
 import type { OpenedStore } from './store.ts'
 
 /** The parts of the node that exist before any feature. */
@@ -55,6 +56,7 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
   )
   const messages = add(createMessages(context, { delivery, people, notifications, preview: sharing.handlers['shares.preview'] }))
   const feed = add(createFeed(context, { delivery, notifications, people, sharing, library: core.content.library }))
+  const realtime = add(createRealtime(context, { delivery, people, circles, notifications, feed, host: p2p.host }))
   add(createFederation(context, { delivery, people, circles, sharing, feed }))
   const tokens = add(createTokens(context))
   const assistant = add(createAssistant(context, { tokens, apiOf: (account) => internalApi(core.dispatch(), account) }))
@@ -67,6 +69,7 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
     ...assistant.handlers,
     ...backups.handlers,
     ...feed.handlers,
+    ...realtime.handlers,
     ...people.handlers,
     ...notifications.handlers,
     ...delivery.handlers,

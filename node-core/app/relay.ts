@@ -16,6 +16,7 @@ import { serveForwarding } from '../network/relay/forward.ts'
 import { isMember, serveRelay } from '../network/relay/server.ts'
 import { createRelayStore, relayMigrations } from '../network/relay/store.ts'
 import { findStunServers } from '../network/relay/stun.ts'
+import { serveTurn } from '../network/turn/index.ts'
 import type { Peer } from '../ports/p2p.ts'
 import { type CleanupStack, createCleanupStack } from './cleanup.ts'
 
@@ -54,6 +55,7 @@ export async function openRelayServices(context: RoleContext, closing: CleanupSt
   return async (peer) => {
     await serveRelay(peer, store, context)
     await serveForwarding(peer, context.config)
+    await serveTurn(peer, context, (id) => isMember(context.config, id))
   }
 }
 

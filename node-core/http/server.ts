@@ -133,6 +133,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
 
   const live = createLive({
     channels: needs.live ?? [],
+    dispatch,
     sessions,
     check(request) {
       const { host, secure } = clientViewOf(request.headers, request.socket, trusted)
@@ -141,7 +142,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     stopping: stopping.signal,
     after,
     logger,
-    limits: { links: 500, linksOfSession: 24 },
+    limits: { links: 10_000, linksOfSession: 24 },
   })
   let web: Server | undefined
   let secure: SecureServer | undefined

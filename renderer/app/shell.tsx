@@ -27,6 +27,7 @@ import { StatusButton } from './status-button.tsx'
 
 const UnreadBadge = lazy(() => import('./unread-badge.tsx'))
 const UnreadChats = lazy(() => import('../screens/chats/unread-chats.tsx'))
+const LiveSocial = lazy(() => import('./live-social.tsx'))
 const NewDevices = lazy(() => import('./new-devices.tsx'))
 const UnsyncedWarning = lazy(() => import('./unsynced-warning.tsx'))
 
@@ -91,6 +92,11 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
         </Link>
         <StatusButton />
       </header>
+      <ErrorBoundary fallback={null}>
+        <Suspense>
+          <LiveSocial />
+        </Suspense>
+      </ErrorBoundary>
       <nav className={css.rail} aria-label={text('app.places')}>
         {navItems.map(({ to, name, icon: Icon, holds, wide }) => (
           <Link key={to} href={to} className={css.place} data-wide={wide} aria-current={holds(path) ? 'page' : undefined}>

@@ -86,6 +86,8 @@ export const configuration = ({ app, output, electronVersion, updatesUrl, notari
     fileAssociations: exported,
     extendInfo: {
       NSLocalNetworkUsageDescription: 'VIVIM connects to your other devices and to nearby nodes on your local network.',
+      NSCameraUsageDescription: 'VIVIM uses the camera during video calls.',
+      NSMicrophoneUsageDescription: 'VIVIM uses the microphone during calls.',
       // Safari extracts downloads, so the Dock icon must also accept folders.
       CFBundleDocumentTypes: [
         {

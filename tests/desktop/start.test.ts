@@ -36,9 +36,9 @@ it('lets the page do what is listed, and nothing else', async (test) => {
   if (!app.can('askPermission')) leaveOut(test, 'Electron asks its handlers itself')
   const [window] = await app.drive.windows()
   const ask = (permission: string) => app.drive.askPermission(window?.id ?? 0, permission)
-  for (const permission of ['clipboard-sanitized-write', 'fullscreen'])
+  for (const permission of ['clipboard-sanitized-write', 'fullscreen', 'media'])
     expect(await ask(permission), permission).toEqual({ request: true, check: true })
-  for (const permission of ['clipboard-read', 'geolocation', 'media', 'notifications'])
+  for (const permission of ['clipboard-read', 'geolocation', 'display-capture', 'notifications'])
     expect(await ask(permission), permission).toEqual({ request: false, check: false })
 })
 

@@ -17,6 +17,7 @@ export interface LiveOptions {
 export interface Said {
   type: string
   id?: number
+  eventId?: string
   // biome-ignore lint/suspicious/noExplicitAny: a test reads what it expects.
   payload: any
 }

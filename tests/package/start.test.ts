@@ -15,8 +15,8 @@ it.each([[[1, 0]], [[1, 1, 1]], [[130]]])('stops downloading Electron after the 
   expect(download).toHaveBeenCalledTimes(codes.length)
 })
 
-it('tells macOS why the app uses the local network', () => {
+it.each(['LocalNetwork', 'Camera', 'Microphone'])('gives macOS a usage description for %s', (resource) => {
   expect(configuration({ app: '', output: '', electronVersion: '' }).mac?.extendInfo).toHaveProperty(
-    'NSLocalNetworkUsageDescription',
+    `NS${resource}UsageDescription`,
   )
 })

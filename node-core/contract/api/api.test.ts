@@ -12,7 +12,7 @@ describe('the list of methods', () => {
     expect(name).toMatch(/^[a-z]+\.[a-z]+(-[a-z]+)*$/)
     expect(method.summary).toMatch(/\.$/)
     const { path, pathFields } = addressOf(method)
-    expect(path).toMatch(/^\/api\/v1(\/[a-z-]+|\/\{[a-z]+\})+$/)
+    expect(path).toMatch(/^\/api\/v1(\/[a-z0-9-]+|\/\{[a-z]+\})+$/)
     for (const field of pathFields) expect(Object.keys(method.input.shape)).toContain(field)
     for (const code of method.errors) expect(Object.keys(catalogue)).toContain(code)
     // Deny by default: whoever may call without a capability is named here.

@@ -1,9 +1,11 @@
 /** Every API method, by name. */
 
 import { accounts } from './account.ts'
+import { activities } from './activities.ts'
 import { anonymousPosts } from './anonymous-posts.ts'
 import { auth } from './auth.ts'
 import { backups } from './backups.ts'
+import { calls } from './calls.ts'
 import { chats } from './chats.ts'
 import { circles } from './circles.ts'
 import { conversations } from './conversations.ts'
@@ -18,6 +20,7 @@ import { notes } from './notes.ts'
 import { notifications } from './notifications.ts'
 import { pairings } from './pairings.ts'
 import { people } from './people.ts'
+import { presence } from './presence.ts'
 import { records } from './records.ts'
 import { roots } from './roots.ts'
 import { search } from './search.ts'
@@ -52,7 +55,10 @@ export const api = {
   ...delivery,
   ...notifications,
   ...people,
+  ...presence,
+  ...calls,
   ...feed,
+  ...activities,
   ...circles,
   ...chats,
   ...anonymousPosts,

@@ -102,6 +102,11 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
   return {
     list: views.list,
     setPostSource: posts.setSource,
+    onPost: (listener) => void posts.listeners.push(listener),
+    async item(account, id) {
+      const entry = await posts.find(account, id)
+      return entry && (await views.item(account, entry))
+    },
     exportFiles: (account) => exportPosts(deps, views, account),
     async forget(account, actor) {
       await timeline.forgetAuthor(account, actor)

@@ -31,6 +31,7 @@ export function createPosts(deps: FeedDeps) {
       if (await put(account, post)) sharing.keepPackage(account, post)
     },
   })
+  const listeners: ((account: Did, id: string) => Promise<void>)[] = []
   let source: PostSource | undefined
 
   const isStale = async (account: Did, post: StoredPost): Promise<boolean> =>
@@ -74,6 +75,7 @@ export function createPosts(deps: FeedDeps) {
       }
       // A date in the future must not pin a post to the top of the feed.
       await timeline.put(account, { at: Math.min(post.published, clock.now()), ...before, post }, before)
+      if (!before || before.post.revision === post.revision) for (const listener of listeners) await listener(account, post.id)
       if (before && summaryOf(before.post) !== summaryOf(post)) await notifications.retractAll(account, post.id)
       if (kind) await notifications.notify(account, { kind, from: post.author, subject: post.id, text: summaryOf(post) })
       notifications.refresh(account, 'feed')
@@ -116,6 +118,7 @@ export function createPosts(deps: FeedDeps) {
     find,
     put,
     remove,
+    listeners,
     mayMention,
     reshareAudience,
     /** Errors: `not-found`, and `forbidden` if the author does not permit `action`. */

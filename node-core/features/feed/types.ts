@@ -15,6 +15,10 @@ export interface Feed {
   publicThread(account: Did, id: string): Promise<{ replies: Reply[]; likes: number; reshares: number }>
   /** The account's feed, private posts included. */
   list(account: Did, page: { cursor?: string | undefined; limit: number }): Promise<{ items: FeedItem[]; next: string | null }>
+  /** A stored post that has not expired. */
+  item(account: Did, id: string): Promise<FeedItem | undefined>
+  /** Calls `listener` after a new post is stored, at least once. */
+  onPost(listener: (account: Did, id: string) => Promise<void>): void
   /** Removes the posts and responses of a Fediverse account that was deleted. */
   forget(account: Did, actor: string): Promise<void>
   /** The account's own and private posts, and its responses, as files for an export. */

@@ -15,6 +15,7 @@ import locked from './locked.json' with { type: 'json' }
 import nodes from './nodes.json' with { type: 'json' }
 import notes from './notes.json' with { type: 'json' }
 import reader from './reader.json' with { type: 'json' }
+import realtime from './realtime.json' with { type: 'json' }
 import restore from './restore.json' with { type: 'json' }
 import search from './search.json' with { type: 'json' }
 import settings from './settings.json' with { type: 'json' }
@@ -39,6 +40,7 @@ export default {
   ...nodes,
   ...notes,
   ...reader,
+  ...realtime,
   ...restore,
   ...search,
   ...settings,

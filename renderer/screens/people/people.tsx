@@ -6,6 +6,8 @@ import { people } from '../../../node-core/contract/api/people.ts'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
+import { CallButtons } from '../../components/realtime/call-buttons.tsx'
+import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
 import { ActionButton, Field, Fold, Form, PagedList, Pending } from '../../components/social/controls.tsx'
 import { MessageLink } from '../../components/social/message-link.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
@@ -85,6 +87,7 @@ function Overview() {
       <PagedList pages={pages} empty={<p className={css.soft}>{text('social.people.none')}</p>}>
         {(person) => (
           <PersonRow key={person.id} person={person}>
+            <PresenceDot id={person.id} />
             <FollowButton person={person} />
           </PersonRow>
         )}
@@ -147,11 +150,13 @@ function PersonPage({ id }: { id: string }) {
     <>
       <div className={css.card}>
         <PersonRow person={person}>{!person.self && <FollowButton person={person} />}</PersonRow>
+        <PresenceDot id={id} label />
         {person.bio && <p dir="auto">{person.bio}</p>}
         {!person.vivim && <p className={css.soft}>{text('social.people.fediverse')}</p>}
         {!person.self && !person.blocked && (
           <div className={css.row}>
             {person.vivim && <MessageLink id={id} />}
+            <CallButtons id={id} />
             <VerbButton who={id} verb={person.muted ? 'unmute' : 'mute'} />
             <VerbButton who={id} verb="block" />
             {person.follower === 'accepted' && <VerbButton who={id} verb="remove-follower" />}

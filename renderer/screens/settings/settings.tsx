@@ -13,6 +13,7 @@ import { KeysSection } from './keys.tsx'
 import { LanguageSection } from './language.tsx'
 import { ModerationSection } from './moderation.tsx'
 import { OfflineSection } from './offline.tsx'
+import { PresenceSection } from './presence.tsx'
 import { PrivacySection } from './privacy.tsx'
 import { isSection, type SectionId, sectionIdsFor, sections } from './sections.ts'
 import { SessionsSection } from './sessions.tsx'
@@ -30,6 +31,7 @@ const screens: Readonly<Record<SectionId, ComponentType>> = {
   api: TokensSection,
   offline: OfflineSection,
   privacy: PrivacySection,
+  presence: PresenceSection,
   moderation: ModerationSection,
   appearance: AppearanceSection,
   language: LanguageSection,
