@@ -60,8 +60,9 @@ it.each(Object.entries({ JsonSerializer, MsgpackSerializer }))('serves wampy wit
   await wampy.subscribe('vivim.presence', ({ argsList }) => void events.push(argsList?.[0]))
   const { argsList } = await wampy.call('vivim.presence.set', { status: 'busy' })
   // Its MessagePack decoder returns 64-bit integers as BigInt.
-  expect({ ...argsList?.[0], counter: Number(argsList?.[0].counter) }).toEqual(await ada.call('presence.get', { did: ada.did }))
-  await expect.poll(() => events.at(-1)).toEqual(argsList?.[0])
+  const state = argsList?.[0] as { counter: number | bigint }
+  expect({ ...state, counter: Number(state.counter) }).toEqual(await ada.call('presence.get', { did: ada.did }))
+  await expect.poll(() => events.at(-1)).toEqual(state)
   await expect(wampy.call('vivim.presence.set', { status: 7 })).rejects.toMatchObject({ errorUri: 'wamp.error.invalid_argument' })
   await wampy.disconnect()
 })
