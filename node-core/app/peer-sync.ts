@@ -1,7 +1,10 @@
 /** Sync between a user's own nodes over libp2p: for nodes without a URL, and for URLs that stop working. */
 import type { Duplex } from 'node:stream'
+import { trustOnly } from '../adapters/peer-http/authority.ts'
 import { asSocket, streamPeer, withFallback } from '../adapters/peer-http/streams.ts'
-import { httpPeers } from '../adapters/peer-http/transport.ts'
+import { httpPeer, httpPeers } from '../adapters/peer-http/transport.ts'
+import { createAgent } from '../adapters/web/connections.ts'
+import type { Proxies } from '../adapters/web/proxies.ts'
 import { VivimError } from '../contract/errors.ts'
 import { parsePeerUrl } from '../contract/peer-url.ts'
 import { peerIdOf } from '../crypto/peer-id.ts'
@@ -19,21 +22,29 @@ export function serveSync(host: Pick<PeerHost, 'use'>, accept: (socket: Duplex) 
   )
 }
 
-export function syncPeers(host: () => Pick<PeerHost, 'peer' | 'current'> | undefined): Peers {
-  const peer = () => host()?.peer() ?? Promise.reject(new VivimError('network-off'))
+export function syncPeers(host: () => Pick<PeerHost, 'peer' | 'current'> | undefined, proxies: Proxies): Peers {
+  const peer = () => (proxies.torOnly ? undefined : host()?.peer()) ?? Promise.reject(new VivimError('network-off'))
+  function overHttp(url: string, authority: Uint8Array | undefined): PeerAddress {
+    const { protocol, hostname } = new URL(url)
+    const dial = proxies.dialerFor(hostname)
+    if (!dial) return httpPeers.at(url, authority)
+    const route = async () => ({ addresses: [], dial, proxied: true })
+    return httpPeer(url, authority, createAgent(protocol === 'https:', { route, ca: trustOnly(url, authority).ca }))
+  }
   const overStreams = (target: PeerTarget): PeerAddress => streamPeer(async () => (await peer()).open(target, PROTOCOL))
   return {
     at(url, authority, instance) {
       const target = parsePeerUrl(url)
       if (target) return overStreams(target)
-      const direct = httpPeers.at(url, authority)
+      const direct = overHttp(url, authority)
       return instance
         ? withFallback(direct, overStreams({ id: peerIdOf(instance) }), () => host()?.current() !== undefined)
         : direct
     },
     async authorityAt(url, signal) {
       const target = parsePeerUrl(url)
-      if (!target) return await httpPeers.authorityAt(url, signal)
+      // Through a proxy, only onion addresses, I2P addresses and public authorities are trusted.
+      if (!target) return proxies.dialerFor(new URL(url).hostname) ? undefined : await httpPeers.authorityAt(url, signal)
       // The peer id authenticates the node, so there is no certificate to confirm.
       await (await peer()).connect(target, signal)
       return undefined

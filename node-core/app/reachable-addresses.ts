@@ -6,7 +6,7 @@ import { isEveryAddress, isLoopbackAddress } from '../http/hosts.ts'
 import type { Tls } from '../ports/tls.ts'
 
 /**
- * Lists the public URL, then the certificate's DNS names, IPv4 addresses and `.local` names (which some phones cannot
+ * Lists the public URL and the tunnel's, then the certificate's DNS names, IPv4 addresses and `.local` names (which some phones cannot
  * resolve). IPv6 addresses are omitted as hard to read. Falls back to `own`, the local URL, because a phone cannot store
  * keys without TLS.
  */
@@ -14,6 +14,7 @@ export function reachableAddresses(
   config: Pick<Config, 'host' | 'publicUrl'>,
   own: string | null,
   tls: Pick<Tls, 'root' | 'names'> | undefined,
+  tunnelUrl?: string,
 ): ReachableAddresses {
   if (own === null) return { addresses: [], certificate: null }
   const { host, publicUrl } = config
@@ -24,7 +25,9 @@ export function reachableAddresses(
   const names = there.filter((name) => !isIP(name) && !local.includes(name))
   const known = publicUrl === undefined ? undefined : new URL(publicUrl).hostname
   const urls = [...names, ...addresses, ...local].filter((name) => name !== known).map((name) => `https://${name}${port}`)
-  const all = [publicUrl ?? [], urls].flat()
+  // An ordinary browser cannot open an onion or I2P address, so that comes last.
+  const isOrdinary = tunnelUrl?.startsWith('https:')
+  const all = [...new Set([publicUrl, isOrdinary ? tunnelUrl : undefined, ...urls, tunnelUrl])].filter((url) => url !== undefined)
   const [first] = [...addresses, ...local]
   return {
     addresses: all.length > 0 ? all : [own],

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { systemClock, systemRandom } from '../adapters/clock.ts'
 import { isMissing, replaceFile } from '../adapters/durable-file.ts'
 import { openSqliteStorage } from '../adapters/storage-sqlite/storage.ts'
+import { listenForIngress } from '../adapters/tunnel/ingress.ts'
 import type { Config } from '../config.ts'
 import { VivimError } from '../contract/errors.ts'
 import { didOf, privateKeyOf } from '../crypto/ed25519.ts'
@@ -13,6 +14,7 @@ import type { Logger } from '../http/problems.ts'
 import { cardRules } from '../network/p2p/delivery-link.ts'
 import { createPeerHost, type PeerHost } from '../network/p2p/host.ts'
 import { serveForwarding } from '../network/relay/forward.ts'
+import { createIngress } from '../network/relay/ingress.ts'
 import { isMember, serveRelay } from '../network/relay/server.ts'
 import { createRelayStore, relayMigrations } from '../network/relay/store.ts'
 import { findStunServers } from '../network/relay/stun.ts'
@@ -47,12 +49,22 @@ export function createHost({ config, clock, failed, instance }: RoleContext & Pi
   return host
 }
 
+async function openIngress(config: Config, closing: CleanupStack): Promise<((peer: Peer) => Promise<void>) | undefined> {
+  if (config.ingressDomain === undefined || config.torOnly) return undefined
+  const ingress = createIngress(config)
+  const { port, close } = await listenForIngress(config.ingressPort, ingress.open, config.ingressHost)
+  closing.push(close)
+  return (peer) => ingress.serve(peer, config.ingressPublicPort ?? port)
+}
+
 /** Opens the relay's database. Returns a function that adds every relay service to a peer. */
 export async function openRelayServices(context: RoleContext, closing: CleanupStack): Promise<(peer: Peer) => Promise<void>> {
   const storage = await openSqliteStorage({ directory: relayDirectory(context.config), migrations: relayMigrations })
   closing.push(() => storage[Symbol.asyncDispose]())
   const store = createRelayStore(storage, context.clock, context.config)
+  const serveIngress = await openIngress(context.config, closing)
   return async (peer) => {
+    await serveIngress?.(peer)
     await serveRelay(peer, store, context)
     await serveForwarding(peer, context.config)
     await serveTurn(peer, context, (id) => isMember(context.config, id))

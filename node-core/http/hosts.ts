@@ -20,8 +20,10 @@ export interface HostNames {
   readonly host?: string
   /** The node's public origin. Its host is allowed for same-origin requests. */
   readonly publicUrl?: string | undefined
-  /** A second public origin that can change, such as a tunnel's. */
+  /** A second public origin, which can change. */
   readonly currentUrl?: () => string | undefined
+  /** The tunnel's origin, which need not be the one that others are told. */
+  readonly tunnelUrl?: () => string | undefined
   /** The current certificate's names, allowed only over TLS. */
   readonly certified?: () => readonly string[]
 }
@@ -32,13 +34,14 @@ export interface HostNames {
  */
 export function createHosts(
   port: number,
-  { names, host = '127.0.0.1', publicUrl, currentUrl, certified = () => [] }: HostNames,
+  { names, host = '127.0.0.1', publicUrl, currentUrl, tunnelUrl, certified = () => [] }: HostNames,
 ): Hosts {
   const loopback = new Set([`127.0.0.1:${port}`, `localhost:${port}`, `[::1]:${port}`])
   const literal = (address: string): string => `${address.includes(':') ? `[${address}]` : address}:${port}`.toLowerCase()
   const every = isEveryAddress(host)
   const others = new Set(names.map((name) => name.toLowerCase()))
-  const publicOrigins = (name: string) => [publicUrl, currentUrl?.()].filter((url) => url && new URL(url).host === name)
+  const publicOrigins = (name: string) =>
+    [publicUrl, currentUrl?.(), tunnelUrl?.()].filter((url) => url && new URL(url).host === name)
   let addresses = every ? machineAddresses() : [host]
   /** Browsers omit the scheme's default port. */
   const listened = (name: string, secure: boolean): boolean => {

@@ -41,10 +41,10 @@ export function clientViewOf(
 ): ClientView {
   const own = { host: headers.host, secure: socket.encrypted === true }
   if (!trusted(socket.remoteAddress)) return own
-  const host = last(headers['x-forwarded-host'])
-  const scheme = last(headers['x-forwarded-proto'])
+  const host = lastValue(headers['x-forwarded-host'])
+  const scheme = lastValue(headers['x-forwarded-proto'])
   return { host: host ?? own.host, secure: scheme === undefined ? own.secure : scheme.toLowerCase() === 'https' }
 }
 
-const last = (header: string | string[] | undefined): string | undefined =>
+export const lastValue = (header: string | string[] | undefined): string | undefined =>
   [header ?? []].flat().join(',').split(',').at(-1)?.trim() || undefined

@@ -14,8 +14,8 @@ export interface Host {
   place(line: readonly string[]): string[]
   /** Drops TCP and UDP packets that belong to no outgoing connection. */
   blockIncoming(): void
-  /** The open TCP and UDP sockets that are not on loopback. */
-  sockets(): string[]
+  /** The open TCP and UDP sockets that are not on loopback, or all of them. */
+  sockets(all?: boolean): string[]
   /** Starts a program that ends with the internet. */
   start(line: readonly string[], env?: NodeJS.ProcessEnv): ChildProcess
 }
@@ -81,10 +81,10 @@ export function newInternet(): Internet {
       address,
       place,
       blockIncoming: () => void execFileSync('ip', place(['nft', HOST_FIREWALL]).slice(1)),
-      sockets: () =>
+      sockets: (all = false) =>
         execFileSync('ip', place(['ss', '-Hantup']).slice(1), { encoding: 'utf8' })
           .split('\n')
-          .filter((line) => line.includes('pid=') && !line.includes('127.0.0.1')),
+          .filter((line) => line.includes('pid=') && (all || !line.includes('127.0.0.1'))),
       start(line, env) {
         const child = spawn('ip', place(line).slice(1), { env: { ...process.env, ...env } })
         child.stdout.resume()

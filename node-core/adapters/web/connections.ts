@@ -5,13 +5,21 @@ import { Agent as SecureAgent } from 'node:https'
 import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 
-/** Opens a connection to one of `addresses`. A SOCKS client fits here. */
+/** Opens a connection to one of `addresses`. A SOCKS dialer gets none, and passes `host` to its proxy. */
 export type Dialer = (
   target: { host: string; port: number; addresses: readonly string[] },
   signal: AbortSignal,
 ) => Promise<Socket>
 
+export interface Route {
+  readonly addresses: readonly string[]
+  readonly dial: Dialer
+  readonly proxied: boolean
+}
+
 const CONNECT_TIMEOUT_MS = 10_000
+/** The extra time for building Tor circuits or I2P tunnels. */
+export const PROXY_DELAY_MS = 50_000
 const pooling = { keepAlive: true, maxFreeSockets: 8, timeout: 20_000 } as const
 
 export const directDialer: Dialer = async ({ host, port, addresses }, signal) => {
@@ -31,11 +39,12 @@ export const directDialer: Dialer = async ({ host, port, addresses }, signal) =>
 
 export function createAgent(
   secure: boolean,
-  deps: { addressesOf(host: string): Promise<string[]>; dial: Dialer; ca: string | undefined; closed: AbortSignal },
+  deps: { route(host: string): Promise<Route>; ca: string | undefined; closed?: AbortSignal },
 ): Agent {
   async function open(host: string, port: number): Promise<Socket> {
-    const addresses = await deps.addressesOf(host)
-    const socket = await withDeadline(CONNECT_TIMEOUT_MS, deps.closed, (signal) => deps.dial({ host, port, addresses }, signal))
+    const { addresses, dial, proxied } = await deps.route(host)
+    const timeout = CONNECT_TIMEOUT_MS + (proxied ? PROXY_DELAY_MS : 0)
+    const socket = await withDeadline(timeout, deps.closed, (signal) => dial({ host, port, addresses }, signal))
     return secure ? connectTls({ socket, host, ca: deps.ca, servername: isIP(host) ? undefined : host }) : socket
   }
   const agent = secure ? new SecureAgent(pooling) : new Agent(pooling)

@@ -2,18 +2,23 @@
  * SSRF-safe HTTP client for untrusted URLs.
  * Invariants: HTTPS to public addresses only. Every resolved address is checked and the connection is pinned to those, which
  * prevents DNS rebinding. Redirects are rechecked, limited and cannot loop. Responses have size and time limits.
+ * Hosts behind Tor or I2P are resolved by the proxy, and their self-authenticating names may use plain HTTP.
  */
 import { setMaxListeners } from 'node:events'
 import { type Agent, request as send } from 'node:http'
 import { isIP } from 'node:net'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { isOverlayHost } from '../../contract/tunnel.ts'
 import { type DnsResolver, type HttpClient, type HttpRequest, type HttpResponse, isLoopbackHost } from '../../ports/web.ts'
 import { isPublicAddress } from './addresses.ts'
-import { createAgent, type Dialer, directDialer, withDeadline } from './connections.ts'
+import { createAgent, type Dialer, directDialer, PROXY_DELAY_MS, type Route, withDeadline } from './connections.ts'
+import { createProxies, type Proxies } from './proxies.ts'
 
 export interface GuardedDeps {
   names: DnsResolver
   dial?: Dialer
+  /** Defaults to none, so that onion and I2P addresses fail. */
+  proxies?: Pick<Proxies, 'dialerFor'>
   /** Permits HTTP and HTTPS to `localhost` and to loopback IP addresses, but not to other names that resolve to them. */
   loopback?: boolean
   /** Throws to refuse a URL. Called for every redirect too. */
@@ -32,21 +37,24 @@ export function createGuardedWeb(deps: GuardedDeps): HttpClient & { close(): voi
   const { names, dial = directDialer, loopback = false, userAgent = 'VIVIM', time = TIMEOUT_MS } = deps
   const closing = new AbortController()
   setMaxListeners(0, closing.signal)
-  const pool = { addressesOf, dial, ca: deps.authorities, closed: closing.signal }
+  const { dialerFor } = deps.proxies ?? createProxies({ torOnly: false })
+  const pool = { route, ca: deps.authorities, closed: closing.signal }
   const [plain, secure] = [createAgent(false, pool), createAgent(true, pool)]
 
   /** Rejects the host if any of its addresses is disallowed. */
-  async function addressesOf(host: string): Promise<string[]> {
-    if (loopback && isLoopbackHost(host)) return isIP(host) ? [host] : ['127.0.0.1', '::1']
-    const addresses = isIP(host) ? [host] : await names.addressesOf(host).catch(() => [])
-    if (addresses.length === 0) throw new VivimError('peer-unreachable', 'The host name could not be resolved.')
+  async function route(host: string): Promise<Route> {
+    if (loopback && isLoopbackHost(host)) return { addresses: isIP(host) ? [host] : ['127.0.0.1', '::1'], dial, proxied: false }
+    const proxy = dialerFor(host)
+    const addresses = isIP(host) ? [host] : proxy ? [] : await names.addressesOf(host).catch(() => [])
+    if (addresses.length === 0 && !proxy) throw new VivimError('peer-unreachable', 'The host name could not be resolved.')
     if (!addresses.every(isPublicAddress)) throw new VivimError('forbidden', 'That address is not on the public internet.')
-    return addresses
+    return { addresses, dial: proxy ?? dial, proxied: proxy !== undefined }
   }
 
   function parseUrl(text: string, base?: URL): URL {
     const url = URL.parse(text, base?.href)
-    const supported = url?.protocol === 'https:' || (url?.protocol === 'http:' && loopback && isLoopbackHost(url.hostname))
+    const mayBePlain = url !== null && (isOverlayHost(url.hostname) || (loopback && isLoopbackHost(url.hostname)))
+    const supported = url?.protocol === 'https:' || (url?.protocol === 'http:' && mayBePlain)
     if (!supported || url.username !== '' || url.password !== '')
       throw new VivimError('bad-request', 'Only HTTPS URLs without credentials are supported.')
     url.hash = ''
@@ -55,7 +63,7 @@ export function createGuardedWeb(deps: GuardedDeps): HttpClient & { close(): voi
   }
 
   const request = (text: string, { headers, body, limit, signal: outer, timeout = time }: HttpRequest): Promise<HttpResponse> =>
-    withDeadline(timeout, outer, async (signal) => {
+    withDeadline(timeout + (dialerFor(URL.parse(text)?.hostname ?? '') ? PROXY_DELAY_MS : 0), outer, async (signal) => {
       const seen = new Set<string>()
       for (let url = parseUrl(text); seen.size <= REDIRECTS && !seen.has(url.href); ) {
         seen.add(url.href)
@@ -72,7 +80,7 @@ export function createGuardedWeb(deps: GuardedDeps): HttpClient & { close(): voi
 
   return {
     request,
-    check: async (url) => void (await addressesOf(parseUrl(url).hostname.replace(/^\[(.*)\]$/, '$1'))),
+    check: async (url) => void (await route(parseUrl(url).hostname.replace(/^\[(.*)\]$/, '$1'))),
     async get(url, { accept, limit, signal }) {
       const response = await request(url, { headers: { accept, connection: 'close' }, limit, signal }).catch((cause: unknown) => {
         throw isVivimError(cause, 'peer-unreachable') ? new VivimError('unavailable', cause.detail, { cause }) : cause

@@ -25,6 +25,7 @@ export const peersCommand = command({
     for (const { address, state, mailbox } of status.relays) row('Relay', `${address} (${state}${mailbox ? ', mailbox' : ''})`)
     for (const { id, path, transport } of page.items) row('Peer', `${id} (${path}, ${transport})`)
     for (const { text, remedy } of status.diagnosis) terminal.say(`${text} ${remedy}`)
+    if (status.torOnly) return 0
     if (status.mode === 'off') terminal.say('For example: “vivim serve --network lan”.')
     else if (status.state === 'off') terminal.say('The node is not running. “vivim serve” starts it.')
     return 0

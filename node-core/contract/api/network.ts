@@ -16,6 +16,7 @@ export type RelayStatus = z.output<typeof relayStatus>
 const finding = z.object({
   code: z.enum([
     'off',
+    'tor-only',
     'start-failed',
     'lan-only',
     'no-peers',
@@ -47,6 +48,8 @@ const networkStatus = z
     relays: z.array(relayStatus),
     ipfs: z.boolean(),
     listed: z.boolean(),
+    torOnly: z.boolean().describe('Whether all outbound traffic goes through Tor.'),
+    torOnlyAtNextStart: z.boolean(),
     diagnosis: z.array(finding).describe('Most serious first. Empty if all is well.'),
   })
   .meta({ id: 'NetworkStatus' })
@@ -98,6 +101,7 @@ export const network = defineMethods({
       relays: z.array(peerAddress).max(4).optional(),
       ipfs: z.boolean().optional().describe('Use the public IPFS network to find peers, in internet mode.'),
       listed: z.boolean().optional().describe('List this node’s contact cards in its relays’ directories.'),
+      torOnly: z.boolean().optional().describe('Send all traffic through Tor. Takes effect at the next start.'),
     }),
     output: networkStatus,
     errors: [],

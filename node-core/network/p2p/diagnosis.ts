@@ -1,7 +1,7 @@
 /** Explains the state of the network, with a remedy for each finding. */
 import type { NetworkFinding, NetworkStatus } from '../../contract/api/network.ts'
 
-interface Facts extends Pick<NetworkStatus, 'mode' | 'state' | 'reachability' | 'peers' | 'relays'> {
+interface Facts extends Pick<NetworkStatus, 'mode' | 'state' | 'reachability' | 'peers' | 'relays' | 'torOnly'> {
   readonly relayedPeers: number
   readonly missingTransports: readonly string[]
   readonly failure: string
@@ -23,7 +23,10 @@ export function diagnose({
   relayedPeers,
   missingTransports,
   failure,
+  torOnly,
 }: Facts): NetworkFinding[] {
+  if (torOnly)
+    return [finding('tor-only', 'info', 'Tor-only mode is on, so peer-to-peer is off.', 'Use the Tor tunnel to be reachable.')]
   if (mode === 'off') return [finding('off', 'info', 'Networking is off.', 'Choose a network mode to share with other people.')]
   if (state === 'failed')
     return [finding('start-failed', 'error', failure, 'Check the listening addresses, then choose the mode again.')]

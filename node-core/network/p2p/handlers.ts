@@ -30,7 +30,7 @@ function reachabilityOf(peer: Peer | undefined, mode: NetworkStatus['mode']): Ne
 }
 
 export function networkHandlers({ host, delivery, owner, relays, saveSettings }: NetworkDeps): Handlers<typeof network> {
-  let saving: Promise<unknown> = Promise.resolve()
+  let torOnlyAtNextStart = host.settings().torOnly
 
   async function status(): Promise<NetworkStatus> {
     const peer = await host.settled()
@@ -47,7 +47,7 @@ export function networkHandlers({ host, delivery, owner, relays, saveSettings }:
     }
     return {
       ...facts,
-      chosen: settings.network !== undefined || mode === 'manual',
+      chosen: settings.network !== undefined || mode === 'manual' || settings.torOnly,
       peerId: host.id,
       addresses: peer?.addresses() ?? [],
       peerUrl: peer
@@ -55,8 +55,11 @@ export function networkHandlers({ host, delivery, owner, relays, saveSettings }:
         : null,
       ipfs: settings.ipfs,
       listed: settings.listed,
+      torOnly: settings.torOnly,
+      torOnlyAtNextStart,
       diagnosis: diagnose({
         ...facts,
+        torOnly: settings.torOnly,
         relayedPeers: connections.filter(({ path }) => path === 'relay').length,
         missingTransports: peer?.missingTransports ?? [],
         failure: isVivimError(failure) ? failure.message : 'The peer could not start.',
@@ -77,9 +80,16 @@ export function networkHandlers({ host, delivery, owner, relays, saveSettings }:
       const seesAll = caller === 'local' || account === owner
       return { items: peers.filter((peer) => seesAll || peer.isRelay || peer.contacts.length > 0), next: null }
     },
-    async 'network.configure'({ mode, relays, ipfs, listed }, { account, caller }) {
+    async 'network.configure'({ mode, relays, ipfs, listed, torOnly }, { account, caller }) {
       if (caller !== 'local' && account !== owner)
         throw new VivimError('forbidden', 'Only the node’s owner can change its network.')
+      if (host.settings().torOnly && mode && mode !== 'off')
+        throw new VivimError('bad-request', 'Tor-only mode is on. Turn it off and restart the node first.')
+      if (torOnly !== undefined) {
+        // Connections that are already open would stay outside Tor, so the change waits for a restart.
+        await saveSettings({ torOnly })
+        torOnlyAtNextStart = torOnly
+      }
       const changes: Partial<PeerSettings> = {
         ...(mode === undefined ? {} : { network: mode }),
         ...(relays === undefined ? {} : { relays: [...new Set(relays)] }),
@@ -87,9 +97,7 @@ export function networkHandlers({ host, delivery, owner, relays, saveSettings }:
         ...(listed === undefined ? {} : { listed }),
       }
       if (Object.keys(changes).length === 0) return await status()
-      const saved = saving.then(() => saveSettings(changes))
-      saving = saved.catch(() => {})
-      await saved
+      await saveSettings(changes)
       const restarted = host.reconfigure(changes)
       if (mode) delivery.setMode(mode)
       await restarted

@@ -1,5 +1,6 @@
 /** The libp2p peer, and the tools for adding a protocol to it. See docs/peer-to-peer.md. */
 export type { BlobTransfer } from './blob-transfer.ts'
+export { frame, readFrame } from './frames.ts'
 export type { PeerHost } from './host.ts'
 export { bytes, callRpc, defineRpc, ENVELOPE_FRAME_BYTES, serveRpc } from './rpc.ts'
 export { activeRelays } from './settings.ts'

@@ -17,6 +17,7 @@ export type PeerSettings = Pick<
   | 'ipfs'
   | 'ipfsBootstrap'
   | 'listed'
+  | 'torOnly'
   | 'allowLoopbackPeers'
 >
 
@@ -29,8 +30,9 @@ const IPFS_BOOTSTRAP = [
   'QmcZf59bWwK5XFi76CZX8cbJ4BhTzzA3gU1ZjYZcYW3dwt',
 ].map((id) => `/dnsaddr/bootstrap.libp2p.io/p2p/${id}`)
 
-export const modeOf = ({ network, p2pListen, roles }: PeerSettings): NetworkStatus['mode'] =>
-  network ?? (p2pListen.length > 0 || roles.includes('relay') ? 'manual' : 'off')
+/** libp2p cannot run through Tor, so Tor-only mode overrides every other setting. */
+export const modeOf = ({ network, p2pListen, roles, torOnly }: PeerSettings): NetworkStatus['mode'] =>
+  torOnly ? 'off' : (network ?? (p2pListen.length > 0 || roles.includes('relay') ? 'manual' : 'off'))
 
 const usesInternet = (settings: PeerSettings): boolean => ['internet', 'manual'].includes(modeOf(settings))
 const usesIpfs = (settings: PeerSettings): boolean => settings.ipfs && usesInternet(settings)

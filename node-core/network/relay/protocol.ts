@@ -33,3 +33,15 @@ export const notify = defineRpc('mailbox/notify', none, none)
 
 /** For anyone. Returns a listed contact card. */
 export const lookUp = defineRpc('directory/lookup', did, bytes.nullable())
+
+/** For members. Routes visitors to the caller while it stays connected, and returns its public address. */
+export const claimIngress = defineRpc(
+  'ingress/claim',
+  none,
+  z.object({ hostname: z.string().regex(z.regexes.domain).max(253), port: z.int().min(1).max(65_535) }),
+)
+
+/** From a relay to a member, one stream per visitor's connection: an {@link ingressHeader} frame, then the raw TLS bytes. */
+export const INGRESS_PROTOCOL = '/vivim/ingress/1.0.0'
+export const ingressHeader = z.object({ client: z.string().max(64) })
+export const MAX_INGRESS_STREAMS = 256

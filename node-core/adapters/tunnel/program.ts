@@ -1,0 +1,59 @@
+/** Runs a tunnel's external program, which never outlives the node. */
+import { spawn } from 'node:child_process'
+import { addAbortListener, once } from 'node:events'
+import { createInterface } from 'node:readline'
+import type { Writable } from 'node:stream'
+import { TunnelError } from '../../ports/tunnel.ts'
+
+export interface Program {
+  readonly name: string
+  readonly args: readonly string[]
+  /** Completes “<name> is not installed. …”. */
+  readonly install: string
+  /** Called for each line of output. Returns true if the line may explain a later exit. */
+  onLine(line: string): boolean
+  /** Added to the message after an exit. */
+  advice?(lastLine: string): string
+}
+
+const NOT_FOUND = 127
+const KILL_AFTER_MS = 5000
+
+/**
+ * Stops the program when descriptor 3 closes, as it does if the node is killed. An orphan would keep forwarding the public
+ * address to a port that another program may take. Arguments pass through "$@" and are never parsed by the shell. Apps that
+ * start from a desktop have a short PATH.
+ */
+const WATCHDOG = `PATH="$PATH:/usr/local/bin:/opt/homebrew/bin:/usr/sbin"
+(read -r _ <&3 || kill $$) >/dev/null 2>&1 &
+exec "$@" 3<&-`
+
+/** Resolves once the program has stopped after `signal` aborted. Rejects with a `TunnelError` if it ends by itself. */
+export async function runProgram({ name, args, install, onLine, advice }: Program, signal: AbortSignal): Promise<void> {
+  if (signal.aborted) return
+  // On Windows, libuv puts children in a job object that ends with the parent.
+  const child =
+    process.platform === 'win32'
+      ? spawn(name, args, { stdio: ['ignore', 'pipe', 'pipe'], windowsHide: true })
+      : spawn('/bin/sh', ['-c', WATCHDOG, 'sh', name, ...args], { stdio: ['ignore', 'pipe', 'pipe', 'pipe'] })
+  const watchdog = (child.stdio[3] as Writable | undefined)?.on('error', () => {})
+  let lastLine = ''
+  for (const input of [child.stdout, child.stderr])
+    if (input)
+      createInterface({ input }).on('line', (line) => {
+        if (onLine(line) && line.trim()) lastLine = line.trim().slice(0, 300)
+      })
+  child.once('exit', () => {
+    watchdog?.end('\n')
+    // A grandchild, such as a ProxyCommand, may hold the pipes open.
+    setTimeout(() => child.stdio.map((pipe) => pipe?.destroy()), 1000).unref()
+  })
+  using _listener = addAbortListener(signal, () => {
+    child.kill()
+    setTimeout(() => child.kill('SIGKILL'), KILL_AFTER_MS).unref()
+  })
+  const [code] = await once(child, 'close').catch(() => [NOT_FOUND])
+  if (signal.aborted) return
+  if (code === NOT_FOUND) throw new TunnelError('program-missing', `${name} is not installed. ${install}`)
+  throw new TunnelError('connection', [`${name} stopped.`, lastLine, advice?.(lastLine)].filter(Boolean).join(' '))
+}

@@ -1,0 +1,52 @@
+/** The tunnel, which gives a node behind NAT a public address. */
+import { z } from 'zod'
+import { defineMethods } from '../method.ts'
+import { tunnelChoice, tunnelTraits } from '../tunnel.ts'
+
+const tunnelStatus = z
+  .object({
+    state: z.enum(['off', 'stopped', 'connecting', 'up']).describe('stopped: turned on, but the node is not serving.'),
+    url: z.string().nullable().describe('The public address. It is kept while the tunnel reconnects.'),
+    choice: tunnelChoice.nullable().describe('The current or last options. Only the node’s owner sees them.'),
+    traits: tunnelTraits.nullable(),
+    federating: z.boolean().describe('Whether profiles and links use the address.'),
+    reachability: z
+      .enum(['unknown', 'reachable', 'unreachable', 'other-node'])
+      .describe('The result of requesting the public address from this node.'),
+    problem: z
+      .object({ code: z.enum(['program-missing', 'connection', 'certificate']), text: z.string().describe('In English.') })
+      .nullable()
+      .describe('The latest failure. The tunnel keeps trying until it is turned off.'),
+  })
+  .meta({ id: 'TunnelStatus' })
+export type TunnelStatus = z.output<typeof tunnelStatus>
+
+const common = { kind: 'json', callers: 'session', input: z.strictObject({}), output: tunnelStatus, errors: [] } as const
+
+export const tunnel = defineMethods({
+  'tunnel.status': {
+    ...common,
+    http: 'GET /api/v1/tunnel',
+    summary: 'Returns the tunnel’s state, its public address and who can read its traffic.',
+    capability: 'read',
+  },
+  'tunnel.up': {
+    ...common,
+    http: 'POST /api/v1/tunnel',
+    summary: 'Stores the options and starts connecting. Only for the node’s first account or the local socket.',
+    capability: 'admin',
+    input: tunnelChoice,
+  },
+  'tunnel.down': {
+    ...common,
+    http: 'DELETE /api/v1/tunnel',
+    summary: 'Closes the tunnel and its connections. Only for the node’s first account or the local socket.',
+    capability: 'admin',
+  },
+  'tunnel.check': {
+    ...common,
+    http: 'POST /api/v1/tunnel/check',
+    summary: 'Requests the public address from outside, and returns the status with the result.',
+    capability: 'admin',
+  },
+})

@@ -1,0 +1,64 @@
+/** Tunnel settings, and what each provider means for privacy. */
+import { z } from 'zod'
+
+export const tunnelProviders = ['relay', 'ssh', 'cloudflared', 'tailscale', 'tor', 'i2p'] as const
+export type TunnelProviderName = (typeof tunnelProviders)[number]
+
+export const tunnelChoice = z.strictObject({
+  provider: z.enum(tunnelProviders),
+  target: z
+    .string()
+    .max(255)
+    .regex(/^(ssh:\/\/)?\w[\w.@:[\]-]*$/, 'must be like user@example.org or ssh://user@example.org:2222')
+    .optional()
+    .describe('ssh: the server. cloudflared: the name of a tunnel; omit it for a temporary address.'),
+  url: z
+    .string()
+    .max(255)
+    .refine((text) => /^https:\/\/[\w.-]+(:\d+)?\/?$/.test(text) && URL.canParse(text), 'must be like https://vivim.example.org')
+    .optional()
+    .describe('ssh and named cloudflared tunnels: the public address.'),
+  remotePort: z.int().min(1).max(65_535).optional().describe('ssh: the port on the server. Default: 8080, or that of `url`.'),
+  tls: z.enum(['server', 'node']).optional().describe('ssh: where TLS ends. Default: at the server’s proxy.'),
+  federate: z
+    .boolean()
+    .optional()
+    .describe('Use the address in profiles and links. Default: yes, unless it is temporary or the node has a public URL.'),
+})
+export type TunnelChoice = z.output<typeof tunnelChoice>
+
+export const tunnelSettings = tunnelChoice.extend({
+  on: z.boolean().default(true),
+  /** The last lasting address. It stays in use across restarts, so that contacts are not told of a move. */
+  address: z.url().optional(),
+})
+export type TunnelSettings = z.output<typeof tunnelSettings>
+
+/** Describes a missing or misplaced option, if there is one. */
+export function tunnelFault({ provider, target, url, remotePort, tls }: TunnelChoice): string | undefined {
+  if (provider === 'ssh') return target && url ? undefined : 'An SSH tunnel needs a server (target) and its public address (url).'
+  if (remotePort || tls) return 'Only an SSH tunnel takes a remote port or a TLS option.'
+  if (provider === 'cloudflared')
+    return !target === !url ? undefined : 'A named Cloudflare tunnel needs both its name (target) and its public address (url).'
+  return target || url ? `The ${provider} provider chooses its own address, and takes no target or url.` : undefined
+}
+
+export const tunnelTraits = z.object({
+  readers: z.enum(['nobody', 'server', 'cloudflare']).describe('Who can read the traffic, besides this node and the visitor.'),
+  temporary: z.boolean().describe('Whether the address changes each time the tunnel starts.'),
+  certified: z.boolean().describe('Whether this node gets a certificate for the address by ACME.'),
+  tested: z.boolean().describe('False if VIVIM has not been tested against the real service.'),
+})
+
+export function traitsOf({ provider, target, tls }: TunnelChoice): z.output<typeof tunnelTraits> {
+  const certified = provider === 'relay' || tls === 'node'
+  return {
+    readers: provider === 'cloudflared' ? 'cloudflare' : provider === 'ssh' && !certified ? 'server' : 'nobody',
+    temporary: provider === 'cloudflared' && !target,
+    certified,
+    tested: provider !== 'cloudflared' && provider !== 'tailscale',
+  }
+}
+
+/** Whether a host name is the hash or key of a Tor or I2P service. Such a name authenticates the server, so it needs no TLS. */
+export const isOverlayHost = (hostname: string): boolean => /^([a-z2-7]{56}\.onion|[a-z2-7]{52}\.b32\.i2p)$/.test(hostname)

@@ -1,0 +1,2 @@
+/** The relay protocols that other features use. See docs/relay.md. */
+export { claimIngress, INGRESS_PROTOCOL, ingressHeader, MAX_INGRESS_STREAMS } from './protocol.ts'

@@ -1,0 +1,2 @@
+/** The tunnel, and anonymous requests through Tor. See docs/tunnel.md and docs/tor.md. */
+export type { TorRoute } from './tor-route.ts'

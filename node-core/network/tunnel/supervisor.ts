@@ -1,0 +1,110 @@
+/** Keeps one tunnel open: reconnects, renews its certificate and checks that its address leads here. */
+import { setTimeout as delay } from 'node:timers/promises'
+import type { TunnelStatus } from '../../contract/api/tunnel.ts'
+import { type TunnelSettings, traitsOf } from '../../contract/tunnel.ts'
+import type { Clock } from '../../ports/clock.ts'
+import { type TunnelEndpoint, TunnelError, type TunnelProvider } from '../../ports/tunnel.ts'
+
+export interface SupervisorDeps {
+  readonly clock: Clock
+  load(settings: TunnelSettings): Promise<{ provider: TunnelProvider; endpoint: TunnelEndpoint }>
+  /** Requests the public address from outside. Never throws. */
+  probe(url: string, signal: AbortSignal): Promise<TunnelStatus['reachability']>
+  /** Called when the tunnel starts to serve at `url`. */
+  onAddress(url: string): void
+  onError(error: unknown): void
+}
+export interface Supervisor {
+  status(): Pick<TunnelStatus, 'state' | 'reachability' | 'problem'>
+  check(): Promise<void>
+  /** Resolves once the provider has stopped. */
+  stop(): Promise<void>
+}
+
+const MAX_RETRY_MS = 30_000
+const MAINTENANCE_MS = 60_000
+
+const pause = (milliseconds: number, signal: AbortSignal): Promise<void> =>
+  delay(milliseconds, undefined, { signal, ref: false }).catch(() => {})
+
+export function superviseTunnel(initial: TunnelSettings, deps: SupervisorDeps): Supervisor {
+  const stopping = new AbortController()
+  let settings = initial
+  let serving: { url: string; signal: AbortSignal } | undefined
+  let reachability: TunnelStatus['reachability'] = 'unknown'
+  let problem: TunnelError | undefined
+
+  function report(error: unknown): void {
+    if (!(error instanceof TunnelError)) deps.onError(error)
+    problem = error instanceof TunnelError ? error : new TunnelError('connection', 'The tunnel failed. See the node’s log.')
+  }
+  async function check(): Promise<void> {
+    const checked = serving
+    const result = checked && (await deps.probe(checked.url, checked.signal))
+    if (result && checked === serving) reachability = result
+  }
+
+  /** Runs while the provider is connected. A new name can take a while to resolve, so a failed check is repeated. */
+  async function maintain(endpoint: TunnelEndpoint, url: string, signal: AbortSignal): Promise<void> {
+    problem = undefined
+    for (let round = 0; !signal.aborted; round++) {
+      const { usable, error } = await endpoint.certify(new URL(url).hostname)
+      if (signal.aborted) return
+      problem = error
+      if (!usable) serving = undefined
+      else if (!serving) {
+        serving = { url, signal }
+        if (!traitsOf(settings).temporary) settings = { ...settings, address: url }
+        deps.onAddress(url)
+      }
+      if (reachability !== 'reachable') await check()
+      await pause(Math.min(1000 * 2 ** round, MAINTENANCE_MS), signal)
+    }
+  }
+
+  async function attempt(provider: TunnelProvider, endpoint: TunnelEndpoint): Promise<void> {
+    const ended = new AbortController()
+    const signal = AbortSignal.any([stopping.signal, ended.signal])
+    let isConnected = false
+    const connected = (url: string): void => {
+      if (isConnected) return
+      isConnected = true
+      maintain(endpoint, url, signal).catch((error: unknown) => {
+        report(error)
+        ended.abort()
+      })
+    }
+    await provider({ settings, endpoint, signal, connected, warn: report }).catch(report)
+    ended.abort()
+    serving = undefined
+    reachability = 'unknown'
+  }
+
+  async function run(): Promise<void> {
+    const { provider, endpoint } = await deps.load(settings)
+    try {
+      for (let failures = 0; !stopping.signal.aborted; failures++) {
+        const started = deps.clock.now()
+        await attempt(provider, endpoint)
+        if (deps.clock.now() - started > MAX_RETRY_MS) failures = 0
+        await pause(Math.min(1000 * 2 ** failures, MAX_RETRY_MS), stopping.signal)
+      }
+    } finally {
+      endpoint.close()
+    }
+  }
+  const running = run().catch(report)
+
+  return {
+    check,
+    status: () => ({
+      state: serving ? 'up' : 'connecting',
+      reachability: serving ? reachability : 'unknown',
+      problem: problem ? { code: problem.code, text: problem.message } : null,
+    }),
+    stop() {
+      stopping.abort()
+      return running
+    },
+  }
+}
