@@ -53,7 +53,6 @@ it('gets a certificate through a relay, pairs a browser, is followed from the Fe
     const [claimed] = (await alice.call('pairings.list', {})).items
     await alice.call('pairings.confirm', { pairing, fingerprint: claimed?.device?.fingerprint ?? '', full: false })
     await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
-    await page.getByRole('link', { name: 'Your notes', exact: true }).first().click()
     await alice.call('library.capture', { text: 'Written at home' })
     await page.getByText('Written at home').first().waitFor()
   }
