@@ -6,6 +6,7 @@ import { z } from 'zod'
 import { VivimError } from './contract/errors.ts'
 import { didPattern } from './contract/ids.ts'
 import { announceAddress, listenAddress, peerAddress, peerId } from './contract/multiaddr.ts'
+import { tunnelSettings } from './contract/tunnel.ts'
 import { isAddressRange } from './http/proxies.ts'
 
 /** An integer, or its decimal string from the command line. */
@@ -27,6 +28,12 @@ const originText = z
   .transform((text) => new URL(text))
   .refine((url) => url.pathname === '/' && !url.search && !url.hash && !url.username && !url.password)
   .transform((url) => url.origin)
+const domainText = z.string().regex(z.regexes.domain).lowercase().max(200)
+const socksAddress = z
+  .string()
+  .refine(
+    (text) => /^[\d.]+:[1-9]\d*$/.test(text) && z.ipv4().safeParse(text.split(':')[0]).success && URL.canParse(`http://${text}`),
+  )
 const MAX_INTEGER = Number.MAX_SAFE_INTEGER
 
 /** User settings, from `<data>/config.json` (`vivim config`), a `VIVIM_*` variable or the command-line option of the same name. */
@@ -67,6 +74,22 @@ export const settings = z.strictObject({
   ipfs: z.boolean().default(false).describe('Use the public IPFS network to find peers.'),
   ipfsBootstrap: z.array(peerAddress).max(16).default([]).describe('IPFS bootstrap peers, instead of the public ones.'),
   listed: z.boolean().default(false).describe('List this node’s contact cards in its relays’ directories.'),
+  tunnel: tunnelSettings.optional().describe('The tunnel (vivim tunnel up).'),
+  acmeDirectory: z
+    .url({ protocol: /^https$/ })
+    .default('https://acme-v02.api.letsencrypt.org/directory')
+    .describe('The certificate authority for tunnels whose TLS ends at this node.'),
+  torOnly: z.boolean().default(false).describe('Send all traffic through Tor, and none if Tor is not running.'),
+  torSocks: socksAddress.optional().describe('The SOCKS proxy of a Tor that you run yourself.'),
+  i2pSocks: socksAddress.optional().describe('The SOCKS proxy of an I2P router that you run yourself.'),
+  ingressDomain: domainText.optional().describe('Relay: gives members public addresses under this domain.'),
+  ingressHost: hostText.optional().describe('Relay: the address for visitors’ TLS connections, instead of all.'),
+  ingressPort: integerSetting(0, 65_535).default(443).describe('Relay: the port for visitors’ TLS connections.'),
+  ingressPublicPort: integerSetting(1, 65_535).optional().describe('Relay: the public port, if it is mapped to ingressPort.'),
+  ingressNames: z
+    .array(z.string().refine((text) => z.tuple([domainText, peerId]).safeParse(text.split('=')).success))
+    .default([])
+    .describe('Relay: host names of your choice for some members.'),
   relayAllow: z.array(peerId).default([]).describe('Relay: the peer ids to serve. Empty means anyone.'),
   relayDirectory: z.boolean().default(false).describe('Relay: keep a directory of members who ask to be listed.'),
   stunPort: integerSetting(1, 65_535).optional().describe('Relay: the port of coturn on this host.'),
@@ -111,6 +134,16 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   ipfs: 'true or false',
   ipfsBootstrap: 'multiaddrs with a peer id',
   listed: 'true or false',
+  tunnel: 'an object like {"provider":"relay"}',
+  acmeDirectory: 'the HTTPS URL of an ACME directory',
+  torOnly: 'true or false',
+  torSocks: 'an IPv4 address and a port, like 127.0.0.1:9050',
+  i2pSocks: 'an IPv4 address and a port, like 127.0.0.1:4447',
+  ingressDomain: 'a domain in lower case, like relay.example.org',
+  ingressHost: 'an address of this machine',
+  ingressPort: 'a whole number from 0 to 65535',
+  ingressPublicPort: 'a whole number from 1 to 65535',
+  ingressNames: 'entries like alice.example.org=12D3KooW…',
   relayAllow: 'peer ids, like 12D3KooW…',
   relayDirectory: 'true or false',
   stunPort: 'a whole number from 1 to 65535',

@@ -29,6 +29,7 @@ export async function createDevices(
   { acknowledged, following, stalled }: Nodes,
   address: () => string | null,
   closing: CleanupStack,
+  tunnelUrl: () => string | undefined,
 ) {
   const { config, keychain, reader, keysOf, accountOf, random, clock, after, append, accept } = store
   const standing = createDeviceAuthorization({
@@ -76,7 +77,7 @@ export async function createDevices(
     ...{ reader, keysOf, clock, accountOf, dataDirectory: config.dataDirectory },
     urls: () => (config.publicUrl === undefined ? [] : [config.publicUrl]),
   })
-  const reached = () => reachableAddresses(config, address(), tls)
+  const reached = () => reachableAddresses(config, address(), tls, tunnelUrl())
   const instance = nodeKey.did
   const handlers = {
     ...sessionHandlers({ sessions, instance, hostOf: accountOf }),

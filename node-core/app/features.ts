@@ -11,7 +11,7 @@ import { createNotifications } from '../features/notifications/index.ts'
 import { createPeople } from '../features/people/index.ts'
 import { createSharing } from '../features/sharing/sharing.ts'
 import { createTokens } from '../features/tokens/tokens.ts'
-import { createDelivery, type DeliveryDeps } from '../network/delivery/delivery.ts'
+import { createDelivery } from '../network/delivery/delivery.ts'
 import { createFederation } from '../network/federation/federation.ts'
 import { linkCircleTopics } from '../network/p2p/circle-topics.ts'
 import { createForwarder } from '../network/relay/forward.ts'
@@ -20,9 +20,11 @@ import type { Content } from './content.ts'
 import type { Devices } from './devices.ts'
 import { internalApi } from './internal-api.ts'
 import type { Nodes } from './nodes.ts'
+import type { Outbound } from './outbound.ts'
 import { createP2p } from './p2p.ts'
 import { createRealtime } from './realtime.ts'
 import type { OpenedStore } from './store.ts'
+import { createNodeTunnel } from './tunnel.ts'
 
 /** The parts of the node that exist before any feature. */
 export interface Core {
@@ -30,7 +32,7 @@ export interface Core {
   content: Content
   nodes: Nodes
   devices: Devices
-  outbound: DeliveryDeps
+  outbound: Outbound
   /** Available once all features are created. */
   dispatch(): Dispatch
 }
@@ -47,6 +49,9 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
   add({ stop: () => backups.close() })
   const delivery = add(await createDelivery(context, core.outbound))
   const p2p = add(createP2p(context, { delivery, owner: core.store.first.did }))
+  const tunnel = add(
+    createNodeTunnel(context, { delivery, host: p2p.host, outbound: core.outbound, owner: core.store.first.did }),
+  )
   const notifications = add(createNotifications(context))
   const people = add(createPeople(context, { delivery, notifications }))
   const circles = add(createCircles(context, { delivery, people, notifications, forwarder: createForwarder(context, p2p.host) }))
@@ -74,8 +79,9 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
     ...notifications.handlers,
     ...delivery.handlers,
     ...p2p.handlers,
+    ...tunnel.handlers,
   }
   core.content.exporters.push(socialExport(handlers, feed))
   core.content.exporters.push(messages.exporter)
-  return { hooks, handlers, tokens, p2p, delivery }
+  return { hooks, handlers, tokens, p2p, tunnel, delivery }
 }

@@ -4,6 +4,7 @@
  */
 import { z } from 'zod'
 import { openSqliteStorage } from '../adapters/storage-sqlite/storage.ts'
+import type { ProxySettings } from '../adapters/web/proxies.ts'
 import type { syncResponse } from '../contract/api/sync.ts'
 import { VivimError } from '../contract/errors.ts'
 import { eventTypes } from '../contract/events.ts'
@@ -32,6 +33,8 @@ import { migrations } from './migrations.ts'
 import { createWriter } from './workers/writer-core.ts'
 
 export interface JoinDeps extends Pick<AccountDeps, 'keychain' | 'clock' | 'random' | 'device'> {
+  /** Defaults to direct connections. */
+  proxies?: ProxySettings
   wait(milliseconds: number, signal: AbortSignal): Promise<void>
   /** Asks the user to confirm the fingerprint of the other node's CA, which the system does not trust. */
   agree(fingerprint: string): Promise<boolean>
@@ -84,7 +87,7 @@ export async function joinStore(
       await core.open(account)
     },
   }
-  await using peers = joinPeers(text)
+  await using peers = joinPeers(text, parts.proxies)
   const composed = { ...parts, peers, reader: storage, writer }
   const begun = await unfinishedJoin(composed)
   if (!begun && (await storage.get('SELECT id FROM account LIMIT 1', []))) return undefined

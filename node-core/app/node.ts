@@ -3,6 +3,7 @@
  * in `app/` and `bin/`.
  */
 
+import { createProxies } from '../adapters/web/proxies.ts'
 import type { Config } from '../config.ts'
 import { type Api, api } from '../contract/api/index.ts'
 import type { Did } from '../contract/ids.ts'
@@ -84,8 +85,10 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     const store = await openStore(config, options, closing)
     const { reader, writer, keyring, keysOf, accountOf, append, random, clock, after, pace, opened, first } = store
     const content = await createContent(store, closing)
-    const nodes = createNodes(store, content, closing)
-    const devices = await createDevices(store, content, nodes, () => address, closing)
+    const proxies = createProxies(config)
+    const tunnelUrl = (): string | undefined => features.tunnel.url()
+    const nodes = createNodes(store, content, closing, proxies)
+    const devices = await createDevices(store, content, nodes, () => address, closing, tunnelUrl)
     const renewal = createRenewal(store, nodes, devices, closing)
     await watchFormerDevices(store, closing)
     const { sessions, standing, instance, tls } = devices
@@ -110,7 +113,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       hooks: () => features.hooks,
     })
     const context = createFeatureContext(store, content, devices, metrics.registry, host)
-    const outbound = createOutbound(config, () => address, options.outbound)
+    const outbound = createOutbound(config, proxies, () => address, options.outbound)
     const features = await createFeatures(
       context,
       { store, content, nodes, devices, outbound, dispatch: () => dispatch },
@@ -134,7 +137,9 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         ...{ keychain: store.keychain, blobs: content.blobs, missing: store.missing, accountDeps: store.accountDeps },
         ...{ find: accountOf, started: store.started, integrity: store.integrity, version: config.version },
         address: () => address,
-        reach: isLoopback(config.host) && config.names.length === 0 && config.publicUrl === undefined ? 'machine' : 'network',
+        get reach() {
+          return isLoopback(config.host) && config.names.length === 0 && !config.publicUrl && !tunnelUrl() ? 'machine' : 'network'
+        },
         nodes: nodes.following.list,
         commandOptions: (did) => commandOptions(config, keyring.accounts.length + store.missing.length > 1 ? did : undefined),
         clockTrouble: nodes.clocks.troubleOf,
@@ -146,7 +151,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     const http = await createHttp({
       sessions: bearerTokens(sessions, features.tokens),
       ...{ dispatch, instance, accounts, clock, logger },
-      config: { ...config, ...(page ? { page } : {}) },
+      config: { ...config, tunnelUrl, ...(page ? { page } : {}) },
       ...(tls ? { tls } : {}),
       recordOf: devices.recordOf,
       rootOf: standing.rootOf,
@@ -161,6 +166,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     closing.push(() => http.close())
     nodes.setPeerHost(features.p2p.host)
     serveSync(features.p2p.host, http.acceptPeer)
+    features.tunnel.serveWith(http.acceptTunnel)
 
     await sweepStaged(reader, staging, opened, keysOf)
     for (const account of opened) await host.start(account)

@@ -1,5 +1,6 @@
 /** Wires up sync with the user's other nodes and devices. */
 
+import type { Proxies } from '../adapters/web/proxies.ts'
 import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import { listDevices } from '../features/devices/listing.ts'
@@ -27,7 +28,7 @@ import type { OpenedStore } from './store.ts'
 
 export type Nodes = ReturnType<typeof createNodes>
 
-export function createNodes(store: OpenedStore, { blobs, remake }: Content, closing: CleanupStack) {
+export function createNodes(store: OpenedStore, { blobs, remake }: Content, closing: CleanupStack, proxies: Proxies) {
   const { reader, writer, keysOf, accountOf, random, clock, write, accept, after, wakeups } = store
   const files = awaitedFiles({ reader, keysOf, writer })
   const filler = createBackfiller({ reader, keysOf, blobs, files, random, writer })
@@ -56,7 +57,7 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
     return found && (found.revoked ? 'revoked' : 'stands')
   }
   let peerHost: PeerHost | undefined
-  const peers = syncPeers(() => peerHost)
+  const peers = syncPeers(() => peerHost, proxies)
   const following = createReplication({
     ...{ reader, keysOf, clock, clocks, random, write, accept, filler, after },
     changed: wakeups.next,

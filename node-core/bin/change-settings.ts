@@ -3,14 +3,22 @@ import { makeFolder, replaceFile } from '../adapters/durable-file.ts'
 import { readSettings, type Settings, settings, settingsFile, validateSetting } from '../config.ts'
 import { VivimError } from '../contract/errors.ts'
 
+type Changes = Readonly<Partial<Record<keyof Settings, unknown>>>
+
+/** Changes run one at a time, so that none overwrites another. */
+let pending: Promise<unknown> = Promise.resolve()
+
 /**
  * Applies `changes` atomically. Other settings are not validated, so an invalid one can still be fixed. An undefined value
  * resets a setting to its default. Error: `bad-request`, naming the setting and the expected value.
  */
-export async function changeSettings(
-  dataDirectory: string,
-  changes: Readonly<Partial<Record<keyof Settings, unknown>>>,
-): Promise<void> {
+export function changeSettings(dataDirectory: string, changes: Changes): Promise<void> {
+  const done = pending.then(() => writeChanges(dataDirectory, changes))
+  pending = done.catch(() => {})
+  return done
+}
+
+async function writeChanges(dataDirectory: string, changes: Changes): Promise<void> {
   const kept = new Map(Object.entries(readSettings(dataDirectory)))
   for (const [key, value] of Object.entries(changes)) {
     const fault = value === undefined ? undefined : validateSetting(key, value)

@@ -31,6 +31,7 @@ import { addPublicRoutes } from './public.ts'
 import { rateLimits } from './rate-limit.ts'
 import { addRoutes } from './routes.ts'
 import { newSetupServer } from './setup-page.ts'
+import { createTunnelListener, type TunnelListener } from './tunnel-listener.ts'
 import { unmatchedRouteHandler } from './unmatched-route.ts'
 
 export interface HttpConfig {
@@ -41,6 +42,8 @@ export interface HttpConfig {
   readonly names: readonly string[]
   /** The origin under which others reach the node: `https://vivim.example.org`. */
   readonly publicUrl?: string | undefined
+  /** The tunnel's origin, while one is turned on. */
+  readonly tunnelUrl?: () => string | undefined
   /** Addresses and ranges of proxies whose `X-Forwarded-*` headers are trusted. */
   readonly trustedProxies?: readonly string[]
   readonly metricsToken?: string | undefined
@@ -96,6 +99,8 @@ export interface Http extends AsyncDisposable {
   listenLocal(address: string): Promise<void>
   /** Serves the sync routes on a libp2p stream. */
   acceptPeer(socket: Duplex): void
+  /** Serves a tunnelled connection, which gets none of loopback's privileges. */
+  readonly acceptTunnel: TunnelListener['accept']
   /** Stops accepting requests, ends streams and gives other requests `grace` milliseconds to finish. */
   close(grace?: number): Promise<void>
 }
@@ -255,7 +260,8 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
   })
   await app.ready()
 
-  const servers: (Server | SecureServer)[] = []
+  const tunnel = createTunnelListener(() => web, config.tunnelUrl, stopping.signal)
+  const servers: (Server | SecureServer)[] = [tunnel.server]
   let peerServer: Server | undefined
   const ports: NetServer[] = []
   const close = async (grace = 2000) => {
@@ -307,6 +313,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
       const here = isEveryAddress(config.host) || isLoopbackAddress(config.host)
       return { url: `${secure && !here ? 'https' : 'http'}://${hosts.own}`, port }
     },
+    acceptTunnel: tunnel.accept,
     acceptPeer(socket) {
       if (stopping.signal.aborted) return void socket.destroy()
       if (!peerServer) {

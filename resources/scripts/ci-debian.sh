@@ -12,7 +12,7 @@ command -v google-chrome >/dev/null || ! grep -qx 'ID=debian' /etc/os-release ||
 packages="$packages xauth webkit2gtk-driver android-boringssl"
 command -v firefox >/dev/null || ! grep -qx 'ID=debian' /etc/os-release || packages="$packages firefox-esr"
 # A real ActivityPub server, and a DNS server.
-packages="$packages snac2 dnsmasq-base"
+packages="$packages snac2 dnsmasq-base curl openssl"
 # NAT routers and STUN for the peer-to-peer tests.
 packages="$packages nftables coturn"
 # Tunnel providers, a test certificate authority and an HTTP/3 client.

@@ -1,6 +1,7 @@
 /** An initial sync over a libp2p stream, beside the same sync over HTTP. */
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { createProxies } from '../../node-core/adapters/web/proxies.ts'
 import { syncPeers } from '../../node-core/app/peer-sync.ts'
 import { syncOnce, unknownPeer } from '../../node-core/features/sync/outbound.ts'
 import { syncPeer } from '../../node-core/features/sync/peer.ts'
@@ -17,7 +18,7 @@ const folder = await runFolder('peer-sync')
 try {
   await using source = await startSource(join(folder, 'source'), size, seed)
   await using own = await barePeer()
-  const peers = syncPeers(() => ({ peer: async () => own, current: () => own }))
+  const peers = syncPeers(() => ({ peer: async () => own, current: () => own }), createProxies({ torOnly: false }))
   let stores = 0
   const run = (url: string) => async () => {
     await using node = await openSyncing(source, join(folder, `node-${stores++}`))

@@ -2,6 +2,7 @@
 
 import type { ChildProcess } from 'node:child_process'
 import { execFile } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -47,6 +48,7 @@ export async function nodeOn(host: Host, handle: string, args: readonly string[]
     peer: async (id: string) => (await call('network.peers', {})).items.find((peer) => peer.id === id),
     output: () => serving.output(),
     stop: () => serving.stop(),
+    kill: () => serving.kill(),
     async start(): Promise<void> {
       serving = await machine.serve(args)
     },
@@ -61,10 +63,15 @@ export async function nodeOn(host: Host, handle: string, args: readonly string[]
 /** Runs `vivim serve --role relay`. `address` is its IPv4 TCP address. */
 export async function relayOn(host: Host, args: readonly string[] = []) {
   const machine = await newMachine({ place: host.place, bare: true })
-  const child = machine.start(['serve', '--role', 'relay', '--port', '0', '--json', ...args], { passphraseFile: null })
-  const { addresses }: { addresses: string[] } = JSON.parse(await printed(child, /^\{"url".*\}$/m))
+  let child: ChildProcess
+  function start(): Promise<string> {
+    child = machine.start(['serve', '--role', 'relay', '--port', '0', '--json', ...args], { passphraseFile: null })
+    return printed(child, /^\{"url".*\}$/m)
+  }
+  const stop = async (): Promise<unknown> => child.kill() && (await once(child, 'exit'))
+  const { addresses }: { addresses: string[] } = JSON.parse(await start())
   const address = addresses.find((one) => /^\/ip4\/.*\/tcp\/\d+\/p2p/.test(one)) ?? ''
-  return { machine, address, addresses, [Symbol.asyncDispose]: machine[Symbol.asyncDispose] }
+  return { machine, address, addresses, start, stop, [Symbol.asyncDispose]: machine[Symbol.asyncDispose] }
 }
 
 /** Runs coturn as a STUN server on port 3478. */

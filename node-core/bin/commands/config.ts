@@ -87,7 +87,11 @@ function keyOf(name: string): Key {
 }
 
 const textOf = (value: unknown): string =>
-  value === undefined ? '' : Array.isArray(value) ? value.map((one) => oneLine(String(one))).join(',') : oneLine(String(value))
+  value === undefined
+    ? ''
+    : Array.isArray(value)
+      ? value.map((one) => oneLine(String(one))).join(',')
+      : oneLine(typeof value === 'object' ? JSON.stringify(value) : String(value))
 
 async function piped(input: NodeJS.ReadableStream): Promise<string> {
   const chunks: Buffer[] = []

@@ -76,7 +76,10 @@ async function quickCheck(context: Context, node: NodeClient): Promise<ExitCode>
     { ok: free > minFreeBytes, what: `${bytes(free)} are free on its disk.`, remedy: 'Free up space before the next import.' },
     { ok: true, what: `The keys are stored in: ${status.keychain}.` },
     { ok: true, what: node.remote ? 'The node is running.' : 'The node is not running; “vivim serve” starts it.' },
-    ...(node.remote ? await checkReachability(node, status.instance, signal) : []),
+    // The check connects directly, which Tor-only mode forbids.
+    ...(node.remote && !(await node.call('network.status', {}, signal)).torOnly
+      ? await checkReachability(node, status.instance, signal)
+      : []),
     ...status.warnings.map(({ text }) => ({ ok: false, what: oneLine(text) })),
   ]
   if (terminal.json) terminal.printJson({ findings })

@@ -33,6 +33,7 @@ import { showCommand } from './show.ts'
 import { statusCommand } from './status.ts'
 import { tlsCommands } from './tls.ts'
 import { tokenCommands } from './tokens.ts'
+import { tunnelCommands } from './tunnel.ts'
 import { watchCommands } from './watch.ts'
 
 export const commands: readonly Command[] = [
@@ -63,6 +64,7 @@ export const commands: readonly Command[] = [
   ...deviceCommands,
   ...nodeCommands,
   peersCommand,
+  ...tunnelCommands,
   ...deliveryCommands,
   ...domainCommands,
   ...tokenCommands,

@@ -134,6 +134,7 @@ async function join(context: Context, request: Request, generate: boolean) {
       request,
       {
         keychain,
+        proxies: config,
         clock,
         random,
         device: { name: config.deviceName, kind: config.deviceKind },

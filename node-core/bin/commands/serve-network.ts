@@ -22,6 +22,8 @@ export const networkOptions = {
   'bootstrap': repeatable('bootstrap', 'MULTIADDR', 'a peer to stay connected to'),
   'relay': repeatable('relays', 'MULTIADDR', 'a relay through which this node is reached'),
   'relay-allow': repeatable('relayAllow', 'PEER', 'as a relay: serves only these peer ids'),
+  'tor-only': { type: 'boolean', summary: 'sends all traffic through Tor, and none without it' },
+  'ingress-domain': option('ingressDomain', 'DOMAIN', 'as a relay: gives members addresses under this domain'),
   'stun-port': option('stunPort', 'N', 'as a relay: the port of coturn on this host'),
   'origin': option('edgeOrigin', 'URL', 'as an edge: the node whose public posts it serves'),
 } as const satisfies Options
@@ -36,6 +38,8 @@ export function networkOverrides(values: Values<typeof networkOptions>): Setting
     bootstrap: given(values.bootstrap),
     relays: given(values.relay),
     relayAllow: given(values['relay-allow']),
+    torOnly: values['tor-only'] || undefined,
+    ingressDomain: values['ingress-domain'],
     stunPort: values['stun-port'],
     edgeOrigin: values.origin,
   }

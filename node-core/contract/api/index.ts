@@ -30,6 +30,7 @@ import { store } from './store.ts'
 import { sync } from './sync.ts'
 import { syncStream } from './sync-stream.ts'
 import { assistant, tokens } from './tokens.ts'
+import { tunnel } from './tunnel.ts'
 import { watching } from './watching.ts'
 
 export const api = {
@@ -41,6 +42,7 @@ export const api = {
   ...pairings,
   ...nodes,
   ...network,
+  ...tunnel,
   ...conversations,
   ...snippets,
   ...notes,

@@ -4,6 +4,7 @@ import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { isOverlayHost } from '../../contract/tunnel.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import { type HttpClient, isLoopbackHost, type TxtLookup } from '../../ports/web.ts'
 import { type Card, cardInInvite, INVITE_PREFIX, MAX_CARD_BYTES, verifyCard } from './card.ts'
@@ -28,7 +29,8 @@ export function parseAddress(text: string, allowLoopback: boolean): { name: stri
   const origin = host ? URL.parse(`https://${host}`) : null
   if (!origin || !/[.:]|^localhost$/.test(origin.hostname))
     throw new VivimError('bad-request', 'Expected handle@host, a DID or an invite link.')
-  return { name, origin: allowLoopback && isLoopbackHost(origin.hostname) ? new URL(`http://${host}`) : origin }
+  const isPlain = isOverlayHost(origin.hostname) || (allowLoopback && isLoopbackHost(origin.hostname))
+  return { name, origin: isPlain ? new URL(`http://${host}`) : origin }
 }
 
 export const webFingerUrl = (origin: URL, name: string): string =>
