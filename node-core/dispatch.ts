@@ -116,16 +116,31 @@ function callOf(method: Method, caller: Caller, requestContext: RequestContext):
   if (!account && method.callers !== 'open' && method.scope !== 'node') {
     throw new VivimError('bad-request', 'There is no account on this node yet; make one first.')
   }
-  return {
-    caller: caller.kind,
-    account,
-    session: caller.kind === 'session' ? caller.session : undefined,
-    device: caller.kind === 'session' ? caller.device : undefined,
-    capabilities: caller.kind === 'session' ? caller.capabilities : caller.kind === 'local' ? everyCapability : [],
-    get signal() {
-      return requestContext.signal
-    },
-    body: requestContext.body,
+  return new HandlerCall(caller, account, requestContext)
+}
+
+/** A class, because a getter in an object literal lives in V8's old generation and would keep each request alive there. */
+class HandlerCall {
+  readonly caller: Caller['kind']
+  readonly account: Did | undefined
+  readonly session: SessionId | undefined
+  readonly device: Did | undefined
+  readonly capabilities: readonly Capability[]
+  readonly body: RequestContext['body']
+  readonly #context: RequestContext
+
+  constructor(caller: Caller, account: Did | undefined, context: RequestContext) {
+    this.caller = caller.kind
+    this.account = account
+    this.session = caller.kind === 'session' ? caller.session : undefined
+    this.device = caller.kind === 'session' ? caller.device : undefined
+    this.capabilities = caller.kind === 'session' ? caller.capabilities : caller.kind === 'local' ? everyCapability : []
+    this.body = context.body
+    this.#context = context
+  }
+
+  get signal(): AbortSignal {
+    return this.#context.signal
   }
 }
 
