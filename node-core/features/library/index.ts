@@ -21,8 +21,8 @@ export {
   type NoteState,
   noteName,
   openNote,
-  revisionOf,
   rewrite,
+  textAndRevision,
   textAt,
   textIn,
 } from './store/notes.ts'

@@ -65,3 +65,33 @@ describe('a note under an id of its writer’s choice', () => {
     }
   })
 })
+
+describe('notes written at the same time', () => {
+  it('share events, and are listed, found, changed and erased one by one', async () => {
+    await using store = await testStore()
+    const count = async (sql: string) => (await store.reader.get<{ n: number }>(`SELECT count(*) AS n FROM ${sql}`))?.n ?? 0
+    const listed = async () => (await store.call('notes.list', {})).items.map(({ text }) => text).sort()
+    const texts = ['ash', 'birch', 'cedar', 'douglas 🌲']
+    expect(await listed()).toEqual([])
+    const [, birch, cedar] = await Promise.all(texts.map((text) => store.call('notes.create', { text })))
+    if (!birch || !cedar) throw new Error('The notes are missing.')
+    expect(await count("event WHERE type = 'library.note-written'")).toBe(2)
+    expect(await listed()).toEqual(texts)
+
+    await store.call('notes.update', { note: cedar.id, text: 'cedar tree' })
+    await store.call('notes.update', { note: cedar.id, text: 'red cedar', revision: cedar.revision })
+    await store.call('notes.delete', { note: birch.id })
+    expect(await listed()).toEqual(['ash', 'douglas 🌲', 'red cedar tree'])
+    expect(await count('chunk WHERE sealed IS NULL')).toBe(1)
+    const found = await store.call('search.find', { q: 'birch OR douglas' })
+    expect(found.items.map(({ snippet }) => snippet.text)).toEqual(['douglas 🌲'])
+  })
+
+  it('fail alone', async () => {
+    await using store = await testStore()
+    await store.writer.write([{ sql: 'UPDATE account SET quota = 10000' }])
+    const large = Buffer.from(store.random(30_000)).toString('base64')
+    const results = await Promise.allSettled(['ash', large, 'cedar'].map((text) => store.call('notes.create', { text })))
+    expect(results).toMatchObject([{ status: 'fulfilled' }, { reason: { code: 'quota-exceeded' } }, { status: 'fulfilled' }])
+  })
+})

@@ -1,4 +1,5 @@
 /** Handlers for `contract/api/notes.ts`. */
+import { hash } from 'node:crypto'
 import type { notes } from '../../contract/api/notes.ts'
 import { MAX_TAG_LENGTH } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -14,33 +15,31 @@ import {
   foldedTag,
   noteName,
   openNote,
-  revisionOf,
   rewrite,
   type TagRow,
   taggingOf,
   taggingsIn,
   taggingsNamed,
   textAt,
-  textIn,
 } from '../library/index.ts'
+import { groupNoteWrites } from './group-writes.ts'
 import { idOf, partsOf, type TargetId } from './targets.ts'
 import { editUnit } from './unit-edits.ts'
+import { createNoteLists, type NoteRow, noteView } from './views.ts'
 
 export interface NoteHandlerDeps {
   library: Library
   accountOf(did: Did): AccountRef
   append(account: number, changes: readonly Change[]): Promise<unknown>
   random: RandomBytes
-}
-interface NoteRow {
-  name: Uint8Array
-  created: number
-  updated: number
-  sealed: Uint8Array
+  /** Increases with every commit. Used to invalidate caches. */
+  generation(): number
 }
 
-export function noteHandlers({ library, accountOf, append, random }: NoteHandlerDeps): Handlers<typeof notes> {
+export function noteHandlers({ library, accountOf, append, random, generation }: NoteHandlerDeps): Handlers<typeof notes> {
   const { reader, keysOf } = library
+  const lists = createNoteLists(keysOf, generation)
+  const write = groupNoteWrites(append)
 
   /** Parses a target and checks that it exists. Error: `not-found`. */
   const targetOf = async (account: AccountRef, id: TargetId): Promise<{ target: EventTarget; local: number }> => {
@@ -55,18 +54,7 @@ export function noteHandlers({ library, accountOf, append, random }: NoteHandler
     if (!entry || (index !== undefined && index >= entry.units)) throw new VivimError('not-found')
     return { target: { ...whole, message: key, ...(index !== undefined ? { unit: index } : {}) }, local }
   }
-  const view = (account: AccountRef, row: NoteRow) => {
-    const { id, target, update, edits } = openNote(account.id, keysOf(account.id), row.name, row.sealed)
-    return {
-      id: toBase32(id) as NoteId,
-      target: target && idOf(target),
-      text: textIn(update),
-      revision: Buffer.from(revisionOf(update)).toString('base64url'),
-      created: row.created,
-      updated: row.updated,
-      ...(edits && { edits }),
-    }
-  }
+  const view = (account: AccountRef, row: NoteRow) => noteView(account.id, keysOf(account.id), row)
   const find = (account: AccountRef, note: NoteId): Promise<NoteRow> =>
     named(account, noteName(keysOf(account.id), fromBase32(note)))
   const named = async (account: AccountRef, name: Uint8Array): Promise<NoteRow> => {
@@ -115,17 +103,15 @@ export function noteHandlers({ library, accountOf, append, random }: NoteHandler
     async 'notes.list'({ target, alone, cursor, limit }, { account: did }) {
       const account = accountOf(did)
       const offset = offsetIn(cursor)
-      if (!target) {
-        const rows = await reader.all<NoteRow>(
-          `SELECT name, created, updated, sealed FROM note WHERE account = ? AND deleted = 0${alone ? ' AND conversation = 0' : ''}
-            ORDER BY updated DESC, name LIMIT ? OFFSET ?`,
-          [account.id, limit + 1, offset],
-        )
-        return {
-          items: rows.slice(0, limit).map((row) => view(account, row)),
-          next: rows.length > limit ? cursorFor(offset + limit) : null,
-        }
-      }
+      if (!target)
+        return lists.page(account.id, `${alone}/${offset}/${limit}`, async () => {
+          const rows = await reader.all<NoteRow>(
+            `SELECT name, created, updated, sealed FROM note WHERE account = ? AND deleted = 0${alone ? ' AND conversation = 0' : ''}
+              ORDER BY updated DESC, name LIMIT ? OFFSET ?`,
+            [account.id, limit + 1, offset],
+          )
+          return { rows: rows.slice(0, limit), next: rows.length > limit ? cursorFor(offset + limit) : null }
+        })
       const { local } = await targetOf(account, target)
       const rows = await reader.all<NoteRow>(
         'SELECT name, created, updated, sealed FROM note WHERE account = ? AND conversation = ? AND deleted = 0 ORDER BY updated DESC, name',
@@ -151,9 +137,10 @@ export function noteHandlers({ library, accountOf, append, random }: NoteHandler
         if (known) return view(account, known)
       }
       const on = target ? (await targetOf(account, target)).target : null
-      await append(account.id, [
-        { type: 'library.note-written', parts: initialNoteUpdates(id, text).map((update) => ({ note, target: on, update })) },
-      ])
+      await write(
+        account.id,
+        initialNoteUpdates(id, text, sha256).map((update) => ({ note, target: on, update })),
+      )
       return view(account, await find(account, id))
     },
     async 'units.edit'({ unit, text }, { account: did }) {
@@ -203,6 +190,7 @@ export function noteHandlers({ library, accountOf, append, random }: NoteHandler
   }
 }
 
+const sha256 = (text: string): Uint8Array => hash('sha256', text, 'buffer')
 const tagView = (row: TagRow) => ({ target: idOf(row.target), tag: row.tag, time: row.time })
 
 const cursorFor = (offset: number): Cursor => Buffer.from(`o${offset}`).toString('base64url') as Cursor

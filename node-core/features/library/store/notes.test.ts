@@ -1,12 +1,15 @@
+import { hash } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import * as Y from 'yjs'
 import { doorOf, outboundOf } from '../../../../tests/kit/in-step.ts'
 import { secondNode } from '../../../../tests/kit/second-node.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
 import { verifyLog } from '../../../log/verify.ts'
+import { initialTextUpdate } from '../../../text/initial-update.ts'
 import { compactNotes, eraseLateNoteWrites } from '../../notes/compaction.ts'
 import { syncOnce, unknownPeer } from '../../sync/outbound.ts'
-import { mergeUpdates, rewrite, textIn } from './notes.ts'
+import { mergeUpdates, rewrite, textAndRevision, textIn } from './notes.ts'
 
 const signal = new AbortController().signal
 const meet = (one: TestStore, other: TestStore) => syncOnce(outboundOf(one, doorOf(other)), unknownPeer(), signal)
@@ -194,4 +197,10 @@ describe('a revision', () => {
       note = await store.call('notes.update', { note: note.id, text: `${n}`, revision: note.revision })
     expect(note.text).toBe('199')
   })
+})
+
+it.each(['plain', '\ufeff語 🙂', 'x'.repeat(300)])('gives an unedited note the revision that Yjs would (%#)', (text) => {
+  const update = initialTextUpdate(0xfedcba98, text)
+  const revision = Buffer.concat([hash('sha256', text, 'buffer').subarray(0, 8), Y.encodeStateVectorFromUpdate(update)])
+  expect(textAndRevision(update)).toEqual({ text, revision })
 })

@@ -1,10 +1,12 @@
 /** Pure functions on notes. A note is a Yjs document with one text, `note`, so edits from several devices merge. */
 import { hash } from 'node:crypto'
-import { decode, encode } from '@ipld/dag-cbor'
 import * as Y from 'yjs'
 import type { EventTarget } from '../../../contract/events.ts'
 import { pack, unpack } from '../../../log/chunk.ts'
+import { encode } from '../../../log/dag-cbor.ts'
+import { decode } from '../../../log/dag-cbor-read.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
+import { encodeVarUint } from '../../../text/bytes.ts'
 import { differences } from '../../../text/diff.ts'
 import { initialTextUpdate } from '../../../text/initial-update.ts'
 import { NO_COUNT_LIMITS, splitTextUpdate } from '../../../text/split.ts'
@@ -41,8 +43,8 @@ export const editBase = (id: Uint8Array, original: string): Uint8Array =>
 
 /** The text of a document's state. */
 export function textIn(update: Uint8Array): string {
-  const plain = plainText(update)
-  if (plain !== undefined) return plain
+  const plain = uneditedNote(update)
+  if (plain) return plain.utf8.toString()
   const doc = docOf(update)
   try {
     return doc.getText(TEXT).toString()
@@ -51,14 +53,18 @@ export function textIn(update: Uint8Array): string {
   }
 }
 /** Fast path that reads a never-edited note without building a Y.Doc. Undefined for other notes. */
-function plainText(update: Uint8Array): string | undefined {
+function uneditedNote(update: Uint8Array): { utf8: Buffer; vector: Uint8Array } | undefined {
   const { clients, deletions } = readUpdate(update, NO_COUNT_LIMITS)
-  const [struct, more] = clients.length === 1 && deletions.length === 0 ? (clients[0]?.structs ?? []) : []
-  if (!struct || more || struct.kind !== 'text' || struct.clock !== 0) return undefined
+  const only = clients.length === 1 && deletions.length === 0 ? clients[0] : undefined
+  const [struct, more] = only?.structs ?? []
+  if (!only || !struct || more || struct.kind !== 'text' || struct.clock !== 0) return undefined
   // Skip the varint length prefix.
   let from = struct.content
   while ((update[from] ?? 0) > 127) from++
-  return Buffer.from(update.buffer, update.byteOffset, struct.to).toString('utf8', from + 1)
+  return {
+    utf8: Buffer.from(update.buffer, update.byteOffset + from + 1, struct.to - from - 1),
+    vector: Uint8Array.of(1, ...encodeVarUint(only.client), ...encodeVarUint(struct.length)),
+  }
 }
 /** Merges two states. Commutative. */
 export const mergeUpdates = (a: Uint8Array, b: Uint8Array): Uint8Array => Y.mergeUpdates([a, b])
@@ -76,12 +82,14 @@ export function garbageCollect(update: Uint8Array): Uint8Array {
 /** A revision has HASH bytes of text hash and up to VECTOR bytes of state vector. Longer vectors are omitted. */
 const HASH = 8
 const VECTOR = 600
-const hashOf = (text: string): Uint8Array => hash('sha256', text, 'buffer').subarray(0, HASH)
+const hashOf = (text: string | Uint8Array): Uint8Array => hash('sha256', text, 'buffer').subarray(0, HASH)
 
-/** A token for the state a client has read: the text hash followed by the state vector. */
-export function revisionOf(update: Uint8Array): Uint8Array {
-  const vector = Y.encodeStateVectorFromUpdate(update)
-  return Buffer.concat([hashOf(textIn(update)), vector.length > VECTOR ? new Uint8Array(0) : vector])
+/** A note's text, and a token for that state: the text hash followed by the state vector. */
+export function textAndRevision(update: Uint8Array): { text: string; revision: Buffer } {
+  const plain = uneditedNote(update)
+  const text = plain ? plain.utf8.toString() : textIn(update)
+  const vector = plain?.vector ?? Y.encodeStateVectorFromUpdate(update)
+  return { text, revision: Buffer.concat([hashOf(plain?.utf8 ?? text), vector.length > VECTOR ? new Uint8Array(0) : vector]) }
 }
 
 /** The text at a revision. Undefined if the revision belongs to another note or cannot be reconstructed. */
