@@ -115,11 +115,17 @@ export const emptyState = (id: Uint8Array, source: Source, key: string): Convers
 export const carryOverEdits = (state: ConversationState, before: ConversationState | undefined): ConversationState =>
   before ? { ...state, edits: before.edits, nextOrdinal: before.nextOrdinal } : state
 
-/** Merges a contribution into `state` in place. `stampOf` returns the stamps of earlier contributions. */
+const positionsIn = ({ entries }: ConversationState): Map<string, number> => new Map(entries.map((entry, at) => [entry.id, at]))
+
+/**
+ * Merges a contribution into `state` in place. `stampOf` returns the stamps of earlier contributions. `places` maps entry ids
+ * to positions, and is kept up to date for the next call.
+ */
 export function mergeContribution(
   state: ConversationState,
   contribution: Contribution,
   stampOf: (n: number) => Stamp,
+  places = positionsIn(state),
 ): MergeResult {
   const { n, stamp } = contribution
   const result: MergeResult = { changed: [], dead: [], added: 0, fields: [], pointers: [] }
@@ -133,7 +139,6 @@ export function mergeContribution(
     state.blobs[pointer] = blob
     result.pointers.push(pointer)
   }
-  const places = new Map(state.entries.map((entry, at) => [entry.id, at]))
   for (const incoming of contribution.entries) {
     const at = places.get(incoming.id)
     const known = at === undefined ? undefined : state.entries[at]
@@ -144,15 +149,15 @@ export function mergeContribution(
       if (later < 0 || (later === 0 && (known.contribution === n || incoming.hash <= known.hash))) continue
       if (known.hash === incoming.hash) {
         // Same content with a later stamp: adopt the stamp to outrank versions in between.
-        state.entries[at] = { ...incoming, contribution: n, ordinal: known.ordinal }
+        state.entries[at] = placed(incoming, n, known.ordinal)
         continue
       }
       result.dead.push(known.ordinal)
-      const entry = { ...incoming, contribution: n, ordinal: state.nextOrdinal++ }
+      const entry = placed(incoming, n, state.nextOrdinal++)
       state.entries[at] = entry
       result.changed.push(entry)
     } else {
-      const entry = { ...incoming, contribution: n, ordinal: state.nextOrdinal++ }
+      const entry = placed(incoming, n, state.nextOrdinal++)
       places.set(entry.id, state.entries.length)
       state.entries.push(entry)
       result.changed.push(entry)
@@ -160,6 +165,12 @@ export function mergeContribution(
     }
   }
   return result
+}
+
+/** Lists the fields, because a spread copy takes about twice the memory. */
+function placed(entry: IncomingEntry, contribution: number, ordinal: number): TreeEntry {
+  const { id, parent, role, time, updated, hash, index, units, order, model, hidden, folded } = entry
+  return { id, parent, role, time, updated, hash, index, units, order, model, hidden, folded, contribution, ordinal }
 }
 
 /** Merges several contributions. Returns the surviving changed entries and whether visible content changed. */
@@ -172,8 +183,9 @@ export function mergeAll(
   const dead: number[] = []
   let added = 0
   let changes = false
+  const places = positionsIn(state)
   for (const one of contributions) {
-    const result = mergeContribution(state, one, stampOf)
+    const result = mergeContribution(state, one, stampOf, places)
     changed.push(...result.changed)
     dead.push(...result.dead)
     added += result.added

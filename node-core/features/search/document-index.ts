@@ -12,9 +12,31 @@ export interface DocumentBatches {
   finish(): PreparedDocuments | undefined
 }
 
+/** A larger batch becomes several segments, because building one takes about four bytes of memory per character. */
+const SEGMENT_CHARACTERS = 4 * 1024 * 1024
+
 /** `characters` is the expected text length per batch. */
-export const documentBatches = (sealer: Sealer, random: RandomBytes, account: number, characters: number): DocumentBatches =>
-  createIndexer(sealer, random, account, characters) as unknown as DocumentBatches
+export function documentBatches(sealer: Sealer, random: RandomBytes, account: number, characters: number): DocumentBatches {
+  const indexer = createIndexer(sealer, random, account, characters)
+  const segments: PreparedSegment[] = []
+  let added = 0
+  function closeSegment(): void {
+    const segment = indexer.finish()
+    if (segment) segments.push(segment)
+    added = 0
+  }
+  return {
+    add(document) {
+      indexer.add(document)
+      added += document.text.length
+      if (added >= SEGMENT_CHARACTERS) closeSegment()
+    },
+    finish() {
+      closeSegment()
+      return segments.length > 0 ? (segments.splice(0) as unknown as PreparedDocuments) : undefined
+    },
+  }
+}
 
 export function documentIndex(searchSealer: (account: number) => Sealer, random: RandomBytes): Documents {
   return {
@@ -22,7 +44,9 @@ export function documentIndex(searchSealer: (account: number) => Sealer, random:
       if (documents.length > 0)
         await insertSegment(tx, account, prepareSegment(documents, searchSealer(account), random, account))
     },
-    insert: (tx, account, prepared) => insertSegment(tx, account, prepared as unknown as PreparedSegment),
+    async insert(tx, account, prepared) {
+      for (const segment of prepared as unknown as PreparedSegment[]) await insertSegment(tx, account, segment)
+    },
     remove: deleteDocuments,
     clear: clearAccount,
   }

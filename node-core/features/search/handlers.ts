@@ -1,4 +1,5 @@
 /** Handler for `contract/api/search.ts`. */
+import { setImmediate } from 'node:timers/promises'
 import type { search } from '../../contract/api/search.ts'
 import { roles } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -23,6 +24,9 @@ type Input = InputOf<(typeof search)['search.find']>
 
 /** Characters of a message scanned for a snippet. */
 const SNIPPET_FROM = 200_000
+/** Characters of hits to process before yielding to the event loop. Loading a hit counts as `HIT_COST` more. */
+const TEXT_PER_TURN = 150_000
+const HIT_COST = 5000
 
 export function searchHandlers({ indexOf, texts, accountOf }: SearchHandlerDeps): Handlers<typeof search> {
   return {
@@ -50,10 +54,18 @@ export function searchHandlers({ indexOf, texts, accountOf }: SearchHandlerDeps)
       const result = fallback ? await index.search(fallback, { ...options, nearest: true }, signal) : exact
       const ranked = [...tagged.filter((hit) => !options.after || byRank(options.after, hit) < 0), ...result.hits].sort(byRank)
       const hits = ranked.slice(0, limit)
-      const found = await Promise.all(hits.map(async (hit) => ({ hit, document: await texts.document(account, hit) })))
+      const items: ReturnType<typeof hitView>[] = []
+      let work = 0
+      // One at a time, so that hits in the same conversation share its decrypted tree.
+      for (const hit of hits) {
+        const document = await texts.document(account, hit)
+        if (document) items.push(hitView(document, fallback ?? query, hit.score))
+        work += HIT_COST + (document?.text.length ?? 0)
+        if (work > TEXT_PER_TURN) work = await setImmediate(0)
+      }
       const last = hits.at(-1)
       return {
-        items: found.flatMap(({ hit, document }) => (document ? [hitView(document, fallback ?? query, hit.score)] : [])),
+        items,
         next: (result.more || ranked.length > limit) && last ? cursorOf(last) : null,
         total: result.estimatedTotal + tagged.length,
         ...(fallback && result.estimatedTotal > 0 && { nearest: true as const }),

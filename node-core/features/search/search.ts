@@ -38,8 +38,8 @@ export interface SearchResult {
 
 /** Words in fewer documents than this also get fuzzy matches. */
 const fewDocuments = 3
-/** Yield to the event loop after a segment with more documents than this. */
-const largeSegment = 50_000
+/** Matches to process before yielding to the event loop. */
+const matchesPerTurn = 20_000
 /** Maximum attempts when merges remove segments during a search. */
 const attempts = 8
 
@@ -76,24 +76,27 @@ async function searchOnce(set: SegmentSet, query: Query, options: SearchOptions,
   signal?.throwIfAborted()
   if (query.required.length === 0) return { hits: [], more: false, estimatedTotal: 0 }
   const { nearest = false } = options
+  const pace = pacer(signal)
   const segments = await set.current()
   const required = await Promise.all(query.required.map((clause) => resolve(segments, clause)))
   const excluded = await Promise.all(query.excluded.map((clause) => resolve([], clause)))
   const matching = required.map(() => ({ clause: 0, exact: 0 }))
   const found: { segment: OpenSegment; candidates: Candidates }[] = []
   for (const segment of segments) {
-    const matches = await matchAll(segment, required, matching, nearest)
+    const matches = await matchAll(segment, required, matching, nearest, pace)
     if (matches) {
       const candidates = nearest ? anyOf(matches, segment.header.documents) : allOf(matches)
       if (candidates.count > 0) {
         const out: Matches[] = []
-        for (const clause of excluded) out.push(await match(segment, clause))
+        for (const clause of excluded) {
+          out.push(await match(segment, clause))
+          await pace(out.at(-1)!.count)
+        }
         removeExcluded(candidates, await set.deleted(segment), out)
         if (hasFilters(options)) await applyFilter(segment, candidates, options)
         if (candidates.count > 0) found.push({ segment, candidates })
       }
     }
-    if (segment.header.documents > largeSegment) await yieldToEventLoop(signal)
   }
   const documents = segments.reduce((sum, { header: facts }) => sum + facts.documents, 0)
   const words = segments.reduce((sum, { header: facts }) => sum + facts.words, 0)
@@ -104,7 +107,7 @@ async function searchOnce(set: SegmentSet, query: Query, options: SearchOptions,
   const norms = lengthNorms(words / Math.max(1, documents))
   const scoresOf = (segment: OpenSegment, candidates: Candidates) =>
     options.order === 'newest' ? times(segment, candidates) : relevance(segment, candidates, rarities, norms, nearest)
-  const hits = await bestOf(found, scoresOf, options, signal)
+  const hits = await bestOf(found, scoresOf, options, pace)
   return {
     hits: hits.slice(0, options.limit),
     more: hits.length > options.limit,
@@ -117,7 +120,7 @@ async function bestOf(
   found: readonly { segment: OpenSegment; candidates: Candidates }[],
   scoresOf: (segment: OpenSegment, candidates: Candidates) => Promise<Float64Array>,
   { limit, after }: SearchOptions,
-  signal: AbortSignal | undefined,
+  pace: Pace,
 ): Promise<Hit[]> {
   let hits: Hit[] = []
   for (const { segment, candidates } of found) {
@@ -129,14 +132,22 @@ async function bestOf(
       hits.sort(byRank)
       hits.length = Math.min(hits.length, limit + 1)
     }
-    if (candidates.count > largeSegment) await yieldToEventLoop(signal)
+    await pace(candidates.count)
   }
   return hits
 }
 
-async function yieldToEventLoop(signal: AbortSignal | undefined): Promise<void> {
-  await setImmediate()
-  signal?.throwIfAborted()
+type Pace = (matches: number) => Promise<void> | undefined
+
+/** Counts one search's work across clauses and segments, and lets other requests run in between. */
+function pacer(signal: AbortSignal | undefined): Pace {
+  let work = 0
+  return (matches) => {
+    work += matches
+    if (work < matchesPerTurn) return undefined
+    work = 0
+    return setImmediate().then(() => signal?.throwIfAborted())
+  }
 }
 
 /**
@@ -148,6 +159,7 @@ async function matchAll(
   clauses: readonly ResolvedClause[],
   matching: { clause: number; exact: number }[],
   nearest: boolean,
+  pace: Pace,
 ): Promise<Matches[] | undefined> {
   const all: Matches[] = []
   let some = true
@@ -164,6 +176,8 @@ async function matchAll(
     if (found.exact) for (let i = 0; i < found.count; i++) if (found.exact[i]! > 0) figures.exact++
     if (found.count === 0 && !nearest) some = false
     all.push(found)
+    // A phrase reads the positions of its words even where it does not match.
+    await pace(clause.kind === 'phrase' ? segment.header.documents / 4 : found.count)
   }
   return some ? all : undefined
 }

@@ -299,3 +299,18 @@ describe('an import', () => {
     expect((await store.run(sourceOf({ 'conversations.json': many }))).report.warnings).toHaveLength(100)
   })
 })
+
+it('stores and finds every message of a conversation that fills several search segments', async () => {
+  await using store = await testStore()
+  const messages = Array.from({ length: 300 }, (_, n) => ({
+    ...{ id: `m${n}`, parent: n > 0 ? `m${n - 1}` : null, role: 'user' as const },
+    parts: [{ type: 'text' as const, text: `number${n} ${'padding '.repeat(2000)}` }],
+  }))
+  const given = { source: 'chatgpt' as const, key: 'long', messages }
+  await store.import([given])
+  expect(await store.reader.get('SELECT count(*) AS segments FROM search_segment')).toEqual({ segments: 2 })
+  const tree = await store.library.tree(await store.library.find(store.account, store.idOf(given)))
+  expect(await store.library.messages(tree, tree.entries)).toEqual(messages)
+  expect((await store.call('search.find', { q: 'padding' })).total).toBe(300)
+  expect((await store.call('search.find', { q: 'number299' })).items[0]?.snippet.text).toMatch(/^number299 /)
+})

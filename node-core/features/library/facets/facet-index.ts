@@ -40,6 +40,9 @@ export function createFacetIndex(reader: Reader, keysOf: KeysOf): FacetIndex {
     const index = (await before) ?? { changed: -1, names: { model: new Map(), project: new Map(), tag: new Map() } }
     const keys = keysOf(account)
     const first = index.changed < 0
+    // Most calls find no change, and this check is much cheaper than opening an iterator.
+    if (!first && !(await reader.get('SELECT 1 FROM facet WHERE account = ? AND changed > ? LIMIT 1', [account, index.changed])))
+      return index
     let opened = 0
     for await (const row of reader.iterate<Row>(
       'SELECT conversation, changed, imported, own FROM facet WHERE account = ? AND changed > ? ORDER BY changed',

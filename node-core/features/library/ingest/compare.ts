@@ -45,7 +45,8 @@ export function coversContribution(encoded: EncodedConversation, { stamp, fields
 export function mergeIntoEmpty(contributions: readonly Contribution[], like: ConversationState): ConversationState {
   const state = emptyState(like.id, like.source, like.key)
   const stamps = new Map(contributions.map(({ n, stamp }): [number, Stamp] => [n, stamp]))
-  for (const one of contributions) mergeContribution(state, one, (n) => stamps.get(n) ?? one.stamp)
+  const places = new Map<string, number>()
+  for (const one of contributions) mergeContribution(state, one, (n) => stamps.get(n) ?? one.stamp, places)
   return state
 }
 

@@ -15,10 +15,14 @@ import { rejectionError } from './refused.ts'
 /** A message and its encoding. `entry.index` is assigned when it is packed into a part. */
 export interface EncodedMessage {
   message: Message
-  bytes: Uint8Array
+  /** Dropped in a huge conversation to save memory. Use {@link bytesOf}. */
+  bytes: Uint8Array | undefined
+  size: number
   entry: IncomingEntry
   spilled?: string
 }
+export const bytesOf = ({ bytes, message }: EncodedMessage): Uint8Array => bytes ?? encodeSafely(message)
+
 /** A conversation ready to be compared and packed. */
 export interface EncodedConversation {
   /** Orders exports: see {@link orderOf}. */
@@ -40,6 +44,8 @@ const SPILL_BYTES = 192 * 1024
 /** Above this conversation size a lower spill threshold applies, because an event is limited to about 1,000 chunks. */
 const LARGE_BYTES = 64 * 1024 * 1024
 const SPILL_OF_LARGE = 8 * 1024
+/** Messages beyond this many bytes of a conversation are encoded again when they are packed. */
+const RETAINED_BYTES = 4 * 1024 * 1024
 const EXTRA_BYTES = 32 * 1024
 /** Maximum nesting depth, low enough to decode on any thread's stack. */
 const MAX_DEPTH = 500
@@ -59,16 +65,18 @@ export async function encodeConversation(conversation: Conversation, spill: Spil
     const message = withoutBlobs(original, blobs)
     const bytes = encodeSafely(message, order + 1)
     const digest = hash('sha256', bytes, 'hex').slice(0, 16)
-    messages.push({ message, bytes, entry: entryOf(message, order, digest, updated, keys) })
+    const entry = entryOf(message, order, digest, updated, keys)
+    messages.push({ message, bytes: total < RETAINED_BYTES ? bytes : undefined, size: bytes.length, entry })
     if (message.model !== undefined) models.add(message.model)
     total += bytes.length
   }
   if (models.size > MAX_MODELS) throw rejectionError('import-too-large', importReason('models', { models: models.size }))
   const limit = total > LARGE_BYTES ? SPILL_OF_LARGE : SPILL_BYTES
   for (const one of messages) {
-    if (one.bytes.length <= limit) continue
-    one.spilled = await spill(one.bytes)
+    if (one.size <= limit) continue
+    one.spilled = await spill(bytesOf(one))
     one.bytes = encode(stubOf(one.message, one.spilled, one.entry))
+    one.size = one.bytes.length
   }
   let extra: JsonObject | undefined
   if (conversation.extra) {

@@ -4,7 +4,7 @@ import { encode } from '../../../log/dag-cbor.ts'
 import { limits } from '../../../log/envelope.ts'
 import type { Fields, IncomingEntry } from '../rules.ts'
 import type { ConversationDelta } from './compare.ts'
-import type { EncodedMessage } from './encode.ts'
+import { bytesOf, type EncodedMessage } from './encode.ts'
 import { rejectionError } from './refused.ts'
 
 /** The header of every part (first element of its tuple). */
@@ -35,10 +35,10 @@ const CHUNK_HEAD = 18
 /** Returns at least one part. The first carries the fields. Error: `import-too-large`. */
 export function encodeParts(meta: PartMeta, said: ConversationDelta): EncodedPart[] {
   const head = encode(meta)
-  const total = said.messages.reduce((sum, { bytes }) => sum + bytes.length, 0)
+  const total = said.messages.reduce((sum, { size }) => sum + size, 0)
   const groups = groupsOf(
     said.messages,
-    ({ bytes }) => bytes.length,
+    ({ size }) => size,
     Math.min(Math.max(PART_BYTES, total / TARGET_PART_COUNT), MAX_PART_BYTES),
   )
   const pointers = groupsOf(Object.entries(said.blobs), ([pointer, blob]) => 2 * pointer.length + blob.length + 8, PART_BYTES)
@@ -57,7 +57,8 @@ export function encodeParts(meta: PartMeta, said: ConversationDelta): EncodedPar
       group,
     )
     if (value.length + CHUNK_HEAD > limits.chunkBytes) throw rejectionError('import-too-large', importReason('long-name'))
-    parts.push({ value, entries: group.map(({ entry }, index) => ({ ...entry, index })), fields, blobs })
+    for (const [index, { entry }] of group.entries()) entry.index = index
+    parts.push({ value, entries: group.map(({ entry }) => entry), fields, blobs })
   }
   if (parts.length > limits.chunks) throw rejectionError('import-too-large', importReason('parts', { parts: parts.length }))
   return parts
@@ -88,7 +89,7 @@ function partValue(
   const body: Uint8Array[] = []
   for (const [key, value] of Object.entries(beside)) body.push(encode(key), encode(value))
   body.push(encode('orders'), encode(group.map(({ entry }) => entry.order)))
-  body.push(encode('messages'), arrayHead(group.length), ...group.map(({ bytes }) => bytes))
+  body.push(encode('messages'), arrayHead(group.length), ...group.map(bytesOf))
   return Buffer.concat([Uint8Array.of(0x82), head, Uint8Array.of(0xa2 + Object.keys(beside).length), ...body])
 }
 

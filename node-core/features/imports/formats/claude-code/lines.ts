@@ -1,6 +1,6 @@
 /** Recognizes Claude Code lines that are not what their type says: queued prompts and replays. */
 import { isDeepStrictEqual } from 'node:util'
-import type { JsonObject } from '../../../../contract/content.ts'
+import type { Json, JsonObject } from '../../../../contract/content.ts'
 import { obj, text } from '../fields.ts'
 
 /** Rewrites a prompt typed while the agent worked, which is logged as an attachment, as a user line. */
@@ -14,16 +14,26 @@ export function unqueued(line: JsonObject): JsonObject {
 /** Bounds the comparisons per line. */
 const MAX_SIMULTANEOUS = 32
 
-/** Resuming a session can write its lines again with new uuids. The returned function gives a replayed line's first uuid. */
-export function replayDetector(): (line: JsonObject, agent: string | undefined) => string | undefined {
-  const seen = new Map<string, JsonObject[]>()
-  return (line, agent) => {
-    const { id, content } = obj(line['message']) ?? {}
-    if (!text(line['timestamp']) || !content) return undefined
-    const key = JSON.stringify([agent, line['type'], line['timestamp'], id])
-    const earlier = seen.get(key) ?? []
-    const original = earlier.find((other) => isDeepStrictEqual(obj(other['message'])?.['content'], content))
-    if (!original && earlier.length < MAX_SIMULTANEOUS) seen.set(key, [...earlier, line])
-    return text(original?.['uuid'])
-  }
+/** A line's identity, linked to the previous line with the same timestamp. */
+export interface SeenLine {
+  uuid: Json | undefined
+  agent: string | undefined
+  type: Json | undefined
+  id: Json | undefined
+  content: Json
+  previous: SeenLine | undefined
+}
+
+/** Resuming a session can write its lines again with new uuids. Returns a replayed line's first uuid, or adds it to `seen`. */
+export function replayOf(seen: Map<string, SeenLine>, line: JsonObject, agent: string | undefined): string | undefined {
+  const { id, content } = obj(line['message']) ?? {}
+  const [timestamp, type] = [text(line['timestamp']), line['type']]
+  if (!timestamp || !content) return undefined
+  const previous = seen.get(timestamp)
+  let count = 0
+  for (let other = previous; other; other = other.previous, count++)
+    if (other.agent === agent && other.type === type && other.id === id && isDeepStrictEqual(other.content, content))
+      return text(other.uuid)
+  if (count < MAX_SIMULTANEOUS) seen.set(timestamp, { uuid: line['uuid'], agent, type, id, content, previous })
+  return undefined
 }

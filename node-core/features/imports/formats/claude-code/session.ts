@@ -12,7 +12,7 @@ import { keepLeftovers } from '../leftover.ts'
 import { projectAt, put } from '../message-builders.ts'
 import { type AgentThread, createAgentThreads } from './agent-threads.ts'
 import { blocksOf, readBlock, readResult } from './blocks.ts'
-import { replayDetector, unqueued } from './lines.ts'
+import { replayOf, type SeenLine, unqueued } from './lines.ts'
 import { sessionTitles, trackSessionMetadata } from './metadata.ts'
 
 export interface ClaudeCodeSession {
@@ -34,7 +34,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
   const calls = new Map<string, Message>()
   const facts = trackSessionMetadata()
   const titles = sessionTitles()
-  const replayOf = replayDetector()
+  const seen = new Map<string, SeenLine>()
   const kept: Json[] = []
   const progress = new Map<string, number>()
   /** Each message's raw content, labelled by line number. */
@@ -119,7 +119,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
     const uuid = text(line['uuid'])
     const content = line['message'] ?? line['content'] ?? null
     if (uuid !== undefined && said.has(uuid) && JSON.stringify(said.get(uuid)) === JSON.stringify(content)) return undefined
-    const original = byLine.get(replayOf(line, strand.agent) ?? '')
+    const original = byLine.get(replayOf(seen, line, strand.agent) ?? '')
     if (original && uuid) return void byLine.set(uuid, original)
     if (uuid !== undefined) said.set(uuid, content)
     const raw: JsonObject = obj(content) ?? { content }
@@ -166,11 +166,12 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
       if (agent === undefined) sessionId = text(line['sessionId']) ?? sessionId
       const message = await addMessage(number, line, strand)
       if (message && uuid) byLine.set(uuid, message)
+      // After `push`, an array has room for 16 more items. Most messages have one part.
+      if (message?.parts.length === 1) message.parts = message.parts.slice()
       const content = obj(line['message'])?.['content']
       if (!message || typeof content !== 'object') return
-      const lines = raws.get(message) ?? []
-      raws.set(message, lines)
-      lines.push([agent === undefined ? `line ${number}` : `${agent} line ${number}`, { content }])
+      const raw: [string, JsonObject] = [agent === undefined ? `line ${number}` : `${agent} line ${number}`, { content }]
+      if (!raws.get(message)?.push(raw)) raws.set(message, [raw])
     },
 
     async output(call, file) {
@@ -182,6 +183,8 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
     },
 
     finish(summaries) {
+      // The session stays reachable while its conversation is stored, so release what only reading needed.
+      for (const index of [said, seen, calls]) index.clear()
       const { messages, current } = strands.settle()
       if (messages.length === 0) return undefined
       for (const [message, list] of notes) extend(message, { lines: list })
@@ -190,6 +193,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
       const key = isId ? stem : /^agent-/i.test(stem) && sessionId ? `${sessionId}/${stem}` : (sessionId ?? stem)
       const conversation: Conversation = { source: 'claude-code', key, messages }
       const title = titles.best((leaf) => byLine.has(leaf), summaries, byLine.keys())
+      for (const index of [raws, notes, byLine]) index.clear()
       put(conversation, 'title', title)
       put(conversation, 'created', began)
       put(conversation, 'updated', ended)
