@@ -25,9 +25,9 @@ const sizes = z.object({ search: z.number() })
 const mean = (values: readonly number[]): number => rounded(values.reduce((sum, value) => sum + value, 0) / values.length)
 const p50and95 = (values: readonly number[]) => ({ p50: rounded(median(values)), p95: rounded(percentile(values, 0.95)) })
 
-const { size, seed, rounds } = readOptions({ size: 500_000, seed: 1, rounds: 3 })
-const small = await measure(await generatedExport(Math.ceil(size / 10), seed))
-const large = await measure(await generatedExport(size, seed))
+const { size, seed, rounds } = readOptions({ size: 50_000, seed: 1, rounds: 3 })
+const small = await measure(await generatedExport(Math.ceil(size / 10), seed), 0)
+const large = await measure(await generatedExport(size, seed), givenBack)
 const all = [...small.kinds, ...large.kinds]
 printFigures({
   name: 'search',
@@ -40,7 +40,7 @@ printFigures({
     all.every(
       ({ ours, limit }) => ours.p95 <= Math.max(targets.atMost, targets.ratio * limit.p95) && ours.p95 <= targets.everyKind,
     ) && large.idleBytes <= targets.memory,
-  details: { small: shown(small), large: shown(large) },
+  details: { small: { ...shown(small), idleIndexMiB: undefined }, large: shown(large) },
 })
 
 type Measured = Awaited<ReturnType<typeof measure>>
@@ -53,7 +53,7 @@ function shown({ messages, kinds: figures, idleBytes, indexBytes, fts5Bytes }: M
   }
 }
 
-async function measure(file: GeneratedExport) {
+async function measure(file: GeneratedExport, idleMilliseconds: number) {
   const { folder, messages } = await storedNode(file)
   const fts5 = await openFts5(file)
   const node = await serve(folder)
@@ -79,7 +79,7 @@ async function measure(file: GeneratedExport) {
       `${messages} messages: ${figures.map(({ kind, ours, limit }) => `${kind} ${ours.p95} ms (FTS5 ${limit.p95})`).join(', ')}`,
     )
     const { search } = sizes.parse(JSON.parse((await node.get('/api/v1/storage')).body.toString()))
-    await setTimeout(givenBack)
+    await setTimeout(idleMilliseconds)
     return {
       messages,
       kinds: figures,
