@@ -113,7 +113,7 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
   const handlers = {
     ...libraryHandlers({ ...parts, append, generation, pageBytes: CACHE_BYTES.pages }),
     ...snippetHandlers({ ...parts, append, clock, random }),
-    ...noteHandlers({ ...parts, append, random }),
+    ...noteHandlers({ ...parts, append, random, generation }),
     ...searchHandlers({
       accountOf,
       indexOf: (account) => indexes.of(account),

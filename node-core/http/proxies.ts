@@ -5,6 +5,7 @@ import { BlockList, isIP } from 'node:net'
 
 /** Builds a matcher for IP addresses and CIDR ranges. Handles IPv4-mapped IPv6. */
 export function addressList(ranges: readonly string[]): (address: string | undefined) => boolean {
+  if (ranges.length === 0) return () => false
   const list = new BlockList()
   for (const range of ranges) {
     const [address = '', bits] = range.split('/')

@@ -72,6 +72,29 @@ describe('follow', () => {
 })
 
 describe('a follower', () => {
+  it('saves one checkpoint per burst when it has a timer, and one when it stops', async () => {
+    const { store, tail, append } = await followed()
+    const stop = new AbortController()
+    const timers: (() => void)[] = []
+    const saved = async () => (await store.reader.get<{ position: number }>('SELECT position FROM follower'))?.position
+    let handled = 0
+    const consumer = { name: 'f', handle: async () => void handled++ }
+    const running = runConsumer(tail, store.storage, consumer, stop.signal, (_, run) => {
+      timers.push(run)
+      return () => {}
+    })
+    await append('a')
+    await expect.poll(() => handled).toBe(3)
+    expect([timers.length, await saved()]).toEqual([1, undefined])
+    timers[0]?.()
+    await expect.poll(saved).toBe(3)
+    await append('b')
+    await expect.poll(() => handled).toBe(4)
+    stop.abort()
+    await running
+    expect(await saved()).toBe(4)
+  })
+
   it('goes on behind its checkpoint, and sees again what it had not finished', async () => {
     const { store, tail, append } = await followed()
     await append('a')

@@ -76,20 +76,41 @@ export interface Consumer {
   handle(event: StoredEvent, signal: AbortSignal): Promise<void>
 }
 
-/** Runs a consumer from its checkpoint until the signal aborts. Saves the checkpoint after each event. */
+const CHECKPOINT_DELAY_MS = 500
+
+/**
+ * Runs a consumer from its checkpoint until the signal aborts. Saves the checkpoint after each event or, given a timer, once
+ * per burst of events, because each save is a durable commit.
+ */
 export async function runConsumer(
   tail: Tail,
   storage: Pick<Transactor, 'transaction'>,
   follower: Consumer,
   signal: AbortSignal,
+  after?: (milliseconds: number, run: () => void) => () => void,
 ): Promise<void> {
   const row = await tail.reader.get<{ position: number }>('SELECT position FROM follower WHERE account = ? AND name = ?', [
     tail.account,
     follower.name,
   ])
-  for await (const event of tailLog(tail, row?.position ?? 0, signal)) {
-    await follower.handle(event, signal)
-    await storage.transaction((tx) => tx.run(saveCheckpoint, [tail.account, follower.name, event.position]))
+  let position = row?.position ?? 0
+  let cancel: (() => void) | undefined
+  const save = () => storage.transaction((tx) => tx.run(saveCheckpoint, [tail.account, follower.name, position]))
+  async function saveDeferred(): Promise<void> {
+    cancel?.()
+    cancel = undefined
+    // A lost checkpoint only means that events are delivered again.
+    await save().catch(() => {})
+  }
+  try {
+    for await (const event of tailLog(tail, position, signal)) {
+      await follower.handle(event, signal)
+      position = event.position
+      if (after) cancel ??= after(CHECKPOINT_DELAY_MS, () => void saveDeferred())
+      else await save()
+    }
+  } finally {
+    if (cancel) await saveDeferred()
   }
 }
 

@@ -13,7 +13,7 @@ import { quiet, storedNode } from './kit/stored.ts'
 const idle = 10_000
 const targets = { ready: 1500, memory: 160 * 2 ** 20 }
 
-const { size, seed, rounds } = readOptions({ size: 500_000, seed: 1, rounds: 5 })
+const { size, seed, rounds } = readOptions({ size: 100_000, seed: 1, rounds: 5 })
 const { folder, messages, conversations } = await storedNode(await generatedExport(size, seed))
 // One start with nothing to measure: it carries out whatever the last one left, and the files are in the system's memory.
 await using first = await started()

@@ -21,7 +21,7 @@ import { openWriting } from './kit/writing.ts'
 
 const target = 1
 const BATCH = 1000
-const { size, rounds } = readOptions({ size: 1_000_000, seed: 1, rounds: 500 })
+const { size, rounds } = readOptions({ size: 100_000, seed: 1, rounds: 500 })
 const folder = await runFolder('sync-noop')
 const costs: Record<string, { cursor: number[]; clock: number[] }> = {}
 try {

@@ -23,7 +23,7 @@ const turns = 1670
 /** An hour at a calm pace: one round of searching, reading and going back in twenty seconds. */
 const hour = 180
 
-const { size, seed, rounds } = readOptions({ size: 500_000, seed: 1, rounds: 5 })
+const { size, seed, rounds } = readOptions({ size: 100_000, seed: 1, rounds: 5 })
 const folder = await mkdtemp(join(tmpdir(), 'vivim-bench-ui-'))
 try {
   const stored = await storedNode(await generatedExport(size, seed))

@@ -92,7 +92,7 @@ export async function testStore(options: TestStoreOptions = {}) {
     {
       ...libraryHandlers({ library, accountOf, append, generation: () => commits, pageBytes: 1 << 20 }),
       ...snippetHandlers({ library, accountOf, append, clock, random }),
-      ...noteHandlers({ library, accountOf, append, random }),
+      ...noteHandlers({ library, accountOf, append, random, generation: () => commits }),
       ...searchHandlers({ indexOf: () => index, texts, accountOf }),
     },
     { checkOutputs: true },

@@ -198,7 +198,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
       const { signal } = ending
       watched.set(account.id, ending)
       void background('erasing deleted data', () =>
-        runConsumer(parts.tailOf(account.id), parts.transactor, eraser(account), signal),
+        runConsumer(parts.tailOf(account.id), parts.transactor, eraser(account), signal, after),
       )
       void background('erasing undone imports', () => erase(account))
       void merge(account.id, false)

@@ -128,6 +128,7 @@ it('holds no note that was deleted', async () => {
     accountOf: () => node.account,
     append: node.writer.append,
     random: seededRandom(10),
+    generation: () => 0,
   })
   const { id } = (await notes['notes.create']({ text: 'soon gone' }, call(node))) as { id: NoteId }
   await notes['notes.delete']({ note: id }, call(node))
