@@ -89,7 +89,7 @@ describe('notes written at the same time', () => {
 
   it('fail alone', async () => {
     await using store = await testStore()
-    await store.writer.write([{ sql: 'UPDATE account SET quota = 10000' }])
+    await store.writer.write([{ sql: 'UPDATE account SET quota = ?', parameters: [10_000] }])
     const large = Buffer.from(store.random(30_000)).toString('base64')
     const results = await Promise.allSettled(['ash', large, 'cedar'].map((text) => store.call('notes.create', { text })))
     expect(results).toMatchObject([{ status: 'fulfilled' }, { reason: { code: 'quota-exceeded' } }, { status: 'fulfilled' }])
