@@ -149,11 +149,11 @@ describe('other nodes in the page', () => {
 
   it('are named where it is said whom the node calls and what leaves the machine', async () => {
     await a.goto(`${there.origin}/settings/status`)
-    await a.getByText('It makes no outgoing connections.').waitFor()
+    await a.getByText('It syncs with no other node.').waitFor()
     await b.goto(`${here.origin}/settings/status`)
-    await b.getByText('It connects only to your other node.').waitFor()
+    await b.getByText('It syncs with your other node.').waitFor()
     await b.goto(`${here.origin}/settings/privacy`)
-    await b.getByText('Only data synced to the 2 devices you approved.').waitFor()
-    expect(await b.getByText('Nothing. Your node contacts no servers').count()).toBe(0)
+    await b.getByText('Data synced to the 2 devices you approved.').waitFor()
+    expect(await b.getByText('Nothing, until you turn on networking').count()).toBe(0)
   })
 })

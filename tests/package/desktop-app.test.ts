@@ -59,7 +59,8 @@ describe('the staged app', () => {
     const code = filesIn(app).filter((path) => path.endsWith('.node'))
     expect(code.filter((path) => !path.includes('linux'))).toEqual([])
     for (const arch of targets.linux.architectures) {
-      expect(code.filter((path) => path.includes(arch))).toHaveLength(2)
+      // SQLite, the keychain, QUIC and WebRTC.
+      expect(code.filter((path) => path.includes(arch))).toHaveLength(4)
       // Packers take what the manifest names, whatever else lies there.
       expect(Object.keys(dependencies)).toContain(`@napi-rs/keyring-linux-${arch}-gnu`)
     }

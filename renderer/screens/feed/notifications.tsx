@@ -21,6 +21,9 @@ export default function NotificationsScreen() {
   const consents = usePages(shares['consents.list'], {})
   const notices = usePages(notifications['notifications.list'], {})
   const { mutate } = useAction()
+  // An open request has its own card, so its notification is left out.
+  const requestIds = new Set(requests.items?.map(({ id }) => id))
+  const others = notices.items?.filter(({ subject }) => !subject || !requestIds.has(subject))
   const until = notices.items?.find(({ read }) => !read)?.time
   useEffect(() => {
     if (until !== undefined) mutate((call) => call(notifications['notifications.read'], { until }))
@@ -57,7 +60,7 @@ export default function NotificationsScreen() {
         )}
       </PagedList>
       <PagedList pages={consents}>{(request) => <Consent key={request.id + request.terms} request={request} />}</PagedList>
-      <PagedList pages={notices} empty={<p>{text('social.notice.none')}</p>}>
+      <PagedList pages={{ ...notices, items: others }} empty={requestIds.size === 0 && <p>{text('social.notice.none')}</p>}>
         {(notice) => (
           <article key={notice.id} className={css.card}>
             <PersonRow person={notice.from}>
