@@ -1,0 +1,113 @@
+/** The Redis adapters, on a real server. Two sets of adapters stand for two processes. */
+import fastify from 'fastify'
+import { afterAll, afterEach, beforeEach, expect, it } from 'vitest'
+import { openRedis, type RedisAdapters } from '../../node-core/adapters/redis/redis.ts'
+import { rateLimits } from '../../node-core/http/rate-limit.ts'
+import { type Redis, startRedis } from '../../resources/cluster/redis.ts'
+import { presenceSuite } from '../acceptance/presence.ts'
+import { pubSubSuite } from '../acceptance/pubsub.ts'
+import { requiresPrograms } from '../kit/requires.ts'
+
+let redis: Redis
+const opened: RedisAdapters[] = []
+const errors: unknown[] = []
+beforeEach(async (context) => {
+  requiresPrograms(context, 'redis-server')
+  redis ??= await startRedis()
+  errors.length = 0
+})
+afterEach(() => {
+  for (const adapters of opened.splice(0)) adapters[Symbol.dispose]()
+})
+afterAll(() => redis?.[Symbol.asyncDispose]())
+
+async function open(): Promise<RedisAdapters> {
+  const adapters = await openRedis(redis.url, (error) => errors.push(error))
+  opened.push(adapters)
+  return adapters
+}
+const patient = { timeout: 20_000 }
+
+pubSubSuite('Redis, in one process', async () => (await open()).pubsub)
+pubSubSuite('Redis, between processes', async () => ({
+  publish: (await open()).pubsub.publish,
+  subscribe: (await open()).pubsub.subscribe,
+}))
+presenceSuite('Redis', async () => ({ ...(await open()).presence, put: (await open()).presence.put }))
+
+it('resumes after a restart, including subscriptions made during the outage', async () => {
+  const [first, second] = [await open(), await open()]
+  const { signal } = new AbortController()
+  const received = new Set<unknown>()
+  await second.pubsub.subscribe('old', (message) => received.add(message), signal)
+  await redis.service.kill()
+
+  await second.pubsub.subscribe('new', (message) => received.add(message), signal)
+  second.pubsub.publish('old', 'local')
+  expect([...received]).toEqual(['local'])
+  expect(await second.presence.put('outage', 'k', { counter: 1, value: 'away' }, 60_000)).toBe(true)
+  expect((await second.presence.get('outage', 'k'))?.value).toBe('away')
+  expect(await second.rateCounters.hit('outage', 60_000)).toBeUndefined()
+  const startedDuringOutage = await open()
+
+  await redis.service.start()
+  await expect
+    .poll(() => {
+      first.pubsub.publish('old', 'old')
+      startedDuringOutage.pubsub.publish('new', 'new')
+      return [...received].sort()
+    }, patient)
+    .toEqual(['local', 'new', 'old'])
+  await first.presence.put('outage', 'k', { counter: 2, value: 'online' }, 60_000)
+  await expect.poll(async () => (await second.presence.get('outage', 'k'))?.value, patient).toBe('online')
+  // One report for each of the six connections.
+  expect(errors).toHaveLength(6)
+})
+
+it('keeps a topic that is left and joined again at once', async () => {
+  const [first, second] = [await open(), await open()]
+  const leaving = new AbortController()
+  const received = new Set<unknown>()
+  await second.pubsub.subscribe('again', () => undefined, leaving.signal)
+  leaving.abort()
+  await second.pubsub.subscribe('again', (message) => received.add(message), new AbortController().signal)
+  await expect
+    .poll(() => {
+      first.pubsub.publish('again', 1)
+      return received.size
+    }, patient)
+    .toBe(1)
+})
+
+it('stops waiting for a server that hangs, and uses it again afterwards', async () => {
+  const { rateCounters } = await open()
+  redis.service.pause()
+  expect(await rateCounters.hit('hanging', 60_000)).toBeUndefined()
+  expect(await rateCounters.hit('hanging', 60_000)).toBeUndefined()
+  redis.service.resume()
+  // The second hit was never sent.
+  await expect.poll(async () => (await rateCounters.hit('hanging', 60_000))?.count, patient).toBe(2)
+})
+
+it('limits an address across processes, and in each process while Redis is down', async () => {
+  async function serve() {
+    const app = fastify()
+    app.setErrorHandler((_error, _request, reply) => reply.code(429).send())
+    const newLimit = await rateLimits(app, 3, () => false, (await open()).rateCounters)
+    app.get('/', { onRequest: newLimit() }, async () => 'ok')
+    return (remoteAddress: string) => app.inject({ url: '/', remoteAddress })
+  }
+  const [first, second] = [await serve(), await serve()]
+  const statuses = async (address: string, ...servers: (typeof first)[]) => {
+    const all: number[] = []
+    for (const ask of servers) all.push((await ask(address)).statusCode)
+    return all
+  }
+  expect(await statuses('192.0.2.1', first, second, first, second)).toEqual([200, 200, 200, 429])
+  expect(Number((await first('192.0.2.1')).headers['retry-after'])).toBeGreaterThan(0)
+  expect(await statuses('192.0.2.2', second)).toEqual([200])
+
+  await redis.service.kill()
+  expect(await statuses('192.0.2.3', first, first, first, first)).toEqual([200, 200, 200, 429])
+  await redis.service.start()
+})

@@ -1,0 +1,64 @@
+/** The S3 blob store, on SeaweedFS. */
+import { createSecretKey, randomBytes } from 'node:crypto'
+import { afterAll, beforeEach, expect, it } from 'vitest'
+import { openS3Blobs, type S3BlobsOptions } from '../../node-core/adapters/blobs-s3/blobs.ts'
+import { openBucket } from '../../node-core/adapters/blobs-s3/bucket.ts'
+import { keyedHash } from '../../node-core/crypto/seal.ts'
+import { alice, blobsAcceptance, inPieces, readAll } from '../acceptance/blobs.ts'
+import { requiresPrograms } from '../kit/requires.ts'
+import { startSeaweedFs } from '../kit/seaweedfs.ts'
+
+let s3: Awaited<ReturnType<typeof startSeaweedFs>>
+beforeEach(async (context) => {
+  requiresPrograms(context, 'weed')
+  s3 ??= await startSeaweedFs()
+}, 150_000)
+afterAll(() => s3?.[Symbol.asyncDispose]())
+
+/** New keys give new object names, so each store starts empty. */
+function open(options: Partial<S3BlobsOptions> = {}) {
+  const keys = {
+    seal: { current: 1, keys: new Map([[1, createSecretKey(randomBytes(32))]]) },
+    name: keyedHash(createSecretKey(randomBytes(32))),
+  }
+  return openS3Blobs({ ...s3.bucket, pageSize: 2, keys: () => keys, random: randomBytes, ...options })
+}
+const objectKeys = async (): Promise<string[]> => (await Array.fromAsync(openBucket(s3.bucket).list(''))).map(({ key }) => key)
+
+blobsAcceptance('S3', async () => open())
+
+it('uploads a large blob in parts, and finishes reading it while it is stored again', async () => {
+  const blobs = open()
+  const bytes = Uint8Array.from(randomBytes(9 * 1024 * 1024))
+  const { id } = await blobs.put(alice, inPieces(bytes, 500_000))
+  const pieces: Uint8Array[] = []
+  for await (const piece of blobs.read(alice, id)) {
+    if (pieces.push(piece) === 1) expect((await blobs.put(alice, inPieces(bytes, 500_000))).added).toBe(0)
+  }
+  expect(Buffer.concat(pieces).equals(bytes)).toBe(true)
+})
+
+it('stores no plaintext, detects a modified object and repairs it on the next put', async () => {
+  const blobs = open()
+  const before = await objectKeys()
+  const bytes = new TextEncoder().encode('a private sentence '.repeat(100))
+  const { id } = await blobs.put(alice, inPieces(bytes))
+  const [key = ''] = (await objectKeys()).filter((one) => !before.includes(one))
+  const address = `${s3.bucket.url}/${key}`
+  const stored = Buffer.from(await (await s3.client.fetch(address)).arrayBuffer())
+  expect(stored.includes('private')).toBe(false)
+  expect(key).not.toContain(id)
+
+  stored.writeUInt8(stored.readUInt8(100) ^ 1, 100)
+  await s3.client.fetch(address, { method: 'PUT', body: stored })
+  await expect(readAll(blobs.read(alice, id))).rejects.toMatchObject({ code: 'storage-corrupt' })
+  await blobs.put(alice, inPieces(bytes))
+  expect(await readAll(blobs.read(alice, id))).toEqual(bytes)
+})
+
+it('reports wrong credentials as an outage, not as a missing blob', async () => {
+  const { id } = await open().put(alice, inPieces(Uint8Array.of(1)))
+  const refused = open({ secretAccessKey: 'wrong' })
+  await expect(refused.size(alice, id)).rejects.toMatchObject({ code: 'unavailable' })
+  await expect(refused.put(alice, inPieces(Uint8Array.of(1)))).rejects.toMatchObject({ code: 'unavailable' })
+})
