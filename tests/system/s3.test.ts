@@ -23,7 +23,11 @@ function open(options: Partial<S3BlobsOptions> = {}) {
   }
   return openS3Blobs({ ...s3.bucket, pageSize: 2, keys: () => keys, random: randomBytes, ...options })
 }
-const objectKeys = async (): Promise<string[]> => (await Array.fromAsync(openBucket(s3.bucket).list(''))).map(({ key }) => key)
+async function objectKeys(): Promise<string[]> {
+  const keys: string[] = []
+  for await (const { key } of openBucket(s3.bucket).list('')) keys.push(key)
+  return keys
+}
 
 blobsAcceptance('S3', async () => open())
 

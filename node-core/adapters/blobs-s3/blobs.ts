@@ -83,11 +83,11 @@ export function openS3Blobs({ keys, random, ...options }: S3BlobsOptions): Blobs
     },
     async size(account, id) {
       try {
-        return (await Array.fromAsync(withReader(account, id, undefined, (reader) => [reader.size])))[0]
+        for await (const size of withReader(account, id, undefined, (reader) => [reader.size])) return size
       } catch (error) {
-        if (isVivimError(error, 'blob-not-found')) return undefined
-        throw error
+        if (!isVivimError(error, 'blob-not-found')) throw error
       }
+      return undefined
     },
     async *read(account, id, range, signal) {
       let position = range?.start ?? 0

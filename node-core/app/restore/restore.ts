@@ -11,6 +11,7 @@ import { ensureFree } from '../../adapters/storage-sqlite/free-disk.ts'
 import { lockDirectory } from '../../adapters/storage-sqlite/lock.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { openAccountBackup } from '../../features/backup/account-open.ts'
 import { openChain } from '../../features/backup/chain.ts'
 import { storeMember } from '../../features/backup/format.ts'
 import { storeParts } from '../../features/backup/members.ts'
@@ -20,6 +21,7 @@ import { rememberDeviceQuery } from '../../features/identity/former-devices.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Transactor } from '../../ports/storage.ts'
 import { type RecoverDeps, recoverStore } from './recover.ts'
+import { unpackAccount } from './restore-account.ts'
 
 export interface RestoreDeps extends RecoverDeps {
   dataDirectory: string
@@ -44,8 +46,8 @@ const STAGE = 'restoring'
  * `cancelled`, keychain errors and those of {@link openChain}. A failure adds nothing to the directory.
  */
 export async function restoreBackup(path: string, parts: RestoreDeps): Promise<Restored> {
-  const { dataDirectory, signal } = parts
-  await using chain = await openChain(path, parts.phrase)
+  const { dataDirectory } = parts
+  await using backup = await openSource(path, parts)
   await makeFolder(dataDirectory)
   const lock = await lockDirectory(dataDirectory)
   const stage = join(dataDirectory, STAGE)
@@ -58,17 +60,45 @@ export async function restoreBackup(path: string, parts: RestoreDeps): Promise<R
           `${dataDirectory} already contains “${name}”. Restore into another directory (--data DIR), or move this one first.`,
         )
     }
-    await ensureFree(dataDirectory, Math.ceil(chain.size * 1.05))
-    await unpackChain(chain, stage, parts.onProgress, signal)
+    await ensureFree(dataDirectory, backup.spaceNeeded)
+    await backup.unpack(stage)
     const { did: account } = await recoverStore(stage, parts.phrase, parts, (storage) => resetMachineState(storage, parts.random))
     await moveIntoPlace(stage, dataDirectory)
-    const { accounts, created } = chain.newest.manifest
-    return { account, others: accounts.filter((did) => did !== account), created, bytes: chain.size }
+    const { accounts, created } = backup
+    return { account, others: accounts.filter((did) => did !== account), created, bytes: backup.size }
   } catch (error) {
     throw diskError(error)
   } finally {
     await rm(stage, { recursive: true, force: true })
     await lock.release(true)
+  }
+}
+
+interface Source extends AsyncDisposable {
+  readonly accounts: readonly string[]
+  readonly created: number
+  readonly size: number
+  readonly spaceNeeded: number
+  unpack(stage: string): Promise<void>
+}
+
+/** Opens the backup of one account, or a chain of backups of a whole store. */
+async function openSource(path: string, parts: RestoreDeps): Promise<Source> {
+  const single = await openAccountBackup(path, parts.phrase)
+  // An account's backup lacks the library tables and the search index, which are rebuilt.
+  if (single)
+    return {
+      ...single,
+      accounts: [single.account],
+      spaceNeeded: single.size * 2,
+      unpack: (stage) => unpackAccount(single, stage, parts),
+    }
+  const chain = await openChain(path, parts.phrase)
+  return {
+    ...chain,
+    ...chain.newest.manifest,
+    spaceNeeded: Math.ceil(chain.size * 1.05),
+    unpack: (stage) => unpackChain(chain, stage, parts.onProgress, parts.signal),
   }
 }
 

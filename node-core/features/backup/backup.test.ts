@@ -101,6 +101,10 @@ const handlersOf = async (node: SmallNode) => {
   return (
     await createBackups({
       config,
+      clustered: false,
+      blobs: node.blobs,
+      keysOf: node.keyring.keysOf,
+      accountOf: () => node.account,
       reader,
       writer,
       clock,
@@ -268,16 +272,17 @@ describe('a backup that is downloaded', () => {
     expect(await namesIn(at('data'))).toEqual(names)
   })
 
-  it('is no session’s where the node holds another account', async () => {
-    const { node } = await filled()
+  it('gives a session only its own account where the node holds another', async () => {
+    const { node, phrase } = await filled()
     const { did } = await createAccount(node.accountDeps, newPhrase(random))
-    const read = async (caller: 'session' | 'local', account = node.account.did) => {
-      const download = await (await handlersOf(node))['backups.get']({}, { ...callOf(node, caller), account })
-      for await (const _ of download.open(undefined, never));
+    const accountsIn = async (caller: 'session' | 'local') => {
+      const download = await (await handlersOf(node))['backups.get']({}, callOf(node, caller))
+      await writeFile(at(caller), download.open(undefined, never))
+      return (await verifyBackup(at(caller), phrase)).manifest.accounts
     }
-    for (const account of [node.account.did, did])
-      await expect(read('session', account)).rejects.toMatchObject({ code: 'forbidden' })
-    await read('local')
+    expect(await accountsIn('local')).toEqual([node.account.did, did])
+    expect(await accountsIn('session')).toEqual([node.account.did])
+    expect(await restoreBackup(at('session'), partsFor(phrase))).toMatchObject({ account: node.account.did, others: [] })
   })
 })
 

@@ -4,6 +4,7 @@ import { readdir, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { isMissing } from '../../adapters/durable-file.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { openAccountBackup, verifyAccountBackup } from './account-open.ts'
 import { BLOCK, blocksIn, damaged, type Manifest, storeMember } from './format.ts'
 import { type BackupProgress, fileIdAt, type OpenBackup, openBackup } from './open.ts'
 
@@ -105,7 +106,7 @@ async function openNewestBackup(folder: string, phrase: string): Promise<OpenBac
 
 export interface Verified {
   /** The newest backup's manifest. */
-  manifest: Manifest
+  manifest: Pick<Manifest, 'created' | 'accounts' | 'members'>
   /** How many backups were read. */
   backups: number
   bytes: number
@@ -121,6 +122,11 @@ export async function verifyBackup(
   onProgress?: BackupProgress,
   signal?: AbortSignal,
 ): Promise<Verified> {
+  await using single = await openAccountBackup(path, phrase)
+  if (single) {
+    await verifyAccountBackup(single, onProgress, signal)
+    return { manifest: { created: single.created, accounts: [single.account], members: [] }, backups: 1, bytes: single.size }
+  }
   await using chain = await openChain(path, phrase)
   let done = 0
   for (const backup of chain.backups) {

@@ -121,7 +121,9 @@ export async function* backupBytes(
   try {
     await removeCopy(copy)
     const accounts = async () => {
-      const all = await reader.all<{ did: Did; recovery: Uint8Array }>('SELECT did, recovery FROM account ORDER BY id')
+      const all = await reader.all<{ did: Did; recovery: Uint8Array; invited: number | null }>(
+        'SELECT a.did, a.recovery, h.invited FROM account a LEFT JOIN hosted_account h ON h.did = a.did ORDER BY a.id',
+      )
       if (only !== undefined && all.some(({ did }) => did !== only))
         throw new VivimError(
           'forbidden',
@@ -143,7 +145,8 @@ export async function* backupBytes(
     const added = blobs.filter(({ name }) => !base?.blobs.has(name))
     const all = await accounts()
     const { bytes: header, key } = await newHeader(
-      all.map(({ recovery }) => recovery),
+      // A hosted user's phrase must not open a backup that holds other accounts.
+      all.flatMap(({ recovery, invited }) => (invited ? [] : [recovery])),
       random,
     )
     const { schemaVersion: schema } = await writer.facts()

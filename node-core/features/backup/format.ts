@@ -1,5 +1,5 @@
 /**
- * The backup format: one encrypted file, full or incremental, that any included account's recovery phrase opens.
+ * The backup format: one encrypted file, full or incremental, that the recovery phrase of any of the operator's accounts opens.
  * Layout: `VIVB`, version 1, three zero bytes, header length (uint32 BE), header, frames (`crypto/frames.ts`). The header is
  * DAG-CBOR: a 16-byte salt and the file key, HPKE-encrypted to each recovery key. Frames use the file key, with the header's
  * SHA-256 as associated data.
@@ -53,7 +53,7 @@ export function* blocksIn(runs: readonly (readonly [number, number])[]): Generat
   for (const [first, count] of runs) for (let n = 0; n < count; n++) yield first + n
 }
 
-const magic = Buffer.from('VIVB')
+const storeMagic = Buffer.from('VIVB')
 /** Magic, version and length. */
 export const PREFIX = 12
 const VERSION = 1
@@ -79,6 +79,7 @@ export interface BackupKey {
 export async function newHeader(
   recovery: readonly Uint8Array[],
   random: RandomBytes,
+  magic: Buffer = storeMagic,
 ): Promise<{ bytes: Uint8Array; key: BackupKey }> {
   const salt = random(16)
   const secret = random(32)
@@ -93,7 +94,7 @@ export async function newHeader(
 }
 
 /** Reads the header length from the first {@link PREFIX} bytes. Errors: `backup-unknown`, `backup-too-new`. */
-export function headerLength(front: Uint8Array): number {
+export function headerLength(front: Uint8Array, magic: Buffer = storeMagic): number {
   const view = Buffer.from(front.buffer, front.byteOffset, front.length)
   if (view.length < PREFIX || !view.subarray(0, 4).equals(magic)) throw new VivimError('backup-unknown')
   if (view[4] !== VERSION) throw new VivimError('backup-too-new', `The backup uses format version ${view[4]}.`)

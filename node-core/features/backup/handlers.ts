@@ -4,13 +4,21 @@ import type { backups } from '../../contract/api/backups.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
+import type { Blobs } from '../../ports/blobs.ts'
+import type { KeysOf } from '../../ports/sealer.ts'
 import type { WorkPolicy } from '../../ports/work-policy.ts'
+import { accountBackupBytes } from './account-create.ts'
 import { type BackupDeps, type BackupResult, backupBytes, createBackup } from './create.ts'
 import { backUpInto, checkFolder } from './folder.ts'
 import { readPlan, savePlan } from './plan.ts'
 import { createBackupSchedule } from './schedule.ts'
 
 export interface BackupHandlerDeps extends Pick<BackupDeps, 'reader' | 'writer' | 'clock' | 'random'> {
+  /** Whether the database is a cluster's, which has no snapshot of the whole store. */
+  clustered: boolean
+  keysOf: KeysOf
+  blobs: Blobs
+  accountOf(did: Did): { id: number; did: Did }
   config: { readonly dataDirectory: string; readonly version: string }
   pace: Pick<WorkPolicy, 'allows'>
   /** Schedules `run` and returns a cancel function. */
@@ -46,40 +54,54 @@ export async function createBackups({ config, pace, after, onError, operations, 
     after,
     onError,
   })
+  const hasOthers = async (account: Did): Promise<boolean> =>
+    (await parts.reader.get('SELECT id FROM account WHERE did <> ? LIMIT 1', [account])) !== undefined
   /** On a multi-account node, only local callers may manage the schedule. */
   async function only(caller: string, account: Did): Promise<void> {
-    if (caller === 'local') return
-    if (await parts.reader.get('SELECT id FROM account WHERE did <> ?', [account]))
+    if (caller !== 'local' && (await hasOthers(account)))
       throw new VivimError('forbidden', 'This node hosts several accounts, so only its operator can manage backups.')
   }
-  let handingOut = false
+  function refuseInCluster(): void {
+    if (parts.clustered)
+      throw new VivimError(
+        'bad-request',
+        'Back up a cluster with PostgreSQL’s own tools, or one account with “vivim account backup FILE”.',
+      )
+  }
+  /** The accounts that are being downloaded, and `store` for the whole store. */
+  const downloading = new Set<string>()
   return {
     close: () => schedule.close(),
     handlers: {
-      'backups.create': ({ path }, { signal }) =>
-        inTurn(async () =>
+      async 'backups.create'({ path }, { signal }) {
+        refuseInCluster()
+        return await inTurn(async () =>
           (await isFolder(path))
             ? backUpInto(whole, path, { keep: schedule.status().keep }, signal)
             : createBackup(whole, path, signal),
-        ),
-      async 'backups.get'(_, { caller, account }) {
+        )
+      },
+      async 'backups.get'({ accountOnly }, { caller, account }) {
         const created = parts.clock.now()
+        const single = accountOnly || parts.clustered || (caller !== 'local' && (await hasOthers(account)))
         const limits = caller === 'local' ? {} : { only: account }
+        const subject = single ? account : 'store'
         return {
           mediaType: 'application/octet-stream',
           filename: `vivim-${new Date(created).toISOString().slice(0, 10)}.backup`,
           async *open(_range, signal) {
             // Reject instead of queueing, since the first download could take arbitrarily long.
-            if (handingOut) throw new VivimError('storage-busy', 'Another backup is being downloaded.')
-            handingOut = true
+            if (downloading.has(subject)) throw new VivimError('storage-busy', 'Another backup is being downloaded.')
+            downloading.add(subject)
             try {
-              yield* backupBytes(whole, { copy: 'handing-out.db', created, ...limits }, signal)
+              if (single) yield* accountBackupBytes(whole, parts.accountOf(account), created, signal)
+              else yield* backupBytes(whole, { copy: 'handing-out.db', created, ...limits }, signal)
               operations?.succeeded('backup')
             } catch (error) {
               operations?.failed('backup', error)
               throw error
             } finally {
-              handingOut = false
+              downloading.delete(subject)
             }
           },
         }
@@ -90,7 +112,10 @@ export async function createBackups({ config, pace, after, onError, operations, 
       },
       async 'backups.set-schedule'(plan, { caller, account }) {
         await only(caller, account)
-        if (plan.folder !== null) await checkFolder(plan.folder, dataDirectory)
+        if (plan.folder !== null) {
+          refuseInCluster()
+          await checkFolder(plan.folder, dataDirectory)
+        }
         await schedule.change(plan)
         return schedule.status()
       },

@@ -37,9 +37,13 @@ export interface OpenBackup extends AsyncDisposable {
   members(signal?: AbortSignal): AsyncIterable<{ name: string; size: number; bytes: AsyncIterable<Uint8Array> }>
 }
 
+/** Error: `phrase-invalid`. */
+export const recoveryKeyOf = (phrase: string): Uint8Array =>
+  x25519Of(deriveSeed(seedOf(parsePhrase(phrase)), 'recovery')).privateKey
+
 /** Errors: `not-found`, `backup-unknown`, `backup-too-new`, `backup-damaged`, `phrase-invalid`, `phrase-mismatch`. */
 export async function openBackup(path: string, phrase: string): Promise<OpenBackup> {
-  const recovery = x25519Of(deriveSeed(seedOf(parsePhrase(phrase)), 'recovery')).privateKey
+  const recovery = recoveryKeyOf(phrase)
   const access = await openRandomAccess(path).catch((error: unknown) => {
     throw isMissing(error) ? new VivimError('not-found', 'There is no such file.') : error
   })
@@ -88,8 +92,12 @@ export async function fileIdAt(path: string): Promise<Uint8Array | undefined> {
   }
 }
 
-async function openFrames(access: RandomAccess, recovery: Uint8Array): Promise<{ reader: FrameReader; file: Uint8Array }> {
-  const length = headerLength(await access.read(0, PREFIX))
+export async function openFrames(
+  access: RandomAccess,
+  recovery: Uint8Array,
+  magic?: Buffer,
+): Promise<{ reader: FrameReader; file: Uint8Array }> {
+  const length = headerLength(await access.read(0, PREFIX), magic)
   const whole = await access.read(0, PREFIX + length)
   if (whole.length < PREFIX + length) throw damaged('The file is truncated.')
   const { keys, place, file } = await openHeader(whole, recovery)
@@ -135,5 +143,5 @@ const mapDecryptionError = <T>(reading: Promise<T>): Promise<T> =>
   reading.catch((error: unknown) => {
     throw asDamage(error)
   })
-const asDamage = (error: unknown): unknown =>
+export const asDamage = (error: unknown): unknown =>
   isVivimError(error, 'seal-broken') ? damaged('The file was truncated or modified.', error) : error

@@ -7,11 +7,13 @@ import { openCell, sealCell } from '../../log/cells.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 
 export interface Tokens extends Feature<typeof tokens> {
-  /** `revoked` aborts on revocation. Error: `unauthenticated`, with the reason. */
+  /** `revoked` aborts on revocation. Errors: `unauthenticated`, with the reason; `account-suspended`. */
   verify(secret: string): Promise<{ account: Did; token: ApiToken; revoked: AbortSignal }>
   /** Whether a token that was verified is still valid. */
   isValid(id: string): boolean
   revokeAll(account: Did): Promise<void>
+  /** Ends the streams of an account's tokens without revoking them. */
+  interrupt(account: Did): void
 }
 interface Row {
   id: string
@@ -27,8 +29,11 @@ const MINUTE = 60_000
 const select = 'SELECT t.id, a.did, t.used, t.sealed FROM api_token t JOIN account a ON a.id = t.account'
 const hashOf = (secret: string): Uint8Array => hash('sha256', secret, 'buffer')
 
-export function createTokens({ reader, writer, accountOf, keysOf, clock, random, after, failed }: FeatureContext): Tokens {
-  const inUse = new Map<string, { revocation: AbortController; used: number }>()
+export function createTokens(
+  { reader, writer, accountOf, keysOf, clock, random, after, failed }: FeatureContext,
+  isActive: (account: Did) => Promise<boolean>,
+): Tokens {
+  const inUse = new Map<string, { account: Did; revocation: AbortController; used: number }>()
   const open = ({ id, did, used, sealed }: Row): ApiToken => ({
     ...openCell<ApiToken>(keysOf(accountOf(did).id), `api_token/${did}/${id}`, sealed),
     lastUsed: inUse.get(id)?.used ?? used,
@@ -44,6 +49,9 @@ export function createTokens({ reader, writer, accountOf, keysOf, clock, random,
     if (clock.now() >= expires) endStreams(id)
     else if (inUse.has(id)) after(MINUTE, () => watchExpiry(id, expires))
   }
+  function interrupt(account: Did): void {
+    for (const [id, use] of inUse) if (use.account === account) endStreams(id)
+  }
   async function revoke(account: Did, id: string): Promise<void> {
     const [deleted] = await writer.execute([
       { sql: 'DELETE FROM api_token WHERE account = ? AND id = ?', parameters: [accountOf(account).id, id] },
@@ -56,12 +64,13 @@ export function createTokens({ reader, writer, accountOf, keysOf, clock, random,
     async verify(secret) {
       const row = await reader.get<Row>(`${select} WHERE t.hash = ?`, [hashOf(secret)])
       if (!row) throw new VivimError('unauthenticated', 'The API token is unknown or was revoked.')
+      if (!(await isActive(row.did))) throw new VivimError('account-suspended')
       const token = open(row)
       const now = clock.now()
       if (token.expires !== null && now >= token.expires) throw new VivimError('unauthenticated', 'The API token has expired.')
       let use = inUse.get(token.id)
       if (!use) {
-        use = { revocation: new AbortController(), used: 0 }
+        use = { account: row.did, revocation: new AbortController(), used: 0 }
         inUse.set(token.id, use)
         if (token.expires !== null) watchExpiry(token.id, token.expires)
       }
@@ -82,6 +91,8 @@ export function createTokens({ reader, writer, accountOf, keysOf, clock, random,
     async revokeAll(account) {
       for (const { id } of await list(account)) await revoke(account, id)
     },
+    interrupt,
+    closeAccount: ({ did }) => interrupt(did),
     stop: () => inUse.clear(),
     handlers: {
       async 'tokens.create'(input, { account: did, capabilities }) {

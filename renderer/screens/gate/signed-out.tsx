@@ -1,14 +1,43 @@
+import { lazy, Suspense, useState } from 'react'
 import { useText } from '../../app/language.tsx'
 import { useOfflineState } from '../../app/offline-context.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import type { SignOutReason } from '../../app/session.ts'
+import { useSession } from '../../app/session-context.tsx'
 import { Button } from '../../components/button.tsx'
 import { PlainCommand } from '../../components/command.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { Gate } from './gate.tsx'
+import { Starting } from './starting.tsx'
+import { useHosting } from './use-hosting.ts'
+
+const HostedEntry = lazy(() => import('./hosted-entry.tsx'))
+
+interface Props {
+  why: SignOutReason
+  pair: () => void
+}
+
+/** On a node that hosts accounts, offers sign-up and the recovery phrase first, unless the reason concerns a paired device. */
+export function SignedOut({ why, pair }: Props) {
+  const session = useSession()
+  const { hosts, code } = useHosting()
+  const [chosen, setChosen] = useState<'hosted' | 'other'>()
+  const { lost } = useOfflineState()
+  const [{ held }] = usePreference()
+  const concernsDevice = held || lost.length > 0 || ['other-node', 'forked', 'revoked', 'link-invalid'].includes(why)
+  const shown = chosen ?? (concernsDevice && code === undefined ? 'other' : 'hosted')
+  if (!session || !hosts || shown === 'other')
+    return <WithoutSession why={why} pair={pair} showHosted={hosts ? () => setChosen('hosted') : undefined} />
+  return (
+    <Suspense fallback={<Starting />}>
+      <HostedEntry key={code} session={session} code={code} otherWays={() => setChosen('other')} />
+    </Suspense>
+  )
+}
 
 /** Says why there is no session, and how to get a link. */
-export function SignedOut({ why: said, pair }: { why: SignOutReason; pair: () => void }) {
+function WithoutSession({ why: said, pair, showHosted }: Props & { showHosted: (() => void) | undefined }) {
   const text = useText()
   const [{ held }] = usePreference()
   // Preferences record a cache but the credentials are gone, so the browser evicted them.
@@ -40,6 +69,7 @@ export function SignedOut({ why: said, pair }: { why: SignOutReason; pair: () =>
       <Button kind={again ? 'primary' : 'plain'} onClick={pair}>
         {text(why === 'forked' ? 'app.signed-out.forked.action' : 'app.signed-out.pair.action')}
       </Button>
+      {showHosted && <Button onClick={showHosted}>{text('hosting.use-phrase')}</Button>}
       <LostChanges />
     </Gate>
   )

@@ -1,0 +1,92 @@
+/** Applies the hosted user's role to every API call: suspension, the permitted methods, and limits on what they reveal. */
+import type { Api } from '../contract/api/index.ts'
+import { VivimError } from '../contract/errors.ts'
+import type { Did } from '../contract/ids.ts'
+import type { FilesBody, Output, UploadBody } from '../contract/method.ts'
+import type { Answer, Dispatch } from '../dispatch.ts'
+import type { Hosting } from '../features/hosting/hosting.ts'
+import { userMayCall } from '../features/hosting/rules.ts'
+import { stagedBytes } from '../features/imports/staged.ts'
+import { stagingDirectory } from './files.ts'
+import type { OpenedStore } from './store.ts'
+
+type Call = Parameters<Dispatch['call']>
+
+export function restrictHostedUsers(dispatch: Dispatch, hosting: Hosting, store: OpenedStore): Dispatch {
+  /** Bytes of the uploads in progress, by account. */
+  const uploading = new Map<Did, number>()
+
+  /** Uploads wait on disk before they are imported, so together they must fit in the quota. */
+  async function uploadWithinQuota(account: Did, body: UploadBody | FilesBody, ...[name, input, caller, context]: Call) {
+    const { id } = store.accountOf(account)
+    const row = await store.reader.get<{ quota: number }>('SELECT quota FROM account WHERE id = ?', [id])
+    if (!row?.quota) return await dispatch.call(name, input, caller, context)
+    const room = row.quota - (await stagedBytes(store.reader, stagingDirectory(store.config.dataDirectory), id))
+    let own = 0
+    const count = (bytes: number): number => {
+      own += bytes
+      const total = (uploading.get(account) ?? 0) + bytes
+      if (total > 0) uploading.set(account, total)
+      else uploading.delete(account)
+      return total
+    }
+    async function* limit(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+      for await (const piece of pieces) {
+        if (count(piece.length) > room) throw new VivimError('quota-exceeded', 'The upload is larger than the quota allows.')
+        yield piece
+      }
+    }
+    async function* limitEach(files: FilesBody['files']): FilesBody['files'] {
+      for await (const file of files) yield { ...file, bytes: limit(file.bytes) }
+    }
+    const limited = 'files' in body ? { files: limitEach(body.files) } : { ...body, bytes: limit(body.bytes) }
+    try {
+      return await dispatch.call(name, input, caller, { signal: context.signal, body: limited })
+    } finally {
+      count(-own)
+    }
+  }
+
+  async function callAsUser(account: Did, ...call: Call): Promise<Answer> {
+    const [name, , , { body }] = call
+    const state = await hosting.stateOf(account)
+    if (state.state !== 'active') throw new VivimError('account-suspended')
+    const method = dispatch.methods[name]
+    if (method && !userMayCall(name, method, state)) throw new VivimError('forbidden', 'Only the node’s operator can do this.')
+    if (body && name.startsWith('imports.')) return await uploadWithinQuota(account, body, ...call)
+    const answer = await dispatch.call(...call)
+    return name === 'status.get' ? withoutNodeDetails(answer as Status) : answer
+  }
+
+  /** The account is known only from the result. A session that is withheld here has no token and cannot be used. */
+  async function signIn(...call: Call): Promise<Answer> {
+    const answer = await dispatch.call(...call)
+    const { account } = answer as { account?: Did }
+    if (account && !(await hosting.isActive(account))) throw new VivimError('account-suspended')
+    return answer
+  }
+
+  return {
+    ...dispatch,
+    call(...call) {
+      const [name, , caller] = call
+      if (caller.kind === 'session' && caller.account !== hosting.operator) return callAsUser(caller.account, ...call)
+      return name.startsWith('auth.') ? signIn(...call) : dispatch.call(...call)
+    },
+  }
+}
+
+type Status = Output<Api['status.get']>
+
+/** Removes server paths, internal addresses and anything that names another account. */
+function withoutNodeDetails({ commandOptions = '', ...status }: Status): Status {
+  return {
+    ...status,
+    address: null,
+    commandOptions: '',
+    integrity: { ...status.integrity, problems: [] },
+    warnings: status.warnings
+      .filter(({ code }) => code !== 'keys-missing')
+      .map(({ code, text }) => ({ code, text: commandOptions ? text.replaceAll(commandOptions, '') : text })),
+  }
+}

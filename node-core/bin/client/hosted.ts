@@ -1,0 +1,61 @@
+/** Calls an account on another node over HTTPS, signed in with its recovery phrase. */
+import { type Api, api } from '../../contract/api/index.ts'
+import { errorOf, isVivimError, VivimError } from '../../contract/errors.ts'
+import { toRequest } from '../../contract/request.ts'
+import { isLoopbackHost } from '../../ports/web.ts'
+import { type InputOf, type NodeClient, type OutputOf, parseOutput } from './client.ts'
+
+export interface HostedClient extends Pick<NodeClient, 'call'> {
+  readonly origin: string
+}
+
+/** Splits a node's address or invite link. Error: `bad-request`, also if the phrase would travel unencrypted. */
+export function parseHostAddress(text: string): { origin: string; code: string | undefined } {
+  const url = URL.parse(text)
+  if (url?.protocol !== 'https:' && !(url?.protocol === 'http:' && isLoopbackHost(url.hostname)))
+    throw new VivimError('bad-request', 'Give an address that starts with https://, like https://vivim.example.org.')
+  return { origin: url.origin, code: /^#join=([\w-]+)$/.exec(url.hash)?.[1] }
+}
+
+/** Signs in. If the account is not there and `code` is given, creates it. Errors: those of `hosting.sign-up` and `hosting.recover`. */
+export async function signInToHost(
+  { origin, code }: ReturnType<typeof parseHostAddress>,
+  phrase: string,
+  signal: AbortSignal,
+): Promise<HostedClient> {
+  async function send<Name extends keyof Api>(name: Name, input: InputOf<Name>, token?: string): Promise<OutputOf<Name>> {
+    const { verb, target, body = null } = toRequest(api[name], input)
+    const headers = {
+      ...(body ? { 'content-type': 'application/json' } : {}),
+      ...(token ? { authorization: `Bearer ${token}` } : {}),
+    }
+    const response = await fetch(origin + target, { method: verb, headers, body, signal, redirect: 'error' }).catch((cause) => {
+      throw new VivimError(signal.aborted ? 'cancelled' : 'peer-unreachable', origin, { cause })
+    })
+    const answer = (await response.json().catch(() => ({}))) as { code?: unknown; detail?: unknown } | null
+    if (response.ok) return parseOutput(name, answer)
+    throw errorOf({ code: String(answer?.code ?? 'peer-failed'), text: typeof answer?.detail === 'string' ? answer.detail : '' })
+  }
+  async function signIn(): Promise<string> {
+    const { link } = await send('hosting.recover', { phrase }).catch((error: unknown) => {
+      if (code === undefined || !isVivimError(error, 'not-found')) throw error
+      return send('hosting.sign-up', { code, phrase })
+    })
+    return (await send('auth.link', { secret: link.slice(link.indexOf('=') + 1), name: 'Account move' })).accessToken
+  }
+
+  let token = await signIn()
+  return {
+    origin,
+    async call(name, input) {
+      try {
+        return await send(name, input, token)
+      } catch (error) {
+        // A token lasts minutes, and a move can take longer.
+        if (!isVivimError(error, 'unauthenticated', 'session-expired')) throw error
+        token = await signIn()
+        return await send(name, input, token)
+      }
+    },
+  }
+}

@@ -1,0 +1,26 @@
+import { useEffect, useState } from 'react'
+import { useSession } from '../../app/session-context.tsx'
+import { requestJson } from '../../client.ts'
+
+const codeInUrl = (): string | undefined => /^#join=([\w-]{1,100})$/.exec(location.hash)?.[1]
+
+/** Whether the node hosts accounts by invitation, and the invite code in the URL. */
+export function useHosting(): { hosts: boolean; code: string | undefined } {
+  const fetch = useSession()?.pairing.fetch
+  const [hosts, setHosts] = useState(false)
+  const [code, setCode] = useState(codeInUrl)
+  useEffect(() => {
+    const left = new AbortController()
+    window.addEventListener('hashchange', () => setCode(codeInUrl()), { signal: left.signal })
+    if (fetch)
+      import('../../../node-core/contract/api/hosting.ts')
+        .then(({ hosting }) => requestJson(fetch, hosting['hosting.info'], {}, undefined, left.signal))
+        // Without an answer, the other ways to sign in remain.
+        .then(
+          ({ hosting }) => setHosts(hosting),
+          () => undefined,
+        )
+    return () => left.abort()
+  }, [fetch])
+  return { hosts: hosts || code !== undefined, code }
+}

@@ -1,0 +1,246 @@
+/** The operator's invite codes and accounts, or a hosted user's own account. */
+import { useState } from 'react'
+import { useIntl } from 'react-intl'
+import { Link } from 'wouter'
+import { DEFAULT_INVITE_DAYS, DEFAULT_QUOTA, type HostedAccount, hosting } from '../../../node-core/contract/api/hosting.ts'
+import { useNow } from '../../app/clock.tsx'
+import { type Text, useText } from '../../app/language.tsx'
+import { useSession } from '../../app/session-context.tsx'
+import { Button } from '../../components/button.tsx'
+import { formatBytes } from '../../components/bytes.ts'
+import { CopyButton } from '../../components/copy-button.tsx'
+import { Notice } from '../../components/notice.tsx'
+import { Actions, Entries, Entry, EntryFact, Page, PageSection } from '../../components/parts.tsx'
+import { ActionButton, Field, Form, Modal, Pending, TextArea } from '../../components/social/controls.tsx'
+import { useRole } from '../../queries/hosting.ts'
+import { usePages, useRead } from '../../queries/social.ts'
+import { useStatus } from '../../queries/status.ts'
+
+const GIGABYTE = 1e9
+const DAY = 86_400_000
+
+export function HostingSection() {
+  const text = useText()
+  const { data, error } = useRole()
+  if (data?.role === 'user') return <OwnAccount />
+  return (
+    <Page title={text('hosting.title')} lead={data && text('hosting.lead')}>
+      {data ? (
+        <>
+          <Invites />
+          <Accounts />
+        </>
+      ) : (
+        <Pending error={error} />
+      )}
+    </Page>
+  )
+}
+
+const QuotaField = ({ quota }: { quota: number | null }) => (
+  <Field
+    label={useText()('hosting.quota.field')}
+    name="quota"
+    type="number"
+    min={0.001}
+    max={1e6}
+    step="any"
+    defaultValue={quota ? quota / GIGABYTE : ''}
+  />
+)
+const quotaOf = (gigabytes: string): number | null => (gigabytes === '' ? null : Math.round(Number(gigabytes) * GIGABYTE))
+
+function Invites() {
+  const text = useText()
+  const intl = useIntl()
+  const { data, error } = useRead(hosting['hosting.invites'], {})
+  const [creating, setCreating] = useState(false)
+  return (
+    <PageSection title={text('hosting.invites')}>
+      {!data && <Pending error={error} />}
+      {data?.items.length === 0 && <p>{text('hosting.invites.empty')}</p>}
+      {!!data?.items.length && (
+        <Entries>
+          {data.items.map(({ id, note, used, uses, expires }) => (
+            <Entry
+              key={id}
+              name={note ?? text('hosting.code')}
+              actions={
+                <ActionButton label={text('tokens.revoke')} action={(call) => call(hosting['hosting.revoke-invite'], { id })} />
+              }
+            >
+              <EntryFact>
+                {text('hosting.invite.facts', { used, uses, day: intl.formatDate(expires, { dateStyle: 'medium' }) })}
+              </EntryFact>
+            </Entry>
+          ))}
+        </Entries>
+      )}
+      <Actions>
+        <Button kind="primary" onClick={() => setCreating(true)}>
+          {text('hosting.invite.new')}
+        </Button>
+      </Actions>
+      {creating && <NewInvite close={() => setCreating(false)} />}
+    </PageSection>
+  )
+}
+
+const select = (field: HTMLInputElement | null): void => field?.select()
+
+function NewInvite({ close }: { close: () => void }) {
+  const text = useText()
+  const now = useNow(60_000)
+  const address = useStatus().data?.address
+  const base = useSession() ? location.origin : (address ?? '')
+  const [link, setLink] = useState<string>()
+  return (
+    <Modal title={text('hosting.invite.new')} close={close}>
+      {link ? (
+        <>
+          <Field label={text('hosting.invite.link')} value={link} readOnly dir="ltr" data-exact ref={select} />
+          <CopyButton content={link} wide />
+        </>
+      ) : (
+        <Form
+          submit={text('hosting.invite.create')}
+          action={async (call, field) => {
+            const created = await call(hosting['hosting.create-invite'], {
+              note: field('note') || null,
+              quota: quotaOf(field('quota')),
+              uses: Number(field('uses')),
+              expires: now + Number(field('days')) * DAY,
+            })
+            setLink(created.link.startsWith('/') ? base + created.link : created.link)
+          }}
+        >
+          <Field label={text('hosting.invite.note')} name="note" maxLength={200} />
+          <QuotaField quota={DEFAULT_QUOTA} />
+          <Field label={text('hosting.invite.uses')} name="uses" type="number" min={1} max={100_000} required defaultValue={1} />
+          <Field
+            label={text('hosting.invite.days')}
+            name="days"
+            type="number"
+            min={1}
+            max={3650}
+            required
+            defaultValue={DEFAULT_INVITE_DAYS}
+          />
+        </Form>
+      )}
+      <Button onClick={close}>{text(link ? 'app.done' : 'app.cancel')}</Button>
+    </Modal>
+  )
+}
+
+function Accounts() {
+  const text = useText()
+  const { items, error, more } = usePages(hosting['hosting.accounts'], {})
+  return (
+    <PageSection title={text('hosting.accounts')}>
+      {items ? (
+        <Entries>
+          {items.map((account) => (
+            <AccountEntry key={account.did} account={account} />
+          ))}
+        </Entries>
+      ) : (
+        <Pending error={error} />
+      )}
+      {more && <Button onClick={more}>{text('social.more')}</Button>}
+    </PageSection>
+  )
+}
+
+const nameOf = ({ role, note, did }: HostedAccount, text: Text): string =>
+  role === 'operator' ? text('hosting.operator') : (note ?? `…${did.slice(-8)}`)
+
+function AccountEntry({ account }: { account: HostedAccount }) {
+  const text = useText()
+  const intl = useIntl()
+  const [editing, setEditing] = useState(false)
+  const { did, role, state, quota, created } = account
+  const name = nameOf(account, text)
+  const used = formatBytes(account.used, intl)
+  const suspended = state === 'suspended'
+  const actions = role === 'user' && state !== 'deleting' && (
+    <>
+      <Button onClick={() => setEditing(true)}>{text('hosting.quota')}</Button>
+      <ActionButton
+        label={text(suspended ? 'hosting.reinstate' : 'hosting.suspend')}
+        warning={suspended ? undefined : text('hosting.suspend.warning', { name })}
+        action={(call) => call(hosting['hosting.edit'], { did, suspended: !suspended })}
+      />
+      <ActionButton
+        label={text('hosting.delete')}
+        warning={text('hosting.delete.warning', { name })}
+        action={(call) => call(hosting['hosting.delete'], { did })}
+      />
+    </>
+  )
+  return (
+    <Entry name={name} state={state !== 'active' && text(`hosting.state.${state}`)} actions={actions}>
+      <EntryFact>
+        {quota === null ? used : text('hosting.used', { used, quota: formatBytes(quota, intl) })} ·{' '}
+        {intl.formatDate(created, { dateStyle: 'medium' })} ·{' '}
+        <code dir="ltr" title={did}>
+          …{did.slice(-8)}
+        </code>
+      </EntryFact>
+      {editing && (
+        <Modal title={name} close={() => setEditing(false)}>
+          <Form
+            submit={text('social.save')}
+            action={async (call, field) => {
+              await call(hosting['hosting.edit'], { did, quota: quotaOf(field('quota')) })
+              setEditing(false)
+            }}
+          >
+            <QuotaField quota={quota} />
+          </Form>
+          <Button onClick={() => setEditing(false)}>{text('app.cancel')}</Button>
+        </Modal>
+      )}
+    </Entry>
+  )
+}
+
+function OwnAccount() {
+  const text = useText()
+  const session = useSession()
+  return (
+    <Page title={text('hosting.title')} lead={text('hosting.operator-reads')}>
+      <PageSection title={text('hosting.move')}>
+        <p>{text('hosting.move.text')}</p>
+        <p>
+          <code dir="ltr">vivim account move-here {location.origin}</code>
+        </p>
+        <p>
+          <Link href="/settings/backup">{text('hosting.move.backup')}</Link>
+        </p>
+      </PageSection>
+      <PageSection title={text('hosting.delete')}>
+        <Notice kind="warning">
+          <p>{text('hosting.leave.warning')}</p>
+        </Notice>
+        <Form
+          submit={text('hosting.leave')}
+          action={async (call, field) => {
+            await call(hosting['hosting.leave'], { phrase: field('phrase') })
+            await session?.forget()
+          }}
+        >
+          <TextArea
+            label={text('hosting.phrase')}
+            name="phrase"
+            dir="ltr"
+            spellCheck={false}
+            autoCapitalize="none"
+            maxLength={500}
+            required
+          />
+        </Form>
+      </PageSection>
+    </Page>
+  )
+}

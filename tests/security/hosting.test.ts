@@ -1,0 +1,206 @@
+/** What a hosted user can and cannot do, on a node with SQLite. */
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { readdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { WebSocket } from 'ws'
+import { api } from '../../node-core/contract/api/index.ts'
+import { capabilities, type Method, type SessionId } from '../../node-core/contract/method.ts'
+import { newPhrase } from '../../node-core/crypto/phrase.ts'
+import { userMayCall } from '../../node-core/features/hosting/rules.ts'
+import { httpCaller, redeem, signInWithPhrase, signUp } from '../kit/hosting.ts'
+import { type SocialNode, socialNode } from '../kit/social.ts'
+
+let node: SocialNode
+beforeAll(async () => {
+  node = await socialNode()
+})
+afterAll(() => node.close())
+
+const invite = (input: { uses?: number; quota?: number; expires?: number; note?: string } = {}) =>
+  node.call('hosting.create-invite', input)
+const newUser = async (input?: Parameters<typeof invite>[0]) => await signUp(node.url, (await invite(input)).code)
+const failure = (code: string) => ({ code })
+
+describe('sign-up', () => {
+  it('is closed until the operator creates an invite code', async () => {
+    const { call } = httpCaller(node.url)
+    expect(await call('hosting.info', {})).toEqual({ hosting: false })
+    await expect(signUp(node.url, 'anything')).rejects.toMatchObject(failure('invite-invalid'))
+    await invite()
+    expect(await call('hosting.info', {})).toEqual({ hosting: true })
+  })
+
+  it('applies the invite’s quota and note, and signs in again with the phrase', async () => {
+    const { code } = await invite({ quota: 5_000_000, note: 'Neighbour' })
+    const user = await signUp(node.url, ` ${code.toUpperCase().replaceAll('-', ' ')}`)
+    await user.call('library.capture', { text: 'my first chat' })
+    const again = await signInWithPhrase(node.url, user.phrase)
+    expect(await again.call('account.get', {})).toMatchObject({ did: user.did, quota: 5_000_000, phraseConfirmed: true })
+    expect((await again.call('conversations.list', {})).items).toHaveLength(1)
+    const [first, ...rest] = (await node.call('hosting.accounts', {})).items
+    expect(first).toMatchObject({ did: node.did, role: 'operator' })
+    expect(rest.at(-1)).toMatchObject({ did: user.did, note: 'Neighbour', role: 'user', state: 'active' })
+    const page = await node.call('hosting.accounts', { limit: 1 })
+    expect((await node.call('hosting.accounts', { cursor: page.next ?? undefined })).items).toEqual(rest)
+  })
+
+  it('lets a code create only as many accounts as it allows, even at the same moment', async () => {
+    const { code } = await invite({ uses: 2 })
+    const results = await Promise.allSettled([1, 2, 3, 4].map(() => signUp(node.url, code)))
+    const outcomes = results.map((result) => (result.status === 'fulfilled' ? 'created' : result.reason.code))
+    expect(outcomes.sort()).toEqual(['created', 'created', 'invite-invalid', 'invite-invalid'])
+  })
+
+  it('refuses revoked and expired codes, and does not spend a code on a failed attempt', async () => {
+    const { call } = httpCaller(node.url)
+    const revoked = await invite()
+    await node.call('hosting.revoke-invite', { id: revoked.id })
+    await expect(signUp(node.url, revoked.code)).rejects.toMatchObject(failure('invite-invalid'))
+
+    const brief = await invite({ expires: Date.now() + 300 })
+    const attempt = () => call('hosting.sign-up', { code: brief.code, phrase: 'no phrase' }).catch(({ code }) => code)
+    await expect.poll(attempt).toBe('invite-invalid')
+
+    const { code } = await invite()
+    const { phrase } = await node.call('account.phrase', {})
+    await expect(call('hosting.sign-up', { code, phrase: 'no phrase' })).rejects.toMatchObject(failure('phrase-invalid'))
+    await expect(call('hosting.sign-up', { code, phrase })).rejects.toMatchObject(failure('already-there'))
+    await signUp(node.url, code)
+  })
+
+  it('does not sign in the operator or an unknown account by phrase', async () => {
+    for (const phrase of [(await node.call('account.phrase', {})).phrase, newPhrase(randomBytes)])
+      await expect(signInWithPhrase(node.url, phrase)).rejects.toMatchObject(failure('not-found'))
+  })
+})
+
+describe('a hosted user', () => {
+  it('is refused every method that manages the node, before its input is read', async () => {
+    const { did } = await newUser()
+    const caller = { kind: 'session', account: did, session: 'test' as SessionId, capabilities } as const
+    const managesNode =
+      /^(watching|doctor|domains|accounts|keychain|tunnels?)\.|^backups\.(?!get)|^hosting\.(?!info|sign|recover|role|leave)/
+    const others = ['network.configure', 'delivery.diagnose', 'nodes.add', 'imports.open', 'retention.set', 'account.set-quota']
+    const names = [...Object.keys(api).filter((name) => managesNode.test(name)), ...others]
+    for (const name of names) {
+      const answer = node.node.dispatch.call(name, { invalid: true }, caller, { signal: new AbortController().signal })
+      await expect(answer, name).rejects.toMatchObject(failure('forbidden'))
+    }
+  })
+
+  it('can call no method that takes a path, and no method that is not listed', () => {
+    const allowed = Object.entries<Method>(api).filter(([name, method]) => userMayCall(name, method, { invited: true }))
+    const withPath = allowed.filter(([, { input }]) => Object.keys(input.shape).some((field) => /^(paths?|folder)$/.test(field)))
+    expect(withPath).toEqual([])
+    const added = api['network.configure']
+    for (const name of ['printers.add', 'network.reset', 'account.reset'])
+      expect(userMayCall(name, added, { invited: false }), name).toBe(false)
+    expect(userMayCall('feed.reset', { ...added, scope: 'node' }, { invited: false })).toBe(false)
+  })
+
+  it('learns no server path and nothing about other accounts', async () => {
+    const [user, other] = [await newUser(), await newUser()]
+    const { id: conversation } = await other.call('library.capture', { text: 'private to the other user' })
+    await expect(user.call('conversations.get', { conversation })).rejects.toMatchObject(failure('not-found'))
+    expect(JSON.stringify(await node.call('status.get', {}))).toContain(node.data)
+    const status = JSON.stringify(await user.call('status.get', {}))
+    for (const secret of [node.data, node.did, other.did]) expect(status).not.toContain(secret)
+  })
+
+  it('is not the operator, whose browser session manages accounts', async () => {
+    const operator = await redeem(node.url, node.node.link())
+    const user = await newUser()
+    expect(await user.call('hosting.role', {})).toEqual({ role: 'user', invited: true })
+    expect(await operator.call('hosting.edit', { did: user.did, quota: null })).toMatchObject({ quota: null })
+    await expect(operator.call('hosting.edit', { did: node.did, suspended: true })).rejects.toMatchObject(failure('conflict'))
+    await expect(operator.call('hosting.delete', { did: node.did })).rejects.toMatchObject(failure('conflict'))
+  })
+
+  it('cannot write or upload beyond the quota, until the operator raises it', async () => {
+    const user = await newUser({ quota: 20_000 })
+    const write = () => user.call('library.capture', { text: randomBytes(30_000).toString('base64') })
+    await expect(write()).rejects.toMatchObject(failure('quota-exceeded'))
+    await expect(user.call('imports.upload', { name: 'large.zip' }, randomBytes(30_000))).rejects.toMatchObject(
+      failure('quota-exceeded'),
+    )
+    expect((await user.call('storage.get', {})).staging).toBe(0)
+    await node.call('hosting.edit', { did: user.did, quota: 1_000_000 })
+    await write()
+  })
+})
+
+describe('suspension', () => {
+  it('stops sessions, API tokens, streams and public pages at once, and ends with reinstatement', async () => {
+    const user = await newUser()
+    await user.call('profile.set', { handle: 'suspended' })
+    const { token } = await user.call('tokens.create', { name: 'script' })
+    const script = httpCaller(node.url, token)
+    const streams = [await user.send('events.stream', {}), await script.send('events.stream', {})]
+    const socket = new WebSocket(`${node.url}/ws`, { headers: { authorization: `Bearer ${token}` } })
+    await once(socket, 'open')
+    const closed = once(socket, 'close')
+    const page = async () =>
+      (await fetch(`${node.url}/actor/${user.did}`, { headers: { accept: 'application/activity+json' } })).status
+    expect(await page()).toBe(200)
+
+    await node.call('hosting.edit', { did: user.did, suspended: true })
+    await expect(user.call('account.get', {})).rejects.toMatchObject(failure('session-expired'))
+    await expect(script.call('account.get', {})).rejects.toMatchObject(failure('account-suspended'))
+    await expect(signInWithPhrase(node.url, user.phrase)).rejects.toMatchObject(failure('account-suspended'))
+    await expect(redeem(node.url, node.node.link(user.did))).rejects.toMatchObject(failure('account-suspended'))
+    const mcp = await fetch(`${node.url}/mcp`, { method: 'POST', headers: { authorization: `Bearer ${token}` } })
+    expect(mcp.status).toBe(403)
+    await Promise.all([closed, ...streams.map((stream) => stream.text())])
+    expect(await page()).toBe(404)
+
+    await node.stop()
+    await node.start()
+    await expect.poll(() => script.call('account.get', {}).catch(({ code }) => code)).toBe('account-suspended')
+    await node.call('hosting.edit', { did: user.did, suspended: false })
+    expect(await script.call('account.get', {})).toMatchObject({ did: user.did })
+    expect(await page()).toBe(200)
+  })
+})
+
+describe('deletion', () => {
+  const blobCount = async (): Promise<number> =>
+    (await readdir(join(node.data, 'blobs'), { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile()).length
+
+  it('removes the account and its files, and leaves the others alone', async () => {
+    const [user, other] = [await newUser(), await newUser()]
+    const { id: conversation } = await other.call('library.capture', { text: 'stays' })
+    const before = await blobCount()
+    await node.context.blobs.put(user.did, Readable.from([randomBytes(100)]))
+    await user.call('library.capture', { text: 'goes' })
+
+    await node.call('hosting.delete', { did: user.did })
+    await expect(user.call('account.get', {})).rejects.toMatchObject({ status: 401 })
+    await expect(signInWithPhrase(node.url, user.phrase)).rejects.toMatchObject(failure('not-found'))
+    expect((await node.call('hosting.accounts', {})).items.map(({ did }) => did)).not.toContain(user.did)
+    expect(await blobCount()).toBe(before)
+    await other.call('conversations.get', { conversation })
+
+    const { link } = await httpCaller(node.url).call('hosting.sign-up', { code: (await invite()).code, phrase: user.phrase })
+    expect((await (await redeem(node.url, link)).call('conversations.list', {})).items).toEqual([])
+  })
+
+  it('by the user needs their own recovery phrase', async () => {
+    const user = await newUser()
+    await expect(user.call('hosting.leave', { phrase: newPhrase(randomBytes) })).rejects.toMatchObject(failure('phrase-mismatch'))
+    await user.call('hosting.leave', { phrase: user.phrase })
+    expect(node.node.accounts).not.toContain(user.did)
+  })
+
+  it('finishes after a crash', async () => {
+    const { did } = await newUser()
+    await node.context.writer.execute([
+      { sql: "UPDATE hosted_account SET state = 'deleting', pending = 1 WHERE did = ?", parameters: [did] },
+    ])
+    await node.stop()
+    await node.start()
+    await expect.poll(async () => (await node.call('hosting.accounts', {})).items.map((one) => one.did)).not.toContain(did)
+  })
+})

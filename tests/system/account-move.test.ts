@@ -1,0 +1,48 @@
+/** Moving and backing up one account of a node with SQLite. */
+import { readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { parseHostAddress } from '../../node-core/bin/client/hosted.ts'
+import { verifyBackup } from '../../node-core/features/backup/chain.ts'
+import { moveThereAndBack } from '../kit/account-move.ts'
+import { signUp } from '../kit/hosting.ts'
+import { type SocialNode, socialNode } from '../kit/social.ts'
+
+let host: SocialNode
+beforeAll(async () => {
+  host = await socialNode()
+})
+afterAll(() => host.close())
+const newCode = async (): Promise<string> => (await host.call('hosting.create-invite', {})).code
+
+it('moves an account to a host and away again, and restores its backup', { timeout: 300_000 }, async () => {
+  await moveThereAndBack(host.url, await newCode())
+})
+
+it('never sends the recovery phrase over plain HTTP to another machine', () => {
+  for (const address of ['http://vivim.example.org/#join=abc', 'vivim.example.org', 'ftp://127.0.0.1'])
+    expect(() => parseHostAddress(address), address).toThrow(/https/)
+  expect(parseHostAddress('https://vivim.example.org/#join=ab-c')).toEqual({ origin: 'https://vivim.example.org', code: 'ab-c' })
+})
+
+it('opens a backup only with its owner’s phrase, and detects damage', async () => {
+  const [user, other] = [await signUp(host.url, await newCode()), await signUp(host.url, await newCode())]
+  const operatorPhrase = (await host.call('account.phrase', {})).phrase
+  const own = join(host.data, 'own.backup')
+  await writeFile(own, Buffer.from(await (await user.send('backups.get', {})).arrayBuffer()))
+  expect((await verifyBackup(own, user.phrase)).manifest.accounts).toEqual([user.did])
+  for (const phrase of [other.phrase, operatorPhrase])
+    await expect(verifyBackup(own, phrase)).rejects.toMatchObject({ code: 'phrase-mismatch' })
+
+  const bytes = await readFile(own)
+  const flipped = Buffer.from(bytes)
+  flipped.writeUInt8(flipped.readUInt8(400) ^ 1, 400)
+  for (const broken of [bytes.subarray(0, -1), flipped]) {
+    await writeFile(own, broken)
+    await expect(verifyBackup(own, user.phrase)).rejects.toMatchObject({ code: 'backup-damaged' })
+  }
+
+  const { path: whole } = await host.call('backups.create', { path: join(host.data, 'whole.backup') })
+  expect((await verifyBackup(whole, operatorPhrase)).manifest.accounts).toContain(user.did)
+  await expect(verifyBackup(whole, user.phrase)).rejects.toMatchObject({ code: 'phrase-mismatch' })
+})
