@@ -9,6 +9,7 @@ const ownResources: ReadonlySet<string> = new Set([
   ...['auth', 'sessions', 'links', 'devices', 'pairings', 'tokens', 'sync'],
   ...['conversations', 'messages', 'units', 'facets', 'library', 'tags', 'notes', 'search', 'blobs', 'export', 'events'],
   ...['profile', 'people', 'requests', 'reports', 'notifications', 'feed', 'circles', 'shares', 'posts', 'consents'],
+  ...['chats', 'safety-numbers', 'calls', 'presence', 'activities', 'anonymous-posts'],
 ])
 
 /** Single methods of resources that also manage the node, its network or its file system. */
