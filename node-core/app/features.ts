@@ -1,4 +1,5 @@
 /** The list of features, each created after the ones it depends on. */
+import type { Did } from '../contract/ids.ts'
 import type { Dispatch } from '../dispatch.ts'
 import { createAssistant } from '../features/assistant/assistant.ts'
 import { createBackups } from '../features/backup/handlers.ts'
@@ -6,6 +7,7 @@ import { createCircles } from '../features/circles/circles.ts'
 import { socialExport } from '../features/export/social.ts'
 import type { FeatureContext, FeatureHooks } from '../features/feature.ts'
 import { createFeed } from '../features/feed/index.ts'
+import { createHosting } from '../features/hosting/hosting.ts'
 import { createMessages } from '../features/messages/index.ts'
 import { createNotifications } from '../features/notifications/index.ts'
 import { createPeople } from '../features/people/index.ts'
@@ -45,9 +47,15 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
     return feature
   }
 
-  const backups = await createBackups({ ...core.store, onError: context.failed('backing up') })
+  const clustered = 'databaseUrl' in context.config
+  const backups = await createBackups({ ...core.store, clustered, blobs: context.blobs, onError: context.failed('backing up') })
   add({ stop: () => backups.close() })
   const delivery = add(await createDelivery(context, core.outbound))
+  async function signOut(account: Did): Promise<void> {
+    tokens.interrupt(account)
+    await core.devices.sessions.endAccount(account)
+  }
+  const hosting = add(await createHosting(context, { clustered, signOut, publicUrl: delivery.publicUrl }))
   const p2p = add(createP2p(context, { delivery, owner: core.store.first.did }))
   const tunnel = add(
     createNodeTunnel(context, { delivery, host: p2p.host, outbound: core.outbound, owner: core.store.first.did }),
@@ -62,8 +70,10 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
   const messages = add(createMessages(context, { delivery, people, notifications, preview: sharing.handlers['shares.preview'] }))
   const feed = add(createFeed(context, { delivery, notifications, people, sharing, library: core.content.library }))
   const realtime = add(createRealtime(context, { delivery, people, circles, notifications, feed, host: p2p.host }))
-  add(createFederation(context, { delivery, people, circles, sharing, feed }))
-  const tokens = add(createTokens(context))
+  // A suspended account has no public pages and is not federated.
+  const isPublicHome = async (did: Did): Promise<boolean> => (await delivery.isHome(did)) && (await hosting.isActive(did))
+  add(createFederation(context, { delivery: { ...delivery, isHome: isPublicHome }, people, circles, sharing, feed }))
+  const tokens = add(createTokens(context, hosting.isActive))
   const assistant = add(createAssistant(context, { tokens, apiOf: (account) => internalApi(core.dispatch(), account) }))
 
   const handlers = {
@@ -71,6 +81,7 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
     ...sharing.handlers,
     ...messages.handlers,
     ...tokens.handlers,
+    ...hosting.handlers,
     ...assistant.handlers,
     ...backups.handlers,
     ...feed.handlers,
@@ -83,5 +94,5 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
   }
   core.content.exporters.push(socialExport(handlers, feed))
   core.content.exporters.push(messages.exporter)
-  return { hooks, handlers, tokens, p2p, tunnel, delivery }
+  return { hooks, handlers, hosting, tokens, p2p, tunnel, delivery }
 }

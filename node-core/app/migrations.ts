@@ -1,6 +1,7 @@
 /** The store schema. Never edit or renumber a released migration: add a new one at the end. */
 
 import { cacheMigration } from '../features/cache/tables.ts'
+import { hostingMigration } from '../features/hosting/tables.ts'
 import { formerDevicesMigration } from '../features/identity/former-devices.ts'
 import { removedAccountsMigration } from '../features/identity/host.ts'
 import { importsMigration } from '../features/imports/tables.ts'
@@ -36,6 +37,7 @@ const networkTables = [
   libraryUpgradeMigration,
   recordsMigration,
   tokensMigration,
+  hostingMigration,
   deliveryMigration,
   cacheMigration,
   messagesMigration,

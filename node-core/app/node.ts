@@ -32,6 +32,7 @@ import { createFeatureContext } from './feature-context.ts'
 import { createFeatures } from './features.ts'
 import { stagingDirectory } from './files.ts'
 import { watchFormerDevices } from './former-devices.ts'
+import { restrictHostedUsers } from './hosted-access.ts'
 import { keychainEntries } from './keychain-entries.ts'
 import { assertWritable, registerMetrics, trackCalls } from './monitoring.ts'
 import { createNodes } from './nodes.ts'
@@ -146,7 +147,10 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         stagingBytes: (account) => stagedBytes(reader, staging, account),
       }),
     }
-    const dispatch: Dispatch = trackCalls(createDispatch(api, handlers), store.operations)
+    const dispatch: Dispatch = trackCalls(
+      restrictHostedUsers(createDispatch(api, handlers), features.hosting, store),
+      store.operations,
+    )
     const accounts = (): Did[] => keyring.accounts.map((account) => account.did)
     const http = await createHttp({
       sessions: bearerTokens(sessions, features.tokens),

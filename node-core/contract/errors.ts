@@ -49,6 +49,8 @@ export const catalogue = {
     'The other node was revoked and no longer receives data. To authorize it again, run “vivim pair” here, then “vivim ' +
       'device add-node” there.',
   ),
+  'account-suspended': entry(403, 'The account is suspended. Contact the node’s operator.'),
+  'invite-invalid': entry(403, 'That invite code is wrong, used or expired.'),
   'other-account': entry(409, 'That belongs to another account.'),
   'locked': entry(423, 'VIVIM is locked.'),
   // keys

@@ -39,8 +39,9 @@ describe('accounts of one node', () => {
       const without = tables.filter((table) => !columns.some((one) => one.table === table && one.column === 'account'))
       // the accounts themselves, and what goes by a chunk's number, which begins with its account's
       const chunks = ['chunk', 'chunk_awaited']
-      expect(without.filter((table) => ![...chunks, 'account'].includes(table))).toEqual([])
-      for (const table of tables.filter((one) => one !== 'account' && !chunks.includes(one))) {
+      const ofNode = ['account', 'removed_account', 'domain_rule', 'invite_code', 'hosted_account']
+      expect(without.filter((table) => ![...chunks, ...ofNode].includes(table))).toEqual([])
+      for (const table of tables.filter((one) => !ofNode.includes(one) && !chunks.includes(one))) {
         const columnsIn = db.pragma(`table_xinfo(${table})`) as { name: string; pk: number }[]
         expect(columnsIn.find(({ pk }) => pk === 1)?.name, table).toBe('account')
       }

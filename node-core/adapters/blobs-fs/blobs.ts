@@ -234,10 +234,10 @@ class FsBlobs implements Blobs {
 }
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
-const nameOf = (keys: BlobKeys, digest: Uint8Array): string => hex(keys.name('blob', digest))
-const associatedData = (name: string): string => `blob/${name}`
+export const nameOf = (keys: BlobKeys, digest: Uint8Array): string => hex(keys.name('blob', digest))
+export const associatedData = (name: string): string => `blob/${name}`
 
-const damaged = (error: unknown): unknown =>
+export const damaged = (error: unknown): unknown =>
   isVivimError(error, 'seal-broken') ? new VivimError('storage-corrupt', 'A stored file is damaged.', { cause: error }) : error
 
 const unlessMissing = (error: unknown): undefined => {

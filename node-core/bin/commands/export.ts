@@ -72,7 +72,7 @@ async function* counting(chunks: AsyncIterable<Uint8Array>, total: number | unde
 }
 
 /** Writes the file atomically and returns its size in bytes. */
-async function toFile(chunks: AsyncIterable<Uint8Array>, path: string): Promise<number> {
+export async function toFile(chunks: AsyncIterable<Uint8Array>, path: string): Promise<number> {
   const part = `${path}.part`
   let size = 0
   try {

@@ -13,12 +13,14 @@ import { doctorCommand } from './doctor.ts'
 import { domainCommands } from './domains.ts'
 import { exportCommand } from './export.ts'
 import { feedCommands } from './feed.ts'
+import { hostingCommands } from './hosting.ts'
 import { importCommand } from './import.ts'
 import { importsCommands } from './imports.ts'
 import { linkCommand } from './link.ts'
 import { listCommand } from './list.ts'
 import { mcpCommand } from './mcp.ts'
 import { messageCommands } from './messages.ts'
+import { moveCommands } from './move.ts'
 import { nodeCommands } from './nodes.ts'
 import { noteCommands } from './notes.ts'
 import { pairCommand } from './pair.ts'
@@ -60,6 +62,8 @@ export const commands: readonly Command[] = [
   statusCommand,
   doctorCommand,
   ...accountCommands,
+  ...moveCommands,
+  ...hostingCommands,
   ...rootCommands,
   ...deviceCommands,
   ...nodeCommands,

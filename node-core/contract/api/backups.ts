@@ -33,12 +33,12 @@ export const backups = defineMethods({
   'backups.get': {
     http: 'GET /api/v1/backup',
     summary:
-      'Downloads an encrypted snapshot that the recovery phrase unlocks. On a multi-account node, only the operator can ' +
-      'do this.',
+      'Downloads an encrypted snapshot that the recovery phrase unlocks. On a multi-account node or a cluster, a session ' +
+      'gets only its own account.',
     kind: 'download',
     callers: 'session',
     capability: 'admin',
-    input: z.strictObject({}),
+    input: z.strictObject({ accountOnly: z.boolean().optional().describe('Back up this account instead of the whole store.') }),
     output: z.unknown(),
     errors: ['storage-busy', 'storage-full', 'storage-corrupt'],
   },

@@ -12,6 +12,7 @@ import { conversations } from './conversations.ts'
 import { delivery } from './delivery.ts'
 import { devices } from './devices.ts'
 import { feed } from './feed.ts'
+import { hosting } from './hosting.ts'
 import { imports } from './imports.ts'
 import { liveNotes } from './live-notes.ts'
 import { network } from './network.ts'
@@ -36,6 +37,7 @@ import { watching } from './watching.ts'
 export const api = {
   ...auth,
   ...accounts,
+  ...hosting,
   ...roots,
   ...records,
   ...devices,

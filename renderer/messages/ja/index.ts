@@ -9,6 +9,7 @@ import content from './content.json' with { type: 'json' }
 import devices from './devices.json' with { type: 'json' }
 import errors from './errors.json' with { type: 'json' }
 import help from './help.json' with { type: 'json' }
+import hosting from './hosting.json' with { type: 'json' }
 import imports from './imports.json' with { type: 'json' }
 import library from './library.json' with { type: 'json' }
 import locked from './locked.json' with { type: 'json' }
@@ -34,6 +35,7 @@ export default {
   ...devices,
   ...errors,
   ...help,
+  ...hosting,
   ...imports,
   ...library,
   ...locked,

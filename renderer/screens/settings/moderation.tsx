@@ -7,12 +7,14 @@ import { ActionButton, Checkbox, Field, Form, PagedList } from '../../components
 import { PersonRow } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
 import { useToast } from '../../components/toasts.tsx'
+import { useIsHostedUser } from '../../queries/hosting.ts'
 import { usePages, useRead } from '../../queries/social.ts'
 
 export function ModerationSection() {
   const text = useText()
   const reports = usePages(people['reports.list'], {})
   const limits = useRead(feed['retention.get'], {}).data
+  const hosted = useIsHostedUser()
   const fields = ['days', 'posts', 'megabytes'] as const
   return (
     <Page title={text('social.moderation')}>
@@ -30,8 +32,8 @@ export function ModerationSection() {
           )}
         </PagedList>
       </PageSection>
-      <Domains />
-      {limits && (
+      {!hosted && <Domains />}
+      {limits && !hosted && (
         <PageSection title={text('social.retention')}>
           <Form
             keep

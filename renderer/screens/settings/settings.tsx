@@ -9,6 +9,7 @@ import { AppearanceSection } from './appearance.tsx'
 import { BackupSection } from './backup.tsx'
 import { ComputerSection } from './computer.tsx'
 import { DevicesSection } from './devices.tsx'
+import { HostingSection } from './hosting.tsx'
 import { KeysSection } from './keys.tsx'
 import { LanguageSection } from './language.tsx'
 import { ModerationSection } from './moderation.tsx'
@@ -33,6 +34,7 @@ const screens: Readonly<Record<SectionId, ComponentType>> = {
   privacy: PrivacySection,
   presence: PresenceSection,
   moderation: ModerationSection,
+  hosting: HostingSection,
   appearance: AppearanceSection,
   language: LanguageSection,
   computer: ComputerSection,

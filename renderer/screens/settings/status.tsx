@@ -9,6 +9,7 @@ import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Fact, Facts, Page, PageSection } from '../../components/parts.tsx'
 import { TimeAgo } from '../../components/time-ago.tsx'
+import { useIsHostedUser } from '../../queries/hosting.ts'
 import { useOtherNodes } from '../../queries/nodes.ts'
 import { type Status, useStatus } from '../../queries/status.ts'
 import { useKeychainName } from './keychain-name.ts'
@@ -20,7 +21,8 @@ import { UpdatesPart } from './updates.tsx'
 export function StatusSection() {
   const text = useText()
   const reachable = useReachable()
-  const may = useCapability('admin')
+  const hosted = useIsHostedUser()
+  const may = useCapability('admin') && !hosted
   const { data: status, error, refetch } = useStatus()
   if (!status)
     return (
