@@ -11,7 +11,7 @@ import { importEnds, type PlainHttp, signIn } from '../kit/plain-http.ts'
 import { plantedChatgpt, plantsOf } from '../kit/planted.ts'
 import { type Machine, newMachine, type Serving } from '../kit/product.ts'
 
-/** Fields that name something of an account's; a new one must be listed here. */
+/** Fields that name an account's data. Every input field must be listed here, in `socialFields` or in `otherFields`. */
 const idFields = [
   'conversation',
   'message',
@@ -29,76 +29,19 @@ const idFields = [
   'cursor',
   'lastEventId',
 ] as const
+const socialFields = ['circle', 'chat', 'share', 'post', 'items', 'token']
 type IdField = (typeof idFields)[number]
-/** What is not an account's thing though it may look so. */
-const otherFields = new Set([
-  'source',
-  'within',
-  'kind',
-  'at',
-  'model',
-  'project',
-  'tag',
-  'from',
-  'to',
-  'archived',
-  'starred',
-  'inferred',
-  'order',
-  'limit',
-  'title',
-  'text',
-  'revision',
-  'q',
-  'prefix',
-  'role',
-  'name',
-  'type',
-  'capabilities',
-  'quota',
-  'phrase',
-  'current',
-  'next',
-  'path',
-  'paths',
-  'projections',
-  'secret',
-  'publicKey',
-  'challenge',
-  'signature',
-  'encryption',
-  'fingerprint',
-  'expires',
-  'vectorClock',
-  'changes',
-  'seq',
-  'given',
-  'wanted',
-  'after',
-  'peer',
-  'caret',
-  'update',
-  'save',
-  'cold',
-  'on',
-  'url',
-  'code',
-  'keep',
-  'drop',
-  'folder',
-  'every',
-  'full',
-  'authority',
-  'scope',
-  'tags',
-  'key',
-  'id',
-  'recent',
-  'alone',
-  'now',
-  'newest',
-  'conversations',
-])
+/** Fields that name nothing private to an account. */
+const otherFields = new Set(
+  `after alone alt anonymous answer approveFollowers archived at attachments authority bio capabilities caret challenge
+  changes circles code cold comment conversations csv current days description did digest domain draft drafts drop enabled
+  encryption every expires federate file files fingerprint folder forward from full given handle history host ice id
+  include index inferred input ipfs keep key kind lastSeen limit link listed megabytes members mode model name nearest
+  newest next now on online order path paths peer person phrase policy posts prefix project projections projects provider
+  publicKey q quota quote reason recent redact region relation relayOnly relays remotePort requests review revision role
+  rotateDays rule save scope scopes sdp secret seq signature source stakeholders starred status tag tags terms text title
+  tls to tool torOnly type until update url vectorClock verified version visibility wanted warning who within`.split(/\s+/),
+)
 
 /** Inputs of each method that takes ids, made of A's. Several where an id can stand in several ways. */
 const inputs: { [Name in keyof Api]?: (a: Record<IdField, string>) => Record<string, unknown>[] } = {
@@ -206,10 +149,18 @@ beforeAll(async () => {
 })
 afterAll(() => machine?.[Symbol.asyncDispose]())
 
+const isSocial = (name: string, { input }: Method) =>
+  name.startsWith('feed.') || socialFields.some((field) => field in input.shape)
 const taking = Object.entries<Method>(api)
   .filter(
-    ([, method]) =>
+    ([name, method]) =>
       method.callers === 'session' &&
+      !isSocial(name, method) &&
+      // Pages and streams of the caller's own data.
+      !/^(activities|calls|chats|circles|consents|domains|notifications|people|presence|reports|requests|shares|tunnel)\./.test(
+        name,
+      ) &&
+      name !== 'assistant.activity' &&
       Object.keys(method.input.shape).some((field) => (idFields as readonly string[]).includes(field)),
   )
   .map(([name]) => name as keyof Api)
@@ -219,7 +170,7 @@ describe('another account’s ids', () => {
     for (const [name, method] of Object.entries<Method>(api)) {
       if (method.callers === 'open') continue
       for (const field of Object.keys(method.input.shape))
-        expect(otherFields.has(field) || (idFields as readonly string[]).includes(field), `${name}: ${field}`).toBe(true)
+        expect.soft([...otherFields, ...idFields, ...socialFields].includes(field), `${name}: ${field}`).toBe(true)
     }
     // a listing's cursor and the position of hints are no names of anything: they are tried where they could tell something;
     // and any key may be let into one's own account
@@ -356,4 +307,50 @@ describe('another account’s ids', () => {
     expect((await b.ask('blobs.get', { blob: ids.blob })).status).toBe(404)
     expect((await a.ask('blobs.get', { blob: ids.blob })).status).toBe(200)
   })
+})
+
+it('answers 404 for another account’s circles, chats, shares, posts and tokens', async () => {
+  await a.json('profile.set', { handle: 'ann' })
+  await b.json('profile.set', { handle: 'ben' })
+  const { did: third } = (await machine.done(['account', 'new', '--json'])).json()
+  await machine.done(['profile', 'set', '--handle', 'cat', '--account', third])
+  const circle = (await a.json('circles.create', { name: 'Private', visibility: 'secret' })).id
+  const share = (await a.json('shares.create', { comment: 'For members', policy: { circles: [circle] } })).id
+  const chat = (await a.json('chats.open', { who: third })).id
+  const message = (await a.json('chats.send', { chat, text: 'Hello' })).id
+  const token = (await a.json('tokens.create', { name: 'Script' })).id
+  const theirs: Record<string, unknown> = { circle, share, chat, token, post: share, id: share }
+  const rest: Record<string, unknown> = {
+    message,
+    who: third,
+    name: 'taken',
+    text: 'taken',
+    role: 'member',
+    index: 0,
+    answer: 'granted',
+  }
+
+  const special: Record<string, object> = {
+    'chats.send': { chat, text: 'taken' },
+    'shares.create': { items: [ids.conversation], policy: { public: true } },
+  }
+  const cases = Object.entries<Method>(api).flatMap(([name, method]) => {
+    if (method.callers !== 'session' || !isSocial(name, method)) return []
+    const input = Object.entries(method.input.shape).flatMap(([field, schema]) => {
+      if (field in theirs) return [[field, theirs[field]]]
+      return schema.safeParse(undefined).success ? [] : [[field, rest[field]]]
+    })
+    return [[name, special[name] ?? Object.fromEntries(input)] as [keyof Api, object]]
+  })
+  expect(cases.length).toBeGreaterThan(40)
+  for (const [name, input] of cases) {
+    const answer = await b.ask(name, input)
+    const body = await answer.json()
+    if (answer.status === 200 && name.endsWith('.list')) expect.soft(body.items, name).toEqual([])
+    else expect.soft([answer.status, body.code], name).toEqual([404, 'not-found'])
+  }
+  expect(await a.json('circles.get', { circle })).toMatchObject({ name: 'Private' })
+  expect(await a.json('shares.get', { share })).toMatchObject({ state: 'active' })
+  expect((await a.json('chats.messages', { chat })).items).toMatchObject([{ text: 'Hello' }])
+  expect((await a.json('tokens.list')).items).toHaveLength(1)
 })
