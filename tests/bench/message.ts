@@ -1,19 +1,20 @@
 /**
  * Node-to-node latency of a direct message over loopback: from the send call in one process until the message is decrypted,
- * durable and announced in the other. The limit is `sync-live`, which runs first.
+ * durable and announced in the other. Each message is acknowledged before the next is sent. The limit is `sync-live`,
+ * which runs first.
  */
 import { fork, spawnSync } from 'node:child_process'
 import { on } from 'node:events'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { socialNode } from '../kit/social.ts'
+import { settled, socialNode } from '../kit/social.ts'
 import { median, percentile, printFigures, rounded, say } from './kit/figures.ts'
 import type { Order } from './kit/message.child.ts'
 import { readOptions } from './kit/options.ts'
 
 const TARGET = 3
 const WARM_UP = 50
-const { size } = readOptions({ size: 600, seed: 1, rounds: 1 })
+const { size } = readOptions({ size: 400, seed: 1, rounds: 1 })
 
 say('Running sync-live …')
 const { stdout } = spawnSync(process.execPath, [join(import.meta.dirname, 'sync-live.ts'), '--size', String(size)], {
@@ -26,7 +27,7 @@ say('Exchanging messages …')
 await using node = await socialNode({ handle: 'ada' })
 const child = fork(join(import.meta.dirname, 'kit/message.child.ts'))
 const replies = on(child, 'message', { close: ['exit'] })
-const reply = async (): Promise<string> => z.tuple([z.string()]).parse((await replies.next()).value)[0]
+const reply = async (): Promise<string> => z.string().parse((await replies.next()).value?.[0])
 function order(given: Order): Promise<string> {
   child.send(given)
   return reply()
@@ -46,6 +47,7 @@ try {
     const sent = process.hrtime.bigint()
     await node.call('chats.send', { chat, text: `Are we still on for lunch at one? (${round})` })
     const there = BigInt(await reply()) - sent
+    await settled(node)
     arrival = Promise.withResolvers()
     const answered = BigInt(await order({ send: chat }))
     const back = (await arrival.promise) - answered

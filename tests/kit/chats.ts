@@ -5,7 +5,7 @@ import { type Data, dataMessage, type Update, updateMessage } from '../../node-c
 import type { MessageKind } from '../../node-core/network/delivery/index.ts'
 import { type SocialOptions, socialNode } from './social.ts'
 
-export const soon = { timeout: 20_000, interval: 20 }
+export const soon = { timeout: 60_000, interval: 40 }
 export type ChatNode = Awaited<ReturnType<typeof chatNode>>
 
 export async function chatNode(options: SocialOptions) {

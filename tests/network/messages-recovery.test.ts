@@ -79,6 +79,11 @@ it('backs up history without secrets, then rejoins and recovers what was missed'
   const folder = await mkdtemp(join(tmpdir(), 'vivim-backup-'))
   onTestFinished(() => rm(folder, { recursive: true }))
   await server.stop()
+  await using cy = await chatNode({ handle: 'cy' })
+  await befriend(laptop, cy)
+  const { id: shrinking } = await laptop.call('chats.create', { name: 'Shrinking', members: [cy.did] })
+  await laptop.say(shrinking, 'before')
+  await cy.sees(shrinking, 'before')
   const [direct = ''] = chats
   const { blob } = await laptop.client().upload('chats.upload', {}, Readable.from([Buffer.from('file content')]))
   const { id: message } = await laptop.call('chats.send', { chat: direct, text: 'file', files: [{ blob, name: '../a.txt' }] })
@@ -88,6 +93,8 @@ it('backs up history without secrets, then rejoins and recovers what was missed'
   const { id: later } = await bo.call('chats.create', { name: 'After the backup', members: [laptop.did] })
   chats.push(later)
   await exchange(bo, laptop, 'lost with the laptop')
+  await laptop.call('chats.remove', { chat: shrinking, who: cy.did })
+  await settled(laptop)
   await laptop.stop()
   for (const chat of chats) await bo.say(chat, 'in flight')
 
@@ -102,6 +109,8 @@ it('backs up history without secrets, then rejoins and recovers what was missed'
   })
   for (const chat of chats) await expect.poll(() => restored.texts(chat), soon).toEqual(await bo.texts(chat))
   await exchange(restored, bo, 'back again')
+  // The backup still lists Cy, whose node knows better.
+  await expect.poll(async () => (await restored.call('chats.get', { chat: shrinking })).members, soon).toEqual([])
   const { bytes } = await restored.client().download('chats.file', { chat: direct, message, index: 0 })
   expect((await buffer(bytes)).toString()).toBe('file content')
   const { files } = await opened(await buffer((await restored.client().download('export.get', {})).bytes))

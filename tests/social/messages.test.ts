@@ -91,7 +91,10 @@ describe('a direct chat', () => {
     const { bytes: stream } = await bo.client().download('chats.file', { chat, message, index: 0 })
     expect((await buffer(stream)).equals(bytes)).toBe(true)
     await bo.say(chat, 'while you were away')
+    const waiting = async () => (await bo.messages(chat)).at(-1)?.waiting
+    expect(await waiting()).toBe(1)
     await wake(ada, bo)
+    await expect.poll(waiting, soon).toBe(0)
     await ada.seesLast(chat, 'while you were away')
   })
 
@@ -111,6 +114,35 @@ describe('a direct chat', () => {
           code: 'message-invalid',
         })
     }
+  })
+
+  it('replaces keys that are over a week old, which locks out an earlier copy', async () => {
+    for (const [node, other] of [
+      [ada, bo],
+      [bo, ada],
+    ] as const) {
+      const session = required(await sessionOf(node, chat))
+      const stolen = required(session.group)
+      await createSessions(node.context).put(node.did, chat, { ...session, group: { ...stolen, keyed: 0 } })
+      await node.say(chat, `old keys ${node.did}`)
+      await other.seesLast(chat, `old keys ${node.did}`)
+      await settled(ada, bo)
+      await other.say(chat, `new keys ${node.did}`)
+      await node.seesLast(chat, `new keys ${node.did}`)
+      await settled(ada, bo)
+      const last = required(node.captured.data.at(-1))
+      expect(last.at.epoch).toBe(stolen.epoch + 1)
+      await expect(mls.decrypt(noAuthority(node), stolen, other.did, last.mls)).rejects.toMatchObject({ code: 'message-invalid' })
+    }
+  })
+
+  it('includes library content with its secrets redacted', async () => {
+    const { id } = await ada.call('library.capture', { text: 'Write to ada@mail.example.org' })
+    await ada.call('chats.send', { chat, text: 'from my library', share: { items: [id] } })
+    await bo.seesLast(chat, 'from my library')
+    const shared = JSON.stringify((await bo.messages(chat)).at(-1)?.shared)
+    expect(shared).toContain('Write to [redacted email]')
+    expect(shared).not.toContain('ada@mail')
   })
 
   it('gives both people the same safety number, and a different one to a third', async () => {
@@ -153,7 +185,7 @@ describe('a group', () => {
     await settled(ada, bo, cy)
     await cy.stop()
     chat = (await ada.call('chats.create', { name: 'Trip', members: [bo.did, cy.did] })).id
-    expect(await ada.say(chat, 'a1')).toMatchObject({ waiting: expect.toBeOneOf([1, 2]) })
+    expect(await ada.say(chat, 'a1')).toMatchObject({ waiting: 2 })
     await bo.sees(chat, 'a1')
     await bo.say(chat, 'b1')
     await ada.sees(chat, 'a1', 'b1')
@@ -213,6 +245,7 @@ describe('a group', () => {
     await settled(ada, bo, cy)
     const { era, ...kept } = required((await sessionOf(cy, chat))?.group)
     const history = await cy.texts(chat)
+    const staying = required((await sessionOf(bo, chat))?.group)
     await ada.call('chats.remove', { chat, who: cy.did })
     await settled(ada)
     await bo.say(chat, 'after removal')
@@ -223,7 +256,9 @@ describe('a group', () => {
 
     const invalid = { code: 'message-invalid' }
     const removal = required(bo.captured.updates.at(-1)?.commit)
-    await expect(mls.apply(noAuthority(cy), kept, ada.did, removal)).rejects.toMatchObject(invalid)
+    const trusting = { ...noAuthority(cy), signerOf: async () => ada.did }
+    expect((await mls.apply(trusting, staying, ada.did, removal)).members).toEqual([ada.did, bo.did])
+    await expect(mls.apply(trusting, kept, ada.did, removal)).rejects.toMatchObject(invalid)
     await expect(mls.decrypt(noAuthority(cy), kept, bo.did, required(ada.captured.data.at(-1)).mls)).rejects.toMatchObject(
       invalid,
     )

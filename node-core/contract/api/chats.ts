@@ -26,7 +26,7 @@ const chatMessage = z
     files: z.array(chatFile.extend({ stored: z.boolean().describe('False until the file was fetched from its sender.') })),
     shared: postContent.nullable().describe('Units from the sender’s library.'),
     event: chatEvent.nullable().describe('Set for a change to the group.'),
-    waiting: count.describe('For your own messages: the members for whom it cannot be encrypted yet.'),
+    waiting: count.describe('For your own messages: the members to whom it has not gone out yet.'),
   })
   .meta({ id: 'ChatMessage' })
 export type ChatMessage = z.output<typeof chatMessage>

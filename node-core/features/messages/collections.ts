@@ -36,6 +36,8 @@ const messageSchema = content.extend({
   /** `blob` is set once the file is stored here. */
   files: z.array(chatFile.extend({ key: symmetricKey, blob: blobId.optional() })),
   event: chatEvent.optional(),
+  /** The ids of an own message's latest encryptions in the outbox. */
+  queued: z.array(z.string()).optional(),
 })
 export type StoredMessage = z.output<typeof messageSchema>
 export const messageRecords = defineCollection({

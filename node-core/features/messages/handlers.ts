@@ -68,8 +68,12 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
     return viewOf(account, id)
   }
 
-  function accept(turn: Turn): void {
-    if (turn.chat.state === 'request') turn.chat = { ...turn.chat, state: 'active' }
+  /** Accepting a direct chat, or writing in it, also lets that person call, share and invite. */
+  async function accept(turn: Turn): Promise<void> {
+    const { account, chat } = turn
+    if (chat.state === 'request') turn.chat = { ...chat, state: 'active' }
+    for (const who of isGroup(chat) ? [] : othersIn(chat, account))
+      if (!(await people.isTrusted(account, who))) turn.writes.push((batch) => people.trust(batch, who))
   }
   async function leave(turn: Turn): Promise<void> {
     if (!isGroup(turn.chat) || !isLive(turn.chat)) return
@@ -154,7 +158,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
     },
     async 'chats.accept'({ chat }, { account }) {
       await takeTurn(account, chat, async (turn) => {
-        accept(turn)
+        await accept(turn)
         await advance(turn)
       })
       await notifications.retractAll(account, chat)
@@ -202,7 +206,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         }
         const earlier = input.key && (await history.message(account, chat, fresh.id))
         if (earlier) return earlier
-        accept(turn)
+        await accept(turn)
         await advance(turn, fresh)
         return fresh
       })

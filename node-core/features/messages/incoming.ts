@@ -5,7 +5,7 @@ import type { Did } from '../../contract/ids.ts'
 import { parseJson, withoutFileUrls } from '../../contract/share-package.ts'
 import { type Incoming, isDid, type MessageKind } from '../../network/delivery/index.ts'
 import { hourlyBudget } from '../cache/index.ts'
-import { activityRecords, chatRecords, isGroup, isLive, memberOf, type StoredChat } from './collections.ts'
+import { chatRecords, isGroup, isLive, memberOf, type StoredChat } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { fitsRequest, type History } from './history.ts'
 import { groupName, type Keys, positionOf } from './keys.ts'
@@ -19,6 +19,8 @@ export const RESEND_AGE_MS = 30 * 86_400_000
 const RESEND_SCAN = 2000
 /** Limits the log events and key operations that one person can cause in one chat. */
 const CONTROL_MESSAGES_PER_HOUR = 60
+/** The same for all strangers together. */
+const REQUEST_CONTROL_MESSAGES_PER_HOUR = 300
 const FUTURE_MS = 60_000
 
 interface IncomingDeps {
@@ -33,14 +35,14 @@ type FromDid<Body> = Incoming<Body> & { from: Did }
 export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, advance, schedule }: IncomingDeps): void {
   const { delivery, people, records, clock } = deps
   const mayControl = hourlyBudget(clock, CONTROL_MESSAGES_PER_HOUR)
-  function spend({ account, from, body }: FromDid<{ chat: string }>): void {
-    if (!mayControl(`${account} ${from} ${body.chat}`)) throw new VivimError('too-many-requests')
+  const mayRequest = hourlyBudget(clock, REQUEST_CONTROL_MESSAGES_PER_HOUR)
+  function spend({ account, chat }: Turn, from: Did): void {
+    if (!mayControl(`${account} ${from} ${chat.id}`) || (chat.state === 'request' && !mayRequest(account)))
+      throw new VivimError('too-many-requests')
   }
 
-  async function initialState(account: Did, from: Did): Promise<'active' | 'request'> {
-    const known = await records(account).get(activityRecords, wire.directId(account, from))
-    return known !== undefined || (await people.isTrusted(account, from)) ? 'active' : 'request'
-  }
+  const initialState = async (account: Did, from: Did): Promise<'active' | 'request'> =>
+    (await people.isTrusted(account, from)) ? 'active' : 'request'
   /** Any message creates the direct chat with its sender. */
   const directFor = ({ account, from, body }: FromDid<{ chat: string }>) =>
     body.chat === wire.directId(account, from)
@@ -78,12 +80,12 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
     if (turn.created) await turn.note('created', roster.owner)
     else if (isLive(chat)) {
       if (roster.revision > chat.revision) await applyRoster(turn, roster)
-    } else if (own && (own.added > chat.revision || (chat.state === 'removed' && roster.revision > chat.revision))) {
+    } else if (own && own.added > chat.revision) {
       turn.session = emptySession()
       turn.chat = { ...chat, state: 'active' }
       await applyRoster(turn, roster)
-    } else if (own && chat.state === 'left')
-      // The owner has not heard that this account left.
+    } else if (own)
+      // The owner has not heard that this account left, or was restored from before its removal.
       turn.chat = announceLeaving(turn, { ...chat, ...(await invitedTo(account, roster)), cleared: chat.cleared }, clock.now())
     return isLive(turn.chat)
   }
@@ -147,7 +149,8 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
       body.chat,
       async (turn) => {
         if (turn.chat.owner !== from) throw new VivimError('forbidden')
-        if (!body.commit) spend(message)
+        // Filling a group takes a commit for each member, so those are free.
+        if (!body.commit || body.at.era !== turn.session.group?.era || turn.chat.state === 'request') spend(turn, from)
         if (roster ? !(await takeRoster(turn, roster)) : !isLive(turn.chat)) return
         if (turn.chat.owner === from) await takeKeys(turn, body)
         await advance(turn)
@@ -166,7 +169,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
         if (turn.chat.owner !== turn.account) throw new VivimError('forbidden')
         // A mailbox can deliver a key package after the one that replaced it.
         if (time <= (turn.session.joined[from] ?? 0)) return
-        spend(message)
+        spend(turn, from)
         turn.session.joined[from] = Math.min(time, clock.now())
         await keys.lead(turn, false, { who: from, keyPackage: body.keyPackage })
         await advance(turn)
@@ -190,7 +193,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
       const { account, from, body } = message
       const { chat, session } = turn
       requireMember(turn, from)
-      spend(message)
+      spend(turn, from)
       if (body.at.era === 0) return chat.owner === account && session.group ? keys.invite(turn, from) : undefined
       const after = Math.max(body.after, memberOf(chat, from)?.since ?? Infinity, clock.now() - RESEND_AGE_MS)
       for (const own of await history.since(account, chat, after, RESEND_SCAN))

@@ -1,4 +1,5 @@
 /** Encrypts the account's messages for the members who have keys, and keeps the rest until they do. */
+import { chatLimits } from '../../contract/api/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import { hourlyBudget } from '../cache/index.ts'
 import {
@@ -44,7 +45,7 @@ export function createAdvance(
       // No member can be ahead of the owner.
       if (!reached && chat.owner !== account) {
         if (missed.noticed + RETRY_MS >= clock.now()) schedule(account, chat.id, missed.noticed + RETRY_MS + 1)
-      } else if (memberOf(chat, who) && !mayRequest(`${account} ${chat.id} ${who}`))
+      } else if (memberOf(chat, who) && !mayRequest(chat.state === 'request' ? account : `${account} ${chat.id} ${who}`))
         schedule(account, chat.id, clock.now() + RETRY_MS)
       else {
         if (memberOf(chat, who)) turn.send(resendMessage, { chat: chat.id, after: missed.after, at }, [who])
@@ -70,7 +71,9 @@ export function createAdvance(
     const { group, mls } = await (await loadMls()).encrypt(turn.authority, before, plain)
     turn.session.group = { ...before, ...group }
     turn.changed = 'sent'
-    turn.send(dataMessage, { chat: message.chat, at: positionOf(turn), id: message.id, time: message.time, mls }, to)
+    turn.send(dataMessage, { chat: message.chat, at: positionOf(turn), id: message.id, time: message.time, mls }, to, (id) => {
+      message.queued = [...(message.queued ?? []), id].slice(-chatLimits.members)
+    })
   }
 
   async function flush(turn: Turn, ready: readonly Did[]): Promise<void> {
@@ -92,7 +95,10 @@ export function createAdvance(
           message,
           to.map((one) => one.to),
         )
-      for (const { key } of entries) turn.writes.push((batch) => batch.delete(unsentRecords, key))
+      turn.writes.push(async (batch) => {
+        for (const { key } of entries) batch.delete(unsentRecords, key)
+        if (message && (await batch.get(messageRecords, id))) batch.put(messageRecords, id, message)
+      })
     }
   }
 

@@ -4,10 +4,10 @@
  */
 import { hkdfSync, type KeyObject } from 'node:crypto'
 import { deserialize, serialize } from 'node:v8'
-import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { NONCE_BYTES, openBox, sealBox } from '../../contract/share-package.ts'
+import { NONCE_BYTES } from '../../contract/share-package.ts'
 import type { FeatureContext } from '../feature.ts'
+import { decryptGcm, encryptGcm } from './gcm.ts'
 import type { Group, KeyPackageSecrets } from './mls.ts'
 import type { Position } from './wire.ts'
 
@@ -42,7 +42,7 @@ export function createSessions({ accountOf, keysOf, reader, writer, random }: Fe
     keys.set(deviceKey, key)
     return {
       key,
-      purpose: `mls_session/${account}/${chat}`,
+      purpose: Buffer.from(`mls_session/${account}/${chat}`),
       parameters: [id, new Uint8Array(keysOf(id).keyed('mls-session', chat))],
     }
   }
@@ -53,18 +53,15 @@ export function createSessions({ accountOf, keysOf, reader, writer, random }: Fe
         'SELECT sealed FROM mls_session WHERE account = ? AND name = ?',
         parameters,
       )
-      try {
-        return row && deserialize(await openBox(key, purpose, row.sealed))
-      } catch (error) {
-        if (isVivimError(error, 'package-invalid')) return undefined
-        throw error
-      }
+      const plain = row && decryptGcm(key, row.sealed.subarray(0, NONCE_BYTES), purpose, row.sealed.subarray(NONCE_BYTES))
+      return plain && deserialize(plain)
     },
     async put(account: Did, chat: string, session: Session): Promise<void> {
       const { key, purpose, parameters } = rowOf(account, chat)
       const sql = `INSERT INTO mls_session (account, name, sealed) VALUES (?, ?, ?)
         ON CONFLICT (account, name) DO UPDATE SET sealed = excluded.sealed`
-      const sealed = await sealBox(key, purpose, serialize(session), random(NONCE_BYTES))
+      const nonce = random(NONCE_BYTES)
+      const sealed = new Uint8Array(Buffer.concat([nonce, encryptGcm(key, nonce, purpose, serialize(session))]))
       await writer.execute([{ sql, parameters: [...parameters, sealed] }])
     },
     async delete(account: Did, chat: string): Promise<void> {

@@ -1,6 +1,8 @@
-/** The MLS cipher suite. Hashing runs on `node:crypto`, which spares a trip to the thread pool for each derived key. */
-import { createHmac, hash, timingSafeEqual } from 'node:crypto'
+/** The MLS cipher suite. Per-message operations run on `node:crypto`, which spares some twenty trips to the thread pool. */
+import { createHmac, createPrivateKey, hash, timingSafeEqual } from 'node:crypto'
 import { type CiphersuiteImpl, getCiphersuiteFromName, getCiphersuiteImpl } from 'ts-mls'
+import { didOf, sign, verify } from '../../crypto/ed25519.ts'
+import { decryptGcm, encryptGcm } from './gcm.ts'
 
 export const SUITE = 'MLS_128_DHKEMX25519_AES128GCM_SHA256_Ed25519'
 const HASH_BYTES = 32
@@ -10,6 +12,20 @@ const hmac = (key: Uint8Array, data: Uint8Array): Uint8Array => new Uint8Array(c
 
 export const suite: CiphersuiteImpl = {
   ...standard,
+  signature: {
+    keygen: standard.signature.keygen,
+    sign: async (key, data) => sign(data, createPrivateKey({ key: Buffer.from(key), format: 'der', type: 'pkcs8' })),
+    verify: async (key, data, signature) => key.length === 32 && verify(data, signature, didOf(key)),
+  },
+  hpke: {
+    ...standard.hpke,
+    encryptAead: async (key, nonce, associated, plain) => encryptGcm(key, nonce, associated ?? new Uint8Array(), plain),
+    async decryptAead(key, nonce, associated, sealed) {
+      const plain = decryptGcm(key, nonce, associated ?? new Uint8Array(), sealed)
+      if (!plain) throw new TypeError('the ciphertext is invalid')
+      return plain
+    },
+  },
   hash: {
     digest: async (data) => new Uint8Array(hash('sha256', data, 'buffer')),
     mac: async (key, data) => hmac(key, data),

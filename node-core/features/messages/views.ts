@@ -25,7 +25,7 @@ const WAITING_SCAN = 200
 
 export type Views = ReturnType<typeof createViews>
 
-export function createViews({ records, people }: MessagesDeps, history: History, live: Live) {
+export function createViews({ records, people, delivery }: MessagesDeps, history: History, live: Live) {
   async function find(account: Did, id: string): Promise<StoredChat> {
     const chat = await history.chat(account, id)
     if (!chat) throw new VivimError('not-found', 'There is no such chat.')
@@ -38,20 +38,22 @@ export function createViews({ records, people }: MessagesDeps, history: History,
   })
 
   async function messageViews(account: Did, messages: readonly StoredMessage[]): Promise<ChatMessage[]> {
-    const waiting = new Map<string, number>()
+    const waiting = new Map<string, string[]>()
     for (const id of new Set(messages.filter(({ from }) => from === account).map(({ chat }) => chat))) {
       const chat = await history.chat(account, id)
       for (const who of chat ? othersIn(chat, account) : [])
         for (const { value } of (await records(account).list(unsentRecords, { group: unsentGroup(id, who), limit: WAITING_SCAN }))
           .items)
-          waiting.set(value.message, (waiting.get(value.message) ?? 0) + 1)
+          waiting.set(value.message, [...(waiting.get(value.message) ?? []), who])
     }
     const senders = new Map<Did, Person>()
     const views: ChatMessage[] = []
     for (const message of messages) {
       const from = senders.get(message.from) ?? (await people.person(account, message.from))
       senders.set(message.from, from)
-      views.push({ ...lineOf(account, message, from), shared: message.shared ?? null, waiting: waiting.get(message.id) ?? 0 })
+      const pending = new Set(waiting.get(message.id))
+      for (const id of message.queued ?? []) for (const who of await delivery.undelivered(account, id)) pending.add(who)
+      views.push({ ...lineOf(account, message, from), shared: message.shared ?? null, waiting: pending.size })
     }
     return views
   }

@@ -54,7 +54,7 @@ export function Bubble({ message, chat, first, last }: { message: ChatMessage; c
           )}
         </p>
       )}
-      {last && (
+      {(last || waiting > 0) && (
         <span className={css.stamp}>
           {waiting > 0 && (
             <>

@@ -11,6 +11,7 @@ import { useText } from '../../app/language.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
 import { formatWhen } from '../../components/day.ts'
 import { Empty } from '../../components/empty.tsx'
+import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
 import { Pending } from '../../components/social/controls.tsx'
 import { SocialPage } from '../../components/social/social-page.tsx'
 import { type Pages, usePages, useProfile } from '../../queries/social.ts'
@@ -104,7 +105,7 @@ function Row({ chat, current }: { chat: Chat; current: boolean }) {
     <Link href={`/messages/${id}`} className={css.row} aria-current={current ? 'page' : undefined}>
       <ChatAvatar chat={chat} />
       <b>
-        <bdi>{name}</bdi>
+        <bdi>{name}</bdi> {kind === 'direct' && chat.members[0] && <PresenceDot id={chat.members[0].id} />}
       </b>
       <span className={css.when}>{last && formatWhen(last.time, now, intl)}</span>
       <span className={css.last}>

@@ -8,6 +8,8 @@ import { people } from '../../../node-core/contract/api/people.ts'
 import { useText } from '../../app/language.tsx'
 import { useCapability } from '../../app/session-context.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
+import { CallButtons } from '../../components/realtime/call-buttons.tsx'
+import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
 import { ActionButton, Pending } from '../../components/social/controls.tsx'
 import social from '../../components/social/social.module.css'
 import { NetworkOff } from '../../components/social/social-page.tsx'
@@ -57,13 +59,16 @@ export function Thread({ id }: { id: string }) {
         </Link>
         <ChatAvatar chat={chat} />
         <div className={css.names}>
-          <h2>
-            <bdi>{chat.name}</bdi>
-          </h2>
+          <h1>
+            <bdi>{chat.name}</bdi> {peer && <PresenceDot id={peer.id} />}
+          </h1>
           <span className={social.soft}>
-            <bdi>{peer ? `@${peer.handle}` : intl.formatList([text('chat.you'), ...chat.members.map(({ name }) => name)])}</bdi>
+            <bdi className={css.subtitle}>
+              {peer ? `@${peer.handle}` : intl.formatList([text('chat.you'), ...chat.members.map(({ name }) => name)])}
+            </bdi>
           </span>
         </div>
+        {peer && chat.state === 'active' && mayWrite && <CallButtons id={peer.id} />}
         <IconButton label={text('chat.details')} onClick={() => setDetails(true)}>
           <Info size={20} aria-hidden />
         </IconButton>

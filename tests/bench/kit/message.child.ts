@@ -1,5 +1,5 @@
 /** The second node of the `message` benchmark. It reports when each message is readable, and answers on request. */
-import { socialNode } from '../../kit/social.ts'
+import { settled, socialNode } from '../../kit/social.ts'
 
 export type Order = { follow: string } | { send: string }
 
@@ -15,6 +15,7 @@ process.on('message', async (order: Order) => {
   await ('follow' in order
     ? node.call('people.follow', { who: order.follow })
     : node.call('chats.send', { chat: order.send, text: 'Yes.' }))
+  await settled(node)
   process.send?.(started)
 })
 process.on('disconnect', () => void node.close())

@@ -1,0 +1,111 @@
+/** Two people chat in real browsers on two node processes. The tests build on each other. */
+import { readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Page } from 'playwright-core'
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { did } from '../../node-core/contract/api/fields.ts'
+import { axeFindings } from '../kit/axe.ts'
+import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
+import { requires } from '../kit/requires.ts'
+import { press, type SocialUser, socialUser } from '../kit/social-browser.ts'
+import { shortExport } from '../screens/conversations.ts'
+
+const cleanup = new AsyncDisposableStack()
+let ada: SocialUser
+let bo: SocialUser
+beforeAll(async () => {
+  if (await chromiumMissing()) return
+  const browser = cleanup.adopt(await launchChromium(), (one) => one.close())
+  ;[ada, bo] = await Promise.all([socialUser(cleanup, browser, 'ada'), socialUser(cleanup, browser, 'bo')])
+  await ada.call('profile.set', { handle: 'ada', name: 'Ada' })
+  await bo.call('profile.set', { handle: 'bo', name: 'Bo' })
+  await Promise.all([ada.page.reload(), bo.page.reload()])
+})
+afterAll(() => cleanup.disposeAsync())
+beforeEach((test) => requires(test, 'chromium'))
+
+const accessible = async (page: Page) => expect(await axeFindings(page)).toEqual([])
+const field = ({ page }: SocialUser) => page.getByRole('textbox', { name: 'Write a message' })
+const shows = ({ page }: SocialUser, text: string) => page.getByRole('log').getByText(text).first().waitFor()
+async function say(user: SocialUser, text: string): Promise<void> {
+  await field(user).fill(text)
+  await field(user).press('Enter')
+}
+
+it('starts a chat from a profile, which arrives as a request', async () => {
+  await ada.go('People')
+  await ada.page.getByRole('textbox', { name: 'Address' }).fill(bo.address)
+  await press(ada.page, 'Find people')
+  await ada.page.getByRole('link', { name: 'Message', exact: true }).click()
+  await say(ada, 'Hello <b>Bo</b>, marmalade?')
+  await bo.page.getByRole('link', { name: 'Messages 1 unread' }).click()
+  await bo.page.getByRole('link', { name: /^Ada/ }).click()
+  await shows(bo, 'Hello <b>Bo</b>, marmalade?')
+  await accessible(bo.page)
+  await press(bo.page, 'Accept')
+  await field(bo).fill('Y')
+  await ada.page.getByText('Bo: typing…').waitFor()
+  await say(bo, 'Yes, see https://example.org/menu.')
+  await ada.page.getByRole('link', { name: 'https://example.org/menu', exact: true }).waitFor()
+  await expect.poll(() => ada.call('chats.unread', {})).toEqual({ messages: 0, requests: 0 })
+})
+
+it('sends files and library content, none of it readable on the wire', async () => {
+  const buffer = Buffer.from('marmalade recipe')
+  const picture = { name: 'icon.png', mimeType: 'image/png', buffer: await readFile('resources/package/icons/32x32.png') }
+  await ada.page
+    .locator('main input[type=file][multiple]')
+    .setInputFiles([{ name: 'recipe.txt', mimeType: 'text/plain', buffer }, picture])
+  await press(ada.page, 'Send')
+  await bo.page.getByRole('img', { name: 'icon.png' }).waitFor()
+  const [download] = await Promise.all([
+    bo.page.waitForEvent('download'),
+    bo.page.getByRole('button', { name: /^recipe\.txt/ }).click(),
+  ])
+  expect(await readFile(await download.path())).toEqual(buffer)
+
+  const path = join(ada.machine.folder, 'conversations.json')
+  await writeFile(path, shortExport())
+  await ada.machine.done(['import', path])
+  const [hit] = (await ada.call('search.find', { q: 'Lisbon' })).items
+  await press(ada.page, 'Send from library')
+  const dialog = ada.page.getByRole('dialog')
+  await press(dialog, hit?.conversation?.title ?? '')
+  await dialog.getByRole('region').getByText('Lisbon').first().waitFor()
+  await accessible(ada.page)
+  await press(dialog, 'Send')
+  await shows(bo, 'Lisbon')
+  await accessible(bo.page)
+  expect(ada.traffic() + bo.traffic()).not.toMatch(/marmalade|Lisbon|recipe/)
+})
+
+it('runs a group from the page and the command line, at phone width too', async () => {
+  await press(ada.page, 'New chat')
+  await press(ada.page, 'New group')
+  await ada.page.getByLabel('Group name').fill('Picnic')
+  await ada.page.getByLabel('Other addresses').fill(bo.address)
+  await accessible(ada.page)
+  await press(ada.page, 'Create group')
+  await bo.page.setViewportSize({ width: 375, height: 720 })
+  await bo.page.getByRole('link', { name: 'Back to all chats' }).click()
+  await bo.page.getByRole('link', { name: /^Picnic/ }).waitFor()
+  await bo.machine.done(['message', 'send', 'Picnic', 'From the terminal'])
+  await shows(ada, 'From the terminal')
+  await say(ada, 'Got it')
+  await bo.page.getByRole('link', { name: /Got it 1 unread/ }).waitFor()
+  await accessible(bo.page)
+  expect((await bo.machine.done(['message', 'list', 'Picnic'])).stdout).toMatch(/Got it.*From the terminal/s)
+  await bo.page.getByRole('link', { name: /^Picnic/ }).click()
+  await shows(bo, 'Got it')
+  await accessible(bo.page)
+
+  await press(ada.page, 'Chat details')
+  await ada.page.getByText('Safety number').click()
+  const { members } = await bo.call('chats.open', { who: ada.address })
+  const { number } = await bo.call('safety-numbers.get', { person: did.parse(members[0]?.id) })
+  await ada.page.getByText(number).waitFor()
+  await accessible(ada.page)
+  await press(ada.page, 'Remove')
+  await press(ada.page.getByRole('alertdialog'), 'Remove')
+  await bo.page.getByText('You are no longer in this group.').waitFor()
+})
