@@ -67,6 +67,7 @@ export function createPeople(
     isSubscribed: (account, id) => has(account, following, id),
     isTrusted: async (account, id) =>
       ((await has(account, following, id)) || (await has(account, trusted, id))) && !(await isBlocked(account, id)),
+    trust: (batch, id) => batch.put(trusted, id, true),
     async localFollowersOf(id) {
       const found: Did[] = []
       for (const { did } of context.accounts()) if (await has(did, following, id)) found.push(did)

@@ -81,6 +81,8 @@ export interface People {
   isHidden(account: Did, id: string): Promise<boolean>
   /** The user asked to follow this person, or accepted a request from them. Everyone else is a stranger. */
   isTrusted(account: Did, id: string): Promise<boolean>
+  /** Stops treating a person as a stranger. */
+  trust(batch: RecordBatch, id: string): void
   defineRequest<T>(kind: RequestKind<T>): RequestQueue<T>
   /** Calls `listener` after a follower is accepted. */
   onFollower(listener: (account: Did, id: string) => Promise<void>): void

@@ -114,7 +114,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
     ...createCryptography(clock, identities, contacts),
     ...{ http, publicUrl, allowsHost, addressesChanged, retryNow, onCard: maintenance.onCard },
     ...{ activate: identities.activate, isHome: identities.isHome },
-    ...{ send: outbox.send, cancel: outbox.cancel, request: sender.request },
+    ...{ send: outbox.send, cancel: outbox.cancel, undelivered: outbox.undelivered, request: sender.request },
     ...{ on: inbox.on, answer: inbox.answer, receive: inbox.receive, accept: inbox.accept },
     ...{ resolve: discovery.resolve, verifiedHost: discovery.verifiedHost, contact: contacts.get, contacts: contacts.saved },
     learn: async (account, card) => await contacts.learn(account, verifyCard(card, clock.now())),

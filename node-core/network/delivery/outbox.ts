@@ -49,7 +49,7 @@ interface OutboxDeps {
   tasks: Tasks
   grew(account: Did, rows: number): void
 }
-export interface Outbox extends Pick<Delivery, 'send' | 'cancel'> {
+export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'undelivered'> {
   readonly queue: Queue
   /** Drops cached records. Call it after every commit. */
   invalidate(): void
@@ -225,6 +225,7 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
       }
       return id
     },
+    undelivered: async (account, id) => (await context.records(account).all(outboxMessages, id)).flatMap(({ value }) => value.to),
     async cancel(batch, id) {
       // Emptied instead of deleted, because a concurrent checkpoint on the home node would outlive a deletion.
       for (const { key, value } of await batch.all(outboxMessages, id)) {

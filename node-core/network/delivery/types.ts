@@ -88,6 +88,8 @@ export interface Messaging {
   send<Body>(batch: RecordBatch, account: Did, kind: MessageKind<Body>, body: Body, to: readonly ActorId[]): string
   /** Drops the undelivered copies of a message. */
   cancel(batch: RecordBatch, id: string): Promise<void>
+  /** The recipients for whom a message is still queued. */
+  undelivered(account: Did, id: string): Promise<ActorId[]>
   /** Handlers of a kind run in order of registration and must be idempotent. A 4xx error that is not retryable is final. */
   on<Body>(kind: MessageKind<Body>, handler: (message: Incoming<Body>) => void | Promise<void>): void
   /** Never call it inside `records.update`. Errors: the handler's code, `peer-unreachable`, `network-off`, `profile-needed`. */
