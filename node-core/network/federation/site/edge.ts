@@ -36,17 +36,19 @@ async function describeFile(mediaType: string, bytes: AsyncIterable<Uint8Array>)
 export function edgeEndpoints(deps: BridgeDeps): Pick<Site, Names> {
   const { context, sharing } = deps
   /** By local account number. Dropped at each commit, because an edge polls every few seconds. */
-  const indexes = new Map<number, { until: number; versions: Promise<Statement['versions']> }>()
+  const indexes = new Map<number, { opened: object; until: number; versions: Promise<Statement['versions']> }>()
   context.onCommit((account) => indexes.delete(account))
 
   function indexOf(account: Did): Promise<Statement['versions']> {
-    const { id } = context.accountOf(account)
+    const opened = context.accountOf(account)
+    const { id } = opened
     const now = context.clock.monotonic()
     const known = indexes.get(id)
-    if (known && now < known.until) return known.versions
+    // Another process may have changed an account that was closed in between.
+    if (known?.opened === opened && now < known.until) return known.versions
     const versions = sharing.publicPosts(account, { limit: MAX_INDEXED_POSTS }).then(({ items }) => versionsOf(items))
     versions.catch(() => indexes.delete(id))
-    indexes.set(id, { until: now + MAX_AGE_SECONDS * 1000, versions })
+    indexes.set(id, { opened, until: now + MAX_AGE_SECONDS * 1000, versions })
     return versions
   }
 
