@@ -10,14 +10,17 @@ import { peerIdOf } from '../../node-core/crypto/peer-id.ts'
 import { type Submission, scopeOf, sealRequest, subjectOf } from '../../node-core/features/circles/anonymous/request.ts'
 import { credentials } from '../../node-core/features/circles/anonymous/store.ts'
 import { circles, epochKeys, epochName } from '../../node-core/features/circles/store.ts'
-import { bytes, defineRpc, serveRpc } from '../../node-core/network/p2p/index.ts'
+import { bytes, callRpc, defineRpc, serveRpc } from '../../node-core/network/p2p/index.ts'
 import { createForwarder } from '../../node-core/network/relay/forward.ts'
 import { openMail } from '../../node-core/network/relay/mail-cipher.ts'
-import { barePeer } from '../kit/bare-peer.ts'
+import type { Peer } from '../../node-core/ports/p2p.ts'
+import { type BarePeer, barePeer } from '../kit/bare-peer.ts'
 import { eventually } from '../kit/federated.ts'
 import { loopbackRelay, peerNode } from '../kit/peer-nodes.ts'
 import { type SocialNode, settled } from '../kit/social.ts'
 
+const MESSAGE_BYTES = 16_384 + 48
+const receive = defineRpc('anonymous/receive', bytes, z.null())
 const cleanup = new AsyncDisposableStack()
 let ownersRelay: Awaited<ReturnType<typeof loopbackRelay>>
 let membersRelay: typeof ownersRelay
@@ -50,11 +53,11 @@ async function submissionBy({ did }: SocialNode, credential: Credential, epoch: 
   return { ...content, proof: await proveMembership(credential, scopeOf(circle, epoch), did, subjectOf(content)) }
 }
 /** Sends a submission under the circle's current key, as if a member had passed that key on. Only the proof can stop it. */
-async function submit(submission: Submission): Promise<void> {
+async function submit(submission: Submission, otherKey?: string): Promise<void> {
   const records = owner.context.records(owner.did)
   const stored = (await records.get(circles, circle)) ?? expect.unreachable()
   const { key } = (await records.get(epochKeys, epochName(circle, stored.epoch.id))) ?? expect.unreachable()
-  const request = await sealRequest(stored, key, submission, randomBytes(12))
+  const request = await sealRequest(stored, otherKey ?? key, submission, randomBytes(12))
   await forwarder.send(await owner.delivery.card(owner.did), request)
 }
 
@@ -152,6 +155,31 @@ it('refuses the proof of a removed member, and gives a viewer no credential', as
   expect((await textsAt(owner)).slice(0, 3)).toEqual(['From the owner', 'Still a member', 'Proved'])
 })
 
+it('limits the proofs that it checks, and does not count those of outsiders', async () => {
+  const junk = { salt: toBase32(randomBytes(16)), text: 'Junk', proof: new Uint8Array(1) }
+  const codeOf = (key?: string) => submit(junk, key).then(expect.unreachable, ({ code }) => code)
+  for (let n = 0; n < 120 && (await codeOf()) === 'proof-invalid'; ) n++
+  expect([await codeOf(), await codeOf(randomBytes(32).toString('base64url'))]).toEqual(['too-many-requests', 'proof-invalid'])
+})
+
+it('is forwarded by a restricted relay only from or to one of its members', async () => {
+  await using member = await barePeer()
+  await using sender = await barePeer()
+  await using recipient = await barePeer()
+  await using relay = await loopbackRelay({ relayAllow: [member.id] })
+  await member.connect(relay.target)
+  for (const peer of [member, recipient]) await serveRpc(peer, receive, () => null)
+  const forward = (from: Peer, to: BarePeer, size = MESSAGE_BYTES) =>
+    callRpc(from, relay.target, defineRpc('anonymous/forward', z.unknown(), z.null()), {
+      to: to.target,
+      via: null,
+      message: new Uint8Array(size),
+    })
+  await expect(forward(sender, recipient)).rejects.toMatchObject({ code: 'peer-unreachable' })
+  await expect(forward(member, recipient, 100)).rejects.toMatchObject({ code: 'bad-request' })
+  expect([await forward(sender, member), await forward(member, recipient)]).toEqual([null, null])
+})
+
 it('refuses posts once the setting is off', async () => {
   const credential = await credentialOf(bob)
   await owner.call('circles.edit', { circle, anonymous: false })
@@ -171,14 +199,14 @@ it('shows the owner’s node only its own relay and a message of fixed size, and
   // This peer takes the place of the owner's node, and records all that it can learn.
   await using observer = await barePeer({ key })
   const seen: { from: string; size: number; plain: Buffer }[] = []
-  await serveRpc(observer, defineRpc('anonymous/receive', bytes, z.null()), async (message, from) => {
+  await serveRpc(observer, receive, async (message, from) => {
     seen.push({ from, size: message.length, plain: Buffer.from(await openMail(message, key)) })
     return null
   })
   await observer.reserve(ownersRelay.address)
   await post(bob, 'Short')
   await post(dan, '長'.repeat(4000))
-  const expected = { from: ownersRelay.target.id, size: 16_432 }
+  const expected = { from: ownersRelay.target.id, size: MESSAGE_BYTES }
   expect(seen).toMatchObject([expected, expected])
   const names = [bob, dan].flatMap(({ did, context }) => {
     const instance = context.instance.did

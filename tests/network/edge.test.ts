@@ -80,8 +80,10 @@ it('serves verified posts and media, drops a revoked post, and keeps the rest wh
   expect((await read(`${edge.url}/@alice/${revoked}`)).status).toBe(404)
 })
 
-it('explains a missing origin and a role that it cannot have', async () => {
+it('runs beside a relay, and explains a missing origin and a role that it cannot have', async () => {
   await using machine = await newMachine()
+  const both = await serveRole(machine, 'relay,edge', ['--origin', alice.url, '--p2p-listen', '/ip4/127.0.0.1/tcp/0'])
+  expect([both.addresses.length, (await read(`${both.url}/@alice`)).status]).toEqual([1, 200])
   expect((await machine.vivim(['serve', '--role', 'edge'])).stderr).toContain('--origin URL')
   expect((await machine.vivim(['serve', '--role', 'pds,edge', '--origin', alice.url])).stderr).toContain('no accounts')
 })
