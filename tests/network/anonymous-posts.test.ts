@@ -18,12 +18,14 @@ import { type BarePeer, barePeer } from '../kit/bare-peer.ts'
 import { eventually } from '../kit/federated.ts'
 import { loopbackRelay, peerNode } from '../kit/peer-nodes.ts'
 import { type SocialNode, settled } from '../kit/social.ts'
+import { socksProxy } from '../kit/socks.ts'
 
 const MESSAGE_BYTES = 16_384 + 48
 const receive = defineRpc('anonymous/receive', bytes, z.null())
 const cleanup = new AsyncDisposableStack()
 let ownersRelay: Awaited<ReturnType<typeof loopbackRelay>>
 let membersRelay: typeof ownersRelay
+let tor: Awaited<ReturnType<typeof socksProxy>>
 let owner: SocialNode
 let bob: SocialNode
 let carol: SocialNode
@@ -64,9 +66,10 @@ async function submit(submission: Submission, otherKey?: string): Promise<void> 
 beforeAll(async () => {
   ownersRelay = cleanup.use(await loopbackRelay())
   membersRelay = cleanup.use(await loopbackRelay())
-  owner = cleanup.use(await peerNode('owner', { relays: [ownersRelay.address] }))
+  owner = cleanup.use(await peerNode('owner', { relays: [ownersRelay.address], publicUrl: `http://${'a'.repeat(56)}.onion` }))
+  tor = cleanup.use(await socksProxy(Number(new URL(owner.url).port)))
   bob = cleanup.use(await peerNode('bob', { relays: [membersRelay.address] }))
-  carol = cleanup.use(await peerNode('carol', { relays: [ownersRelay.address] }))
+  carol = cleanup.use(await peerNode('carol', { torSocks: tor.address }))
   dan = cleanup.use(await peerNode('dan'))
   circle = (await owner.call('circles.create', { name: 'Team' })).id
   await join(bob)
@@ -74,7 +77,7 @@ beforeAll(async () => {
   const { privateKey } = generateKeyPairSync('ed25519')
   const stranger = { ...bob.context, instance: { did: didOf(privateKey), privateKey } }
   const host = cleanup.adopt(createHost(stranger), ({ stop }) => stop())
-  forwarder = createForwarder(stranger, host)
+  forwarder = createForwarder(stranger, host, { reaches: () => false, send: () => expect.unreachable(), onRequest() {} })
   await host.start()
 })
 afterAll(() => cleanup.disposeAsync())
@@ -94,7 +97,7 @@ it('needs the owner’s permission, three possible authors, and a relay that is 
   expect(await textsAt(owner)).toEqual([])
 })
 
-it('reaches every member, without a signed message from the author', async () => {
+it('reaches every member through a relay or Tor, without a signed message from the author', async () => {
   using request = vi.spyOn(bob.delivery, 'request')
   using send = vi.spyOn(bob.delivery, 'send')
   await post(bob, 'First')
@@ -102,6 +105,12 @@ it('reaches every member, without a signed message from the author', async () =>
   await settled(owner)
   for (const node of [owner, bob, carol, dan]) expect(await textsAt(node)).toEqual(['Second', 'First'])
   expect([...request.mock.calls, ...send.mock.calls]).toEqual([])
+  const [connection, ...others] = tor.connections.filter(({ sent }) => sent.includes('/vivim/anonymous'))
+  expect(others).toEqual([])
+  expect(connection?.sent.match(/ HTTP\/1\.1\r\n/g)).toHaveLength(1)
+  expect(connection?.sent).toContain(`: ${MESSAGE_BYTES}\r\n`)
+  expect(connection?.sent).not.toMatch(/did:|signature|authorization|Second/i)
+  expect(tor.connections.filter(({ user }) => user === connection?.user)).toHaveLength(1)
 })
 
 it('refuses a proof that was moved to another post', async () => {

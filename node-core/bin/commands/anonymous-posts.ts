@@ -15,7 +15,7 @@ export const anonymousPostCommands: readonly Command[] = [
     least: 2,
     options: {},
     examples: [
-      ['circle post-anonymously Team "Our meetings are too long"', 'goes through your relay'],
+      ['circle post-anonymously Team "Our meetings are too long"', 'goes through Tor or your relay'],
       ['circle post-anonymously Team - < feedback.txt', 'keeps the text out of your shell history'],
     ],
     more: 'Timing, writing style and a small circle can still identify you. You cannot edit or delete the post.',

@@ -43,7 +43,7 @@ export const anonymousPosts = defineMethods({
   },
   'anonymous-posts.create': {
     http: 'POST /api/v1/circles/{circle}/anonymous/posts',
-    summary: 'Posts as a member of the circle, through your relay. The owner’s node must be online.',
+    summary: 'Posts as a member of the circle, through Tor or your relay. The owner’s node must be online.',
     kind: 'json',
     callers: 'session',
     capability: 'share',

@@ -3,9 +3,9 @@ import type { Did } from '../../contract/ids.ts'
 import type { CircleRole } from '../../contract/policy.ts'
 import type { Contact } from '../../network/delivery/index.ts'
 
-/** Carries a request to another node through a relay, so that the recipient does not learn who sent it. */
+/** Carries a request to another node through Tor or a relay, so that the recipient does not learn who sent it. */
 export interface Forwarder {
-  /** Whether this node has a relay that is not the recipient's node. */
+  /** Whether this node has Tor and the recipient a URL, or this node has a relay that is not the recipient's node. */
   reaches(to: Contact): boolean
   /** Errors: those of the recipient's handler, `network-off`, `peer-unreachable`, `peer-stalled`. */
   send(to: Contact, request: Uint8Array): Promise<void>

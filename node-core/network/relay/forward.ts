@@ -1,6 +1,7 @@
 /**
- * Anonymous requests. A node encrypts a request to the recipient's node and hands it to its own relay, which passes it on
- * without the sender's peer id. Every request has the same size, and the only reply is success or an error code.
+ * Anonymous requests. A node encrypts a request to the recipient's node and sends it through Tor, or hands it to its own
+ * relay, which passes it on without the sender's peer id. Every request has the same size, and the only reply is success or
+ * an error code.
  */
 import { z } from 'zod'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
@@ -10,6 +11,7 @@ import type { FeatureContext } from '../../features/feature.ts'
 import type { Peer, PeerTarget } from '../../ports/p2p.ts'
 import type { Contact } from '../delivery/index.ts'
 import { activeRelays, bytes, callRpc, defineRpc, type PeerHost, serveRpc, within } from '../p2p/index.ts'
+import type { TorRoute } from '../tunnel/index.ts'
 import { openMail, sealMail } from './mail-cipher.ts'
 import { isMember } from './server.ts'
 
@@ -48,7 +50,7 @@ function pad(request: Uint8Array): Buffer {
 const unpad = (padded: Buffer): Uint8Array => padded.subarray(2, 2 + padded.readUInt16BE())
 const hopOf = ({ id, addresses = [] }: PeerTarget): Hop => ({ id, addresses: [...addresses] })
 
-export function createForwarder({ instance }: Pick<FeatureContext, 'instance'>, host: PeerHost) {
+export function createForwarder({ instance }: Pick<FeatureContext, 'instance'>, host: PeerHost, tor: TorRoute) {
   /** The recipient's own node would see the sender's peer id, so it never counts as a relay. */
   const relaysAvoiding = (addresses: readonly string[], to: Contact): Hop[] =>
     addresses.map((address) => hopOf(targetOf(address))).filter(({ id }) => id !== peerIdOf(to.instance) && id !== host.id)
@@ -66,10 +68,12 @@ export function createForwarder({ instance }: Pick<FeatureContext, 'instance'>, 
   }
 
   return {
-    reaches: (to: Contact): boolean => ownRelays(to).length > 0,
+    reaches: (to: Contact): boolean => tor.reaches(to) || ownRelays(to).length > 0,
     async send(to: Contact, request: Uint8Array): Promise<void> {
-      const peer = await host.peer()
       const sealed = await sealMail(pad(request), to.instance)
+      // No fallback: the recipient could refuse Tor in order to force the weaker route.
+      if (tor.reaches(to)) return await tor.send(to, sealed)
+      const peer = await host.peer()
       const addresses = [...to.peers, ...to.relays.map((relay) => `${relay}/p2p-circuit`)]
       let failure: unknown = new VivimError('peer-unreachable')
       for (const { first, via } of routesTo(to)) {
@@ -84,12 +88,13 @@ export function createForwarder({ instance }: Pick<FeatureContext, 'instance'>, 
       throw failure
     },
     onRequest(handler: (request: Uint8Array) => Promise<void>): void {
-      host.use((peer) =>
-        serveRpc(peer, receive, async (sealed) => {
-          await handler(unpad(Buffer.from(await openMail(sealed, instance.privateKey))))
-          return null
-        }),
-      )
+      async function open(sealed: Uint8Array): Promise<null> {
+        if (!message.safeParse(sealed).success) throw new VivimError('bad-request')
+        await handler(unpad(Buffer.from(await openMail(sealed, instance.privateKey))))
+        return null
+      }
+      tor.onRequest(async (sealed) => void (await open(sealed)))
+      host.use((peer) => serveRpc(peer, receive, open))
     },
   }
 }

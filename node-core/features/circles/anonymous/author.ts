@@ -26,7 +26,10 @@ const refusals: Record<Exclude<State, 'ready'>, ConstructorParameters<typeof Viv
   'off': ['forbidden', 'This circle does not allow anonymous posts.'],
   'not-allowed': ['forbidden', 'Your role in this circle does not allow posting.'],
   'too-few': ['forbidden', `Anonymous posts need at least ${MIN_POSSIBLE_AUTHORS} members who can post.`],
-  'needs-relay': ['network-off', 'An anonymous post needs a relay other than the owner’s node. Add one with --relay.'],
+  'needs-relay': [
+    'network-off',
+    'An anonymous post needs a relay other than the owner’s node, or Tor. Add a relay with --relay.',
+  ],
   'waiting': ['conflict', 'Your credential for the circle’s current key has not arrived yet.'],
 }
 
