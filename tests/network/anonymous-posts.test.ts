@@ -166,7 +166,11 @@ it('refuses the proof of a removed member, and gives a viewer no credential', as
 
 it('limits the proofs that it checks, and does not count those of outsiders', async () => {
   const junk = { salt: toBase32(randomBytes(16)), text: 'Junk', proof: new Uint8Array(1) }
-  const codeOf = (key?: string) => submit(junk, key).then(expect.unreachable, ({ code }) => code)
+  const codeOf = (key?: string) =>
+    submit(junk, key).then(
+      () => 'accepted',
+      ({ code }) => code,
+    )
   for (let n = 0; n < 120 && (await codeOf()) === 'proof-invalid'; ) n++
   expect([await codeOf(), await codeOf(randomBytes(32).toString('base64url'))]).toEqual(['too-many-requests', 'proof-invalid'])
 })
