@@ -62,7 +62,8 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
   )
   const notifications = add(createNotifications(context))
   const people = add(createPeople(context, { delivery, notifications }))
-  const circles = add(createCircles(context, { delivery, people, notifications, forwarder: createForwarder(context, p2p.host) }))
+  const forwarder = createForwarder(context, p2p.host, tunnel.torRoute)
+  const circles = add(createCircles(context, { delivery, people, notifications, forwarder }))
   linkCircleTopics(context, p2p.host, delivery, circles)
   const sharing = add(
     createSharing(context, { delivery, people, notifications, circles, transfer: p2p.transfer, library: core.content.handlers }),
