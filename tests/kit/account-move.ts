@@ -16,7 +16,7 @@ async function libraryOf(call: Call) {
   return { conversations: items.map(({ id }) => id).sort(), fileBytes: (await call('storage.get', {})).blobs }
 }
 
-export async function moveThereAndBack(hostUrl: string, code: string): Promise<void> {
+export async function moveThereAndBack(hostUrl: string, code: string, whileHosted?: () => Promise<void>): Promise<void> {
   await using first = await newMachine()
   await first.serve()
   const desktop = callerOf(first)
@@ -38,6 +38,7 @@ export async function moveThereAndBack(hostUrl: string, code: string): Promise<v
   expect(await libraryOf(hosted.call)).toEqual(await libraryOf(desktop))
   expect((await hosted.call('delivery.status', {})).home.here).toBe(true)
   expect((await desktop('delivery.status', {})).home.here).toBe(false)
+  await whileHosted?.()
 
   await hosted.call('library.capture', { text: 'written on the host' })
   const expected = await libraryOf(hosted.call)

@@ -126,7 +126,10 @@ describe('a hosted user', () => {
     await expect(user.call('imports.upload', { name: 'large.zip' }, randomBytes(30_000))).rejects.toMatchObject(
       failure('quota-exceeded'),
     )
-    expect((await user.call('storage.get', {})).staging).toBe(0)
+    const attach = () => node.context.blobs.put(user.did, Readable.from([randomBytes(12_000)]))
+    const { added } = await attach()
+    await expect(attach()).rejects.toMatchObject(failure('quota-exceeded'))
+    expect(await user.call('storage.get', {})).toMatchObject({ staging: 0, blobs: added })
     await node.call('hosting.edit', { did: user.did, quota: 1_000_000 })
     await write()
   })

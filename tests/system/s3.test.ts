@@ -11,7 +11,10 @@ import { startSeaweedFs } from '../kit/seaweedfs.ts'
 let s3: Awaited<ReturnType<typeof startSeaweedFs>>
 beforeEach(async (context) => {
   requiresPrograms(context, 'weed')
-  s3 ??= await startSeaweedFs()
+  if (s3) return
+  s3 = await startSeaweedFs()
+  // A new server holds this write for 20 seconds, while it waits for more volume servers.
+  await open().put(alice, inPieces(Uint8Array.of(1)))
 }, 150_000)
 afterAll(() => s3?.[Symbol.asyncDispose]())
 

@@ -52,7 +52,7 @@ export default function HostedEntry({ session, code, otherWays }: Props) {
         >
           <label>
             {text('hosting.phrase')}
-            <textarea className={fields.field} name="phrase" rows={4} maxLength={500} {...secret} />
+            <textarea className={fields.field} name="phrase" rows={6} maxLength={500} {...secret} />
           </label>
         </Step>
       )}
