@@ -4,6 +4,7 @@ import { memoryPresence } from '../adapters/presence-memory/presence.ts'
 import { memoryPubSub } from '../adapters/pubsub-memory/pubsub.ts'
 import type { Did } from '../contract/ids.ts'
 import type { FeatureContext } from '../features/feature.ts'
+import { meteredBlobs } from '../features/hosting/metered-blobs.ts'
 import type { AccountHost } from '../features/identity/host.ts'
 import { createRecords, type Records } from '../features/records/records.ts'
 import type { Content } from './content.ts'
@@ -26,7 +27,7 @@ export function createFeatureContext(
     ...{ config, logger, metrics, clock, random, after, failed, accountOf, keysOf, reader, onCommit },
     writer: { append: (...call) => writer.append(...call), execute: grouped((statements) => writer.execute(statements)) },
     instance: devices.nodeKey,
-    blobs: content.blobs,
+    blobs: meteredBlobs(content.blobs, store),
     pubsub: memoryPubSub(failed('notifying a subscriber')),
     presence: memoryPresence(clock),
     accounts: () => store.keyring.accounts,

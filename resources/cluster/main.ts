@@ -28,6 +28,14 @@ async function main(): Promise<number> {
   ] as const
   say('')
   for (const [name, address, { pid }] of parts) say(`  ${name.padEnd(8)} ${address.padEnd(24)} process ${pid}`)
+  const [first] = nodes
+  if (first) {
+    const { link } = await first.vivim<{ link: string }>('link')
+    const invite = await first.vivim<{ link: string }>('hosting', 'invite', '--uses', '100')
+    say(`\n  Sign in as the operator: ${cluster.url}/${new URL(link, cluster.url).hash}`)
+    say(`  Sign up as a user:       ${invite.link}`)
+    say(`  From another terminal:   npm run vivim -- hosting accounts --data "${first.dataDirectory}"`)
+  }
   say(`\nLogs are in ${cluster.folder}. Ctrl-C stops the cluster and deletes its data.`)
   await stopped
   return 0

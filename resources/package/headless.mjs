@@ -46,6 +46,8 @@ export function packHeadless(folder) {
   copyFileSync(join(root, bin.vivim), join(folder, bin.vivim))
   copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'))
   for (const path of filesIn(join(root, 'resources/deploy'))) {
+    // Someone may have run Compose in this checkout.
+    if (/(^|\/)(secrets\/|\.env$)/.test(path)) continue
     const to = join(folder, path === 'README.md' ? path : `deploy/${path}`)
     mkdirSync(dirname(to), { recursive: true })
     copyFileSync(join(root, 'resources/deploy', path), to)

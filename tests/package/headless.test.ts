@@ -90,7 +90,11 @@ it('needs what the bundles leave outside, and brings nothing else', () => {
 
 it('has the files that its text tells people to use', () => {
   const text = readFileSync(join(installed, 'vivim/README.md'), 'utf8')
-  const named = new Set(text.match(/\bvivim\.(service|sysusers\.conf)\b|\bContainerfile\b/g))
+  const named = new Set(
+    text.match(
+      /\bvivim\.(service|sysusers\.conf)\b|\b(Containerfile|Caddyfile|haproxy\.cfg|compose\.yaml|cluster|kubernetes)\b/g,
+    ),
+  )
   expect([...named].sort()).toEqual(readdirSync(join(installed, 'vivim/deploy')).sort())
 })
 

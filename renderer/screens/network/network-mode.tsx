@@ -1,6 +1,7 @@
 import { network } from '../../../node-core/contract/api/network.ts'
 import { useText } from '../../app/language.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
+import { useIsHostedUser } from '../../queries/hosting.ts'
 import { useAction, useRead } from '../../queries/social.ts'
 import { Choice } from '../settings/choice.tsx'
 
@@ -9,6 +10,7 @@ export function NetworkMode() {
   const text = useText()
   const { data } = useRead(network['network.status'], {})
   const { mutate, error } = useAction()
+  if (useIsHostedUser()) return null
   return (
     <>
       <Choice
