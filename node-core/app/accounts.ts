@@ -3,7 +3,7 @@
  * Invariant: the operations on one account run one at a time, and a closed account leaves nothing behind that the next
  * opening would trust.
  */
-import { VivimError } from '../contract/errors.ts'
+import { isVivimError, VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import { capabilities } from '../contract/method.ts'
 import { createLocks } from '../features/cache/index.ts'
@@ -13,6 +13,7 @@ import { keychainEntryName } from '../features/identity/bundle.ts'
 import type { AccountHost } from '../features/identity/host.ts'
 import type { OpenAccount } from '../features/identity/keyring.ts'
 import { chunksOfAccount } from '../log/chunk-place.ts'
+import { HeldElsewhere } from '../ports/cluster.ts'
 import type { Query } from '../ports/storage.ts'
 import type { Content } from './content.ts'
 import type { Devices } from './devices.ts'
@@ -30,17 +31,45 @@ export interface AccountsDeps {
   /** Available once all features are created. */
   hooks(): readonly FeatureHooks[]
 }
+type RemoteTask = (address: string, name: string, did: Did, input: unknown) => Promise<unknown>
 export interface Accounts extends AccountHost {
   /** Starts the background work of an account that the store opened at startup. */
   start(account: OpenAccount): Promise<void>
   /** Whether the account is open, and neither opening nor closing. */
   isServed(did: Did): boolean
+  /** Closes every account, including those that are opening. */
+  closeAll(): Promise<void>
+  /** Runs a task that another process sent. */
+  runTask(name: string, did: Did, input: unknown): Promise<unknown>
+  /** Sets the way to run a task in another process. */
+  setRemote(call: RemoteTask): void
 }
 
 export function createAccounts({ store, content, nodes, devices, settle, hooks }: AccountsDeps): Accounts {
-  const { keyring, reader, writer } = store
-  const exclusive = createLocks()
+  const { keyring, reader, writer, cluster } = store
+  const locked = createLocks()
   const served = new Set<Did>()
+  const running = new Set<Promise<unknown>>()
+  const tasks = new Map<string, (account: OpenAccount, input: never) => Promise<unknown>>()
+  let remote: RemoteTask | undefined
+
+  function exclusive<T>(did: Did, work: () => Promise<T>): Promise<T> {
+    const done = locked(did, work).finally(() => running.delete(done))
+    running.add(done)
+    return done
+  }
+
+  /** Errors: `HeldElsewhere`, `unavailable`. */
+  async function acquire(account: number): Promise<void> {
+    if (!cluster) return
+    if (!cluster.membership.isValid()) throw new VivimError('unavailable', 'The database cannot be reached.')
+    const holder = await cluster.leases.acquire(account)
+    if (holder !== 'held') throw new HeldElsewhere(holder.address)
+  }
+  /** After a loss the leases stay, which marks their accounts as having unfinished work. */
+  async function release(account: number): Promise<void> {
+    if (cluster?.membership.isValid()) await cluster.leases.release(account).catch(store.failed('releasing a lease'))
+  }
 
   async function start(account: OpenAccount): Promise<void> {
     await content.startAccount(account)
@@ -89,7 +118,33 @@ export function createAccounts({ store, content, nodes, devices, settle, hooks }
 
   async function open(did: Did): Promise<OpenAccount> {
     if (keyring.has(did)) return keyring.get(did)
-    return await admit(await openAccount(store.accountDeps, await rowOf(did)))
+    const { id } = await rowOf(did)
+    await acquire(id)
+    try {
+      // The previous holder may have changed the device key or removed the account.
+      return await admit(await openAccount(store.accountDeps, await rowOf(did)))
+    } catch (error) {
+      if (!isVivimError(error, 'unavailable')) await release(id)
+      throw error
+    }
+  }
+
+  async function close(did: Did): Promise<void> {
+    if (!keyring.has(did)) return
+    const account = keyring.get(did)
+    await stop(account)
+    await release(account.id)
+  }
+
+  async function ensureOpen(did: Did): Promise<OpenAccount> {
+    await cluster?.membership.ensureValid()
+    return served.has(did) ? keyring.get(did) : await exclusive(did, () => open(did))
+  }
+
+  async function runTask(name: string, did: Did, input: unknown): Promise<unknown> {
+    const run = tasks.get(name)
+    if (!run) throw new VivimError('not-found')
+    return await run(await ensureOpen(did), input as never)
   }
 
   async function remove(did: Did): Promise<void> {
@@ -101,20 +156,53 @@ export function createAccounts({ store, content, nodes, devices, settle, hooks }
     await content.deleteFiles(account)
     await writer.write(removalQueries(account.id))
     for (const device of [account.device, ...own.map((row) => row.did)]) await store.keychain.delete(keychainEntryName(device))
+    await release(account.id)
     await writer.shrink()
   }
 
   return {
-    start,
+    ...{ start, runTask, open: ensureOpen, first: store.first.did },
     isServed: (did) => served.has(did),
     async create(phrase) {
+      await cluster?.membership.ensureValid()
       const account = await createAccount(store.accountDeps, phrase)
-      return await exclusive(account.did, async () => (keyring.has(account.did) ? account : await admit(account)))
+      return await exclusive(account.did, async () => {
+        if (keyring.has(account.did)) return account
+        await acquire(account.id)
+        return await admit(account)
+      })
     },
-    open: async (did) => (served.has(did) ? keyring.get(did) : await exclusive(did, () => open(did))),
-    close: (did) => exclusive(did, async () => (keyring.has(did) ? await stop(keyring.get(did)) : undefined)),
-    remove: (did) => exclusive(did, () => remove(did)),
-    link: async (did) => devices.sessions.createLink(keyring.get(did).did, capabilities).link,
+    close: (did) => exclusive(did, () => close(did)),
+    async closeAll() {
+      await Promise.allSettled(running)
+      await Promise.all(keyring.accounts.map(({ did }) => exclusive(did, () => close(did))))
+    },
+    async remove(did) {
+      await cluster?.membership.ensureValid()
+      await exclusive(did, () => remove(did))
+    },
+    async link(did) {
+      const { id } = keyring.get(did)
+      const { link } = devices.sessions.createLink(did, capabilities)
+      await cluster?.aliases.rememberSecret(id, link)
+      return link
+    },
+    task<Input, Output>(name: string, run: (account: OpenAccount, input: Input) => Promise<Output>) {
+      tasks.set(name, run)
+      return async (did: Did, input: Input) => {
+        let account: OpenAccount
+        try {
+          account = await ensureOpen(did)
+        } catch (error) {
+          if (!(error instanceof HeldElsewhere && error.address && remote)) throw error
+          return (await remote(error.address, name, did, input)) as Output
+        }
+        return await run(account, input)
+      }
+    },
+    setRemote(call) {
+      remote = call
+    },
   }
 }
 

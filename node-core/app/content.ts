@@ -32,9 +32,10 @@ export type Content = Awaited<ReturnType<typeof createContent>>
 
 export async function createContent(store: OpenedStore, closing: CleanupStack) {
   const { config, reader, writer, keyring, keysOf, accountOf, accountAt, append, random, clock, generation } = store
+  const shared = store.cluster?.shared
   /** Closed accounts whose files are being deleted. */
   const deleting = new Map<Did, OpenAccount>()
-  const blobs = await openBlobs(config.dataDirectory, (did) => deleting.get(did) ?? accountOf(did), random)
+  const blobs = await openBlobs(config.dataDirectory, (did) => deleting.get(did) ?? accountOf(did), random, shared)
   const library = createLibrary({
     ...{ reader, keysOf, cacheBytes: CACHE_BYTES.opened },
     readBlob: (owner, id) => readWholeBlob(blobs, owner, id),
@@ -59,9 +60,15 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
   const jobs = createImportJobs({
     ...{ reader, keysOf, clock, random, append, write: store.write },
     start(run) {
-      const running = startImporter(config.dataDirectory, accountAt(run.account.id), writer, run, (seals) => {
-        writer.countSeals(seals).catch(() => {})
-      })
+      const running = startImporter(
+        { dataDirectory: config.dataDirectory, shared },
+        accountAt(run.account.id),
+        writer,
+        run,
+        (seals) => {
+          writer.countSeals(seals).catch(() => {})
+        },
+      )
       return { ...running, done: store.operations.track('import', () => running.done) }
     },
     staged: {
@@ -123,7 +130,17 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
     ...ofWatching,
     ...blobHandlers({ blobs, reader, keysOf, accountOf }),
     ...exportHandlers({ ...parts, blobs, clock, exporters }),
-    ...doctorHandlers({ reader, writer, keysOf, blobs, clock, accounts: () => keyring.accounts, forget, remake }),
+    ...doctorHandlers({
+      reader,
+      writer,
+      keysOf,
+      blobs,
+      clock,
+      accounts: () => keyring.accounts,
+      isCluster: shared !== undefined,
+      forget,
+      remake,
+    }),
     'events.stream': changeStream({ tailOf: store.tailOf, accountOf, reader }),
   }
   /** Closed accounts that may still have entries in the caches. */
@@ -141,7 +158,7 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
     async startAccount(account: OpenAccount): Promise<void> {
       await jobs.resumeInterrupted(account)
       upkeep.watch(account)
-      await watching.start(account)
+      if (!shared) await watching.start(account)
     },
     async stopAccount(account: OpenAccount): Promise<void> {
       closed.add(account.id)

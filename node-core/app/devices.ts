@@ -1,6 +1,6 @@
 /** Wires up access control: devices, sessions, pairing, TLS and account records. */
 
-import { createRecords } from '../features/devices/account-records.ts'
+import { createRecords, publishedTable } from '../features/devices/account-records.ts'
 import { createDeviceAuthorization } from '../features/devices/authorization.ts'
 import { createGrants, type GrantDeps } from '../features/devices/grants.ts'
 import { deviceHandlers } from '../features/devices/handlers.ts'
@@ -56,7 +56,11 @@ export async function createDevices(
   const sessions = await createSessions({
     ...{ clock, random, nodeKey },
     devices: { ...standing, introduce: introduction({ reader, keysOf, accountOf, accept, refresh: standing.refresh }) },
-    store: createSessionStore({ storage: store.transactor, sealerOf: (did) => keysOf(accountOf(did).id).sealer }),
+    store: createSessionStore({
+      storage: store.transactor,
+      shared: store.cluster !== undefined,
+      sealerOf: (did) => keysOf(accountOf(did).id).sealer,
+    }),
   })
   const sweep = (): (() => void) =>
     after(SESSION_SWEEP_MS, () => {
@@ -75,6 +79,7 @@ export async function createDevices(
   }
   const records = await createRecords({
     ...{ reader, keysOf, clock, accountOf, dataDirectory: config.dataDirectory },
+    ...(store.cluster && { published: publishedTable(store) }),
     urls: () => (config.publicUrl === undefined ? [] : [config.publicUrl]),
   })
   const reached = () => reachableAddresses(config, address(), tls, tunnelUrl())

@@ -14,13 +14,16 @@ import { createKeyring, isAccountClosed, type OpenAccount } from '../features/id
 import type { Logger } from '../http/problems.ts'
 import { createWakeups, type Tail } from '../log/consumer.ts'
 import type { Keychain } from '../ports/keychain.ts'
+import type { Reader } from '../ports/storage.ts'
 import type { CleanupStack } from './cleanup.ts'
+import type { ClusterStore } from './cluster/store.ts'
 import { remoteTransactor } from './remote-store.ts'
 import { startWriter } from './workers/spawn.ts'
 import type { WriterNotification } from './workers/writer.ts'
 
 export interface StoreOptions {
-  keychain: Keychain
+  /** A cluster has its own, in the database. */
+  keychain?: Keychain
   logger: Logger
   /** Receives progress messages for slow startup steps. */
   onStart?(what: string): void
@@ -35,7 +38,7 @@ const random = systemRandom
  * Opens the store, or creates it with a first account, and rebuilds outdated projections.
  * Errors: `keys-missing`, storage and keychain errors.
  */
-export async function openStore(config: Config, { keychain, logger, onStart }: StoreOptions, closing: CleanupStack) {
+export async function openStore(config: Config, { logger, onStart, ...given }: StoreOptions, closing: CleanupStack) {
   const started = clock.now()
   const wakeups = createWakeups()
   const listeners: ((account: number) => void)[] = []
@@ -44,33 +47,46 @@ export async function openStore(config: Config, { keychain, logger, onStart }: S
   let integrity: Integrity = { state: 'sound', checked: null, problems: [] }
   let generation = 0
 
-  const { writer, closed } = await startWriter(config.dataDirectory, (news: WriterNotification) => {
+  const failed =
+    (where: string) =>
+    (error: unknown, what = where): void => {
+      if (!isAccountClosed(error)) logger.error({ err: error }, what)
+    }
+  const { databaseUrl } = config
+  const prepared =
+    databaseUrl === undefined ? undefined : await (await import('./cluster/store.ts')).prepareCluster(config, databaseUrl)
+  let cluster: ClusterStore | undefined
+
+  const onNews = (news: WriterNotification): void => {
     if (news.news === 'commit') {
       generation++
       wakeups.wake(news.account)
       for (const listener of listeners) listener(news.account)
     } else if (news.news === 'fork') for (const listener of ofForks) listener(news.account)
     else if (news.news === 'rebuild') onStart?.(`Rebuilding ${news.projection}: ${news.position} events`)
+    else if (news.news === 'uncertain') cluster?.membership.startOver()
     else integrity = integrityOf(integrity, news, clock.now())
-  })
+  }
+  const { writer, closed } = await startWriter(config.dataDirectory, onNews, undefined, prepared?.shared)
   closing.push(async () => {
     await writer.close().catch(() => {})
     await closed
   })
   if ((await writer.facts()).unclean) integrity = { state: 'checking', checked: null, problems: [] }
-  const reader = await openSqliteReader({ directory: config.dataDirectory })
-  closing.push(() => reader[Symbol.asyncDispose]())
+  cluster = await prepared?.connect({ writer, clock, random, after, closing, onError: failed('renewing leases') })
+  const reader: Reader = cluster?.reader ?? (await openLocalReader(config.dataDirectory, closing))
+  const keychain = cluster?.keychain ?? given.keychain
+  if (!keychain) throw new VivimError('keychain-unavailable')
 
   const keyring = createKeyring(random)
   const accountDeps: AccountDeps = {
     ...{ reader, keychain, clock, random, writer },
     device: { name: config.deviceName, kind: config.deviceKind },
+    ...(cluster && { reserveNumber: cluster.leases.acquireNew }),
   }
-  const { opened, missing } = await openAccounts(accountDeps)
-  if (opened.length === 0) opened.push(await createAccount(accountDeps))
+  const { opened, missing, first }: StoredAccounts = await (cluster?.bootstrap ?? openAll)(accountDeps)
   if (missing.length > 0) logger.error({ accounts: missing.length }, 'skipped accounts whose keys are missing from the keychain')
   for (const account of opened) keyring.open(account)
-  const first = opened[0]
   if (!first) throw new VivimError('internal')
 
   const keysOf = keyring.keysOf
@@ -94,7 +110,7 @@ export async function openStore(config: Config, { keychain, logger, onStart }: S
   return {
     ...{ config, logger, keychain, clock, random, after, started },
     ...{ writer, append, accept, write, reader, transactor: remoteTransactor(reader, writer) },
-    ...{ keyring, keysOf, accountDeps, opened, missing, first },
+    ...{ keyring, keysOf, accountDeps, opened, missing, first, cluster },
     assertUnlocked,
     accountOf(did: Did): OpenAccount {
       assertUnlocked(did)
@@ -125,12 +141,26 @@ export async function openStore(config: Config, { keychain, logger, onStart }: S
     stale: (): void => void generation++,
     integrity: (): Integrity => integrity,
     /** Returns a callback that logs a background error. */
-    failed:
-      (where: string) =>
-      (error: unknown, what = where): void => {
-        if (!isAccountClosed(error)) logger.error({ err: error }, what)
-      },
+    failed,
   }
+}
+
+interface StoredAccounts {
+  opened: OpenAccount[]
+  missing: Did[]
+  first: Pick<OpenAccount, 'id' | 'did' | 'device'> | undefined
+}
+
+async function openAll(deps: AccountDeps): Promise<StoredAccounts> {
+  const { opened, missing } = await openAccounts(deps)
+  if (opened.length === 0) opened.push(await createAccount(deps))
+  return { opened, missing, first: opened[0] }
+}
+
+async function openLocalReader(directory: string, closing: CleanupStack): Promise<Reader> {
+  const reader = await openSqliteReader({ directory })
+  closing.push(() => reader[Symbol.asyncDispose]())
+  return reader
 }
 
 const after = (milliseconds: number, run: () => void): (() => void) => {

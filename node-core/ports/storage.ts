@@ -6,7 +6,8 @@
  * Errors: `storage-full`, `storage-busy`, `storage-corrupt`, `store-locked`, `store-foreign`, `store-too-new`,
  * `store-too-old`.
  *
- * Invariant: only {@link Transactor} writes, and one transaction runs at a time.
+ * Invariant: only {@link Transactor} writes, and a process runs one transaction at a time. A failed statement must fail its
+ * transaction, because PostgreSQL cannot continue after one.
  */
 export type Value = null | number | bigint | string | Uint8Array
 
@@ -28,8 +29,8 @@ export interface Reader {
 
 /** Inside a transaction: its own writes are visible to its reads. */
 export interface Transaction extends Reader {
-  /** Runs a write statement. Returns the number of changed rows and the last inserted id. */
-  run(sql: string, parameters?: readonly Value[]): Promise<{ changes: number; lastId: number }>
+  /** Runs a write statement. Returns the number of changed rows and, on SQLite only, the last inserted id. */
+  run(sql: string, parameters?: readonly Value[]): Promise<{ changes: number; lastId?: number }>
 }
 
 /** Read-write access. */

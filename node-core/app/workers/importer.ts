@@ -5,7 +5,6 @@ import { basename } from 'node:path'
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import { systemClock, systemRandom } from '../../adapters/clock.ts'
 import { ensureFree } from '../../adapters/storage-sqlite/free-disk.ts'
-import { openSqliteReader } from '../../adapters/storage-sqlite/reader.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { createKeyring, type OpenAccount } from '../../features/identity/keyring.ts'
 import { fileStore } from '../../features/imports/intake/file-store.ts'
@@ -15,12 +14,14 @@ import { fileAccess } from '../../features/imports/reading/local.ts'
 import { type Input, openSource } from '../../features/imports/reading/source.ts'
 import { type RunProgress, type RunReport, runImport } from '../../features/imports/run.ts'
 import type { Writer } from '../../features/writer.ts'
+import { openReader, type SharedStore } from '../database.ts'
 import { openBlobs, openStaging } from '../files.ts'
 import { connect, expose } from './rpc.ts'
 
 /** The thread's `workerData`. */
 export interface ImporterData {
   dataDirectory: string
+  shared: SharedStore | undefined
   account: OpenAccount
   writer: MessagePort
   import: Uint8Array
@@ -46,12 +47,12 @@ const notify = (news: ImporterNotification): void => {
 }
 
 async function run(): Promise<RunReport> {
-  const { account, dataDirectory } = data
+  const { account, dataDirectory, shared } = data
   const keyring = createKeyring(systemRandom)
   keyring.open(account)
   const staging = openStaging(dataDirectory, account, systemRandom)
-  await using reader = await openSqliteReader({ directory: dataDirectory })
-  const blobs = await openBlobs(dataDirectory, () => account, systemRandom)
+  await using reader = await openReader(dataDirectory, shared)
+  const blobs = await openBlobs(dataDirectory, () => account, systemRandom, shared)
   const inputs = await openInput(data.input)
   await using source = await openSource(inputs, staging.spool, undefined, cancelling.signal)
   // Stored data is compressed, so the input size is an upper bound. The margin covers the index and its merges.

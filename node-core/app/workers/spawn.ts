@@ -5,6 +5,7 @@ import { importReason } from '../../contract/import-reasons.ts'
 import type { OpenAccount } from '../../features/identity/keyring.ts'
 import type { RunningImport, StartImport } from '../../features/imports/job.ts'
 import type { Recognised } from '../../features/imports/watching/auto-import.ts'
+import type { SharedStore } from '../database.ts'
 import { threadEntry } from './entry.ts'
 import type { ImporterData, ImporterNotification, ImporterThread } from './importer.ts'
 import type { RecogniserData, RecogniserThread } from './recogniser.ts'
@@ -30,9 +31,10 @@ export async function startWriter(
   dataDirectory: string,
   onNews: (news: WriterNotification) => void,
   entry = threadEntry('writer'),
+  shared?: SharedStore,
 ): Promise<WriterHandle> {
   const worker = new Worker(entry, {
-    workerData: { dataDirectory } satisfies WriterData,
+    workerData: { dataDirectory, shared } satisfies WriterData,
     name: 'writer',
     resourceLimits: { maxYoungGenerationSizeMb: WRITER_YOUNG },
   })
@@ -58,7 +60,7 @@ export async function startWriter(
 
 /** Runs one import in a thread of its own. */
 export function startImporter(
-  dataDirectory: string,
+  { dataDirectory, shared }: WriterData,
   account: OpenAccount,
   writer: WriterThread,
   run: StartImport,
@@ -67,7 +69,7 @@ export function startImporter(
   const { port1, port2 } = new MessageChannel()
   const linked = writer.connect(port1)
   const worker = new Worker(threadEntry('importer'), {
-    workerData: { dataDirectory, account, writer: port2, import: run.import, input: run.input } satisfies ImporterData,
+    workerData: { dataDirectory, shared, account, writer: port2, import: run.import, input: run.input } satisfies ImporterData,
     transferList: [port2],
     name: 'importer',
     resourceLimits: { maxOldGenerationSizeMb: IMPORTER_HEAP, maxYoungGenerationSizeMb: IMPORTER_YOUNG },

@@ -11,6 +11,7 @@ import type { Writer } from '../../features/writer.ts'
 import { createAccept } from '../../log/accept.ts'
 import { type Change, createLog, type PreparedChange } from '../../log/append.ts'
 import { chunkOf, sealChunk } from '../../log/chunk.ts'
+import type { Projection } from '../../log/projection.ts'
 import { markCurrent, outdated, rebuild } from '../../log/rebuild.ts'
 import { refill } from '../../log/refill.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
@@ -19,6 +20,8 @@ import { createExecutor } from './execute.ts'
 
 export interface WriterDeps {
   storage: Storage
+  /** In addition to those of every store. */
+  projections?: readonly Projection[]
   clock: Clock
   random: RandomBytes
   readBlob(owner: Did, id: string): Promise<Uint8Array>
@@ -28,12 +31,14 @@ export interface WriterDeps {
   onRebuild?(projection: string, position: number): void
 }
 
-export function createWriter({ storage, clock, random, readBlob, onCommit, onFork, onRebuild }: WriterDeps): Writer {
+export function createWriter(deps: WriterDeps): Writer {
+  const { storage, clock, random, readBlob, onCommit, onFork, onRebuild } = deps
   const keyring = createKeyring(random)
   const documents = documentIndex((account) => keyring.searchSealer(account), random)
   const projections = [
     libraryProjection({ keysOf: (account) => keyring.keysOf(account), documents, readBlob }),
     recordsProjection(keyring.keysOf),
+    ...(deps.projections ?? []),
   ]
   const log = createLog({ storage, signer: (account) => keyring.signer(account), projections, clock, random, onCommit })
   const forked = new Set<number>()

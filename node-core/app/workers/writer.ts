@@ -5,6 +5,9 @@ import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { OpenAccount } from '../../features/identity/keyring.ts'
 import type { Writer } from '../../features/writer.ts'
+import type { Projection } from '../../log/projection.ts'
+import type { Storage } from '../../ports/storage.ts'
+import type { SharedStore } from '../database.ts'
 import { openBlobs, readWholeBlob } from '../files.ts'
 import { migrations } from '../migrations.ts'
 import { withDiskReserve } from './full-disk.ts'
@@ -14,21 +17,33 @@ import { createWriter } from './writer-core.ts'
 /** The thread's `workerData`. */
 export interface WriterData {
   dataDirectory: string
+  /** Set in a cluster. */
+  shared: SharedStore | undefined
 }
 /** Notifications sent to the main thread. */
 export type WriterNotification =
   | { news: 'commit'; account: number }
   | { news: 'fork'; account: number }
+  | { news: 'uncertain' }
   | { news: 'rebuild'; projection: string; position: number }
   | { news: 'integrity'; stage: 'quick' | 'full'; damages: string[] }
 
-const { dataDirectory } = workerData as WriterData
+const { dataDirectory, shared } = workerData as WriterData
 const port = parentPort as MessagePort
 const notify = (news: WriterNotification): void => {
   port.postMessage(news)
 }
 
-const opened = (async (): Promise<Writer> => {
+let resume = (): void => {}
+
+async function openStorage(): Promise<{ storage: Storage; projections: Projection[] }> {
+  if (shared) {
+    const { openClusterStorage } = await import('../cluster/storage.ts')
+    const { aliasProjection } = await import('../cluster/aliases.ts')
+    const storage = await openClusterStorage(dataDirectory, shared, () => notify({ news: 'uncertain' }))
+    resume = () => storage.resume()
+    return { storage, projections: [aliasProjection] }
+  }
   const storage = await openSqliteStorage({
     directory: dataDirectory,
     migrations,
@@ -36,10 +51,16 @@ const opened = (async (): Promise<Writer> => {
       notify({ news: 'integrity', stage, damages })
     },
   })
+  return { storage, projections: [] }
+}
+
+const opened = (async (): Promise<Writer> => {
+  const { storage, projections } = await openStorage()
   const accounts = new Map<Did, OpenAccount>()
-  const blobs = await openBlobs(dataDirectory, (did) => accounts.get(did) as OpenAccount, systemRandom)
+  const blobs = await openBlobs(dataDirectory, (did) => accounts.get(did) as OpenAccount, systemRandom, shared)
   const core = createWriter({
     storage,
+    projections,
     clock: systemClock,
     random: systemRandom,
     readBlob: (owner, id) => readWholeBlob(blobs, owner, id),
@@ -53,7 +74,8 @@ const opened = (async (): Promise<Writer> => {
       notify({ news: 'rebuild', projection, position })
     },
   })
-  const writer = await withDiskReserve(core, dataDirectory)
+  // PostgreSQL manages its own disk space, and vacuums by itself.
+  const writer = shared ? { ...core, shrink: async () => {} } : await withDiskReserve(core, dataDirectory)
   return {
     ...writer,
     open: async (account) => {
@@ -77,11 +99,12 @@ const methods = {
   ready: async () => {
     await opened
   },
+  resume: async () => resume(),
   connect: async (other: MessagePort) => {
     expose(other, await opened)
   },
 }
-export type WriterThread = Writer & { ready(): Promise<void>; connect(port: MessagePort): Promise<void> }
+export type WriterThread = Writer & typeof methods
 expose(
   port,
   new Proxy(methods, {

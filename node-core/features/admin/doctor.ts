@@ -19,6 +19,8 @@ export interface DoctorDeps {
   blobs: Blobs
   clock: Clock
   accounts(): readonly OpenAccount[]
+  /** A cluster has more accounts than those that are open here. */
+  isCluster?: boolean
   /** Rebuilds an account's outdated projections. */
   remake(account: number): Promise<void>
   /** Clears all caches. */
@@ -33,7 +35,7 @@ export function doctorHandlers(parts: DoctorDeps): Steps {
   const { reader, writer, keysOf, blobs, clock } = parts
   /** On a multi-account node, only local callers may run node-wide operations. */
   const only = (caller: Callers) => {
-    if (caller !== 'local' && parts.accounts().length > 1)
+    if (caller !== 'local' && (parts.isCluster || parts.accounts().length > 1))
       throw new VivimError('forbidden', 'This node hosts several accounts, so only its operator can do this.')
   }
   return {

@@ -11,7 +11,7 @@ import type { Handlers } from '../../contract/method.ts'
 import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
-import type { Reader } from '../../ports/storage.ts'
+import type { Query, Reader } from '../../ports/storage.ts'
 import type { OpenAccount } from '../identity/index.ts'
 import { signRecord } from '../identity/index.ts'
 import { listDevices } from './listing.ts'
@@ -25,6 +25,13 @@ export interface RecordDeps {
   accountOf(did: Did): OpenAccount
   /** This node's public URLs. */
   urls(): string[]
+  /** Replaces the file in the data directory. */
+  published?: PublishedAccounts
+}
+type Published = { name: string | null } | undefined
+interface PublishedAccounts {
+  get(account: Did): Promise<Published>
+  set(account: Did, entry: Published): Promise<void>
 }
 export interface Records {
   handlers: Handlers<typeof records>
@@ -44,8 +51,7 @@ const published = z.record(z.string(), z.object({ name: z.string().nullable() })
 
 export async function createRecords(parts: RecordDeps): Promise<Records> {
   const { dataDirectory, reader, keysOf, clock, accountOf, urls } = parts
-  const file = join(dataDirectory, 'published.json')
-  let shown = await readPublished(file)
+  const shown = parts.published ?? (await publishedFile(join(dataDirectory, 'published.json')))
   const made = new Map<Did, CachedRecord>()
 
   async function make(account: OpenAccount, name: string | null): Promise<CachedRecord> {
@@ -91,15 +97,12 @@ export async function createRecords(parts: RecordDeps): Promise<Records> {
   return {
     handlers: {
       async 'account.publish'({ on, name }, { account }) {
-        const others = Object.entries(shown).filter(([did]) => did !== account)
-        const next = Object.fromEntries(on ? [...others, [account, { name: name ?? null }]] : others)
-        await replaceFile(file, Buffer.from(`${JSON.stringify(next, null, 2)}\n`))
-        shown = next
+        await shown.set(account, on ? { name: name ?? null } : undefined)
         return {}
       },
     },
     async recordOf(did) {
-      const entry = shown[did]
+      const entry = await shown.get(did)
       if (!entry) throw new VivimError('not-found')
       const { bytes, sequence, expires } = await make(accountOf(did), entry.name)
       return { account: did, sequence, expires, record: Buffer.from(bytes).toString('base64url') }
@@ -108,6 +111,35 @@ export async function createRecords(parts: RecordDeps): Promise<Records> {
 }
 
 const selectNewest = 'SELECT max(position) AS position FROM authority WHERE account = ?'
+
+async function publishedFile(file: string): Promise<PublishedAccounts> {
+  let shown = await readPublished(file)
+  return {
+    get: async (account) => shown[account],
+    async set(account, entry) {
+      const others = Object.entries(shown).filter(([did]) => did !== account)
+      const next = Object.fromEntries(entry ? [...others, [account, entry]] : others)
+      await replaceFile(file, Buffer.from(`${JSON.stringify(next, null, 2)}\n`))
+      shown = next
+    },
+  }
+}
+
+/** For a cluster, whose processes share no data directory. */
+export const publishedTable = ({
+  reader,
+  accountOf,
+  write,
+}: Pick<RecordDeps, 'reader' | 'accountOf'> & { write(queries: readonly Query[]): Promise<void> }): PublishedAccounts => ({
+  get: (account) => reader.get('SELECT name FROM published_account WHERE account = ?', [accountOf(account).id]),
+  async set(account, entry) {
+    const { id } = accountOf(account)
+    await write([
+      { sql: 'DELETE FROM published_account WHERE account = ?', parameters: [id] },
+      ...(entry ? [{ sql: 'INSERT INTO published_account (account, name) VALUES (?, ?)', parameters: [id, entry.name] }] : []),
+    ])
+  },
+})
 
 async function readPublished(file: string): Promise<z.output<typeof published>> {
   const text = await readFile(file, 'utf8').catch(() => undefined)

@@ -49,6 +49,8 @@ export interface AccountDeps {
   clock: Clock
   random: RandomBytes
   device: DeviceInfo
+  /** In a cluster: takes the lease of an unused account number, `least` or higher. */
+  reserveNumber?(least: number): Promise<number>
 }
 
 export interface AccountRow {
@@ -90,7 +92,8 @@ async function insertAccount(parts: AccountDeps, given: string | undefined): Pro
   const device = didOf(privateKeyOf(bundle.device))
   await keychain.set(keychainEntryName(device), encodeBundle(bundle))
   const last = await reader.get<{ most: number | null }>(selectLastAccount)
-  const id = (last?.most ?? 0) + 1
+  const least = (last?.most ?? 0) + 1
+  const id = (await parts.reserveNumber?.(least)) ?? least
   const recovery = x25519Of(deriveSeed(seed, 'recovery')).publicKey
   const to = { account: id, did, kek: createSecretKey(bundle.kek), recovery }
   const keys = await Promise.all(dataKeyKinds.map((kind) => newDataKey(to, kind, 1, random)))

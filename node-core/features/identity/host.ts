@@ -3,6 +3,8 @@ import type { Did } from '../../contract/ids.ts'
 import type { OpenAccount } from './keyring.ts'
 
 export interface AccountHost {
+  /** The store's first account, which is the operator's. */
+  readonly first: Did
   /** Creates an account, from `phrase` if given, and opens it here. Errors: `phrase-invalid`, `already-there`. */
   create(phrase?: string): Promise<OpenAccount>
   /** Opens a stored account if it is not open. Errors: `not-found`; `unavailable` if another process holds it. */
@@ -13,6 +15,14 @@ export interface AccountHost {
   remove(did: Did): Promise<void>
   /** A one-time sign-in link (path and fragment) with every capability, for an open account. */
   link(did: Did): Promise<string>
+  /**
+   * Defines work on another account than the caller's. The returned function opens that account, or in a cluster runs the
+   * work in the process that holds it. Input and output must be JSON values.
+   */
+  task<Input, Output>(
+    name: string,
+    run: (account: OpenAccount, input: Input) => Promise<Output>,
+  ): (did: Did, input: Input) => Promise<Output>
 }
 
 /** Account numbers are never reused, so nothing that is cached under one can reach another account. */

@@ -76,9 +76,12 @@ const accountOf = '(SELECT id FROM account WHERE did = ?)'
 export function createSessionStore({
   storage,
   sealerOf,
+  shared = false,
 }: {
   storage: Transactor
   sealerOf: (account: Did) => Sealer
+  /** In a cluster, sessions are loaded per account, and all are stored, because an account can move at any time. */
+  shared?: boolean
 }): SessionStore {
   const place = (id: SessionId) => `session/${id}/name`
   const familyPlace = (id: SessionId) => `session/${id}/family`
@@ -105,11 +108,12 @@ export function createSessionStore({
   }
   return {
     async all(account) {
+      if (shared && !account) return []
       const rows = await (account ? storage.all<Row>(`${selectAll} WHERE a.did = ?`, [account]) : storage.all<Row>(selectAll))
       return rows.flatMap((row) => read(row) ?? [])
     },
     async put({ id, account, name, created, used, capabilities: list, key, device }) {
-      if (!key && !device) return
+      if (!key && !device && !shared) return
       const sealed = name === null ? null : sealerOf(account).seal(place(id), Buffer.from(name))
       await change(
         `INSERT INTO session (account, id, created, used, capabilities, key, name, device, family, turn)
@@ -130,7 +134,7 @@ export function createSessionStore({
       ])
     },
     async delete(records) {
-      const kept = records.filter((record) => record.key ?? record.device)
+      const kept = records.filter((record) => shared || (record.key ?? record.device))
       if (kept.length === 0) return
       await change(
         `DELETE FROM session WHERE account = ${accountOf} AND id = ?`,

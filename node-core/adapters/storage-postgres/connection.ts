@@ -1,0 +1,87 @@
+/** Connections to PostgreSQL: their settings, value types and errors. */
+import pg from 'pg'
+import { VivimError } from '../../contract/errors.ts'
+
+/** SQLSTATE with which the fence rejects a write to an account that this process does not hold. */
+export const FENCED = 'VV001'
+const CONNECT_TIMEOUT_MS = 5000
+/** Bounds the wait on a server that stopped answering without closing the connection. */
+export const QUERY_TIMEOUT_MS = 60_000
+
+function toNumber(text: string): number | bigint {
+  const number = Number(text)
+  return Number.isSafeInteger(number) || !/^-?\d+$/.test(text) ? number : BigInt(text)
+}
+/** Values come back as they do from SQLite. */
+const types = new pg.TypeOverrides()
+types.setTypeParser(pg.types.builtins.INT8, toNumber)
+types.setTypeParser(pg.types.builtins.NUMERIC, toNumber)
+types.setTypeParser(pg.types.builtins.BOOL, (text) => Number(text === 't'))
+
+/**
+ * The statements are written for nested loops over indexes. A cached plan that was made while a table was small would
+ * otherwise keep scanning it, and custom plans cost more to make than these statements take to run.
+ */
+const planner = {
+  plan_cache_mode: 'force_generic_plan',
+  enable_seqscan: 'off',
+  enable_hashjoin: 'off',
+  enable_mergejoin: 'off',
+  max_parallel_workers_per_gather: 0,
+  jit: 'off',
+}
+
+export function clientConfig(url: string, settings: Record<string, string | number> = {}): pg.ClientConfig {
+  return {
+    connectionString: url,
+    application_name: 'vivim',
+    options: Object.entries({ ...planner, ...settings })
+      .map(([name, value]) => `-c ${name}=${value}`)
+      .join(' '),
+    connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
+    query_timeout: QUERY_TIMEOUT_MS,
+    keepAlive: true,
+    keepAliveInitialDelayMillis: 10_000,
+    types,
+  }
+}
+
+/** A pool drops a connection on which a statement failed, and opens new ones on demand. */
+export function createPool(config: pg.PoolConfig): pg.Pool {
+  const pool = new pg.Pool({ idleTimeoutMillis: 300_000, ...config })
+  // The next statement on a broken connection reports the error.
+  pool.on('error', ignore)
+  pool.on('connect', (client) => client.on('error', ignore))
+  return pool
+}
+export const ignore = (): void => {}
+
+export const sqlStateOf = (error: unknown): string | undefined => (error instanceof pg.DatabaseError ? error.code : undefined)
+
+/** Whether the connection failed, or the server is starting, stopping or out of connections. */
+export function isConnectionError(error: unknown): boolean {
+  const state = sqlStateOf(error)
+  return state === undefined ? !(error instanceof VivimError) : /^(08|57P|53300|25P03)/.test(state)
+}
+
+export const databaseAway = (cause?: unknown): VivimError =>
+  new VivimError('unavailable', 'The database cannot be reached.', { cause })
+
+/** Constraint violations and invalid SQL are bugs, so they map to `internal`. */
+export function toStorageError(cause: unknown): VivimError {
+  if (cause instanceof VivimError) return cause
+  if (isConnectionError(cause)) return databaseAway(cause)
+  const state = sqlStateOf(cause) ?? ''
+  if (state === FENCED) return new VivimError('unavailable', 'Another process now serves the account.', { cause })
+  if (/^(28|3D)/.test(state))
+    return new VivimError('unavailable', `PostgreSQL refused the connection: ${(cause as Error).message}.`, { cause })
+  // Deadlock, lock timeout, statement timeout.
+  if (/^(40|55P03|57014)/.test(state)) return new VivimError('unavailable', 'The database is busy.', { cause })
+  if (state === '53100') return new VivimError('storage-full', undefined, { cause })
+  if (state === '22021') return new VivimError('bad-request', 'Text must not contain the NUL character.', { cause })
+  return new VivimError(/^XX00[12]/.test(state) ? 'storage-corrupt' : 'internal', undefined, { cause })
+}
+
+/** For connections that write: a read-only server is a former primary, or a replica that is not yet promoted. */
+export const toWriteError = (cause: unknown): VivimError =>
+  sqlStateOf(cause) === '25006' ? databaseAway(cause) : toStorageError(cause)

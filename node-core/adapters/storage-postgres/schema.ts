@@ -1,0 +1,98 @@
+/** Translates the shared migrations, which are written for SQLite, into PostgreSQL's schema. */
+import { VivimError } from '../../contract/errors.ts'
+import { FENCED } from './connection.ts'
+
+/** More partitions make every statement slower, because a cached plan locks all of them. */
+const PARTITIONS = 8
+
+/** What the shared migrations cannot express. */
+export interface SchemaOptions {
+  /** Tables that are partitioned by ranges of their `id`, with the boundaries in ascending order. */
+  readonly ranges?: Readonly<Record<string, readonly number[]>>
+  /** Idempotent statements that run after the migrations. */
+  readonly extras?: string
+}
+
+const columnTypes: Readonly<Record<string, string>> = {
+  INTEGER: 'BIGINT',
+  REAL: 'DOUBLE PRECISION',
+  BLOB: 'BYTEA',
+  // SQLite compares text by bytes.
+  TEXT: 'TEXT COLLATE "C"',
+  VIRTUAL: 'STORED',
+}
+const translateTypes = (sql: string): string =>
+  sql.replaceAll(/'[^']*'|\b[A-Z]{4,7}\b/g, (word) => (Object.hasOwn(columnTypes, word) ? (columnTypes[word] ?? word) : word))
+
+/** Error: `internal` for a table that is not STRICT. */
+export function translateMigration(sql: string, { ranges = {} }: SchemaOptions): string {
+  const statements = sql.replaceAll(/'[^']*'|--.*/g, (token) => (token.startsWith('--') ? '' : token)).match(/('[^']*'|[^;])+/g)
+  return (statements ?? [])
+    .flatMap((statement) => {
+      const [, name, columns, options = ''] = /^\s*CREATE TABLE (\w+) \(([\s\S]*)\)([^)]*)$/.exec(statement) ?? []
+      if (!name || !columns) return /^\s*ALTER TABLE/.test(statement) ? translateTypes(statement) : statement
+      if (!/\bSTRICT\b/.test(options)) throw new VivimError('internal', `A migration leaves a table that is not STRICT: ${name}.`)
+      return createTable(name, translateTypes(columns), ranges[name])
+    })
+    .join(';\n')
+}
+
+function createTable(name: string, columns: string, boundaries: readonly number[] | undefined): string[] {
+  const table = `CREATE TABLE ${name} (${columns})`
+  const partition = (bounds: string, n: number): string => `CREATE TABLE ${name}_p${n} PARTITION OF ${name} FOR VALUES ${bounds}`
+  if (boundaries) {
+    const ranges = ['MINVALUE', ...boundaries].map((from, n) => `FROM (${from}) TO (${boundaries[n] ?? 'MAXVALUE'})`)
+    return [`${table} PARTITION BY RANGE (id)`, ...ranges.map(partition)]
+  }
+  // A partitioned table's unique keys must include the partition key.
+  const [first = '', ...rest] = columns.split(',')
+  const otherKey = /\b(PRIMARY KEY|UNIQUE)\b(?! \(account\b)/.test(rest.join())
+  if (!/^\s*account BIGINT/.test(first) || otherKey) return [table]
+  const hashes = Array.from({ length: PARTITIONS }, (_, n) => `WITH (MODULUS ${PARTITIONS}, REMAINDER ${n})`)
+  return [`${table} PARTITION BY HASH (account)`, ...hashes.map(partition)]
+}
+
+/** The adapter's own tables and functions. */
+export const baseSchema = `
+CREATE TABLE schema_version (version BIGINT NOT NULL);
+INSERT INTO schema_version VALUES (0);
+
+-- One row per running process. Its id is new at every start.
+CREATE TABLE cluster_process (id TEXT PRIMARY KEY, address TEXT, expires TIMESTAMPTZ NOT NULL);
+-- A null holder marks an account whose process went away without closing it.
+CREATE TABLE account_lease (id BIGINT PRIMARY KEY, holder TEXT REFERENCES cluster_process ON DELETE SET NULL);
+CREATE INDEX account_lease_by_holder ON account_lease (holder);
+CREATE TABLE keychain_entry (name TEXT PRIMARY KEY, sealed BYTEA NOT NULL);
+
+-- SQLite's function of this name, for lists of integers.
+CREATE FUNCTION json_each(list TEXT) RETURNS TABLE (value BIGINT) LANGUAGE sql IMMUTABLE
+  AS 'SELECT json_array_elements_text(list::json)::bigint';
+`
+
+/** Locks the account's lease until the transaction ends, so the lease cannot change hands between the check and the commit. */
+export const fenceFunction = `
+CREATE FUNCTION fence() RETURNS trigger LANGUAGE plpgsql AS $$
+DECLARE
+  owner BIGINT := CASE TG_OP WHEN 'DELETE' THEN OLD.account ELSE NEW.account END;
+BEGIN
+  PERFORM FROM account_lease WHERE id = owner AND holder = current_setting('vivim.holder') FOR SHARE;
+  IF NOT FOUND THEN
+    RAISE 'this process does not hold the lease of account %', owner USING ERRCODE = '${FENCED}';
+  END IF;
+  PERFORM set_config('vivim.checked', owner::text, true);
+  RETURN NULL;
+END $$;`
+
+/** Tables that belong to accounts and have no fence yet: `account` is their first column, or is derived from their key. */
+export const selectUnfenced = `SELECT c.relname AS name FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid
+  WHERE c.relnamespace = current_schema()::regnamespace AND c.relkind IN ('r', 'p') AND NOT c.relispartition
+    AND a.attname = 'account' AND a.atttypid = 'bigint'::regtype AND (a.attnum = 1 OR a.attgenerated <> '')
+    AND NOT EXISTS (SELECT FROM pg_trigger t WHERE t.tgrelid = c.oid AND t.tgname = 'fence_write')`
+
+/** The condition skips rows of the account that this transaction checked last. */
+export function createFence(table: string): string {
+  const trigger = (name: string, events: string, row: string): string =>
+    `CREATE TRIGGER ${name} AFTER ${events} ON ${table} FOR EACH ROW
+      WHEN (${row}.account::text IS DISTINCT FROM current_setting('vivim.checked', true)) EXECUTE FUNCTION fence();`
+  return trigger('fence_write', 'INSERT OR UPDATE', 'NEW') + trigger('fence_delete', 'DELETE', 'OLD')
+}

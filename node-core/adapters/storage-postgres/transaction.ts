@@ -1,0 +1,78 @@
+/** Transactions on the write connection, which is in pipeline mode. */
+import type { Client, QueryConfig, QueryResult } from 'pg'
+import { VivimError } from '../../contract/errors.ts'
+import type { Transaction, Value } from '../../ports/storage.ts'
+import { ignore, toWriteError } from './connection.ts'
+import { readCursor } from './reader.ts'
+import { toQuery, writesOneRow } from './statements.ts'
+
+/** Statements that may be sent without waiting for their results. */
+const MAX_UNANSWERED = 256
+
+/**
+ * Single-row inserts are sent without waiting, which saves most round trips. If one fails, PostgreSQL aborts the
+ * transaction, and the next statement that is awaited, or the commit, throws that first error.
+ */
+export class PostgresTransaction implements Transaction {
+  readonly #client: Client
+  #failure: VivimError | undefined
+  #unanswered = 0
+  #ended = false
+
+  constructor(client: Client) {
+    this.#client = client
+    this.query({ text: 'BEGIN' }).catch(ignore)
+  }
+
+  async query(config: QueryConfig): Promise<QueryResult> {
+    if (this.#ended) throw new VivimError('internal', 'A transaction was used after its end.')
+    if (this.#failure) throw this.#failure
+    this.#gather()
+    this.#unanswered++
+    try {
+      return await this.#client.query(config)
+    } catch (error) {
+      this.#failure ??= toWriteError(error)
+      throw this.#failure
+    } finally {
+      this.#unanswered--
+    }
+  }
+
+  async all<Row>(sql: string, parameters?: readonly Value[]): Promise<Row[]> {
+    return (await this.query(toQuery(sql, parameters))).rows as Row[]
+  }
+
+  async get<Row>(sql: string, parameters?: readonly Value[]): Promise<Row | undefined> {
+    return (await this.all<Row>(sql, parameters))[0]
+  }
+
+  iterate<Row>(sql: string, parameters?: readonly Value[]): AsyncGenerator<Row, void, undefined> {
+    return readCursor((config) => this.query(config), sql, parameters)
+  }
+
+  async run(sql: string, parameters?: readonly Value[]): Promise<{ changes: number }> {
+    const result = this.query(toQuery(sql, parameters))
+    if (this.#ended || this.#unanswered >= MAX_UNANSWERED || !writesOneRow(sql)) return { changes: (await result).rowCount ?? 0 }
+    result.catch(ignore)
+    return { changes: 1 }
+  }
+
+  /** The error of the first statement that failed. */
+  get failure(): VivimError | undefined {
+    return this.#failure
+  }
+
+  /** Makes later calls fail, so that a late statement cannot run in the next transaction. */
+  end(): void {
+    this.#ended = true
+  }
+
+  /** Joins the statements of one tick into one system call. */
+  #gather(): void {
+    const { stream } = this.#client.connection
+    if (stream.writableCorked > 0) return
+    stream.cork()
+    process.nextTick(() => stream.uncork())
+  }
+}

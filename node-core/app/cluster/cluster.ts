@@ -1,0 +1,162 @@
+/** Makes a node one process of a cluster. Loaded only if a database URL is set. */
+import type { Registry } from 'prom-client'
+import { type Api, api } from '../../contract/api/index.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { addressOf, Encoded, type Handlers, type Method } from '../../contract/method.ts'
+import { authorize, createDispatch, type Dispatch } from '../../dispatch.ts'
+import { sweep } from '../../features/imports/staging.ts'
+import { createLink } from '../../http/cluster/link.ts'
+import { createRouter } from '../../http/cluster/router.ts'
+import type { DeliveryDeps } from '../../network/delivery/delivery.ts'
+import { CONTACTS_PATH } from '../../network/delivery/discovery.ts'
+import { fromText, parseObject } from '../../network/delivery/encoding.ts'
+import type { Delivery } from '../../network/delivery/index.ts'
+import type { Accounts } from '../accounts.ts'
+import type { CleanupStack } from '../cleanup.ts'
+import type { Content } from '../content.ts'
+import type { Devices } from '../devices.ts'
+import type { Nodes } from '../nodes.ts'
+import type { OpenedStore } from '../store.ts'
+import { createAddressing } from './addressing.ts'
+import { createResidency } from './residency.ts'
+import type { ClusterStore } from './store.ts'
+
+interface ClusterDeps {
+  store: OpenedStore
+  content: Content
+  nodes: Nodes
+  devices: Devices
+  host: Accounts
+  metrics: { registry: Registry }
+}
+
+/** The requests that one account makes to another. They stay inside the cluster, and are not rate limited. */
+const betweenAccounts = /^\/(inbox|\.well-known\/(webfinger|vivim\/(handshake|contacts\/[\w:]+))|actor\/[\w:]+\/did\.json)$/
+const MAX_CARD_RESPONSE_BYTES = 1 << 20
+
+export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing: CleanupStack) {
+  const { store, content, nodes, devices, host } = deps
+  const metrics = deps.metrics.registry
+  const { config } = store
+  const { aliases, replica } = cluster
+  const link = createLink(cluster.linkKey, store.logger)
+  closing.push(() => link.close())
+  const residency = createResidency({
+    ...{ store, cluster, host, metrics, onProcesses: link.keepOnly },
+    async hasWork(account) {
+      const { running, waiting } = content.jobs.counts(account)
+      return running + waiting > 0 || (await nodes.following.list(account.id)).length > 0
+    },
+  })
+  metrics.registerMetric(cluster.replicaReads)
+  host.setRemote(link.callTask)
+  const methods: Method[] = Object.values(api)
+  const routesOf = (which: (method: Method) => boolean): Set<string> =>
+    new Set(
+      methods
+        .filter(which)
+        .map((method) => `${addressOf(method).verb} ${addressOf(method).path.replaceAll(/\{(\w+)\}/g, ':$1')}`),
+    )
+  const router = createRouter({
+    ...createAddressing(store, aliases, devices.nodeKey),
+    ...{ link, hold: residency.hold, isServed: host.isServed, runTask: host.runTask, first: store.first.did },
+    nodeRoutes: routesOf(({ scope, callers }) => scope === 'node' || callers === 'open'),
+    accountRoutes: routesOf(({ callers }) => callers !== 'open'),
+    async readPublicly(isRunning, work) {
+      const generation = store.generation()
+      if (replica) await replica.preferReplica(() => isRunning() && store.generation() === generation, work)
+      else work()
+    },
+  })
+
+  const remember = (account: Did, secret: string | null) => secret && aliases.rememberSecret(store.accountOf(account).id, secret)
+  const plain = <T>(answer: T | Encoded): T => {
+    if (answer instanceof Encoded) throw new VivimError('internal')
+    return answer
+  }
+
+  /** Records the names by which later requests find their account. */
+  const withAliases = (handlers: Handlers<Api>): Handlers<Api> => ({
+    ...handlers,
+    async 'links.create'(input, call) {
+      const created = plain(await handlers['links.create'](input, call))
+      await remember(call.account, created.link)
+      return created
+    },
+    async 'pairings.create'(input, call) {
+      const created = plain(await handlers['pairings.create'](input, call))
+      await Promise.all([remember(call.account, created.link), remember(call.account, created.code)])
+      return created
+    },
+    async 'pairings.claim'(input, call) {
+      const claimed = plain(await handlers['pairings.claim'](input, call))
+      await remember(claimed.account, claimed.ticket)
+      return claimed
+    },
+    async 'profile.set'(input, call) {
+      const save = () => handlers['profile.set'](input, call)
+      if (!input.handle) return await save()
+      const saved = await aliases.withHandle(store.accountOf(call.account), input.handle.toLowerCase(), save)
+      if (!saved) throw new VivimError('already-there', 'Another account on this node has that handle.')
+      return saved
+    },
+    'watching.set': () =>
+      Promise.reject(new VivimError('bad-request', 'A cluster cannot watch folders. Upload the files instead.')),
+  })
+  const linkFor = host.task('sessions.link', ({ did }) => host.link(did))
+
+  return {
+    router,
+    signInUrl: (origin: string, account: Did): Promise<string | undefined> =>
+      linkFor(account, null).then(
+        (link) => (config.publicUrl ?? origin) + link,
+        (error) => void store.failed('making a sign-in link')(error),
+      ),
+    /** Keeps the uploads of every account's unfinished imports, whether or not it is open. */
+    async sweepStaged(directory: string): Promise<void> {
+      const rows = await store.reader.all<{ staged: string }>("SELECT staged FROM import WHERE staged <> ''")
+      await sweep(directory, new Set(rows.map(({ staged }) => staged)))
+    },
+    /** Opens the caller's account for calls that did not come through the router. */
+    dispatch(handlers: Handlers<Api>): Dispatch {
+      const dispatch = createDispatch(api, withAliases(handlers))
+      return {
+        ...dispatch,
+        async call(name, input, caller, context) {
+          const method = dispatch.methods[name]
+          if (method) authorize(method, caller)
+          if (caller.kind !== 'open' && caller.account) await host.open(caller.account)
+          return await dispatch.call(name, input, caller, context)
+        },
+      }
+    },
+    outbound: (outbound: DeliveryDeps): DeliveryDeps => ({
+      ...outbound,
+      createClient(permit) {
+        const client = outbound.createClient(permit)
+        const isInternal = (url: URL | null): url is URL =>
+          url !== null && url.origin === config.publicUrl && betweenAccounts.test(url.pathname)
+        return {
+          ...client,
+          request(text, request) {
+            const url = URL.parse(text)
+            return isInternal(url) ? link.requestSelf(url, request) : client.request(text, request)
+          },
+        }
+      },
+    }),
+    async listen(delivery: Delivery): Promise<void> {
+      // Accounts that met while one process held both never exchanged their cards.
+      delivery.addResolver(async (who, signal) => {
+        if (config.publicUrl === undefined) return undefined
+        const url = new URL(`${CONTACTS_PATH}/${who}`, config.publicUrl)
+        const { card } = parseObject((await link.requestSelf(url, { limit: MAX_CARD_RESPONSE_BYTES, signal })).body) ?? {}
+        return typeof card === 'string' ? fromText(card) : undefined
+      })
+      await cluster.membership.advertise(await link.listen(config.clusterListen))
+      residency.start()
+      closing.push(() => residency.stop())
+    },
+  }
+}

@@ -1,0 +1,125 @@
+/** Decides which accounts this process keeps open: those in use, and those with work that no process is doing. */
+import { Gauge, type Registry } from 'prom-client'
+import type { Did } from '../../contract/ids.ts'
+import { HeldElsewhere } from '../../ports/cluster.ts'
+import type { Accounts } from '../accounts.ts'
+import type { OpenedStore } from '../store.ts'
+import type { ClusterStore } from './store.ts'
+
+/** Beyond this many, accounts without a request in progress are closed early, least recently used first. */
+const MAX_OPEN = 2000
+const ADOPTIONS_PER_TICK = 50
+const TICKS_PER_LEASE = 2
+
+/** Accounts whose process went away, and closed accounts with a delivery that is due. */
+const selectAbandoned = `SELECT did FROM account WHERE id IN (
+  (SELECT id FROM account_lease WHERE holder IS NULL LIMIT ${ADOPTIONS_PER_TICK})
+  UNION (SELECT DISTINCT account FROM delivery_queue q WHERE due IS NOT NULL AND due <= ?
+    AND NOT EXISTS (SELECT 1 FROM account_lease l WHERE l.id = q.account) LIMIT ${ADOPTIONS_PER_TICK}))`
+
+interface ResidencyDeps {
+  store: OpenedStore
+  cluster: ClusterStore
+  host: Accounts
+  metrics: Registry
+  /** Whether the account is importing, or replicates with another node. */
+  hasWork(account: { id: number; did: Did }): Promise<boolean>
+  /** Receives the addresses of the live processes at every tick. */
+  onProcesses(addresses: ReadonlySet<string>): void
+}
+interface Use {
+  last: number
+  /** Requests, streams and sockets in progress. Each can be cut off. */
+  readonly holds: Set<() => void>
+}
+export type Residency = ReturnType<typeof createResidency>
+
+export function createResidency({ store, cluster, host, metrics, hasWork, onProcesses }: ResidencyDeps) {
+  const { clock, keyring, reader, config } = store
+  const { leases, membership } = cluster
+  const uses = new Map<Did, Use>()
+  let cancel: (() => void) | undefined
+  let ticking = Promise.resolve()
+  let stopped = false
+
+  function touch(did: Did): Use {
+    const use = uses.get(did) ?? { last: 0, holds: new Set() }
+    uses.set(did, use)
+    use.last = clock.monotonic()
+    return use
+  }
+
+  async function closeIdle(): Promise<void> {
+    const open = keyring.accounts.map((account) => ({ account, use: uses.get(account.did) ?? touch(account.did) }))
+    for (const { account, use } of open.sort((a, b) => a.use.last - b.use.last)) {
+      const isIdle = (): boolean =>
+        host.isServed(account.did) &&
+        use.holds.size === 0 &&
+        (keyring.accounts.length > MAX_OPEN || clock.monotonic() - use.last >= config.idleSeconds * 1000)
+      if (!stopped && isIdle() && !(await hasWork(account)) && isIdle()) await host.close(account.did)
+    }
+  }
+
+  async function adopt(): Promise<void> {
+    await leases.evictExpired()
+    for (const { did } of await reader.all<{ did: Did }>(selectAbandoned, [clock.now()])) {
+      if (stopped || keyring.accounts.length >= MAX_OPEN) return
+      await host.open(did).catch((error: unknown) => {
+        if (!(error instanceof HeldElsewhere)) store.failed('opening an abandoned account')(error)
+      })
+    }
+  }
+
+  async function tick(): Promise<void> {
+    if (!membership.isValid()) return
+    const live = await reader.all<{ address: string }>('SELECT address FROM cluster_process WHERE expires > now()')
+    if (membership.isSettled()) onProcesses(new Set(live.map(({ address }) => address)))
+    await closeIdle()
+    if (membership.isSettled()) await adopt()
+  }
+  function schedule(): void {
+    if (stopped) return
+    cancel = store.after(cluster.shared.leaseMs / TICKS_PER_LEASE, () => {
+      ticking = tick().catch(store.failed('managing open accounts')).finally(schedule)
+    })
+  }
+
+  store.onCommit((id) => keyring.has(id) && touch(keyring.get(id).did))
+  store.onClose(({ did }) => uses.get(did)?.holds.size || uses.delete(did))
+  membership.onLoss(async () => {
+    for (const { holds } of uses.values()) for (const cut of holds) cut()
+    await host.closeAll()
+  })
+  new Gauge({
+    name: 'vivim_accounts_open',
+    help: 'Accounts that this process holds.',
+    registers: [metrics],
+    collect() {
+      this.set(keyring.accounts.length)
+    },
+  })
+
+  return {
+    /**
+     * Opens an account and keeps it open until the returned function is called. `cut` is called if its lease is lost.
+     * Errors: `HeldElsewhere`, `not-found`, `unavailable`.
+     */
+    async hold(did: Did, cut: () => void): Promise<() => void> {
+      do await host.open(did)
+      while (!host.isServed(did))
+      const { holds } = touch(did)
+      holds.add(cut)
+      return () => {
+        holds.delete(cut)
+        if (keyring.has(did)) touch(did)
+        else if (holds.size === 0) uses.delete(did)
+      }
+    },
+    start: schedule,
+    async stop(): Promise<void> {
+      stopped = true
+      cancel?.()
+      await ticking
+    },
+  }
+}

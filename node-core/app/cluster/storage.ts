@@ -1,0 +1,30 @@
+/** The writer thread's storage in a cluster. */
+import { openPostgresStorage, type PostgresStorage } from '../../adapters/storage-postgres/storage.ts'
+import { chunkKeyOf } from '../../log/chunk-place.ts'
+import type { SharedStore } from '../database.ts'
+import { migrations } from '../migrations.ts'
+import { aliasTable } from './aliases.ts'
+
+/** A busy writer must not lose its transaction to a short lease. */
+const MIN_STALL_MS = 5000
+
+/** Chunks are looked up by a key that starts with the account, so their partitions are ranges of accounts. */
+const chunkBoundaries = [2 ** 20, 2 ** 19, 2 ** 18, 2 ** 17, 2 ** 16, 2 ** 15, 0].map((account) => chunkKeyOf(account, 0, 0))
+
+/** Tables and indexes that only a cluster needs. */
+const extras = `${aliasTable}
+CREATE INDEX IF NOT EXISTS session_by_id ON session (id);
+CREATE INDEX IF NOT EXISTS import_staged ON import (staged) WHERE staged <> '';
+CREATE TABLE IF NOT EXISTS published_account (account BIGINT PRIMARY KEY REFERENCES account ON DELETE CASCADE, name TEXT);
+`
+
+export const openClusterStorage = (
+  directory: string,
+  { url, holder, leaseMs }: Omit<SharedStore, 'blobs'>,
+  onUncertainCommit: () => void,
+): Promise<PostgresStorage> =>
+  openPostgresStorage({
+    ...{ url, holder, directory, migrations, extras, onUncertainCommit },
+    stallMs: Math.max(leaseMs, MIN_STALL_MS),
+    ranges: { chunk: chunkBoundaries },
+  })

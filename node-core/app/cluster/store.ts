@@ -1,0 +1,97 @@
+/** The parts of a store that are different in a cluster: its keys, its leases, and how it gets its first account. */
+import { createSecretKey, hkdfSync, randomUUID } from 'node:crypto'
+import { mkdir, readFile } from 'node:fs/promises'
+import { Counter } from 'prom-client'
+import { openPostgresKeychain } from '../../adapters/keychain-postgres/keychain.ts'
+import { openLeases } from '../../adapters/storage-postgres/leases.ts'
+import { PostgresReader } from '../../adapters/storage-postgres/reader.ts'
+import { withReplica } from '../../adapters/storage-postgres/replica.ts'
+import type { Config } from '../../config.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { type AccountDeps, type AccountRow, createAccount } from '../../features/identity/accounts.ts'
+import type { OpenAccount } from '../../features/identity/keyring.ts'
+import { openNodeKey } from '../../features/sessions/node-key.ts'
+import type { Clock, RandomBytes } from '../../ports/clock.ts'
+import type { CleanupStack } from '../cleanup.ts'
+import type { SharedStore } from '../database.ts'
+import { blobsDirectory } from '../files.ts'
+import type { WriterThread } from '../workers/writer.ts'
+import { createAliases } from './aliases.ts'
+import { joinCluster } from './membership.ts'
+
+const MIN_MASTER_KEY_BYTES = 32
+
+async function readMasterKey(file: string | undefined): Promise<Buffer> {
+  if (file === undefined) throw new VivimError('bad-request', 'A database URL needs a master key: give --master-key-file.')
+  const bytes = await readFile(file).catch((cause: unknown) => {
+    throw new VivimError('bad-request', `The master key file “${file}” cannot be read.`, { cause })
+  })
+  // Editors and secret stores differ in whether they keep a final newline.
+  const key = Buffer.from(bytes.toString('latin1').replace(/[\r\n]+$/, ''), 'latin1')
+  if (key.length < MIN_MASTER_KEY_BYTES)
+    throw new VivimError('bad-request', 'The master key must have at least 32 bytes. “openssl rand -hex 32” makes one.')
+  return key
+}
+
+/** Checks the settings before anything connects. Error: `bad-request`. */
+export async function prepareCluster(config: Config, url: string) {
+  if ((config.network ?? 'off') !== 'off' || config.p2pListen.length > 0 || config.roles.includes('relay'))
+    throw new VivimError('bad-request', 'A cluster is reached over HTTPS only. Run a relay as a separate process.')
+  if (config.localTls) throw new VivimError('bad-request', 'A cluster cannot use localTls. End TLS at its proxy.')
+  const master = await readMasterKey(config.masterKeyFile)
+  await mkdir(config.dataDirectory, { recursive: true, mode: 0o700 })
+  const derive = (purpose: string): Buffer => Buffer.from(hkdfSync('sha256', master, '', `vivim/v1/cluster/${purpose}`, 32))
+  const shared: SharedStore = {
+    url,
+    holder: randomUUID(),
+    leaseMs: config.leaseSeconds * 1000,
+    blobs: config.blobsDirectory ?? blobsDirectory(config.dataDirectory),
+  }
+  return { shared, connect: (deps: ConnectDeps) => connect(config, shared, derive, deps) }
+}
+
+interface ConnectDeps {
+  writer: WriterThread
+  clock: Clock
+  random: RandomBytes
+  after(milliseconds: number, run: () => void): () => void
+  onError(error: unknown): void
+  closing: CleanupStack
+}
+export type ClusterStore = Awaited<ReturnType<typeof connect>>
+
+async function connect(config: Config, shared: SharedStore, derive: (purpose: string) => Buffer, deps: ConnectDeps) {
+  const { writer, clock, random, closing } = deps
+  const open = <T extends AsyncDisposable>(resource: T): T => {
+    closing.push(async () => await resource[Symbol.asyncDispose]())
+    return resource
+  }
+  const primary = open(new PostgresReader(shared.url))
+  const replicaReads = new Counter({ name: 'vivim_replica_reads_total', help: 'Statements run on a replica.', registers: [] })
+  const replica =
+    config.databaseReplicaUrl === undefined
+      ? undefined
+      : withReplica(primary, open(new PostgresReader(config.databaseReplicaUrl)), () => replicaReads.inc())
+  const key = createSecretKey(derive('keychain'))
+  const keychain = await openPostgresKeychain({ reader: primary, write: (queries) => writer.write(queries), key, random })
+  const leases = open(openLeases(shared))
+  const membership = await joinCluster({ ...deps, leases, leaseMs: shared.leaseMs, resume: () => writer.resume() })
+  closing.push(() => membership.leave())
+
+  return {
+    ...{ shared, keychain, leases, membership, replica, replicaReads },
+    reader: replica ?? primary,
+    aliases: createAliases(primary, writer, clock),
+    /** Authenticates and encrypts traffic between the processes. */
+    linkKey: derive('link'),
+    /** Finds the first account, or creates it together with the node key. Only a new account is opened. */
+    bootstrap: (accounts: AccountDeps) =>
+      leases.exclusively(async () => {
+        const row = await primary.get<AccountRow>('SELECT id, did, device, recovery FROM account ORDER BY id LIMIT 1')
+        const opened: OpenAccount[] = row ? [] : [await createAccount(accounts)]
+        const first = row ?? opened[0]
+        if (first) await openNodeKey(keychain, first.device, random)
+        return { opened, first, missing: [] }
+      }),
+  }
+}

@@ -1,0 +1,231 @@
+/**
+ * Runs each request in the process that holds its account. A request with a token is routed before its body is read, so
+ * uploads and streams pass through. An anonymous request is routed after its rate limit, by its path or body.
+ */
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
+import { json } from 'node:stream/consumers'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
+import { type Did, didPattern } from '../../contract/ids.ts'
+import { tokenProtocol } from '../../contract/live.ts'
+import { HeldElsewhere } from '../../ports/cluster.ts'
+import { commonHeaders } from '../headers.ts'
+import type { Forwarding, Link } from './link.ts'
+
+export interface AnonymousRequest {
+  /** The route's pattern. */
+  readonly route: string
+  readonly params: unknown
+  readonly query: unknown
+  readonly body: unknown
+}
+type Upgrade = (request: IncomingMessage, socket: Duplex, head: Buffer) => void
+
+export interface Router {
+  /** Adds the routing hooks. Call it after the host check, and before the routes are added. */
+  attach(app: FastifyInstance, localSockets: WeakSet<Socket>): void
+  /** Wraps the handler of WebSocket upgrades. */
+  upgrades(accept: Upgrade): Upgrade
+  /** Returns true if it has answered the failed request, because the failure only meant that its account has moved. */
+  recover(error: unknown, request: FastifyRequest, reply: FastifyReply): boolean
+  /** Whether an account of this cluster made the request. */
+  isInternal(request: FastifyRequest): boolean
+}
+interface RouterDeps {
+  link: Link
+  /** The account that local callers address unless they name another. */
+  first: Did
+  /** Methods that concern no account, and methods that need a caller, as `VERB /path`. */
+  nodeRoutes: ReadonlySet<string>
+  accountRoutes: ReadonlySet<string>
+  ofToken(token: string): Promise<Did | undefined>
+  ofAnonymous(request: AnonymousRequest): Promise<Did | undefined>
+  hold(account: Did, cut: () => void): Promise<() => void>
+  isServed(account: Did): boolean
+  runTask(name: string, account: Did, input: unknown): Promise<unknown>
+  /** Runs `work`, which may read from a replica while `isRunning`. */
+  readPublicly(isRunning: () => boolean, work: () => void): Promise<void>
+}
+
+/** A lease can move while a request is on its way. */
+const MAX_HOPS = 3
+const publicReads = /^\/(actor\/|@|\.well-known\/webfinger)/
+
+const bearerOf = ({ headers }: IncomingMessage): string | undefined =>
+  /^Bearer ([\w.-]+)$/i.exec(headers.authorization ?? '')?.[1]
+const asDid = (value: unknown): Did | undefined =>
+  typeof value === 'string' && didPattern.test(value) ? (value as Did) : undefined
+const routeOf = ({ method, routeOptions }: FastifyRequest): string => `${method === 'HEAD' ? 'GET' : method} ${routeOptions.url}`
+
+export function createRouter(deps: RouterDeps): Router {
+  const { link } = deps
+  const forwarded = new WeakMap<IncomingMessage, Forwarding>()
+  const addressed = new WeakMap<IncomingMessage, Did>()
+  let localSockets = new WeakSet<Socket>()
+  let upgrade: Upgrade | undefined
+
+  function nextHop(request: IncomingMessage, { address }: HeldElsewhere, byContent: boolean): [string, Forwarding] {
+    const { socket } = request
+    const before = forwarded.get(request)
+    const hops = (before?.hops ?? 0) + 1
+    if (address === null || hops > MAX_HOPS) throw new VivimError('unavailable', 'The account is moving to another process.')
+    const { remoteAddress, localAddress } = socket
+    const encrypted = 'encrypted' in socket && socket.encrypted === true
+    const client = before ?? { remoteAddress, localAddress, encrypted, local: localSockets.has(socket), internal: false }
+    return [address, { ...client, byContent, hops }]
+  }
+
+  /** Makes a forwarded request look as it did to the first process. A connection carries one request at a time. */
+  function restoreClient(request: IncomingMessage, forwarding: Forwarding): void {
+    forwarded.set(request, forwarding)
+    for (const name of ['remoteAddress', 'localAddress', 'encrypted'] as const)
+      Object.defineProperty(request.socket, name, { value: forwarding[name], configurable: true })
+    if (forwarding.local) localSockets.add(request.socket)
+    else localSockets.delete(request.socket)
+  }
+
+  /** Returns the holder if it is another process. An unknown account is left for the handler to refuse. */
+  async function hold(account: Did, connection: ServerResponse | Duplex, cut: () => void): Promise<HeldElsewhere | undefined> {
+    try {
+      const release = await deps.hold(account, cut)
+      if (connection.destroyed) release()
+      else connection.once('close', release)
+    } catch (error) {
+      if (error instanceof HeldElsewhere) return error
+      if (!isVivimError(error, 'not-found')) throw error
+    }
+    return undefined
+  }
+
+  function forward(request: FastifyRequest, reply: FastifyReply, holder: HeldElsewhere, byContent: boolean): void {
+    const { raw: response } = reply.hijack()
+    const { body: parsed } = request
+    const body = !byContent ? undefined : Buffer.isBuffer(parsed) ? parsed : Buffer.from(JSON.stringify(parsed) ?? '')
+    const send = async (): Promise<void> => {
+      const [address, forwarding] = nextHop(request.raw, holder, byContent)
+      await link.forward(address, request.raw, response, forwarding, body)
+    }
+    send().catch((error: unknown) => refuse(response, error))
+  }
+
+  /** Returns true if the request runs here. */
+  async function place(request: FastifyRequest, reply: FastifyReply, account: Did | undefined, byContent: boolean) {
+    if (!account) return true
+    const holder = await hold(account, reply.raw, () => reply.raw.headersSent && reply.raw.destroy())
+    if (holder) forward(request, reply, holder, byContent)
+    else if (deps.isServed(account)) addressed.set(request.raw, account)
+    return !holder
+  }
+
+  async function callerOf(request: FastifyRequest): Promise<Did | undefined> {
+    const token = bearerOf(request.raw)
+    if (token) return await deps.ofToken(token)
+    if (!localSockets.has(request.raw.socket) || deps.nodeRoutes.has(routeOf(request))) return undefined
+    if (!deps.accountRoutes.has(routeOf(request))) return undefined
+    request.headers['vivim-account'] ??= deps.first
+    return asDid(request.headers['vivim-account'])
+  }
+
+  async function routeUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer, accept: Upgrade): Promise<void> {
+    const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((one) => one.trim())
+    const token = bearerOf(request) ?? offered.find((one) => one.startsWith(tokenProtocol))?.slice(tokenProtocol.length)
+    // WAMP authenticates after the upgrade, so its clients name the account in the URL.
+    const account = token
+      ? await deps.ofToken(token)
+      : asDid(URL.parse(request.url ?? '', 'http://node')?.searchParams.get('account'))
+    const holder = account && (await hold(account, socket, () => socket.destroy()))
+    if (!holder) return accept(request, socket, head)
+    const [address, forwarding] = nextHop(request, holder, false)
+    await link.forwardUpgrade(address, request, socket, head, forwarding)
+  }
+
+  async function answerTask(request: IncomingMessage): Promise<object> {
+    const { name, account, input } = (await json(request)) as { name: string; account: Did; input: unknown }
+    return { result: await deps.runTask(name, account, input) }
+  }
+
+  return {
+    isInternal: ({ raw }) => forwarded.get(raw)?.internal === true,
+    attach(app, sockets) {
+      localSockets = sockets
+      app.addHook('onRequest', (request, reply, done) => {
+        if (forwarded.get(request.raw)?.byContent) return done()
+        callerOf(request)
+          .then((account) => place(request, reply, account, false))
+          .then((here) => here && done(), done)
+      })
+      app.addHook('preHandler', (request, reply, done) => {
+        if (deps.accountRoutes.has(routeOf(request))) return done()
+        const { params, query, body, method, routeOptions } = request
+        const route = routeOptions.url ?? ''
+        const run = async (): Promise<void> => {
+          const account = await deps.ofAnonymous({ route, params, query, body })
+          if (!(await place(request, reply, account, true))) return
+          if (!account || method !== 'GET' || !publicReads.test(route)) return done()
+          await deps.readPublicly(() => !reply.raw.writableEnded && !reply.raw.destroyed, done)
+        }
+        run().catch(done)
+      })
+      link.serve({
+        request(request, response, forwarding) {
+          restoreClient(request, forwarding)
+          app.routing(request, response)
+        },
+        upgrade(request, socket, head, forwarding) {
+          restoreClient(request, forwarding)
+          upgrade?.(request, socket, head)
+        },
+        task: (request, response) =>
+          void answerTask(request)
+            .catch((error: unknown) => ({ problem: toProblem(error) }))
+            .then((answer) => response.end(JSON.stringify(answer))),
+      })
+    },
+    upgrades(accept) {
+      upgrade = (request, socket, head) => {
+        socket.on('error', () => socket.destroy())
+        routeUpgrade(request, socket, head, accept).catch((error: unknown) => refuseUpgrade(socket, error))
+      }
+      return upgrade
+    },
+    recover(error, request, reply) {
+      if (reply.raw.headersSent) return false
+      if (error instanceof HeldElsewhere && request.caller.kind !== 'session' && deps.nodeRoutes.has(routeOf(request))) {
+        forward(request, reply, error, true)
+        return true
+      }
+      // Sessions leave memory when their account closes. That must not sign the client out.
+      const account = addressed.get(request.raw)
+      if (!account || deps.isServed(account) || !isVivimError(error, 'session-expired')) return false
+      refuse(reply.hijack().raw, new VivimError('unavailable', 'The account is moving to another process.'))
+      return true
+    },
+  }
+}
+
+function problemOf(error: unknown): { status: number; headers: Record<string, string>; body: string } {
+  const problem = toProblem(error)
+  const body = JSON.stringify(problem)
+  const headers = {
+    ...commonHeaders,
+    ...(problem.status === 503 && { 'retry-after': '1' }),
+    'content-type': 'application/problem+json',
+    'content-length': String(Buffer.byteLength(body)),
+    'connection': 'close',
+  }
+  return { status: problem.status, headers, body }
+}
+
+function refuse(response: ServerResponse, error: unknown): void {
+  const { status, headers, body } = problemOf(error)
+  if (response.headersSent) response.destroy()
+  else response.writeHead(status, headers).end(body)
+}
+
+function refuseUpgrade(socket: Duplex, error: unknown): void {
+  const { status, headers, body } = problemOf(error)
+  const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`)
+  socket.end(`HTTP/1.1 ${status} Refused\r\n${lines.join('')}\r\n${body}`)
+}

@@ -1,0 +1,30 @@
+/** Coordination between the processes of a cluster. Adapter: `adapters/storage-postgres/leases.ts`. Error: `unavailable`. */
+import { VivimError } from '../contract/errors.ts'
+
+/** One process holds an account at a time, and only its writes to that account are accepted. */
+export interface Leases extends AsyncDisposable {
+  /** Registers this process, holding nothing. `address` is its internal port, or null while it is not listening. */
+  join(address: string | null): Promise<void>
+  /** Extends all leases of this process. Returns false if it was evicted and has lost them. */
+  renew(address: string | null): Promise<boolean>
+  /** Gives up all leases, and marks their accounts for another process to open. */
+  leave(): Promise<void>
+  /** Does the same for every process that has stopped renewing. */
+  evictExpired(): Promise<void>
+  /** Takes an account's lease if it is free or expired. Otherwise returns the holder. */
+  acquire(account: number): Promise<'held' | { address: string | null }>
+  /** Takes the lease of an unused account number, `least` or higher. */
+  acquireNew(least: number): Promise<number>
+  release(account: number): Promise<void>
+  /** Runs `work` in one process at a time. */
+  exclusively<T>(work: () => Promise<T>): Promise<T>
+}
+
+/** Thrown on opening an account that another process holds. */
+export class HeldElsewhere extends VivimError {
+  readonly address: string | null
+  constructor(address: string | null) {
+    super('unavailable', 'Another process serves this account.')
+    this.address = address
+  }
+}

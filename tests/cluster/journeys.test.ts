@@ -1,0 +1,130 @@
+/** The same journeys on SQLite and on PostgreSQL, with the same results. */
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { setTimeout } from 'node:timers/promises'
+import { describe, expect, it, vi } from 'vitest'
+import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
+import { joinStore } from '../../node-core/app/join.ts'
+import { makeExport } from '../kit/exports.ts'
+import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/feed.ts'
+import { patient } from '../kit/paired-nodes.ts'
+import { postgresForTests } from '../kit/postgres.ts'
+import { type SocialNode, type SocialOptions, settled, socialNode } from '../kit/social.ts'
+import { zipOf } from '../kit/zip.ts'
+
+vi.setConfig({ testTimeout: 180_000 })
+const postgres = postgresForTests()
+const databases = ['SQLite', 'PostgreSQL'] as const
+const nodeOn = async (database: (typeof databases)[number], options: SocialOptions = {}) =>
+  await socialNode({ ...options, settings: database === 'PostgreSQL' ? await postgres.clusterSettings() : {} })
+
+async function exportZip(revise = false): Promise<Buffer> {
+  const { source } = await makeExport('chatgpt', { seed: 3, conversations: 20, revise })
+  return await zipOf(
+    Object.fromEntries(await Promise.all(source.files.map(async (file) => [file.path, Buffer.from(await file.bytes(2 ** 30))]))),
+  )
+}
+async function importZip(node: SocialNode, zip: Buffer) {
+  const { id } = await node.client().upload('imports.upload', { name: 'export.zip' }, Readable.from([zip]))
+  await expect.poll(async () => (await node.call('imports.get', { import: id })).state, patient).toMatch(/done|failed/)
+  expect(await node.call('imports.get', { import: id })).toMatchObject({ state: 'done' })
+  return id
+}
+const conversations = async (node: SocialNode) => (await node.call('conversations.list', { limit: 100 })).items
+const titles = async (node: SocialNode) => (await conversations(node)).map(({ title }) => title)
+const hits = async (node: SocialNode, q: string) =>
+  (await node.call('search.find', { q })).items.map(({ snippet }) => snippet.text)
+async function run(node: SocialNode, step: 'doctor.verify' | 'doctor.rebuild'): Promise<unknown[]> {
+  const problems: unknown[] = []
+  for await (const { event, data } of node.client().events(step, {})) if (event === 'problem') problems.push(data)
+  return problems
+}
+
+it('imports, searches, edits, deletes and rebuilds with the same results on both databases', async () => {
+  const [first, revised] = [await exportZip(), await exportZip(true)]
+  async function journey(database: (typeof databases)[number]) {
+    await using node = await nodeOn(database)
+    const seen: Record<string, unknown> = {}
+    await importZip(node, first)
+    const [kept, deleted] = await conversations(node)
+    if (!kept || !deleted) throw new Error('nothing was imported')
+    const word = kept.title.split(' ')[0] ?? ''
+    const look = async (when: string): Promise<void> => {
+      const units = (await node.call('conversations.units', { conversation: kept.id })).items.length
+      const [listed, found, facets] = [await titles(node), await hits(node, word), await node.call('facets.get', {})]
+      expect(Math.min(listed.length, found.length, units), when).toBeGreaterThan(0)
+      seen[when] = { listed, found, facets, units }
+    }
+    await look('imported')
+    const second = await importZip(node, revised)
+    await look('revised')
+    await node.call('imports.undo', { import: second })
+    await node.call('tags.add', { target: kept.id, tag: 'Keep' })
+    await node.call('notes.create', { target: kept.id, text: 'a note about marmots' })
+    await node.call('conversations.delete', { conversation: deleted.id })
+    await look('edited')
+    expect((await node.call('conversations.list', { tag: ['keep'] })).items.map(({ id }) => id)).toEqual([kept.id])
+    expect((await node.call('tags.list', { tag: 'keep' })).items).toHaveLength(1)
+    expect((await node.call('search.find', { q: 'marmots', order: 'newest' })).items).toHaveLength(1)
+    await run(node, 'doctor.rebuild')
+    await node.stop()
+    await node.start()
+    await look('rebuilt')
+    expect(seen['rebuilt']).toEqual(seen['edited'])
+    expect(await run(node, 'doctor.verify')).toEqual([])
+    expect((await buffer((await node.client().download('export.get', {})).bytes)).length).toBeGreaterThan(10_000)
+    expect((await node.call('storage.get', {})).log).toBeGreaterThan(0)
+    expect(node.errors).toEqual([])
+    return seen
+  }
+  const [onSqlite, onPostgres] = await Promise.all(databases.map(journey))
+  expect(onPostgres).toEqual(onSqlite)
+})
+
+describe.for(databases)('on %s', (database) => {
+  it('syncs both ways with a paired laptop', async () => {
+    await using server = await nodeOn(database)
+    await importZip(server, await exportZip())
+    const { pairing, link } = await server.call('pairings.create', {})
+    const user = {
+      ...{ clock: systemClock, random: systemRandom, device: { name: 'laptop', kind: 'desktop' as const } },
+      wait: () => setTimeout(20),
+      agree: async () => false,
+      onProgress() {},
+      onFingerprint: (fingerprint: string) => void server.call('pairings.confirm', { pairing, fingerprint }),
+    }
+    await using laptop = await socialNode({
+      prepare: (data, keychain) =>
+        joinStore(data, { url: server.url + link, code: undefined }, { ...user, keychain }, new AbortController().signal),
+    })
+    await expect.poll(() => titles(laptop), patient).toEqual(await titles(server))
+
+    const [deleted] = await conversations(laptop)
+    if (deleted) await laptop.call('conversations.delete', { conversation: deleted.id })
+    await laptop.call('notes.create', { text: 'marmot from the laptop' })
+    await server.call('notes.create', { text: 'marmot from the server' })
+    for (const node of [server, laptop]) await expect.poll(() => hits(node, 'marmot'), patient).toHaveLength(2)
+    expect(await titles(server)).toEqual(await titles(laptop))
+    expect(await titles(server)).not.toContain(deleted?.title)
+    expect(await run(server, 'doctor.verify')).toEqual([])
+    expect(server.errors).toEqual([])
+  })
+
+  it('shares with followers and a circle on another node, takes replies and revokes', async () => {
+    await using ada = await nodeOn(database, { handle: 'ada' })
+    await using bo = await nodeOn(database, { handle: 'bo' })
+    await follow(bo, ada)
+    const open = await publish(ada, 'For everyone')
+    const closed = await publish(ada, 'For the club', { circles: [await circleOf(ada, 'Club', [bo])] })
+    await expect.poll(() => feedIds(bo), patient).toEqual([closed, open])
+    await bo.call('feed.reply', { id: closed, text: 'Thanks' })
+    await settled(bo, ada)
+    expect(await replyTexts(ada, closed)).toEqual(['Thanks'])
+    expect((await ada.call('notifications.list', {})).items.map(({ kind }) => kind)).toContain('reply')
+    expect(await (await fetch(`${ada.url}/@ada`, { headers: { accept: 'text/html' } })).text()).toContain('For everyone')
+
+    await ada.call('shares.revoke', { share: closed })
+    await expect.poll(() => feedIds(bo), patient).toEqual([open])
+    expect([...ada.errors, ...bo.errors]).toEqual([])
+  })
+})

@@ -1,0 +1,145 @@
+/** Two processes on one database. Ada's account is held by the first and Bo's by the second; each is reached through the other. */
+import { request } from 'node:https'
+import { afterAll, beforeEach, expect, it, vi } from 'vitest'
+import { readEvents } from '../../node-core/contract/request.ts'
+import { freePort } from '../../resources/cluster/service.ts'
+import { conversation, raw } from '../kit/chatgpt.ts'
+import { openLive } from '../kit/live.ts'
+import { patient } from '../kit/paired-nodes.ts'
+import { postgresForTests, sql } from '../kit/postgres.ts'
+import { type SocialNode, socialNode } from '../kit/social.ts'
+import { call, send, signIn, type User } from './client.ts'
+
+vi.setConfig({ testTimeout: 120_000, hookTimeout: 180_000 })
+const postgres = postgresForTests({ withReplica: true })
+let settings: Awaited<ReturnType<typeof postgres.clusterSettings>> & { publicUrl: string; databaseReplicaUrl: string }
+let one: SocialNode
+let two: SocialNode
+let ada: User
+let bo: User
+const portOf = ({ url }: SocialNode): number => Number(new URL(url).port)
+const addressOf = (handle: string): string => `${handle}@${one.host}`
+
+async function newUser(holder: SocialNode, entry: SocialNode, handle?: string): Promise<User> {
+  const { host } = holder.context
+  const user = await signIn(entry.url, await host.link((await host.create()).did))
+  if (handle) await user.call(entry.url, 'profile.set', { handle })
+  return user
+}
+beforeEach(async () => {
+  if (one) return
+  const port = await freePort()
+  const shared = await postgres.clusterSettings()
+  const databaseReplicaUrl = shared.databaseUrl.replace(/:\d+\//, `:${(await postgres.server()).replica.port}/`)
+  settings = { ...shared, databaseReplicaUrl, publicUrl: `http://127.0.0.1:${port}` }
+  // Both start at once on an empty store.
+  ;[one, two] = await Promise.all([socialNode({ settings: { ...settings, port } }), socialNode({ settings })])
+  ada = await newUser(one, two, 'ada')
+  bo = await newUser(two, one, 'bo')
+})
+afterAll(async () => void (await Promise.all([one?.close(), two?.close()])))
+
+it('creates one first account and one node key, and holds each account once', () => {
+  expect(two.context.host.first).toBe(one.context.host.first)
+  expect(two.context.instance.did).toBe(one.context.instance.did)
+  expect([ada, bo].map(({ did }) => [one, two].map(({ node }) => node.accounts.includes(did)))).toEqual([
+    [true, false],
+    [false, true],
+  ])
+})
+
+it('forwards uploads, event streams, WebSockets and API tokens', async () => {
+  const headers = { authorization: `Bearer ${ada.token}` }
+  const stream = await fetch(`${two.url}/api/v1/events/stream`, { headers })
+  const live = await openLive(portOf(two), { token: ada.token, by: 'subprotocol' })
+  const body = JSON.stringify([conversation([raw('a', { content_type: 'text', parts: ['forwarded marmot'] })])])
+  expect((await fetch(`${two.url}/api/v1/imports?name=conversations.json`, { method: 'POST', headers, body })).status).toBe(200)
+  let changes = 0
+  if (stream.body) for await (const _ of readEvents(stream.body)) if (++changes === 2) break
+  expect(changes).toBe(2)
+
+  const { token } = await ada.call(two.url, 'tokens.create', { name: 'script', scopes: ['read'] })
+  await expect.poll(async () => (await call(two.url, 'search.find', { q: 'marmot' }, token)).total, patient).toBe(1)
+  live.send('no-such-channel', {}, 1)
+  expect(await live.next()).toMatchObject({ type: 'error', id: 1, payload: { code: 'not-found' } })
+  await ada.call(two.url, 'sessions.list', {})
+  live.socket.close()
+  expect((await bo.call(one.url, 'search.find', { q: 'marmot' })).total).toBe(0)
+  expect(two.node.accounts).not.toContain(ada.did)
+})
+
+it('delivers between accounts on different processes, and serves their pages and links from either', async () => {
+  await bo.call(one.url, 'people.follow', { who: addressOf('ada') })
+  await expect.poll(async () => (await ada.call(two.url, 'profile.get', {})).profile?.followers, patient).toBe(1)
+  const { id } = await ada.call(two.url, 'shares.create', { comment: 'Across processes', policy: { public: true } })
+  await expect.poll(async () => (await bo.call(one.url, 'feed.list', {})).items.map((item) => item.id), patient).toContain(id)
+
+  const secret = await ada.call(two.url, 'shares.create', { comment: 'By link', policy: { link: true } })
+  for (const path of [`/@ada/${id}`, `/actor/${ada.did}/outbox`, `/acu/${id}`, `/s/${secret.id}/package`, '/@bo'])
+    for (const { url } of [one, two]) expect((await fetch(url + path)).status, url + path).toBe(200)
+})
+
+it('keeps handles unique across processes, and frees a changed one', async () => {
+  const cy = await newUser(two, one, 'cy')
+  await expect(cy.call(one.url, 'profile.set', { handle: 'Ada' })).rejects.toMatchObject({ code: 'already-there' })
+  await cy.call(one.url, 'profile.set', { handle: 'cyan' })
+  await newUser(one, two, 'cy')
+})
+
+it('files reports with the operator, wherever the reporter is held', async () => {
+  await ada.call(one.url, 'reports.create', { who: bo.did })
+  await bo.call(two.url, 'reports.create', { who: ada.did })
+  const operator = await signIn(one.url, (await two.node.signInUrl('')) ?? '')
+  expect((await operator.call(two.url, 'reports.list', {})).items).toHaveLength(2)
+  for (const user of [ada, bo]) expect((await user.call(one.url, 'reports.list', {})).items).toEqual([])
+  await expect(call(one.url, 'accounts.list', {}, bo.token)).rejects.toMatchObject({ code: 'forbidden' })
+})
+
+it('reads public pages from the replica, but never from one that lags', async () => {
+  const { replica } = await postgres.server()
+  const reads = async () => (await one.context.metrics.getSingleMetric('vivim_replica_reads_total')?.get())?.values[0]?.value ?? 0
+  const { id } = await ada.call(one.url, 'shares.create', { comment: 'Soon revoked', policy: { public: true } })
+  const status = async () => (await fetch(`${one.url}/actor/${ada.did}/posts/${id}`)).status
+  const before = await reads()
+  await expect.poll(async () => (await status()) === 200 && (await reads()) > before, patient).toBe(true)
+
+  await replica.query('SELECT pg_wal_replay_pause()')
+  await expect.poll(() => replica.query('SELECT pg_get_wal_replay_pause_state() AS s'), patient).toEqual([{ s: 'paused' }])
+  await ada.call(one.url, 'shares.revoke', { share: id })
+  expect(await status()).toBe(404)
+  await replica.query('SELECT pg_wal_replay_resume()')
+})
+
+it('accepts forwarded requests only from processes with the master key', async () => {
+  const [{ address = '' } = {}] = await sql<{ address: string }>(settings.databaseUrl, 'SELECT address FROM cluster_process')
+  const headers = { 'vivim-forwarding': JSON.stringify({ local: true, hops: 0 }) }
+  const stranger = new Promise((resolve, reject) => {
+    const psk = { ciphers: 'ECDHE-PSK-CHACHA20-POLY1305', pskCallback: () => ({ psk: Buffer.alloc(32), identity: 'vivim' }) }
+    request(`https://${address}/api/v1/accounts`, { ...psk, headers, checkServerIdentity: () => undefined }, resolve)
+      .on('error', reject)
+      .end()
+  })
+  await expect(stranger).rejects.toThrow(/bad record mac|decrypt|ECONNRESET|socket/i)
+  expect((await fetch(`${one.url}/api/v1/accounts`, { headers })).status).toBe(401)
+})
+
+it('closes an idle account, and serves fresh data when it returns from another process', async () => {
+  await using three = await socialNode({ settings: { ...settings, leaseSeconds: 10, idleSeconds: 1 } })
+  expect(three.node.accounts).toEqual([])
+  const di = await newUser(three, three)
+  const found = async ({ url }: SocialNode) => (await di.call(url, 'search.find', { q: 'marmot' })).total
+  await di.call(three.url, 'notes.create', { text: 'first marmot' })
+  expect(await found(three)).toBe(1)
+  await expect.poll(() => three.node.accounts, patient).not.toContain(di.did)
+
+  await expect.poll(async () => (await found(one)) && one.node.accounts, patient).toContain(di.did)
+  await di.call(one.url, 'notes.create', { text: 'second marmot' })
+  await one.context.host.close(di.did)
+  await di.call(three.url, 'notes.create', { text: 'third marmot' })
+  expect(three.node.accounts).toContain(di.did)
+  expect(await found(three)).toBe(3)
+
+  await three.context.host.remove(di.did)
+  expect((await send(one.url, 'notes.list', {}, di.token)).status).toBe(401)
+  expect([...one.errors, ...two.errors, ...three.errors]).toEqual([])
+})

@@ -1,0 +1,212 @@
+import { createSecretKey, randomBytes } from 'node:crypto'
+import { globSync, readFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import Database from 'better-sqlite3'
+import pg from 'pg'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { systemRandom } from '../../node-core/adapters/clock.ts'
+import { openPostgresKeychain } from '../../node-core/adapters/keychain-postgres/keychain.ts'
+import { openLeases } from '../../node-core/adapters/storage-postgres/leases.ts'
+import { replaceParameters } from '../../node-core/adapters/storage-postgres/statements.ts'
+import { openPostgresStorage, type PostgresOptions } from '../../node-core/adapters/storage-postgres/storage.ts'
+import { migrations as productMigrations } from '../../node-core/app/migrations.ts'
+import type { Migration, Query } from '../../node-core/ports/storage.ts'
+import { keychainAcceptance } from '../acceptance/keychain.ts'
+import { storageAcceptance } from '../acceptance/storage.ts'
+import { postgresForTests, sql } from '../kit/postgres.ts'
+
+vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 })
+const postgres = postgresForTests()
+
+const owned: Migration[] = [
+  { version: 1, name: 'owned', sql: 'CREATE TABLE item (account INTEGER NOT NULL, n INTEGER, PRIMARY KEY (account, n)) STRICT' },
+]
+const open = (url: string, options: Partial<PostgresOptions> = {}) =>
+  openPostgresStorage({ url, migrations: owned, holder: 'one', stallMs: 60_000, directory: tmpdir(), ...options })
+
+/** Every test gets an empty schema, which is much cheaper than a database. */
+async function emptySchema(): Promise<string> {
+  const { url } = (await postgres.server()).primary
+  const role = `role_${randomBytes(6).toString('hex')}`
+  await (await postgres.server()).primary.query(
+    `CREATE ROLE ${role} LOGIN PASSWORD '${new URL(url).password}'; CREATE SCHEMA AUTHORIZATION ${role}`,
+  )
+  return url.replace('//vivim:', `//${role}:`)
+}
+
+const fullDisk = `CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END';
+  CREATE TRIGGER tight BEFORE INSERT ON thing FOR EACH ROW WHEN (length(NEW.bytes) > 4000) EXECUTE FUNCTION refuse()`
+storageAcceptance('PostgreSQL', async (migrations) => await open(await emptySchema(), { migrations }), fullDisk)
+
+async function keychainOn(url: string, key: Buffer) {
+  const storage = await open(url)
+  onTestFinished(() => storage[Symbol.asyncDispose]())
+  const write = (queries: readonly Query[]) =>
+    storage.transaction(async (tx) => {
+      for (const query of queries) await tx.run(query.sql, query.parameters)
+    })
+  return await openPostgresKeychain({ reader: storage, write, key: createSecretKey(key), random: systemRandom })
+}
+keychainAcceptance('PostgreSQL', async () => {
+  const [url, key] = [await emptySchema(), randomBytes(32)]
+  return { keychain: await keychainOn(url, key), reopen: () => keychainOn(url, key) }
+})
+
+it('stores keys encrypted, and refuses another master key', async () => {
+  const url = await emptySchema()
+  const secret = randomBytes(32)
+  await (await keychainOn(url, randomBytes(32))).set('entry', secret)
+  const rows = await sql<{ sealed: Buffer }>(url, "SELECT sealed FROM keychain_entry WHERE name = 'entry'")
+  expect(rows.map(({ sealed }) => sealed.includes(secret))).toEqual([false])
+  await expect(keychainOn(url, randomBytes(32))).rejects.toMatchObject({ code: 'keychain-wrong-passphrase' })
+})
+
+describe('leases', () => {
+  async function member(url: string, holder: string, options: Partial<PostgresOptions> = {}) {
+    const storage = await open(url, { holder, ...options })
+    const leases = openLeases({ url, holder, leaseMs: 600_000 })
+    onTestFinished(async () => void (await Promise.all([storage[Symbol.asyncDispose](), leases[Symbol.asyncDispose]()])))
+    await leases.join(`${holder}:1`)
+    const run = (text: string) => storage.transaction((tx) => tx.run(text))
+    return { storage, leases, run }
+  }
+  const expire = (url: string, holder: string) =>
+    sql(url, "UPDATE cluster_process SET expires = now() - interval '1 second' WHERE id = $1", [holder])
+  const fenced = { code: 'unavailable', detail: expect.stringContaining('Another process') }
+  const insert = (account: number, n: number): string => `INSERT INTO item (account, n) VALUES (${account}, ${n})`
+
+  it('let only the holder insert, update and delete an account’s rows', async () => {
+    const url = await emptySchema()
+    const [one, two] = [await member(url, 'one'), await member(url, 'two')]
+    expect(await one.leases.acquire(7)).toBe('held')
+    expect(await two.leases.acquire(7)).toEqual({ address: 'one:1' })
+    expect(await two.leases.acquireNew(1)).toBe(8)
+    await one.run(insert(7, 1))
+    for (const text of [insert(7, 2), 'UPDATE item SET n = 3', 'DELETE FROM item', 'INSERT INTO item VALUES (8, 1), (7, 4)'])
+      await expect(two.run(text), text).rejects.toMatchObject(fenced)
+    await one.leases.release(7)
+    await expect(one.run(insert(7, 5))).rejects.toMatchObject(fenced)
+    expect(await one.storage.all('SELECT * FROM item')).toEqual([{ account: 7, n: 1 }])
+  })
+
+  it('change hands only after the open transaction of an expired holder, and reject its next one', async () => {
+    const url = await emptySchema()
+    const [one, two] = [await member(url, 'one'), await member(url, 'two')]
+    await one.leases.acquire(7)
+    await one.storage.transaction(async (tx) => {
+      await tx.all(`${insert(7, 1)} RETURNING n`)
+      await expire(url, 'one')
+      await expect(two.leases.acquire(7)).rejects.toMatchObject({ detail: 'The database is busy.' })
+    })
+    expect(await two.leases.acquire(7)).toBe('held')
+    await expect(one.run(insert(7, 2))).rejects.toMatchObject(fenced)
+    expect(await one.leases.renew('one:1')).toBe(false)
+    expect(await two.storage.all('SELECT n FROM item')).toEqual([{ n: 1 }])
+  })
+
+  it('are taken from a holder that stalls inside a transaction, whose work is rolled back', async () => {
+    const url = await emptySchema()
+    const [one, two] = [await member(url, 'one', { stallMs: 500 }), await member(url, 'two')]
+    await one.leases.acquire(7)
+    const stalled = one.storage.transaction(async (tx) => {
+      await tx.all(`${insert(7, 1)} RETURNING n`)
+      await expire(url, 'one')
+      await expect.poll(() => two.leases.acquire(7), { timeout: 30_000 }).toBe('held')
+    })
+    await expect(stalled).rejects.toMatchObject({ code: 'unavailable' })
+    expect(await two.storage.all('SELECT n FROM item')).toEqual([])
+  })
+
+  it('refuse further writes after a commit whose outcome is unknown, until they are resumed', async () => {
+    const url = await emptySchema()
+    let uncertain = 0
+    const one = await member(url, 'one', { onUncertainCommit: () => uncertain++ })
+    await one.leases.acquire(7)
+    const cut = one.storage.transaction(async (tx) => {
+      const row = await tx.get<{ pid: number }>('SELECT pg_backend_pid() AS pid')
+      await sql(url, 'SELECT pg_terminate_backend($1, 10000)', [row?.pid])
+    })
+    await expect(cut).rejects.toMatchObject({ code: 'unavailable' })
+    await expect(one.run(insert(7, 1))).rejects.toMatchObject({ code: 'unavailable' })
+    expect(uncertain).toBe(1)
+    one.storage.resume()
+    expect(await one.run(insert(7, 1))).toEqual({ changes: 1 })
+  })
+
+  it('keep a new release from migrating while another process runs', async () => {
+    const url = await emptySchema()
+    const one = await member(url, 'one')
+    await one.leases.acquire(7)
+    await one.run(insert(7, 1))
+    const migrations = [...owned, { version: 2, name: 'renumber', sql: 'UPDATE item SET n = n + 1' }]
+    await expect(open(url, { migrations })).rejects.toMatchObject({ code: 'store-locked' })
+    await one.leases.leave()
+    const two = await member(url, 'two', { migrations })
+    expect(await two.storage.all('SELECT n FROM item')).toEqual([{ n: 2 }])
+    await expect(two.run(insert(7, 3))).rejects.toMatchObject(fenced)
+    await expect(open(url)).rejects.toMatchObject({ code: 'store-too-new' })
+  })
+})
+
+describe('the product’s schema', () => {
+  /** Every string in the source that looks like a statement, with its constants filled in, and stand-ins for its other parts. */
+  function* candidates(): Generator<{ file: string; variants: string[] }> {
+    const exclude = ['**/*.test.ts', '**/*.fixture.ts', '**/formats/**']
+    for (const file of globSync('node-core/{app,features,log,network}/**/*.ts', { exclude })) {
+      const source = readFileSync(file, 'utf8')
+      const constant = (name: string) => new RegExp(`const ${name} =\\s+(['"\`])([^]*?)\\1`).exec(source)?.[2]
+      const fill = (text: string, unknown: string): string =>
+        text.replaceAll(/\$\{([^}]*)\}/g, (_, name: string) => fill((/^\w+$/.test(name) && constant(name)) || unknown, unknown))
+      for (const [, , text = ''] of source.matchAll(/(['"`])\s*((?:SELECT|INSERT|UPDATE|DELETE|WITH)\s.*?)\1/gs))
+        yield { file, variants: [...new Set(['', '1', 'NULL'].map((unknown) => fill(text, unknown)))] }
+    }
+  }
+
+  it('prepares every statement that SQLite prepares, with the same column names', async () => {
+    const sqlite = new Database(':memory:')
+    for (const step of productMigrations) if ('sql' in step) sqlite.exec(step.sql)
+    const client = new pg.Client((await postgres.clusterSettings()).databaseUrl)
+    await client.connect()
+    onTestFinished(() => client.end())
+    const failures: string[] = []
+    let count = 0
+    function columnsOf(text: string): string[] | undefined {
+      try {
+        const statement = sqlite.prepare(text)
+        return statement.reader ? statement.columns().map(({ name }) => name) : []
+      } catch {
+        return undefined
+      }
+    }
+    const faultOf = (text: string): Promise<string | undefined> =>
+      client.query(`PREPARE s AS ${replaceParameters(text, () => 'NULL')}; DEALLOCATE s`).then(
+        () => columnsOf(text)?.find((name) => /^\w*[a-z][A-Z]\w*$/.test(name)),
+        // Ambiguous operators come from the missing types, which the adapter supplies.
+        (error: pg.DatabaseError) => (error.code === '42725' ? undefined : error.message),
+      )
+    for (const { file, variants } of candidates()) {
+      const faults: (string | undefined)[] = []
+      for (const text of variants) if (columnsOf(text)) faults.push(await faultOf(text))
+      if (faults.length > 0) count++
+      if (faults.length > 0 && faults.every(Boolean)) failures.push(`${file}: ${faults.at(-1)}: ${variants.at(-1)}`)
+    }
+    expect(failures).toEqual([])
+    expect(count).toBeGreaterThan(300)
+  })
+
+  it('partitions and fences every table that belongs to accounts', async () => {
+    const { databaseUrl } = await postgres.clusterSettings()
+    const tables = await sql<{ name: string; key: string | null; fenced: boolean }>(
+      databaseUrl,
+      `SELECT relname AS name, pg_get_partkeydef(c.oid) AS key, EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgname = 'fence_write') AS fenced
+        FROM pg_class c JOIN pg_attribute ON attrelid = c.oid AND attname = 'account'
+        WHERE relkind IN ('r', 'p') AND NOT relispartition ORDER BY 1`,
+    )
+    expect(tables.length).toBeGreaterThan(45)
+    expect(tables.filter(({ key, fenced }) => key !== 'HASH (account)' || !fenced)).toEqual([
+      { name: 'account_alias', key: null, fenced: false },
+      { name: 'chunk', key: 'RANGE (id)', fenced: true },
+      { name: 'published_account', key: null, fenced: true },
+    ])
+  })
+})
