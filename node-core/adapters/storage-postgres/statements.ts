@@ -34,7 +34,9 @@ export function toQuery(sql: string, parameters: readonly Value[] = []): QueryCo
   const known = prepared.get(key)
   if (known) return { ...known, values }
   let number = 0
-  const text = replaceParameters(sql, (index) => {
+  // SQLite accepts an empty list.
+  const lists = sql.replaceAll('NOT IN ()', "<> ALL ('{}')").replaceAll('IN ()', "= ANY ('{}')")
+  const text = replaceParameters(lists, (index) => {
     const type = types[index]
     if (!type) throw new VivimError('internal', 'A statement has too few parameters.')
     return type === 'NULL' ? type : `$${++number}::${type}`

@@ -1,0 +1,191 @@
+/** Three built nodes behind HAProxy, under steady writes, while their parts fail one after another. The tests build on each other. */
+import { tmpdir } from 'node:os'
+import { setTimeout } from 'node:timers/promises'
+import { afterAll, beforeEach, expect, it, vi } from 'vitest'
+import { WebSocket } from 'ws'
+import { socketClient } from '../../node-core/bin/client/socket.ts'
+import type { Cursor, Did } from '../../node-core/contract/ids.ts'
+import { liveProtocols } from '../../node-core/contract/live.ts'
+import { localAddress } from '../../node-core/http/local.ts'
+import { type Cluster, type ClusterNode, clusterPrograms, startCluster } from '../../resources/cluster/cluster.ts'
+import { patient } from '../kit/paired-nodes.ts'
+import { requiresPrograms } from '../kit/requires.ts'
+import { send, signIn, type User } from './client.ts'
+
+vi.setConfig({ testTimeout: 150_000, hookTimeout: 240_000 })
+const LEASE_SECONDS = 3
+const WRITE_PAUSE_MS = 100
+
+let cluster: Cluster
+let users: User[] = []
+let author: User
+let reader: User
+const stopping = new AbortController()
+const loops: Promise<void>[] = []
+const acknowledged = new Map<Did, string[]>()
+/** The status and Retry-After of every refused write. */
+const refusals = new Set<string>()
+const received: string[] = []
+let connections = 0
+
+const local = ({ dataDirectory }: ClusterNode, account?: Did) =>
+  socketClient(localAddress({ dataDirectory, shortDirectory: tmpdir(), platform: process.platform }), account)
+
+/** The status comes from the process that holds the account. */
+async function holderOf(user: User): Promise<ClusterNode> {
+  const { address } = await vi.waitFor(() => user.call(cluster.url, 'status.get', {}), patient)
+  const node = cluster.nodes.find(({ url }) => url === address)
+  if (!node) throw new Error(`No node has the address ${address}.`)
+  return node
+}
+
+async function keepWriting(user: User): Promise<void> {
+  const ids: string[] = []
+  acknowledged.set(user.did, ids)
+  while (!stopping.signal.aborted) {
+    try {
+      const response = await send(cluster.url, 'notes.create', { text: `note ${ids.length}` }, user.token)
+      if (response.ok) ids.push(((await response.json()) as { id: string }).id)
+      else refusals.add(await response.text().then(() => `${response.status} ${response.headers.get('retry-after')}`))
+    } catch {
+      // A connection that breaks acknowledges nothing.
+    }
+    await setTimeout(WRITE_PAUSE_MS)
+  }
+}
+
+/** Subscribes to the reader's feed, and after each disconnection resumes from the last event. */
+async function keepListening(url: () => string): Promise<void> {
+  let lastEventId: string | undefined
+  while (!stopping.signal.aborted) {
+    const socket = new WebSocket(`${url().replace('http', 'ws')}/ws`, [liveProtocols.json], {
+      headers: { authorization: `Bearer ${reader.token}` },
+    })
+    socket.on('open', () =>
+      socket.send(JSON.stringify({ type: 'subscribe', id: 1, payload: { topic: 'activity', lastEventId } })),
+    )
+    socket.on('message', (data) => {
+      const message = JSON.parse(String(data))
+      if (message.type === 'subscribe') connections++
+      if (message.type === 'error') socket.terminate()
+      if (message.type !== 'Create') return
+      lastEventId = message.eventId
+      received.push(message.object.content)
+    })
+    socket.on('error', () => {})
+    const stop = (): void => socket.terminate()
+    stopping.signal.addEventListener('abort', stop)
+    await new Promise((resolve) => socket.once('close', resolve))
+    stopping.signal.removeEventListener('abort', stop)
+    await setTimeout(200)
+  }
+}
+
+const counts = (): number[] => users.map(({ did }) => acknowledged.get(did)?.length ?? 0)
+async function everyoneWrites(): Promise<void> {
+  const before = counts()
+  await expect.poll(() => counts().every((count, n) => count >= (before[n] ?? 0) + 3), patient).toBe(true)
+}
+async function shareArrives(comment: string, through = cluster.url): Promise<void> {
+  const share = () => author.call(through, 'shares.create', { comment, policy: { public: true } })
+  await expect.poll(share, patient).toHaveProperty('id')
+  await expect.poll(() => received.some((text) => text.includes(comment)), patient).toBe(true)
+}
+
+let listenAt: string | undefined
+beforeEach(async (context) => {
+  requiresPrograms(context, ...clusterPrograms)
+  if (cluster) return
+  cluster = await startCluster({ env: { VIVIM_LEASE_SECONDS: String(LEASE_SECONDS) } })
+  users = await Promise.all(
+    [...cluster.nodes, ...cluster.nodes].map(async (node, n) => {
+      const { did } = await local(node).call('accounts.create', {})
+      const user = await signIn(cluster.url, (await local(node, did).call('links.create', {})).link)
+      await user.call(cluster.url, 'profile.set', { handle: `user${n}` })
+      return user
+    }),
+  )
+  ;[author, reader] = users as [User, User]
+  await reader.call(cluster.url, 'people.follow', { who: `user0@${new URL(cluster.url).host}` })
+  await expect.poll(async () => (await author.call(cluster.url, 'profile.get', {})).profile?.followers, patient).toBe(1)
+  listenAt = cluster.nodes[2]?.url
+  loops.push(
+    ...users.map(keepWriting),
+    keepListening(() => listenAt ?? cluster.url),
+  )
+  await expect.poll(() => connections, patient).toBeGreaterThan(0)
+})
+afterAll(async () => {
+  stopping.abort()
+  await cluster?.[Symbol.asyncDispose]()
+  await Promise.all(loops)
+})
+
+it('brings a share that is posted through one node to a WebSocket client on another', async () => {
+  await shareArrives('Through two nodes', cluster.nodes[1]?.url)
+  listenAt = undefined
+  await everyoneWrites()
+})
+
+it('moves the accounts of a killed node, and resumes their WebSocket clients', async () => {
+  const { service } = await holderOf(reader)
+  const before = connections
+  await service.kill()
+  await shareArrives('While a node was dead')
+  expect(connections).toBeGreaterThan(before)
+  await everyoneWrites()
+  await service.start()
+  await cluster.proxy.healthy('nodes', 3)
+})
+
+it('takes over from a paused holder, which writes nothing stale when it resumes', async () => {
+  const paused = await holderOf(author)
+  paused.service.pause()
+  // These wait in the paused process's socket buffers.
+  const late = Array.from({ length: 5 }, () => author.call(paused.url, 'notes.create', { text: 'late' }).catch(() => undefined))
+  const other = cluster.nodes.find((node) => node !== paused)?.url
+  await expect.poll(() => author.call(other ?? '', 'notes.create', { text: 'taken over' }), patient).toHaveProperty('id')
+  expect((await author.call(other ?? '', 'status.get', {})).address).not.toBe(paused.url)
+  paused.service.resume()
+  for (const note of await Promise.all(late)) if (note) acknowledged.get(author.did)?.push(note.id)
+  await everyoneWrites()
+  await shareArrives('After a pause', paused.url)
+})
+
+it('keeps writing while Redis is down, and notifies again once it is back', async () => {
+  await cluster.redis.service.kill()
+  await everyoneWrites()
+  await cluster.redis.service.start()
+  await shareArrives('After Redis restarted')
+})
+
+it('answers 503 with Retry-After while the primary is dead, and carries on with the promoted replica', async () => {
+  await cluster.postgres.primary.service.kill()
+  for (const user of users) {
+    const response = await send(cluster.url, 'notes.create', { text: 'refused' }, user.token)
+    expect([response.status, response.headers.get('retry-after')], await response.text()).toEqual([503, '1'])
+  }
+  await cluster.failOver()
+  await everyoneWrites()
+  await shareArrives('After the failover')
+})
+
+it('has lost no acknowledged write, forked no chain and signed nobody out', async () => {
+  stopping.abort()
+  await Promise.all(loops)
+  for (const user of users) {
+    const stored = new Set<string>()
+    for (let cursor: Cursor | null | undefined; cursor !== null; ) {
+      const page = await user.call(cluster.url, 'notes.list', { limit: 100, ...(cursor && { cursor }) })
+      for (const { id } of page.items) stored.add(id)
+      cursor = page.next
+    }
+    expect(acknowledged.get(user.did)?.filter((id) => !stored.has(id))).toEqual([])
+  }
+  expect(await cluster.postgres.primary.query('SELECT 1 FROM device WHERE length(part) > 0')).toEqual([])
+  for (const node of cluster.nodes)
+    for await (const { event, data } of local(node).events('doctor.verify', {}))
+      expect(event, JSON.stringify(data)).not.toBe('problem')
+  // The proxy answers 502 for a request that was inside the killed node.
+  expect([...refusals].filter((refusal) => refusal !== '503 1' && !refusal.startsWith('502'))).toEqual([])
+})
