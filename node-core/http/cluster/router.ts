@@ -26,10 +26,12 @@ type Upgrade = (request: IncomingMessage, socket: Duplex, head: Buffer) => void
 export interface Router {
   /** Adds the routing hooks. Call it after the host check, and before the routes are added. */
   attach(app: FastifyInstance, localSockets: WeakSet<Socket>): void
-  /** Wraps the handler of WebSocket upgrades. */
-  upgrades(accept: Upgrade): Upgrade
+  /** Wraps the handler of WebSocket upgrades. `check` throws for a foreign host or origin. */
+  upgrades(accept: Upgrade, check: (request: IncomingMessage) => void): Upgrade
   /** Returns true if it has answered the failed request, because the failure only meant that its account has moved. */
   recover(error: unknown, request: FastifyRequest, reply: FastifyReply): boolean
+  /** Whether another process forwarded the request. That process has checked its host and origin. */
+  isForwarded(request: IncomingMessage): boolean
   /** Whether an account of this cluster made the request. */
   isInternal(request: FastifyRequest): boolean
 }
@@ -147,6 +149,7 @@ export function createRouter(deps: RouterDeps): Router {
   }
 
   return {
+    isForwarded: (request) => forwarded.has(request),
     isInternal: ({ raw }) => forwarded.get(raw)?.internal === true,
     attach(app, sockets) {
       localSockets = sockets
@@ -183,10 +186,13 @@ export function createRouter(deps: RouterDeps): Router {
             .then((answer) => response.end(JSON.stringify(answer))),
       })
     },
-    upgrades(accept) {
+    upgrades(accept, check) {
       upgrade = (request, socket, head) => {
         socket.on('error', () => socket.destroy())
-        routeUpgrade(request, socket, head, accept).catch((error: unknown) => refuseUpgrade(socket, error))
+        Promise.resolve(request)
+          .then(check)
+          .then(() => routeUpgrade(request, socket, head, accept))
+          .catch((error: unknown) => refuseUpgrade(socket, error))
       }
       return upgrade
     },
