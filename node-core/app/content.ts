@@ -162,9 +162,8 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
     },
     async stopAccount(account: OpenAccount): Promise<void> {
       closed.add(account.id)
-      upkeep.unwatch(account.id)
       indexes.forget(account.id)
-      await Promise.all([watching.forget(account), jobs.interrupt(account)])
+      await Promise.all([upkeep.unwatch(account.id), watching.forget(account), jobs.interrupt(account)])
     },
     /** Deletes the blobs and staged uploads of a closed account. */
     async deleteFiles(account: OpenAccount): Promise<void> {

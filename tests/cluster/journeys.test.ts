@@ -48,7 +48,7 @@ it('imports, searches, edits, deletes and rebuilds with the same results on both
     await importZip(node, first)
     const [kept, deleted] = await conversations(node)
     if (!kept || !deleted) throw new Error('nothing was imported')
-    const word = kept.title.split(' ')[0] ?? ''
+    const word = kept.title?.split(' ')[0] ?? ''
     const look = async (when: string): Promise<void> => {
       const units = (await node.call('conversations.units', { conversation: kept.id })).items.length
       const [listed, found, facets] = [await titles(node), await hits(node, word), await node.call('facets.get', {})]

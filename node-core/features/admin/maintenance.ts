@@ -34,8 +34,8 @@ export interface MaintenanceDeps {
 export interface Maintenance {
   /** Starts maintenance for an account. */
   watch(account: { id: number; did: Did }): void
-  /** Stops maintenance for an account. A step that is running still finishes. */
-  unwatch(account: number): void
+  /** Stops maintenance for an account. Waits for its running erasure and merge step. */
+  unwatch(account: number): Promise<void>
   /** Runs work that was deferred until an import ended. */
   imported(account: { id: number; did: Did }): void
   /** Schedules an index merge shortly after a commit. */
@@ -59,7 +59,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
   const running = new Set<Promise<void>>()
   const waiting = new Map<number, () => void>()
   const merging = new Map<number, Promise<void>>()
-  const watched = new Map<number, AbortController>()
+  const watched = new Map<number, { ending: AbortController; consumer: Promise<void> }>()
   const isStopped = (account: number): boolean => stopping.signal.aborted || !watched.has(account)
 
   /** Runs a background task that `close` waits for. */
@@ -196,10 +196,10 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     watch(account) {
       const ending = new AbortController()
       const { signal } = ending
-      watched.set(account.id, ending)
-      void background('erasing deleted data', () =>
+      const consumer = background('erasing deleted data', () =>
         runConsumer(parts.tailOf(account.id), parts.transactor, eraser(account), signal, after),
       )
+      watched.set(account.id, { ending, consumer })
       void background('erasing undone imports', () => erase(account))
       void merge(account.id, false)
       void background('updating the search index', () => reindex(account.id))
@@ -210,10 +210,13 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
       sweepLater(account)
       every(DAY, () => sweepLater(account), signal)
     },
-    unwatch(account) {
-      watched.get(account)?.abort()
+    async unwatch(account) {
+      const steps = [watched.get(account)?.consumer, merging.get(account)]
+      watched.get(account)?.ending.abort()
       waiting.get(account)?.()
-      for (const state of [watched, waiting, merging, behind]) state.delete(account)
+      for (const state of [watched, waiting, behind]) state.delete(account)
+      await Promise.all(steps)
+      merging.delete(account)
     },
     imported(account) {
       void background('removing files', () => removeOrphans(account))
@@ -230,7 +233,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     },
     async close() {
       stopping.abort()
-      for (const ending of watched.values()) ending.abort()
+      for (const { ending } of watched.values()) ending.abort()
       for (const cancel of waiting.values()) cancel()
       await Promise.all([...running, ...merging.values()])
     },
