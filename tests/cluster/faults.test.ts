@@ -96,7 +96,10 @@ let listenAt: string | undefined
 beforeEach(async (context) => {
   requiresPrograms(context, ...clusterPrograms)
   if (cluster) return
-  cluster = await startCluster({ env: { VIVIM_LEASE_SECONDS: String(LEASE_SECONDS) } })
+  cluster = await startCluster({
+    serveArguments: ['--allow-loopback-peers'],
+    env: { VIVIM_LEASE_SECONDS: String(LEASE_SECONDS) },
+  })
   users = await Promise.all(
     [...cluster.nodes, ...cluster.nodes].map(async (node, n) => {
       const { did } = await local(node).call('accounts.create', {})

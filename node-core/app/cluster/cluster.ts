@@ -12,6 +12,7 @@ import type { DeliveryDeps } from '../../network/delivery/delivery.ts'
 import { CONTACTS_PATH } from '../../network/delivery/discovery.ts'
 import { fromText, parseObject } from '../../network/delivery/encoding.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
+import type { HttpRequest } from '../../ports/web.ts'
 import type { Accounts } from '../accounts.ts'
 import type { CleanupStack } from '../cleanup.ts'
 import type { Content } from '../content.ts'
@@ -34,6 +35,9 @@ interface ClusterDeps {
 /** The requests that one account makes to another. They stay inside the cluster, and are not rate limited. */
 const betweenAccounts = /^\/(inbox|\.well-known\/(webfinger|vivim\/(handshake|contacts\/[\w:]+))|actor\/[\w:]+\/did\.json)$/
 const MAX_CARD_RESPONSE_BYTES = 1 << 20
+
+/** For methods that change one machine, which would leave the processes unlike each other. */
+const refuse = (reason: string) => () => Promise.reject(new VivimError('bad-request', reason))
 
 export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing: CleanupStack) {
   const { store, content, nodes, devices, host } = deps
@@ -76,8 +80,8 @@ export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing:
     return answer
   }
 
-  /** Records the names by which later requests find their account. */
-  const withAliases = (handlers: Handlers<Api>): Handlers<Api> => ({
+  /** Records the names by which later requests find their account, and removes what a cluster cannot do. */
+  const forCluster = (handlers: Handlers<Api>): Handlers<Api> => ({
     ...handlers,
     async 'links.create'(input, call) {
       const created = plain(await handlers['links.create'](input, call))
@@ -101,8 +105,9 @@ export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing:
       if (!saved) throw new VivimError('already-there', 'Another account on this node has that handle.')
       return saved
     },
-    'watching.set': () =>
-      Promise.reject(new VivimError('bad-request', 'A cluster cannot watch folders. Upload the files instead.')),
+    'watching.set': refuse('A cluster cannot watch folders. Upload the files instead.'),
+    'network.configure': refuse('A cluster is reached over HTTPS only.'),
+    'tunnel.up': refuse('A cluster cannot use a tunnel.'),
   })
   const linkFor = host.task('sessions.link', ({ did }) => host.link(did))
 
@@ -120,7 +125,7 @@ export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing:
     },
     /** Opens the caller's account for calls that did not come through the router. */
     dispatch(handlers: Handlers<Api>): Dispatch {
-      const dispatch = createDispatch(api, withAliases(handlers))
+      const dispatch = createDispatch(api, forCluster(handlers))
       return {
         ...dispatch,
         async call(name, input, caller, context) {
@@ -131,15 +136,15 @@ export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing:
         },
       }
     },
-    outbound: (outbound: DeliveryDeps): DeliveryDeps => ({
+    outbound: <T extends DeliveryDeps>(outbound: T): T => ({
       ...outbound,
-      createClient(permit) {
+      createClient(permit: (url: URL) => void) {
         const client = outbound.createClient(permit)
         const isInternal = (url: URL | null): url is URL =>
           url !== null && url.origin === config.publicUrl && betweenAccounts.test(url.pathname)
         return {
           ...client,
-          request(text, request) {
+          request(text: string, request: HttpRequest) {
             const url = URL.parse(text)
             return isInternal(url) ? link.requestSelf(url, request) : client.request(text, request)
           },

@@ -37,6 +37,7 @@ async function readMasterKey(file: string | undefined): Promise<Buffer> {
 export async function prepareCluster(config: Config, url: string) {
   if ((config.network ?? 'off') !== 'off' || config.p2pListen.length > 0 || config.roles.includes('relay'))
     throw new VivimError('bad-request', 'A cluster is reached over HTTPS only. Run a relay as a separate process.')
+  if (config.tunnel || config.torOnly) throw new VivimError('bad-request', 'A cluster cannot use a tunnel or Tor.')
   if (config.localTls) throw new VivimError('bad-request', 'A cluster cannot use localTls. End TLS at its proxy.')
   const master = await readMasterKey(config.masterKeyFile)
   await mkdir(config.dataDirectory, { recursive: true, mode: 0o700 })
