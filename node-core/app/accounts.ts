@@ -85,6 +85,7 @@ export function createAccounts({ store, content, nodes, devices, settle, hooks }
       await devices.sessions.load(account.did)
       await devices.standing.refresh(account)
       await start(account)
+      store.announceOpen(account.id)
       return account
     } catch (error) {
       await stop(account)

@@ -17,6 +17,7 @@ const nodeEntryKinds = ['node', 'tls'] as const
 
 export type RenewedStore = Pick<OpenedStore, 'keychain' | 'keyring' | 'keysOf' | 'clock' | 'random'> &
   Pick<OpenedStore, 'first' | 'opened' | 'accountAt' | 'onFork' | 'failed'> & {
+    onOpen?: OpenedStore['onOpen']
     reader: AccountDeps['reader']
     writer: AccountDeps['writer']
     logger: Pick<OpenedStore['logger'], 'info'>
@@ -93,6 +94,7 @@ export function createRenewal(
     return turn
   })
   store.onFork((account) => later(account))
+  store.onOpen?.((account) => later(account))
   nodes.onForked((account, by) => later(account, by))
   nodes.onLetInAnew((id, letIn) =>
     inTurn(async () => {

@@ -43,6 +43,7 @@ export async function openStore(config: Config, { logger, onStart, ...given }: S
   const wakeups = createWakeups()
   const listeners: ((account: number) => void)[] = []
   const ofForks: ((account: number) => void)[] = []
+  const openListeners: ((account: number) => void)[] = []
   const closeListeners: ((account: OpenAccount) => void)[] = []
   let integrity: Integrity = { state: 'sound', checked: null, problems: [] }
   let generation = 0
@@ -134,6 +135,11 @@ export async function openStore(config: Config, { logger, onStart, ...given }: S
       for (const listener of listeners) listener(account.id)
       for (const listener of closeListeners) listener(account)
       await writer.forget(account.id, seals)
+    },
+    /** Calls `listener` for each account that opens after startup. */
+    onOpen: (listener: (account: number) => void): void => void openListeners.push(listener),
+    announceOpen(account: number): void {
+      for (const listener of openListeners) listener(account)
     },
     onClose: (listener: (account: OpenAccount) => void): void => void closeListeners.push(listener),
     /** Increases on each commit or invalidation. Cached results are valid while it is unchanged. */

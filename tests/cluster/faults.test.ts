@@ -32,8 +32,8 @@ const local = ({ dataDirectory }: ClusterNode, account?: Did) =>
   socketClient(localAddress({ dataDirectory, shortDirectory: tmpdir(), platform: process.platform }), account)
 
 /** The status comes from the process that holds the account. */
-async function holderOf(user: User): Promise<ClusterNode> {
-  const { address } = await vi.waitFor(() => user.call(cluster.url, 'status.get', {}), patient)
+async function holderOf(user: User, asked = cluster.nodes[0] as ClusterNode): Promise<ClusterNode> {
+  const { address } = await vi.waitFor(() => local(asked, user.did).call('status.get', {}), patient)
   const node = cluster.nodes.find(({ url }) => url === address)
   if (!node) throw new Error(`No node has the address ${address}.`)
   return node
@@ -146,9 +146,9 @@ it('takes over from a paused holder, which writes nothing stale when it resumes'
   paused.service.pause()
   // These wait in the paused process's socket buffers.
   const late = Array.from({ length: 5 }, () => author.call(paused.url, 'notes.create', { text: 'late' }).catch(() => undefined))
-  const other = cluster.nodes.find((node) => node !== paused)?.url
-  await expect.poll(() => author.call(other ?? '', 'notes.create', { text: 'taken over' }), patient).toHaveProperty('id')
-  expect((await author.call(other ?? '', 'status.get', {})).address).not.toBe(paused.url)
+  const other = cluster.nodes.find((node) => node !== paused) as ClusterNode
+  await expect.poll(() => author.call(other.url, 'notes.create', { text: 'taken over' }), patient).toHaveProperty('id')
+  expect((await holderOf(author, other)).url).not.toBe(paused.url)
   paused.service.resume()
   for (const note of await Promise.all(late)) if (note) acknowledged.get(author.did)?.push(note.id)
   await everyoneWrites()

@@ -36,6 +36,7 @@ interface ClusterDeps {
 const betweenAccounts = /^\/(inbox|\.well-known\/(webfinger|vivim\/(handshake|contacts\/[\w:]+))|actor\/[\w:]+\/did\.json)$/
 const MAX_CARD_RESPONSE_BYTES = 1 << 20
 
+const NO_NODE_BACKUPS = 'Back up a cluster with PostgreSQL’s own tools, or one account at a time.'
 /** For methods that change one machine, which would leave the processes unlike each other. */
 const refuse = (reason: string) => () => Promise.reject(new VivimError('bad-request', reason))
 
@@ -107,6 +108,8 @@ export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing:
     },
     'watching.set': refuse('A cluster cannot watch folders. Upload the files instead.'),
     'network.configure': refuse('A cluster is reached over HTTPS only.'),
+    'backups.create': refuse(NO_NODE_BACKUPS),
+    'backups.set-schedule': refuse(NO_NODE_BACKUPS),
     'tunnel.up': refuse('A cluster cannot use a tunnel.'),
   })
   const linkFor = host.task('sessions.link', ({ did }) => host.link(did))
