@@ -34,6 +34,10 @@ const socksAddress = z
   .refine(
     (text) => /^[\d.]+:[1-9]\d*$/.test(text) && z.ipv4().safeParse(text.split(':')[0]).success && URL.canParse(`http://${text}`),
   )
+const urlText = (schemes: RegExp) => z.string().refine((text) => schemes.test(URL.parse(text)?.protocol ?? ''))
+/** Hides the password in a URL. */
+export const withoutPassword = (text: string): string =>
+  text.replace(/(:\/\/[^:@/]*:).*@|(password=)[^&]*/g, (_, user, name) => (user ? `${user}…@` : `${name}…`))
 const MAX_INTEGER = Number.MAX_SAFE_INTEGER
 
 /** User settings, from `<data>/config.json` (`vivim config`), a `VIVIM_*` variable or the command-line option of the same name. */
@@ -54,6 +58,23 @@ export const settings = z.strictObject({
     .default(64 * 1024 ** 3)
     .describe('Maximum size of an uploaded export, in bytes.'),
   deviceName: z.string().min(1).max(200).optional().describe('What this node is called on other devices.'),
+  databaseUrl: urlText(/^postgres(ql)?:$/)
+    .optional()
+    .describe('PostgreSQL instead of SQLite. Makes the node part of a cluster.'),
+  databaseReplicaUrl: urlText(/^postgres(ql)?:$/)
+    .optional()
+    .describe('Cluster: a replica for public pages.'),
+  masterKeyFile: z.string().min(1).optional().describe('Cluster: the file with the key that protects the accounts’ keys.'),
+  redisUrl: urlText(/^rediss?:$/)
+    .optional()
+    .describe('Cluster: Redis, for notifications, presence and rate limits.'),
+  clusterListen: hostText
+    .regex(/^(?!0\.0\.0\.0:|\[::\]:).+:\d{1,5}$/)
+    .default('127.0.0.1:0')
+    .describe('Cluster: where the other processes reach this one.'),
+  blobsDirectory: z.string().min(1).optional().describe('Cluster: the folder for files, shared by all processes.'),
+  leaseSeconds: integerSetting(1, 600).default(15).describe('Cluster: how long a silent process keeps its accounts.'),
+  idleSeconds: integerSetting(1, MAX_INTEGER).default(600).describe('Cluster: how long an unused account stays open.'),
   network: z.enum(['off', 'lan', 'internet']).optional().describe('Peer-to-peer networking. Off until it is set.'),
   roles: z
     .array(z.enum(['pds', 'relay', 'edge']))
@@ -122,6 +143,14 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   metricsToken: 'a token of at least 16 characters',
   uploadLimit: 'a whole number of bytes from 1',
   deviceName: 'a name of 1 to 200 characters',
+  databaseUrl: 'an address like postgresql://vivim@db.example.org/vivim',
+  databaseReplicaUrl: 'an address like postgresql://vivim@replica.example.org/vivim',
+  masterKeyFile: 'the name of a file',
+  redisUrl: 'an address like redis://cache.example.org:6379',
+  clusterListen: 'one address of this machine with a port, like 10.0.0.5:4749',
+  blobsDirectory: 'the name of a folder',
+  leaseSeconds: 'a whole number from 1 to 600',
+  idleSeconds: 'a whole number from 1',
   network: 'off, lan or internet',
   roles: 'pds, relay, edge, pds,relay or relay,edge',
   p2pListen: 'multiaddrs, like /ip4/0.0.0.0/tcp/4748',
@@ -169,7 +198,7 @@ export function validateSetting(key: string, value: unknown): string | undefined
   if (settings.shape[known].safeParse(value).success) return undefined
   const given = secretSettings.has(key)
     ? ''
-    : `, not “${(typeof value === 'string' ? value : JSON.stringify(value)).slice(0, 60)}”`
+    : `, not “${(typeof value === 'string' ? withoutPassword(value) : JSON.stringify(value)).slice(0, 60)}”`
   return `${key} takes ${settingExpectations[known]}${given}.`
 }
 

@@ -9,13 +9,20 @@ import type { OpenAccount } from '../features/identity/keyring.ts'
 import { createStaging, type Staging } from '../features/imports/staging.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import type { RandomBytes } from '../ports/clock.ts'
+import type { SharedStore } from './database.ts'
 
 export const blobsDirectory = (dataDirectory: string): string => join(dataDirectory, 'blobs')
 export const stagingDirectory = (dataDirectory: string): string => join(dataDirectory, 'staging')
 
-export const openBlobs = (dataDirectory: string, find: (did: Did) => OpenAccount, random: RandomBytes): Promise<Blobs> =>
+export const openBlobs = (
+  dataDirectory: string,
+  find: (did: Did) => OpenAccount,
+  random: RandomBytes,
+  shared?: SharedStore,
+): Promise<Blobs> =>
   openFsBlobs({
-    directory: blobsDirectory(dataDirectory),
+    directory: shared?.blobs ?? blobsDirectory(dataDirectory),
+    shared: shared !== undefined,
     random,
     keys: (did) => {
       const account = find(did)

@@ -59,6 +59,8 @@ export interface VivimNode extends AsyncDisposable {
   readonly addresses: readonly string[]
   /** A one-time sign-in link: path and fragment. */
   link(account?: Did): string
+  /** Like `link`, as a whole URL. Works in a cluster, where it is undefined if the account cannot be reached. */
+  signInUrl(origin: string, account?: Did): Promise<string | undefined>
   /** Sets the background-work policy. */
   setWorkPolicy(pace: WorkPolicyState): void
   /** Syncs with other nodes now, for example after waking or a network change. */
@@ -113,8 +115,16 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       settle: liveNotes.settle,
       hooks: () => features.hooks,
     })
+    const cluster =
+      store.cluster &&
+      (await import('./cluster/cluster.ts')).createCluster(
+        store.cluster,
+        { store, content, nodes, devices, host, metrics },
+        closing,
+      )
     const context = createFeatureContext(store, content, devices, metrics.registry, host)
-    const outbound = createOutbound(config, proxies, () => address, options.outbound)
+    const direct = createOutbound(config, proxies, () => address, options.outbound)
+    const outbound = cluster?.outbound(direct) ?? direct
     const features = await createFeatures(
       context,
       { store, content, nodes, devices, outbound, dispatch: () => dispatch },
@@ -148,7 +158,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       }),
     }
     const dispatch: Dispatch = trackCalls(
-      restrictHostedUsers(createDispatch(api, handlers), features.hosting, store),
+      restrictHostedUsers(cluster?.dispatch(handlers) ?? createDispatch(api, handlers), features.hosting, store),
       store.operations,
     )
     const accounts = (): Did[] => keyring.accounts.map((account) => account.did)
@@ -157,6 +167,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       ...{ dispatch, instance, accounts, clock, logger },
       config: { ...config, tunnelUrl, ...(page ? { page } : {}) },
       ...(tls ? { tls } : {}),
+      ...(cluster && { router: cluster.router }),
       recordOf: devices.recordOf,
       rootOf: standing.rootOf,
       publicUrl: features.delivery.publicUrl,
@@ -172,7 +183,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     serveSync(features.p2p.host, http.acceptPeer)
     features.tunnel.serveWith(http.acceptTunnel)
 
-    await sweepStaged(reader, staging, opened, keysOf)
+    await (cluster ? cluster.sweepStaged(staging) : sweepStaged(reader, staging, opened, keysOf))
     for (const account of opened) await host.start(account)
     ready = true
     return {
@@ -189,6 +200,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         const local = await publishLocalAddress(config, random)
         closing.push(() => withdrawLocalAddress(config))
         await http.listenLocal(local)
+        await cluster?.listen(features.delivery)
         renewal.begin()
         watching.begin()
         for (const feature of features.hooks) await feature.start?.()
@@ -199,6 +211,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         return devices.reached().addresses
       },
       link: (account = first.did) => sessions.createLink(account, capabilities).link,
+      signInUrl: async (url, account = first.did) =>
+        cluster ? await cluster.signInUrl(url, account) : url + sessions.createLink(account, capabilities).link,
       setWorkPolicy: pace.set,
       syncNow: pace.requestPoll,
       settle: () => liveNotes.settle(),

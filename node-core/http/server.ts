@@ -16,6 +16,7 @@ import type { Clock } from '../ports/clock.ts'
 import type { LiveChannel } from '../ports/live.ts'
 import type { Tls } from '../ports/tls.ts'
 import { identify, type TokenCheck } from './callers.ts'
+import type { Router } from './cluster/router.ts'
 import { isEarlyWrite } from './early-data.ts'
 import type { After } from './events.ts'
 import { commonHeaders } from './headers.ts'
@@ -86,6 +87,8 @@ export interface HttpDeps {
   readonly live?: readonly LiveChannel[]
   /** Routes of features, outside the contract. */
   readonly routes?: readonly FastifyPluginAsync[]
+  /** In a cluster: sends each request to the process that holds its account. */
+  readonly router?: Router
   readonly metrics?: Metrics
   /** Timer override for tests. */
   readonly after?: After
@@ -130,25 +133,28 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
       hosts.isLoopback(headers.host) &&
       headers.forwarded === undefined &&
       headers['x-forwarded-for'] === undefined)
+  const isUnlimited = (request: FastifyRequest): boolean => isDirect(request) || needs.router?.isInternal(request) === true
   const hostsOf = (request: FastifyRequest): Hosts => (isLocal(request) ? localHosts : hosts)
   const refuse = unmatchedRouteHandler(dispatch.methods, (request) =>
     identify(request, isLocal(request), true, sessions, accounts),
   )
   const unknownMeter = metrics.meter('unknown', true)
 
+  function checkUpgrade(request: IncomingMessage): void {
+    const { host, secure } = clientViewOf(request.headers, request.socket, trusted)
+    if (!needs.router?.isForwarded(request)) hosts.check(host, request.headers.origin, secure)
+  }
   const live = createLive({
     channels: needs.live ?? [],
     dispatch,
     sessions,
-    check(request) {
-      const { host, secure } = clientViewOf(request.headers, request.socket, trusted)
-      hosts.check(host, request.headers.origin, secure)
-    },
+    check: checkUpgrade,
     stopping: stopping.signal,
     after,
     logger,
     limits: { links: 10_000, linksOfSession: 24 },
   })
+  const upgrade = needs.router?.upgrades(live.upgrade, checkUpgrade) ?? live.upgrade
   let web: Server | undefined
   let secure: SecureServer | undefined
   const app = fastify({
@@ -160,11 +166,11 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     serverFactory(handler) {
       web = newServer(handler, stopping.signal)
       web.setTimeout(120_000)
-      web.on('upgrade', live.upgrade)
+      web.on('upgrade', upgrade)
       if (needs.tls) {
         secure = newSecureServer(handler, stopping.signal, needs.tls)
         secure.setTimeout(120_000)
-        secure.on('upgrade', live.upgrade)
+        secure.on('upgrade', upgrade)
         secure.on('clientError', refuseMalformed)
       }
       return web
@@ -185,7 +191,9 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
       done(new VivimError('bad-request', 'The body is not JSON.'))
     }
   })
-  app.setErrorHandler((error, request, reply) => sendProblem(request, reply, error, logger))
+  app.setErrorHandler((error, request, reply) => {
+    if (!needs.router?.recover(error, request, reply)) sendProblem(request, reply, error, logger)
+  })
   app.setNotFoundHandler(() => {
     throw new VivimError('not-found')
   })
@@ -206,7 +214,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
       request.hostName = host?.toLowerCase() ?? ''
       // Health probes arrive under remapped ports and container addresses, and their responses reveal nothing.
       const isProbe = (request.url === '/healthz' || request.url === '/readyz') && request.headers.origin === undefined
-      if (!isProbe) hostsOf(request).check(host, request.headers.origin, secure)
+      if (!isProbe && !needs.router?.isForwarded(request.raw)) hostsOf(request).check(host, request.headers.origin, secure)
       if (isEarlyWrite(request.raw)) throw new VivimError('too-early')
       if (isLocal(request)) needs.assertUnlocked?.(request.headers['vivim-account'])
     } catch (error) {
@@ -216,12 +224,13 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     if (request.is404) refuse(request).catch(done)
     else done()
   })
+  needs.router?.attach(app, localSockets)
   // routes.ts and events.ts bypass this hook and set the same headers themselves.
   app.addHook('onSend', (_request, reply, payload, done) => {
     for (const [name, value] of Object.entries(commonHeaders)) if (!reply.hasHeader(name)) reply.header(name, value)
     done(null, payload)
   })
-  const newRateLimit = await rateLimits(app, config.rateLimit ?? Number.MAX_SAFE_INTEGER, isDirect)
+  const newRateLimit = await rateLimits(app, config.rateLimit ?? Number.MAX_SAFE_INTEGER, isUnlimited)
   const publicRateLimit = newRateLimit()
   addRoutes(app, {
     rateLimit: newRateLimit(),

@@ -31,13 +31,20 @@ export interface FsBlobsOptions {
   /** Throws for an unknown account. */
   readonly keys: (account: Did) => BlobKeys
   readonly random: RandomBytes
+  /** Other processes write to the directory too, so only partial files that are a day old are removed. */
+  readonly shared?: boolean
 }
 
 /** Opens or creates the directory and removes partial files left by a crash. */
-export async function openFsBlobs({ directory, keys, random }: FsBlobsOptions): Promise<Blobs> {
+export async function openFsBlobs({ directory, keys, random, shared }: FsBlobsOptions): Promise<Blobs> {
   const incoming = join(directory, 'incoming')
-  await rm(incoming, { recursive: true, force: true })
+  if (!shared) await rm(incoming, { recursive: true, force: true })
   await makeFolder(incoming)
+  const now = (await stat(incoming)).mtimeMs
+  for (const name of await readdir(incoming)) {
+    const written = (await stat(join(incoming, name)).catch(() => undefined))?.mtimeMs ?? now
+    if (now - written > 86_400_000) await rm(join(incoming, name), { force: true })
+  }
   return new FsBlobs(directory, incoming, keys, random)
 }
 

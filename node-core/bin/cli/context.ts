@@ -3,6 +3,7 @@
 import type { VivimNode } from '../../app/node.ts'
 import { type Config, dataDirectoryOf, type Environment, readConfig, type Settings } from '../../config.ts'
 import { did as didType } from '../../contract/api/fields.ts'
+import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Keychain, MovableKeychain } from '../../ports/keychain.ts'
 import type { NodeClient } from '../client/client.ts'
@@ -77,7 +78,9 @@ export function createContext(needs: {
       const config = context.config()
       return connect(config, account, () => context.open(config, wishes))
     },
-    async keychain({ dataDirectory, configDirectory, credentialsDirectory }, { generate = false, anew = false, typed } = {}) {
+    async keychain(config, { generate = false, anew = false, typed } = {}) {
+      const { dataDirectory, configDirectory, credentialsDirectory } = config
+      if (config.databaseUrl !== undefined) throw new VivimError('bad-request', 'This command does not work in a cluster.')
       // Imported lazily so that commands sent to a running node start quickly.
       const { openKeychain, openKeychainForRecovery } = await import('../secrets/keychain.ts')
       const { finishMove } = await import('../secrets/move.ts')
@@ -106,7 +109,13 @@ export function createContext(needs: {
         },
       }
     },
-    open: async (config, wishes) => (await context.openWith(config, wishes)).node,
+    async open(config, wishes) {
+      if (config.databaseUrl === undefined) return (await context.openWith(config, wishes)).node
+      const { createNode } = await import('../../app/node.ts')
+      const { openLog } = await import('./log.ts')
+      const page = findPage(folder)
+      return await createNode(config, { logger: openLog(config), ...(page ? { page } : {}) })
+    },
     async openWith(config, wishes) {
       const { createNode } = await import('../../app/node.ts')
       const { openLog } = await import('./log.ts')

@@ -1,5 +1,5 @@
 /** `vivim config`: the settings in the data directory's config.json. */
-import { type Settings, secretSettings, settingExpectations, settingFromText, settings } from '../../config.ts'
+import { type Settings, secretSettings, settingExpectations, settingFromText, settings, withoutPassword } from '../../config.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { changeSettings } from '../change-settings.ts'
 import { command } from '../cli/arguments.ts'
@@ -26,7 +26,9 @@ const get = command({
       else terminal.print(textOf(value))
       return 0
     }
-    const shown = keys.map((key) => [key, secretSettings.has(key) && config[key] !== undefined ? '(set)' : config[key]] as const)
+    const shown = keys.map(
+      (key) => [key, secretSettings.has(key) && config[key] !== undefined ? '(set)' : printable(config[key])] as const,
+    )
     if (terminal.json) terminal.printJson(Object.fromEntries(shown))
     else
       for (const [key, value] of shown)
@@ -100,3 +102,5 @@ async function piped(input: NodeJS.ReadableStream): Promise<string> {
 }
 
 export const configCommands = [get, set, unset]
+
+const printable = <T>(value: T): T | string => (typeof value === 'string' ? withoutPassword(value) : value)

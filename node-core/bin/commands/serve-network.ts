@@ -4,7 +4,7 @@ import { type Config, type Settings, settingExpectations, settings } from '../..
 import type { Context, SettingOverrides } from '../cli/context.ts'
 import type { Options, Values } from '../cli/options.ts'
 
-const option = (key: keyof Settings, value: string, summary: string, parse = (text: string): unknown => text) =>
+export const option = (key: keyof Settings, value: string, summary: string, parse = (text: string): unknown => text) =>
   ({
     type: 'string',
     value,

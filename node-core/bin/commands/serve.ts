@@ -11,6 +11,7 @@ import type { NodeClient } from '../client/client.ts'
 import { runningNode } from '../client/connect.ts'
 import { inProcessClient } from '../client/in-process.ts'
 import { collectWhileIdle } from '../idle-gc.ts'
+import { clusterOptions, clusterOverrides } from './serve-cluster.ts'
 import { serveEdge } from './serve-edge.ts'
 import { networkOptions, networkOverrides, serveRelayOnly } from './serve-network.ts'
 
@@ -53,6 +54,7 @@ export const serveCommand = command({
       summary: 'a proxy whose X-Forwarded headers are trusted',
     },
     ...networkOptions,
+    ...clusterOptions,
     'allow-loopback-peers': { type: 'boolean', summary: 'allow plain HTTP to peers on this machine, for demos and tests' },
     'no-link': { type: 'boolean', summary: 'prints no sign-in link, for services whose output is logged' },
     'open': { type: 'boolean', summary: 'opens the link in the browser' },
@@ -76,6 +78,7 @@ export const serveCommand = command({
     const { terminal, signal } = context
     const config = context.config({
       ...networkOverrides(values),
+      ...clusterOverrides(values),
       host: values.host,
       port: values.port,
       publicUrl: values['public-url'],
@@ -98,7 +101,7 @@ export const serveCommand = command({
     await writeAddress(config.dataDirectory, url)
     using _resting = collectWhileIdle()
     try {
-      const link = values['no-link'] ? undefined : url + node.link(context.account)
+      const link = values['no-link'] ? undefined : await node.signInUrl(url, context.account)
       if (terminal.json) terminal.printJson({ url, link })
       else {
         terminal.say(`Your node runs at ${url}. Ctrl-C stops it.`)
@@ -107,9 +110,9 @@ export const serveCommand = command({
           terminal.say('Sign in with this link; it works once, within five minutes (“vivim link” makes another):')
           terminal.print(link)
         } else terminal.say('“vivim link” makes a sign-in link.')
-        await remindOfPhrase(context, inProcessClient(node, context.account))
+        if (!config.databaseUrl) await remindOfPhrase(context, inProcessClient(node, context.account))
       }
-      if (values.open) await openInBrowser(link ?? url + node.link(context.account), terminal, signal)
+      if (values.open) await openInBrowser(link ?? (await node.signInUrl(url, context.account)) ?? url, terminal, signal)
       if (!signal.aborted) await once(signal, 'abort')
       terminal.say('Stopping …')
     } finally {

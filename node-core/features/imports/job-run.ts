@@ -25,7 +25,8 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
     if (job.preempted && !found && !job.cancelled && !isClosing() && isVivimError(failure, 'cancelled')) return 'gave-way'
     const state = found
       ? 'done'
-      : isClosing() && !job.cancelled
+      : // A database that is away for a moment must not undo the import.
+        (isClosing() || isVivimError(failure, 'unavailable')) && !job.cancelled
         ? 'interrupted'
         : isVivimError(failure, 'cancelled')
           ? 'cancelled'

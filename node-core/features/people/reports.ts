@@ -26,23 +26,25 @@ export function reportHandlers(deps: PeopleDeps, directory: Directory) {
   })
   const exclusive = createLocks()
 
-  function file(account: Did, from: string, about: string, fields: Pick<Report, 'posts' | 'comment' | 'forwarded'>) {
-    const operator = deps.accounts().reduce((first, other) => (other.id < first.id ? other : first)).did
-    return exclusive(operator, async (): Promise<Report> => {
+  const store = deps.host.task('people.report', ({ did: operator }, report: Report) =>
+    exclusive(operator, async (): Promise<Report> => {
+      const from = report.from.id
       // Refusing, rather than evicting, keeps a flood from erasing real reports.
       if (
         (await reports.count(operator)) >= MAX_REPORTS ||
         (await reports.count(operator, { group: sourceOf(from) })) >= MAX_PER_SOURCE
       )
         throw new VivimError('too-many-requests', 'Too many reports are open.')
-      const id = hash('sha256', JSON.stringify([from, about, fields.posts, fields.comment])).slice(0, 20)
-      const parties = { from: await directory.person(account, from), about: await directory.person(account, about) }
-      const report = { id, ...parties, ...fields, time: clock.now() }
-      await reports.put(operator, id, report)
-      await notifications.notify(operator, { kind: 'report', from, subject: id })
+      await reports.put(operator, report.id, report)
+      await notifications.notify(operator, { kind: 'report', from, subject: report.id })
       notifications.refresh(operator, 'people')
       return report
-    })
+    }),
+  )
+  async function file(account: Did, from: string, about: string, fields: Pick<Report, 'posts' | 'comment' | 'forwarded'>) {
+    const id = hash('sha256', JSON.stringify([from, about, fields.posts, fields.comment])).slice(0, 20)
+    const parties = { from: await directory.person(account, from), about: await directory.person(account, about) }
+    return await store(deps.host.first, { id, ...parties, ...fields, time: clock.now() })
   }
 
   delivery.on(

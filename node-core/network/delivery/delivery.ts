@@ -37,6 +37,8 @@ interface DeliveryFeature extends Delivery, Feature<typeof methods> {
   describeInstance(): object
 }
 
+const DOMAINS_POLL_MS = 10_000
+
 export async function createDelivery(context: FeatureContext, deps: DeliveryDeps): Promise<DeliveryFeature> {
   const { config, clock } = context
   const filters: Filter[] = []
@@ -59,7 +61,8 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
         .slice(0, cardLimits[kind])
     return { urls: all('urls'), peers: all('peers'), relays: all('relays') }
   }
-  const enabled = (): boolean => mode !== 'off' || (identities.anyActive() && publicUrl() !== undefined)
+  const enabled = (): boolean =>
+    mode !== 'off' || ((identities.anyActive() || config.databaseUrl !== undefined) && publicUrl() !== undefined)
   function permit({ host }: URL): void {
     if (!enabled()) throw new VivimError(publicUrl() ? 'profile-needed' : 'network-off')
     if (!allowsHost(host)) throw new VivimError('domain-blocked')
@@ -95,6 +98,13 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
   const outbox = createOutbox(context, { identities, contacts, sender, tasks, grew })
   const maintenance = createMaintenance(context, { identities, contacts, outbox, tasks })
   inbox.on(cardChanged, () => {})
+
+  /** Another process of the cluster may have changed the domain rules. */
+  async function pollDomains(): Promise<void> {
+    await domains.load()
+    tasks.later('domains', DOMAINS_POLL_MS, pollDomains)
+  }
+  if (config.databaseUrl !== undefined) tasks.later('domains', DOMAINS_POLL_MS, pollDomains)
 
   function addressesChanged(): void {
     for (const { did } of context.accounts()) maintenance.review(did)

@@ -15,6 +15,8 @@ export interface Domains {
   /** The most specific rule decides. Without one, a host is allowed unless there is an allow list. */
   allows(host: string): boolean
   allowListOnly(): boolean
+  /** Reads the rules again. */
+  load(): Promise<void>
   handlers: Handlers<Pick<typeof delivery, `domains.${'list' | 'set' | 'remove' | 'import'}`>>
 }
 
@@ -78,6 +80,7 @@ export async function createDomains({ reader, writer }: Pick<FeatureContext, 're
   await load()
 
   return {
+    load,
     allowListOnly: () => allowListOnly,
     allows(host) {
       if (rules.size === 0) return true
@@ -103,6 +106,7 @@ export async function createDomains({ reader, writer }: Pick<FeatureContext, 're
       },
       async 'domains.remove'(input) {
         const domain = requireDomain(input.domain)
+        await load()
         if (!rules.has(domain)) throw new VivimError('not-found', 'There is no rule for that domain.')
         await writer.execute([{ sql: 'DELETE FROM domain_rule WHERE domain = ?', parameters: [domain] }])
         await load()

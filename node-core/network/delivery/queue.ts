@@ -50,6 +50,9 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
   const lanes = new Set<string>()
   /** Hosts that were tried. `failures` is 0 for one that answers. */
   const hosts = new LRUCache<string, { failures: number; until: number; error: string | null }>({ max: 10_000 })
+  /** In a cluster, the queue also has the rows of accounts that other processes hold. */
+  const isCluster = context.config.databaseUrl !== undefined
+  const heldHere = isCluster ? 'AND account IN (SELECT value FROM json_each(?))' : ''
   let started = false
 
   const recipientName = (account: Did, to: ActorId): Uint8Array => keysOf(accountOf(account).id).keyed('delivery-recipient', to)
@@ -68,8 +71,8 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
   async function startLanes(): Promise<void> {
     const now = clock.now()
     const due = await reader.all<Pick<QueueRow, 'account' | 'host'>>(
-      'SELECT DISTINCT account, host FROM delivery_queue WHERE due IS NOT NULL AND due <= ? LIMIT ?',
-      [now, 2 * MAX_LANES],
+      `SELECT DISTINCT account, host FROM delivery_queue WHERE due IS NOT NULL AND due <= ? ${heldHere} LIMIT ?`,
+      [now, ...(isCluster ? [JSON.stringify(context.accounts().map(({ id }) => id))] : []), 2 * MAX_LANES],
     )
     for (const { account, host } of due) {
       const lane = toText(host)
@@ -93,6 +96,7 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
   async function turn(id: number, host: Uint8Array): Promise<boolean> {
     const account = context.accounts().find((open) => open.id === id)?.did
     if (!account) {
+      if (isCluster) return false
       // The rows are rebuilt from the log once the account's keys are back.
       await writer.execute([{ sql: 'DELETE FROM delivery_queue WHERE account = ? AND due IS NOT NULL', parameters: [id] }])
       return false

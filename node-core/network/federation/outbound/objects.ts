@@ -63,7 +63,8 @@ export async function actorDocument(deps: BridgeDeps, author: Author): Promise<D
     outbox: `${id}/outbox`,
     followers: `${id}/followers`,
     following: `${id}/following`,
-    endpoints: { sharedInbox: new URL('/inbox', id).href },
+    // A cluster routes by account, and a shared inbox names none.
+    ...(!deps.context.config.databaseUrl && { endpoints: { sharedInbox: new URL('/inbox', id).href } }),
     manuallyApprovesFollowers: profile.approveFollowers,
     alsoKnownAs: (await originsOf(deps.context, account)).map((origin) => actorUrl(origin, account)).filter((url) => url !== id),
     ...(id !== current && { movedTo: current }),
