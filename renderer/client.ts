@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { catalogue, type ErrorCode, VivimError } from '../node-core/contract/errors.ts'
 import type { Method, Output } from '../node-core/contract/method.ts'
 import { readEvents, toRequest } from '../node-core/contract/request.ts'
+import { chunksOf } from './connection/streams.ts'
 
 export type Fetch = typeof fetch
 
@@ -41,8 +42,11 @@ export interface Client {
   upload<M extends Method>(method: M, input: z.input<M['input']>, body: Blob | FormData, upload: Upload): Promise<Output<M>>
 }
 
-/** Creates a client that renews the session and retries once on 401. Tokens expire every few minutes. */
-export function createClient(fetch: Fetch, access: TokenProvider, newRequest: () => XMLHttpRequest): Client {
+/**
+ * Creates a client that renews the session and retries once on 401. Tokens expire every few minutes. If `newRequest` returns
+ * undefined, an upload uses `fetch` and reports no progress.
+ */
+export function createClient(fetch: Fetch, access: TokenProvider, newRequest: () => XMLHttpRequest | undefined): Client {
   const renewing = async <T>(attempt: () => Promise<T>, signal?: AbortSignal): Promise<T> => {
     try {
       return await attempt()
@@ -70,17 +74,12 @@ export function createClient(fetch: Fetch, access: TokenProvider, newRequest: ()
     },
     download: (method, input, signal) => renewing(() => send(fetch, method, input, '*/*', access.token(), signal), signal),
     upload: (method, input, body, upload) =>
-      renewing(() => uploadWithProgress(newRequest(), method, input, body, access.token(), upload), upload.signal),
-  }
-}
-
-/** Iterates over a stream. Safari before version 27 has no `for await` on streams. */
-async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array> {
-  const reader = stream.getReader()
-  try {
-    for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value
-  } finally {
-    await reader.cancel().catch(() => undefined)
+      renewing(async () => {
+        const request = newRequest()
+        if (request) return await uploadWithProgress(request, method, input, body, access.token(), upload)
+        const response = await send(fetch, method, input, 'application/json', access.token(), upload.signal, body)
+        return parseResponse(method, await response.json().catch(() => undefined))
+      }, upload.signal),
   }
 }
 
@@ -103,14 +102,17 @@ async function send(
   accept: string,
   token?: string,
   signal?: AbortSignal,
+  file?: Blob | FormData,
 ): Promise<Response> {
   const request = toRequest(method, input)
   const headers = new Headers({ accept })
-  if (request.body !== undefined) headers.set('content-type', 'application/json')
+  const body = file ?? request.body
+  if (typeof body === 'string') headers.set('content-type', 'application/json')
+  if (body instanceof Blob) headers.set('content-type', 'application/octet-stream')
   if (token !== undefined) headers.set('authorization', `Bearer ${token}`)
   // Keep conversations out of the HTTP cache.
   const init: RequestInit = { method: request.verb, headers, cache: 'no-store', credentials: 'omit', redirect: 'error' }
-  if (request.body !== undefined) init.body = request.body
+  if (body !== undefined) init.body = body
   if (signal) init.signal = signal
   const response = await fetch(request.target, init).catch((cause: unknown) => {
     if (signal?.aborted) throw cause

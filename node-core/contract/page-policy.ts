@@ -65,9 +65,13 @@ const frames: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 }
 
+/** This worker dials the node's relay, which can be any host. It renders nothing and loads no other code. */
+const webTransportWorker = /^\/assets\/webtransport-worker-[\w-]+\.js$/
+const webTransportPolicy = "default-src 'none'; connect-src https:"
+
 /** Security headers for a UI file. `path` starts with a slash. */
 export const pageHeadersOf = (path: string): Readonly<Record<string, string>> => ({
-  'content-security-policy': pagePolicy,
+  'content-security-policy': webTransportWorker.test(path) ? webTransportPolicy : pagePolicy,
   // Otherwise, displaying a link would leak its host name through DNS.
   'x-dns-prefetch-control': 'off',
   // The UI also serves link shares, which must stay out of search engines.

@@ -28,6 +28,12 @@ export interface PairedDevice extends DeviceKeys {
   readonly grant: string | undefined
   /** The node reported this key as used in two places and rejects further events from it. */
   readonly forked?: boolean
+  /** Whether requests are encrypted to `instance`, so that a proxy cannot read them. */
+  readonly encrypted?: boolean
+  /** Whether to use libp2p when HTTPS is unavailable. On unless false. */
+  readonly peerFallback?: boolean
+  /** The node's multiaddrs that a browser can dial. */
+  readonly peerAddresses?: readonly string[]
 }
 
 /** Generates device keys. Returns undefined without Ed25519 or a secure context. */

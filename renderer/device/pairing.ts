@@ -19,6 +19,11 @@ export interface PendingPairing {
   readonly kind: 'phone' | 'browser'
   /** The link's secret, or the code. */
   readonly secret: string
+  /**
+   * The node to encrypt requests to. A proxy could have supplied this DID, so the claim's signature covers it, and any other
+   * node rejects the claim.
+   */
+  readonly encryptTo?: Did
   /** The node's response to the claim. */
   readonly claimed?: { readonly ticket: string; readonly account: Did; readonly instance: Did }
 }
@@ -32,19 +37,34 @@ export interface PairingDeps {
 /** Polling interval in milliseconds. */
 const pollIntervalMs = 1500
 
+/** The node that offers encrypted requests at this address, if any. */
+export async function offeredInstance(fetch: Fetch): Promise<Did | undefined> {
+  try {
+    return (await (await import('../connection/encrypted-fetch.ts')).fetchRequestKey(fetch)).instance
+  } catch {
+    return undefined
+  }
+}
+
+const transportOf = async (fetch: Fetch, { encryptTo }: PendingPairing): Promise<Fetch> =>
+  encryptTo ? (await import('../connection/encrypted-fetch.ts')).createEncryptedFetch(fetch, encryptTo) : fetch
+
 /**
  * Claims the pairing. Idempotent per device.
  * Errors: `pairing-invalid` (clears the pending pairing), `other-account`, `device-forked` (marks the stored key),
  * `unavailable` (retryable).
  */
 export async function claim({ fetch, pending, device: known }: PairingDeps, asked: PendingPairing): Promise<PendingPairing> {
-  const { keys, name, kind, secret } = asked
+  const { keys, name, kind, secret, encryptTo } = asked
   const { did: device, encryption } = keys
   await pending.save(asked)
-  const signature = toBase64url(await sign(keys, 'pairing', encode([secret, device, encryption, name, kind])))
+  const signed = encode([secret, device, encryption, name, kind, ...(encryptTo ? [encryptTo] : [])])
+  const signature = toBase64url(await sign(keys, 'pairing', signed))
   try {
-    const answer = await requestJson(fetch, pairings['pairings.claim'], { secret, device, encryption, name, kind, signature })
+    const input = { secret, device, encryption, name, kind, signature, instance: encryptTo }
+    const answer = await requestJson(await transportOf(fetch, asked), pairings['pairings.claim'], input)
     const { ticket, account, instance } = answer
+    if (encryptTo && instance !== encryptTo) throw new VivimError('pairing-invalid')
     const before = await known.load()
     if (before && before.account !== account) throw new VivimError('other-account', 'This browser is a device of that one.')
     const claimed = { ...asked, claimed: { ticket, account, instance } }
@@ -70,11 +90,12 @@ export async function awaitConfirmation(
   heard: (answers: boolean) => void,
   signal: AbortSignal,
 ): Promise<'confirmed' | 'refused'> {
-  const { fetch, pending, device } = parts
+  const { pending, device } = parts
+  const fetch = await transportOf(parts.fetch, asked)
   const { keys, name, claimed } = asked
   const { ticket, account, instance } = claimed
   const admit = async (grant: string | undefined): Promise<'confirmed'> => {
-    await device.save({ ...keys, name, account, instance, grant })
+    await device.save({ ...keys, name, account, instance, grant, encrypted: asked.encryptTo !== undefined })
     await pending.clear()
     return 'confirmed'
   }

@@ -1,5 +1,6 @@
 /** Syncs the outbox with the device key while no tab is open. */
 import { createClient, type Fetch } from '../client.ts'
+import { createEncryptedFetch } from '../connection/encrypted-fetch.ts'
 import { type PairedDevice, sign } from '../device/key.ts'
 import { signInDevice } from '../device/sign-in.ts'
 import { createOfflineCache } from '../offline/cache.ts'
@@ -17,9 +18,10 @@ export interface SyncOutboxDeps {
 }
 
 /** Rejects if the node is unreachable, so the browser retries. Revoked and signed-out devices send nothing. */
-export async function syncOutbox({ fetch, now, random }: SyncOutboxDeps): Promise<void> {
+export async function syncOutbox({ fetch: plain, now, random }: SyncOutboxDeps): Promise<void> {
   const device = await storeInIndexedDb<PairedDevice>(indexedDB, 'vivim-device', 'device').load()
   if (!device || device.forked) return
+  const fetch = device.encrypted ? createEncryptedFetch(plain, device.instance) : plain
   const database = await openDatabase(random)
   try {
     const held = createOfflineCache(database)

@@ -71,6 +71,7 @@ export default function Pair({ session, secret }: { session: Session; secret: st
       {begun === 'none' ? (
         // After a link fails, ask for the code instead.
         <PairingForm
+          fetch={parts.fetch}
           secret={failed === undefined ? secret : undefined}
           kept={kept}
           ask={ask}

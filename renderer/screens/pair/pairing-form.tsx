@@ -3,20 +3,25 @@ import { readCode } from '../../../node-core/contract/pairing.ts'
 import { useText } from '../../app/language.tsx'
 import { browserName } from '../../app/location.ts'
 import { useOfflineState } from '../../app/offline-context.tsx'
+import type { Fetch } from '../../client.ts'
 import { Button } from '../../components/button.tsx'
 import { Confirm } from '../../components/confirm.tsx'
 import fields from '../../components/fields.module.css'
 import { NameField } from '../../components/name-field.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { makeDeviceKeys, type PairedDevice } from '../../device/key.ts'
-import type { PendingPairing } from '../../device/pairing.ts'
+import { offeredInstance, type PendingPairing } from '../../device/pairing.ts'
 import type { MessageId } from '../../messages/shape.ts'
+import { Option } from './option.tsx'
 import css from './pair.module.css'
 
 const isPhone = /Android|iPhone|iPad|Mobile/.test(navigator.userAgent)
+/** A public host name usually means a tunnel or proxy. */
+const mayBeProxied = location.protocol === 'https:' && !/^[\d.]+$|^\[|^[^.]+$|\.local$/.test(location.hostname)
 
 /** Asks for a device name, and a code if there is no link secret. A previously paired device keeps its identity. */
 export function PairingForm(props: {
+  fetch: Fetch
   secret: string | undefined
   kept: PairedDevice | undefined
   ask: (pairing: PendingPairing) => void
@@ -27,6 +32,7 @@ export function PairingForm(props: {
   const { kept } = props
   const [name, setName] = useState(() => browserName(navigator.userAgent))
   const [code, setCode] = useState('')
+  const [encrypted, setEncrypted] = useState(kept?.encrypted ?? mayBeProxied)
   const [fault, setFault] = useState<MessageId>()
   const [busy, setBusy] = useState(false)
   const ids = { code: useId(), fault: useId() }
@@ -42,10 +48,18 @@ export function PairingForm(props: {
     if (name.trim() === '') return setFault('devices.pair.name.missing')
     setBusy(true)
     const keys = kept && !kept.forked ? kept : await makeDeviceKeys(crypto)
+    const encryptTo = encrypted ? await offeredInstance(props.fetch) : undefined
     setBusy(false)
     if (!keys) return setFault(window.isSecureContext ? 'devices.pair.old' : 'devices.pair.insecure')
+    if (encrypted && !encryptTo) return setFault('connection.encrypt.unsupported')
     setFault(undefined)
-    props.ask({ keys, name: (kept?.name ?? name).trim().slice(0, 200), kind: isPhone ? 'phone' : 'browser', secret })
+    props.ask({
+      keys,
+      name: (kept?.name ?? name).trim().slice(0, 200),
+      kind: isPhone ? 'phone' : 'browser',
+      secret,
+      ...(encryptTo && { encryptTo }),
+    })
   }
   return (
     <form className={`${fields.form} ${css.form}`} onSubmit={(event) => void begin(event)} noValidate>
@@ -70,6 +84,12 @@ export function PairingForm(props: {
           />
         </>
       )}
+      <Option
+        label={text('connection.encrypt')}
+        more={text('connection.encrypt.more')}
+        checked={encrypted}
+        change={setEncrypted}
+      />
       {fault && (
         <div id={ids.fault}>
           <Notice kind="danger">

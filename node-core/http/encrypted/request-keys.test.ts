@@ -1,0 +1,70 @@
+import { Readable } from 'node:stream'
+import { expect, it } from 'vitest'
+import { fakeClock } from '../../../tests/kit/clock.ts'
+import { KEY_LIFETIME_MS } from '../../contract/encrypted-requests.ts'
+import { byteReader, writeMessage } from '../../contract/framed-http.ts'
+import { clientCiphers } from '../../contract/request-ciphers.ts'
+import { createRequestKeys } from './request-keys.ts'
+
+type Keys = ReturnType<typeof createRequestKeys>
+
+/** The key, the encapsulated key, the head, two body frames and the end. */
+async function partsFor(key: Uint8Array, target = '/api/v1/notes'): Promise<Uint8Array[]> {
+  const { encapsulated, encrypt } = await clientCiphers(key)
+  const message = { head: { method: 'POST', target, headers: {} }, body: Readable.from([Buffer.from('a'), Buffer.from('b')]) }
+  return [key, encapsulated, ...(await Array.fromAsync(writeMessage(message, encrypt)))]
+}
+async function bodyOf(keys: Keys, parts: Uint8Array[]): Promise<string> {
+  const { request } = await keys.open(byteReader(Readable.from(parts)))
+  return Buffer.concat(await Array.fromAsync(request.body)).toString()
+}
+
+it('opens a request once, even if its copies arrive together, and never after a restart', async () => {
+  const keys = createRequestKeys(fakeClock())
+  const parts = await partsFor(await keys.current())
+  const results = await Promise.all([1, 2, 3].map(() => bodyOf(keys, parts).catch((error) => error.code)))
+  expect(results.sort()).toEqual(['ab', 'conflict', 'conflict'])
+
+  // X25519 ignores the top bit, so this is the same key under another name.
+  const alias = Uint8Array.from(parts[1] ?? [], (byte, index) => (index === 31 ? byte ^ 0x80 : byte))
+  await expect(bodyOf(keys, parts.with(1, alias))).rejects.toMatchObject({ code: 'bad-request' })
+
+  const restarted = createRequestKeys(fakeClock())
+  await restarted.current()
+  await expect(bodyOf(restarted, parts)).rejects.toMatchObject({ code: 'conflict' })
+})
+
+it.for<[string, (parts: Uint8Array[]) => Uint8Array[]]>([
+  ['truncated', (parts) => parts.slice(0, -1)],
+  ['shortened', (parts) => parts.toSpliced(4, 1)],
+  ['reordered', (parts) => parts.toSpliced(3, 2, ...parts.slice(3, 5).reverse())],
+  ['oversized', (parts) => parts.with(2, Uint8Array.of(255, 255, 255, 255))],
+  ['made with a weak key', (parts) => parts.with(1, new Uint8Array(32))],
+])('refuses a request that is %s', async ([, alter]) => {
+  const keys = createRequestKeys(fakeClock())
+  await expect(bodyOf(keys, alter(await partsFor(await keys.current())))).rejects.toMatchObject({ code: 'bad-request' })
+})
+
+it.for(['/metrics', '/encrypted', '/api/v1/a HTTP/1.1\r\n'])('refuses the target %j', async (target) => {
+  const keys = createRequestKeys(fakeClock())
+  await expect(bodyOf(keys, await partsFor(await keys.current(), target))).rejects.toMatchObject({ code: 'bad-request' })
+})
+
+it('accepts the previous key for a while', async () => {
+  const clock = fakeClock()
+  const keys = createRequestKeys(clock)
+  const old = await keys.current()
+  clock.advance(KEY_LIFETIME_MS)
+  expect(await keys.current()).not.toEqual(old)
+  expect(await bodyOf(keys, await partsFor(old))).toBe('ab')
+  clock.advance(KEY_LIFETIME_MS)
+  await expect(bodyOf(keys, await partsFor(old))).rejects.toMatchObject({ code: 'conflict' })
+})
+
+it('retires a key instead of forgetting the requests that it opened', async () => {
+  const keys = createRequestKeys(fakeClock(), 2)
+  const key = await keys.current()
+  for (let count = 0; count < 2; count++) await bodyOf(keys, await partsFor(key))
+  await expect(bodyOf(keys, await partsFor(key))).rejects.toMatchObject({ code: 'conflict' })
+  expect(await bodyOf(keys, await partsFor(await keys.current()))).toBe('ab')
+})
