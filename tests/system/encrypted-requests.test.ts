@@ -1,5 +1,6 @@
 /** The browser's transports against the built node: key authentication, failures, and what a caller is allowed to do. */
 import { generateKeyPairSync, randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import { Readable } from 'node:stream'
 import { encode } from '@ipld/dag-cbor'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -129,8 +130,10 @@ it('authenticates requests on a libp2p stream, and gives them no local privilege
   async function statusOf(path: string, headers: Record<string, string>, size = 0, body: Buffer[] = []): Promise<number> {
     const stream = await peer.open(target, browserProtocol)
     const request = { head: { method: 'GET', target: path, headers, size }, body: Readable.from(body) }
+    // A hang must not pass for a refusal, as it would once the node's idle timeout ends the stream.
+    const hung = once(AbortSignal.timeout(60_000), 'abort').then(() => ({ head: { status: 0 } }))
     for await (const frame of writeMessage(request)) stream.write(frame)
-    return (await readMessage(byteReader(stream), responseHead).finally(() => stream.destroy())).head.status
+    return (await Promise.race([readMessage(byteReader(stream), responseHead), hung]).finally(() => stream.destroy())).head.status
   }
   expect(await statusOf('/api/v1/devices', signedIn())).toBe(200)
   expect(await statusOf('/api/v1/devices', { 'host': 'localhost', 'vivim-account': http.account })).toBe(401)

@@ -2,7 +2,7 @@
  * Runs a framed request through the ordinary routes, over an in-memory connection. That connection has no local address, so it
  * never counts as loopback or as the local socket.
  */
-import { addAbortListener, once } from 'node:events'
+import { addAbortListener } from 'node:events'
 import { request as httpRequest, type IncomingMessage, type RequestListener } from 'node:http'
 import type { Socket } from 'node:net'
 import { duplexPair } from 'node:stream'
@@ -43,8 +43,10 @@ export function createInnerServer(route: RequestListener, host: () => string, st
     })
     // The response may come before the body is read, for example a 401. Other failures reject the wait below.
     pipeline(exactly(head.size, body), outgoing).catch(() => outgoing.destroy())
-    outgoing.on('error', () => {})
-    const [response] = (await once(outgoing, 'response', { signal: done })) as [IncomingMessage]
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      outgoing.once('response', resolve).on('error', reject)
+      outgoing.once('close', () => reject(new VivimError('cancelled')))
+    })
     const headers = Object.entries(response.headers)
       .filter(([name]) => !CONNECTION_HEADERS.includes(name))
       .map(([name, value]) => [name, String(value)])

@@ -12,11 +12,11 @@ type Keys = ReturnType<typeof createRequestKeys>
 async function partsFor(key: Uint8Array, target = '/api/v1/notes'): Promise<Uint8Array[]> {
   const { encapsulated, encrypt } = await clientCiphers(key)
   const message = { head: { method: 'POST', target, headers: {} }, body: Readable.from([Buffer.from('a'), Buffer.from('b')]) }
-  return [key, encapsulated, ...(await Array.fromAsync(writeMessage(message, encrypt)))]
+  return [key, encapsulated, ...(await Readable.from(writeMessage(message, encrypt)).toArray())]
 }
 async function bodyOf(keys: Keys, parts: Uint8Array[]): Promise<string> {
   const { request } = await keys.open(byteReader(Readable.from(parts)))
-  return Buffer.concat(await Array.fromAsync(request.body)).toString()
+  return Buffer.concat(await Readable.from(request.body).toArray()).toString()
 }
 
 it('opens a request once, even if its copies arrive together, and never after a restart', async () => {
