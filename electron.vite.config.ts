@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import react from '@vitejs/plugin-react'
 import { defineConfig } from 'electron-vite'
 import { natives } from './resources/package/product.mjs'
+import { withoutNodeCrypto } from './resources/scripts/without-node-crypto.mjs'
 
 const root = import.meta.dirname
 
@@ -54,7 +55,12 @@ export default defineConfig({
   renderer: {
     root: join(root, 'renderer'),
     // electron-vite makes addresses relative for file: pages; this page has deep addresses and a real origin.
-    plugins: [react(), smallestFonts, { name: 'absolute-addresses', enforce: 'post', config: () => ({ base: '/' }) }],
+    plugins: [
+      react(),
+      smallestFonts,
+      withoutNodeCrypto,
+      { name: 'absolute-addresses', enforce: 'post', config: () => ({ base: '/' }) },
+    ],
     build: {
       target: 'es2023',
       cssTarget: ['chrome123', 'firefox121', 'safari17.5'],

@@ -12,6 +12,7 @@ import { createSession } from './app/session.ts'
 import type { StoredSession } from './app/session-key.ts'
 import { clearEntryPositions } from './app/tab-positions.ts'
 import { createClient, type Fetch } from './client.ts'
+import { createConnection } from './connection/connection.ts'
 import { desktopTransport } from './desktop-transport.ts'
 import type { PairedDevice } from './device/key.ts'
 import type { PendingPairing } from './device/pairing.ts'
@@ -55,15 +56,16 @@ async function start(): Promise<void> {
     show({ session: undefined, client: createClient(desktop.send, host.access, desktop.newRequest), offline: undefined })
     return
   }
-  const device = storeInIndexedDb<PairedDevice>(indexedDB, 'vivim-device', 'device')
+  const connection = createConnection(send, storeInIndexedDb<PairedDevice>(indexedDB, 'vivim-device', 'device'))
+  const { device } = connection
   const session = createSession({
-    fetch: send,
+    fetch: connection.fetch,
     store: storeInIndexedDb<StoredSession>(indexedDB, 'vivim', 'session'),
     device,
     pending: storeInIndexedDb<PendingPairing>(indexedDB, 'vivim-pairing', 'pairing'),
     name: browserName(navigator.userAgent),
   })
-  const base = createClient(send, session, newRequest)
+  const base = createClient(connection.fetch, session, () => (connection.isPlain() ? newRequest() : undefined))
   const install = createWorkerInstaller(navigator.serviceWorker, () => location.reload())
   const offline = createOffline({
     base,
@@ -96,6 +98,10 @@ async function start(): Promise<void> {
     const { standing } = session
     if (standing.state === 'signed-in') {
       void offline.open(session.device).then(async () => (await offline.layer())?.retry())
+      if (session.device)
+        import('./connection/peer-addresses.ts')
+          .then(({ learnPeerAddresses }) => learnPeerAddresses(base.call, connection))
+          .catch(() => {})
       // Signed in by link without a device key, so stop reporting the cache as evicted.
       if (keeper.current.held) void device.load().then((kept) => kept ?? keeper.change({ held: false }))
     }
@@ -107,7 +113,7 @@ async function start(): Promise<void> {
     void offline.remove(standing.why !== 'left')
   })
   for (const event of ['online', 'focus']) window.addEventListener(event, async () => (await offline.layer())?.retry())
-  show({ session, client: offline.client, offline: { offline, install } })
+  show({ session, client: offline.client, offline: { offline, install, connection } })
   void offline.open()
   void session.start(entry)
   // A second link that is opened in the same tab changes only the fragment.

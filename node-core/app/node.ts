@@ -6,8 +6,10 @@
 import { createProxies } from '../adapters/web/proxies.ts'
 import type { Config } from '../config.ts'
 import { type Api, api } from '../contract/api/index.ts'
+import { browserProtocol } from '../contract/framed-http.ts'
 import type { Did } from '../contract/ids.ts'
 import { capabilities, type Handlers } from '../contract/method.ts'
+import { signFor } from '../crypto/signing.ts'
 import { createDispatch, type Dispatch } from '../dispatch.ts'
 import { statusHandlers } from '../features/admin/status.ts'
 import { rootHandlers } from '../features/devices/root-handlers.ts'
@@ -21,6 +23,7 @@ import { publishLocalAddress, withdrawLocalAddress } from '../http/local.ts'
 import { createMetrics } from '../http/metrics.ts'
 import { createHttp } from '../http/server.ts'
 import type { Delivery } from '../network/delivery/index.ts'
+import { handleLimited } from '../network/p2p/rpc.ts'
 import type { WorkPolicyState } from '../ports/work-policy.ts'
 import { type Accounts, createAccounts } from './accounts.ts'
 import { bearerTokens } from './bearer-tokens.ts'
@@ -169,6 +172,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       ...(tls ? { tls } : {}),
       ...(cluster && { router: cluster.router }),
       recordOf: devices.recordOf,
+      signRequestKey: (key) => signFor('request-key', key, context.instance.privateKey),
       rootOf: standing.rootOf,
       publicUrl: features.delivery.publicUrl,
       describeInstance: features.delivery.describeInstance,
@@ -182,6 +186,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     nodes.setPeerHost(features.p2p.host)
     serveSync(features.p2p.host, http.acceptPeer)
     features.tunnel.serveWith(http.acceptTunnel)
+    features.p2p.host.use((peer) => handleLimited(peer, browserProtocol, http.acceptBrowser))
 
     await (cluster ? cluster.sweepStaged(staging) : sweepStaged(reader, staging, opened, keysOf))
     for (const account of opened) await host.start(account)

@@ -15,6 +15,7 @@ export const signingPurposes = [
   'challenge',
   'host',
   'pairing',
+  'request-key',
   'account-record',
   'contact-card',
   'statement',

@@ -18,6 +18,9 @@ import type { Tls } from '../ports/tls.ts'
 import { identify, type TokenCheck } from './callers.ts'
 import type { Router } from './cluster/router.ts'
 import { isEarlyWrite } from './early-data.ts'
+import { createInnerServer } from './encrypted/inner-server.ts'
+import { servePeerStream } from './encrypted/peer-stream.ts'
+import { encryptedRoutes } from './encrypted/routes.ts'
 import type { After } from './events.ts'
 import { commonHeaders } from './headers.ts'
 import { createHosts, type Hosts, isEveryAddress, isLoopbackAddress, localHosts } from './hosts.ts'
@@ -65,6 +68,8 @@ export interface HttpDeps {
   readonly sessions: TokenCheck
   /** The node's own DID. */
   readonly instance: Did
+  /** Signs with the node's key. Omit to offer no encrypted requests. */
+  readonly signRequestKey?: (key: Uint8Array) => Uint8Array
   /** The accounts that this node hosts. */
   readonly accounts: () => readonly Did[]
   /** Throws `keys-missing` if `account` names a stored account that cannot be opened. */
@@ -104,6 +109,8 @@ export interface Http extends AsyncDisposable {
   acceptPeer(socket: Duplex): void
   /** Serves a tunnelled connection, which gets none of loopback's privileges. */
   readonly acceptTunnel: TunnelListener['accept']
+  /** Serves one API request from a browser on a libp2p stream. */
+  acceptBrowser(stream: Duplex, peer: string): void
   /** Stops accepting requests, ends streams and gives other requests `grace` milliseconds to finish. */
   close(grace?: number): Promise<void>
 }
@@ -267,6 +274,9 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     })
     for (const routes of needs.routes ?? []) scope.register(routes)
   })
+  const inner = createInnerServer(app.routing, () => hosts.own, stopping.signal)
+  const { instance, signRequestKey } = needs
+  if (signRequestKey) app.register(encryptedRoutes({ inner, instance, signRequestKey, clock, rateLimit: config.rateLimit }))
   await app.ready()
 
   const tunnel = createTunnelListener(() => web, config.tunnelUrl, stopping.signal)
@@ -336,6 +346,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
       }
       peerServer.emit('connection', socket)
     },
+    acceptBrowser: (stream, peer) => void servePeerStream(inner, stream, peer),
     async listenLocal(address) {
       await prepareLocal(address)
       const server = newServer((request, response) => app.routing(request, response), stopping.signal)

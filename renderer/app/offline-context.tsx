@@ -1,10 +1,12 @@
 import { createContext, useContext, useSyncExternalStore } from 'react'
+import type { Connection } from '../connection/connection.ts'
 import type { WorkerInstaller } from '../offline/install.ts'
 import type { Offline, OfflineState } from '../offline/offline.ts'
 
 export interface OfflineServices {
   readonly offline: Offline
   readonly install: WorkerInstaller
+  readonly connection?: Connection
 }
 const Context = createContext<OfflineServices | undefined>(undefined)
 export const OfflineProvider = Context

@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto'
 import { globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'vite'
+import { withoutNodeCrypto } from './without-node-crypto.mjs'
 
 /**
  * Writes `service-worker.js` beside the built page.
@@ -22,6 +23,7 @@ export async function bundleWorker(root, folder) {
     configFile: false,
     logLevel: 'warn',
     publicDir: false,
+    plugins: [withoutNodeCrypto],
     define: {
       BUILT_FILES: JSON.stringify(files),
       BUILD: JSON.stringify(sha256(JSON.stringify(files)).slice(0, 16)),

@@ -91,15 +91,18 @@ export function stunOn(host: Host): void {
   ])
 }
 
-/** Runs kubo as a circuit relay and IPFS DHT server, without bootstrap peers or telemetry. */
-export async function kuboOn(host: Host): Promise<{ address: string; knownAddresses(): Promise<string> } & AsyncDisposable> {
+/** Runs kubo as a circuit relay and IPFS DHT server, without bootstrap peers or telemetry. `sockets` add to TCP. */
+export async function kuboOn(
+  host: Host,
+  sockets: readonly string[] = [],
+): Promise<{ address: string; knownAddresses(): Promise<string> } & AsyncDisposable> {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-kubo-'))
   const env = { ...process.env, IPFS_PATH: folder, IPFS_TELEMETRY: 'off' }
   const run = (...args: string[]) => promisify(execFile)('ip', host.place([kuboProgram, ...args]).slice(1), { env })
   await run('init', '-p', 'test,autoconf-off')
   const listen = `/ip4/${host.address}/tcp/4001`
   const config = JSON.parse(await readFile(join(folder, 'config'), 'utf8'))
-  config.Addresses.Swarm = [listen]
+  config.Addresses.Swarm = [listen, ...sockets.map((socket) => `/ip4/${host.address}/${socket}`)]
   config.Routing = { Type: 'dhtserver' }
   config.Internal = { Libp2pForceReachability: 'public' }
   await writeFile(join(folder, 'config'), JSON.stringify(config))

@@ -21,6 +21,7 @@ import { autoNatService } from './autonat.ts'
 import { BoundedDatastore } from './datastore.ts'
 import { dhtService } from './dht.ts'
 import { gossipService } from './gossip.ts'
+import { withUnusedWebRtcPort } from './webrtc-port.ts'
 
 /** The part of libp2p's transport manager that is needed to dial in parallel and to listen after startup. */
 interface TransportManager {
@@ -32,7 +33,7 @@ interface TransportManager {
 export type Stack = Libp2p<{ dht: KadDHT; pubsub: GossipSub; mdns?: PeerDiscovery; internals: { transports: TransportManager } }>
 
 /** Loads QUIC and WebRTC. The peer works without them, because their native modules may not load on every system. */
-async function nativeTransports({ listen, stunServers }: PeerOptions) {
+async function nativeTransports({ key, listen, stunServers }: PeerOptions) {
   const transports: NonNullable<Libp2pOptions['transports']> = []
   const missing: string[] = []
   const services: Record<string, () => unknown> = {}
@@ -51,8 +52,9 @@ async function nativeTransports({ listen, stunServers }: PeerOptions) {
     try {
       const { webRTC, webRTCDirect } = await import('@libp2p/webrtc')
       services['webRtcLifetime'] = (await import('./webrtc-lifetime.ts')).webRtcLifetime
+      const certificate = (await import('../x509/webrtc-certificate.ts')).webRtcCertificate(key)
       // Without an explicit list, both transports contact public STUN servers.
-      transports.push(webRTCDirect({ rtcConfiguration: { iceServers: [] } }))
+      transports.push(webRTCDirect({ certificate, rtcConfiguration: { iceServers: [] } }))
       const rtcConfiguration = async () => ({ iceServers: ((await stunServers?.()) ?? []).map((urls) => ({ urls })) })
       hasWebRtc = !confined
       if (hasWebRtc) transports.push(webRTC({ rtcConfiguration }))
@@ -95,7 +97,7 @@ export async function createStack(
     nodeInfo: { userAgent: 'vivim' },
     datastore: new BoundedDatastore(),
     addresses: {
-      listen: [...listen, ...(options.ipfs ? ['/p2p-circuit'] : [])],
+      listen: [...listen.map(withUnusedWebRtcPort), ...(options.ipfs ? ['/p2p-circuit'] : [])],
       appendAnnounce: [...(options.announce ?? [])],
       announceFilter,
     },

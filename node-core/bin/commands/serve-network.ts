@@ -53,7 +53,7 @@ export async function serveRelayOnly({ terminal, signal }: Context, config: Conf
   if (terminal.json) terminal.printJson({ url, peerId, addresses })
   else {
     terminal.say('The relay is running. Ctrl-C stops it. Give its users one of these addresses:')
-    // The certificate hash in a webrtc-direct address changes at each start.
+    // Only browsers need the webrtc-direct address, and they learn it from their node.
     for (const address of addresses) if (!address.includes('/certhash/')) terminal.print(address)
     if (config.relayAllow.length === 0) terminal.say('Anyone who knows the address may use it. --relay-allow restricts that.')
   }

@@ -114,6 +114,7 @@ export const pairings = defineMethods({
         .string()
         .regex(/^[A-Za-z0-9_-]{86}$/)
         .describe('64 bytes in base64url.'),
+      instance: did.optional().describe('The node that the device expects. If given, it is signed as a sixth element.'),
       grant: z
         .string()
         .regex(/^[A-Za-z0-9_-]{1,4000}$/)

@@ -41,9 +41,10 @@ export function pairingHandlers({ pairings, instance, letIn, reached }: PairingD
       pairings.cancel(account, pairing)
       return {}
     },
-    async 'pairings.claim'({ secret, signature, grant, ...claim }) {
+    async 'pairings.claim'({ secret, signature, grant, instance: expected, ...claim }) {
+      if (expected !== undefined && expected !== instance) throw new VivimError('pairing-invalid')
       const proof = Buffer.from(signature, 'base64url')
-      const { account, ticket, expires } = pairings.claim(secret, claim, proof, parseGrant(grant))
+      const { account, ticket, expires } = pairings.claim(secret, claim, proof, parseGrant(grant), expected)
       return { ticket, account, instance, expiresAt: expires }
     },
     async 'pairings.progress'({ ticket }) {

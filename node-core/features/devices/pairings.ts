@@ -51,8 +51,8 @@ interface Entry {
 }
 
 /** The bytes a claiming device signs (purpose `pairing`), proving key possession and protecting its details from tampering. */
-export const claimBytes = (secret: string, { device, encryption, name, kind }: Claim): Uint8Array =>
-  encode([secret, device, encryption, name, kind])
+export const claimBytes = (secret: string, { device, encryption, name, kind }: Claim, instance?: Did): Uint8Array =>
+  encode([secret, device, encryption, name, kind, ...(instance ? [instance] : [])])
 
 export type Pairings = ReturnType<typeof createPairings>
 
@@ -130,8 +130,15 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
      * Errors: `event-signature` (not counted as a guess); `device-forked`, or `device-revoked` if `grant` is void (retry
      * with a new key); otherwise `pairing-invalid`.
      */
-    claim(secret: string, claim: Claim, signature: Uint8Array, grant?: Grant): { account: Did; ticket: string; expires: number } {
-      if (!verifyFor('pairing', claimBytes(secret, claim), signature, claim.device)) throw new VivimError('event-signature')
+    claim(
+      secret: string,
+      claim: Claim,
+      signature: Uint8Array,
+      grant?: Grant,
+      instance?: Did,
+    ): { account: Did; ticket: string; expires: number } {
+      if (!verifyFor('pairing', claimBytes(secret, claim, instance), signature, claim.device))
+        throw new VivimError('event-signature')
       const found = meant(secret)
       if (!found || (found.claimed && (found.claimed.secret !== secret || !same(found.claimed.claim, claim))))
         throw new VivimError('pairing-invalid')

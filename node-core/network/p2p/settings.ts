@@ -48,9 +48,8 @@ export function bootstrapPeers(settings: PeerSettings): string[] {
 function defaultListen({ roles }: PeerSettings, instance: Did): string[] {
   const port = roles.includes('relay') ? RELAY_PORT : 20_000 + 2 * (Buffer.from(publicKeyOf(instance)).readUInt16BE() % 6000)
   const sockets = [`tcp/${port}`, `udp/${port}/quic-v1`, `tcp/${port + 1}/ws`]
-  // The native webrtc-direct listener cannot reliably rebind a port or close a second socket. It gets one socket, and a
-  // fresh port wherever the peer can be restarted.
-  const webRtc = `/ip4/0.0.0.0/udp/${roles.includes('pds') ? 0 : port + 1}/webrtc-direct`
+  // The native webrtc-direct listener cannot reliably close a second socket, so it gets one.
+  const webRtc = `/ip4/0.0.0.0/udp/${port + 1}/webrtc-direct`
   return [...sockets.flatMap((socket) => [`/ip4/0.0.0.0/${socket}`, `/ip6/::/${socket}`]), webRtc]
 }
 

@@ -5,6 +5,7 @@ import capture from './capture.json' with { type: 'json' }
 import chat from './chat.json' with { type: 'json' }
 import commands from './commands.json' with { type: 'json' }
 import computer from './computer.json' with { type: 'json' }
+import connection from './connection.json' with { type: 'json' }
 import content from './content.json' with { type: 'json' }
 import devices from './devices.json' with { type: 'json' }
 import errors from './errors.json' with { type: 'json' }
@@ -31,6 +32,7 @@ export default {
   ...chat,
   ...commands,
   ...computer,
+  ...connection,
   ...content,
   ...devices,
   ...errors,

@@ -15,6 +15,7 @@ import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Actions, Entries, Entry, EntryFact, HelpText, Page, PageSection } from '../../components/parts.tsx'
 import { TimeAgo } from '../../components/time-ago.tsx'
 import { type Device, type Pairing, useChangeDevice, useDevices, usePairings } from '../../queries/devices.ts'
+import { ConnectionSettings } from '../pair/connection-settings.tsx'
 import { CannotPair } from './cannot-pair.tsx'
 import { LanAccess } from './lan-access.tsx'
 import { OtherNodesPart } from './other-nodes.tsx'
@@ -49,6 +50,7 @@ export function DevicesSection() {
           </Notice>
         )}
       </PageSection>
+      <ConnectionSettings />
       {may && <LanAccess />}
       <OtherNodesPart may={may} />
     </Page>
