@@ -137,8 +137,29 @@ it('gives strangers, blocked people and callers of a user who turned calls off t
   expect(await codeOf(ring(bo, ada))).toBe('forbidden')
 })
 
+it('accepts a call from someone the user wrote to, but not from someone who only wrote to the user', async () => {
+  const { id: chat } = await cy.call('chats.open', { who: ada.address })
+  await cy.call('chats.send', { chat, text: 'Hello' })
+  await expect.poll(async () => (await ada.call('chats.get', { chat }).catch(() => undefined))?.state).toBe('request')
+  expect([await codeOf(ring(cy, ada)), await codeOf(ring(ada, cy))]).toEqual(['forbidden', 'accepted'])
+})
+
 it('fails at once if the other node is down, and names no STUN or TURN server by default', async () => {
   await bo.stop()
   expect(await codeOf(ring(cy, bo))).toBe('peer-unreachable')
   expect(await cy.call('calls.ice-servers', {})).toEqual({ iceServers: [], iceTransportPolicy: 'all' })
+})
+
+it('neither places nor accepts calls in Tor-only mode', async () => {
+  await using node = await socialNode({ handle: 'private', settings: { torOnly: true } })
+  const { did: peer } = await node.call('accounts.create', { name: 'Other' })
+  await node.client(peer).call('profile.set', { handle: 'other' })
+  await node.call('people.follow', { who: peer })
+  expect(await node.call('calls.settings', {})).toMatchObject({ available: false })
+  expect(await codeOf(node.call('calls.ice-servers', {}))).toBe('forbidden')
+  await expect(node.call('calls.offer', { peer, sdp })).rejects.toMatchObject({ detail: expect.stringContaining('Tor') })
+  const id = newId()
+  const proof = await signFingerprints(node.delivery, peer, node.did, { id, type: 'offer', sdp })
+  const offer = { id, kind: 'audio' as const, file: null, sdp, proof }
+  expect(await codeOf(node.delivery.request(peer, node.did, offerRequest, offer))).toBe('forbidden')
 })

@@ -90,16 +90,14 @@ it('looks offline while invisible, also after a restart', async () => {
 })
 
 it('expires without heartbeats, and streams the expiry', async () => {
-  await bo.stop()
-  await bo.start()
   await ada.call('presence.set', { status: 'away' })
-  await expect.poll(() => bo.context.presence.get(`presence/${bo.did}`, ada.did)).toBeDefined()
+  await expect.poll(() => seenBy(bo)).toMatchObject({ status: 'away' })
+  const seen = Date.parse((await seenBy(bo)).lastSeen ?? '')
+  // As in a cluster, a new process finds the entry in the store. It expires 20 ms later.
   const entry = await bo.context.presence.get(`presence/${bo.did}`, ada.did)
-  // A new process finds the entry in the store, shortly before it expires.
   await bo.stop()
   await bo.start()
   if (entry) await bo.context.presence.put(`presence/${bo.did}`, ada.did, entry, 10 * PRESENCE_EXPIRY_MS)
-  const { seen } = (entry?.value ?? {}) as { seen: number }
   const token = await tokenOf(bo)
   const clock = vi.spyOn(systemClock, 'now').mockReturnValue(seen + PRESENCE_EXPIRY_MS - 20)
   using watcher = await liveOf(bo, ['presence'], { token })

@@ -33,6 +33,8 @@ interface CallsDeps {
   circles: Circles
   notifications: Notifications
   presence: PresenceService
+  /** True for a direct chat that the account started or accepted. */
+  hasChatWith(account: Did, peer: Did): Promise<boolean>
   iceServers(account: Did): Promise<IceServer[]>
   /** False while the node must not use WebRTC, which would reveal the user's IP address. */
   allowed(): boolean
@@ -56,7 +58,8 @@ export function createCalls(context: FeatureContext, deps: CallsDeps): Feature<t
   }
   async function mayRing(account: Did, from: Did): Promise<boolean> {
     if (!deps.allowed() || from === account || !(await settingsOf(account)).enabled) return false
-    return (await people.isTrusted(account, from)) || (await circles.rosters(account)).some(({ members }) => members.has(from))
+    if ((await people.isTrusted(account, from)) || (await deps.hasChatWith(account, from))) return true
+    return (await circles.rosters(account)).some(({ members }) => members.has(from))
   }
   /** With `from`, a call with someone else does not exist. */
   async function requireCall(account: Did, id: string, from?: string): Promise<Call> {

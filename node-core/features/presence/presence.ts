@@ -239,6 +239,7 @@ export function createPresence(
 
   return {
     source,
+    closeAccount: ({ did }) => void informed.delete(did),
     async stop() {
       await announcer.stop()
       for (const cancel of timers.values()) cancel()
