@@ -70,7 +70,7 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
   )
   const messages = add(createMessages(context, { delivery, people, notifications, preview: sharing.handlers['shares.preview'] }))
   const feed = add(createFeed(context, { delivery, notifications, people, sharing, library: core.content.library }))
-  const realtime = add(createRealtime(context, { delivery, people, circles, notifications, feed, host: p2p.host }))
+  const realtime = add(createRealtime(context, { delivery, people, circles, notifications, messages, feed, host: p2p.host }))
   // A suspended account has no public pages and is not federated.
   const isPublicHome = async (did: Did): Promise<boolean> => (await delivery.isHome(did)) && (await hosting.isActive(did))
   add(createFederation(context, { delivery: { ...delivery, isHome: isPublicHome }, people, circles, sharing, feed }))

@@ -21,6 +21,7 @@ export interface Start {
   readonly storage?: Setup['storage']
   readonly languages?: readonly string[]
   readonly script?: string
+  readonly browserArgs?: readonly string[]
   readonly headless?: boolean
   readonly place?: (line: readonly string[]) => string[]
 }
@@ -30,9 +31,12 @@ export async function standIn({
   storage = 'unavailable',
   languages = ['en-US'],
   script = '',
+  browserArgs = [],
   headless = !soak,
 }: Partial<Start> = {}) {
-  const setup: Setup = { program: await chromiumProgram(headless), storage, languages: [...languages], script }
+  const browser = await chromiumProgram(headless)
+  const program = { ...browser, args: [...browser.args, ...browserArgs] }
+  const setup: Setup = { program, storage, languages: [...languages], script }
   return {
     args: ['--disable-warning=ExperimentalWarning', '--import', register],
     environment: { ...compileCache, VIVIM_STAND_IN: JSON.stringify(setup) },

@@ -17,6 +17,8 @@ export interface LaunchOptions {
   readonly languages?: readonly string[]
   /** Runs first in every page, for what is measured there. */
   readonly script?: string
+  /** Stand-in only. More flags for its Chromium. */
+  readonly browserArgs?: readonly string[]
   /** Stand-in only. True by default except in soak runs: Chromium's own window frame costs more than the app. */
   readonly headless?: boolean
   /** Changes the command line that starts the app, to have it on another machine of a test's network. The stand-in's alone. */

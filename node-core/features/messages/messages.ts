@@ -3,6 +3,7 @@ import type { chats } from '../../contract/api/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 import { createHomeTask } from '../home-task.ts'
+import { activityRecords } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { messagesExport } from './export.ts'
 import { createFiles } from './files.ts'
@@ -16,11 +17,15 @@ import { createAdvance } from './outgoing.ts'
 import { createSessions } from './sessions.ts'
 import { createTurns } from './turn.ts'
 import { createViews } from './views.ts'
+import { directId } from './wire.ts'
 
 export function createMessages(
   context: FeatureContext,
   others: Omit<MessagesDeps, keyof FeatureContext>,
-): Feature<typeof chats> & { exporter: ReturnType<typeof messagesExport> } {
+): Feature<typeof chats> & {
+  exporter: ReturnType<typeof messagesExport>
+  hasChatWith(account: Did, peer: Did): Promise<boolean>
+} {
   const deps = { ...context, ...others }
   const stopping = new AbortController()
   const history = createHistory(deps)
@@ -48,6 +53,8 @@ export function createMessages(
   return {
     handlers: chatHandlers(deps, { history, views, files, live, takeTurn, advance, discard: maintenance.discard }),
     exporter: messagesExport(deps, views),
+    hasChatWith: async (account, peer) =>
+      (await deps.records(account).get(activityRecords, directId(account, peer))) !== undefined,
     async openAccount(account) {
       for (const task of tasks) await task.openAccount?.(account)
     },
