@@ -86,9 +86,13 @@ export function createConnection(plain: Fetch, store: StoredValue<PairedDevice>)
   }
 
   async function withFallback(device: PairedDevice, input: RequestInfo | URL, init: RequestInit | undefined): Promise<Response> {
+    if (link && !link.isOpen()) {
+      link = undefined
+      choice = undefined
+    }
     choice ??= choose(device)
     const used = choice
-    const peer = await used
+    const peer = await abortable(used, init?.signal)
     const route = peer ? 'peer' : 'https'
     if (route !== state.route) update({ route })
     if (peer) returnToHttpsIfUp()
@@ -141,6 +145,15 @@ export function createConnection(plain: Fetch, store: StoredValue<PairedDevice>)
     },
   }
 }
+
+/** Requests share a dial, so `signal` ends only one caller's wait. The offline cache relies on that timeout. */
+const abortable = <T>(work: Promise<T>, signal: AbortSignal | null | undefined): Promise<T> =>
+  new Promise((resolve, reject) => {
+    signal?.throwIfAborted()
+    const stop = () => reject(signal?.reason)
+    signal?.addEventListener('abort', stop)
+    void work.then(resolve, reject).finally(() => signal?.removeEventListener('abort', stop))
+  })
 
 /** The node's own errors are problem documents. A tunnel without its node answers with a page of its own. */
 const isProxyError = ({ status, headers }: Response): boolean =>

@@ -131,7 +131,7 @@ it.for(['directly', 'through a relay'])(
     const proxy = stack.use(await recordingProxy(first.node.origin))
     const browser = stack.adopt(await launchChromiumAt(machine.folder, withLoopbackWebRtc), (one) => one.close())
     const context = await phoneContext(browser)
-    await makeDevice(context, proxy.origin, first.http)
+    const device = await makeDevice(context, proxy.origin, first.http)
     const page = await openHeld(context, proxy.origin, 2)
     const scripts: string[] = []
     page.on('request', (request) => void scripts.push(request.url()))
@@ -142,7 +142,7 @@ it.for(['directly', 'through a relay'])(
 
     proxy.fail()
     await first.node.stop()
-    const { http } = await serve()
+    const { http, node } = await serve()
     await page.goto(`${proxy.origin}/settings/devices`)
     await connection(page).getByText('Peer-to-peer', { exact: true }).waitFor()
     expect(loadedLibp2p()).toBe(true)
@@ -150,5 +150,18 @@ it.for(['directly', 'through a relay'])(
     await noteOnFirst(page, 'Sent without HTTPS')
     await expect.poll(() => notesOn(http, ids.moon)).toEqual(['Sent without HTTPS'])
     await importOnPhone(page, proxy.origin, machine, 'Uploaded over WebRTC')
+
+    await page.goto(`${proxy.origin}/settings/devices`)
+    // Each new name costs a request. There are more of them than the node allows open streams, so a leak would show.
+    let renames = 0
+    async function renameAndWait() {
+      const name = `Phone ${++renames}`
+      await http.json('devices.rename', { device, name })
+      await page.getByText(name, { exact: true }).first().waitFor()
+    }
+    await connection(page).getByText('Peer-to-peer', { exact: true }).waitFor()
+    while (renames < 35) await renameAndWait()
+    proxy.target = node.origin
+    await expect.poll(() => renameAndWait().then(() => connection(page).getByText('HTTPS', { exact: true }).count())).toBe(1)
   },
 )
