@@ -61,25 +61,25 @@ export function createConnection(plain: Fetch, store: StoredValue<PairedDevice>)
   }
 
   let link: (PeerLink & { instance: Did }) | undefined
-  let nextDial = 0
+  let dialDue = AbortSignal.abort()
   /** Resolves to the link to use, or to undefined for HTTPS. Reset to choose again. */
   let choice: Promise<PeerLink | undefined> | undefined
   async function choose({ instance, peerAddresses = [] }: PairedDevice): Promise<PeerLink | undefined> {
     if (!navigator.onLine || (await isHttpsUp(plain))) return undefined
     if (link?.instance === instance && link.isOpen()) return link
-    if (performance.now() < nextDial) return undefined
+    if (!dialDue.aborted) return undefined
     try {
       link = { ...(await (await import('./libp2p-link.ts')).dialNode(instance, peerAddresses)), instance }
       return link
     } catch {
-      nextDial = performance.now() + RETRY_MS
+      dialDue = AbortSignal.timeout(RETRY_MS)
       return undefined
     }
   }
-  let nextProbe = 0
+  let probeDue = AbortSignal.abort()
   function returnToHttpsIfUp(): void {
-    if (performance.now() < nextProbe) return
-    nextProbe = performance.now() + RETRY_MS
+    if (!probeDue.aborted) return
+    probeDue = AbortSignal.timeout(RETRY_MS)
     void isHttpsUp(plain).then((up) => {
       if (up) choice = undefined
     })

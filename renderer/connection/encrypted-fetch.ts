@@ -40,11 +40,11 @@ async function verified({ key, signature }: SignedRequestKey, instance: Did): Pr
 
 /** `instance` is the node that this device paired with. */
 export function createEncryptedFetch(fetch: Fetch, instance: Did): Fetch {
-  let cached: { key: Uint8Array<ArrayBuffer>; until: number } | undefined
+  let cached: { key: Uint8Array<ArrayBuffer>; expiry: AbortSignal } | undefined
   async function requestKey(signal: AbortSignal) {
-    if (cached && Date.now() < cached.until) return cached.key
+    if (cached && !cached.expiry.aborted) return cached.key
     const key = await verified(await fetchRequestKey(fetch, signal), instance)
-    cached = { key, until: Date.now() + KEY_CACHE_MS }
+    cached = { key, expiry: AbortSignal.timeout(KEY_CACHE_MS) }
     return key
   }
   const send = framedFetch(async (request, signal) => {
