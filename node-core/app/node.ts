@@ -172,7 +172,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       ...(tls ? { tls } : {}),
       ...(cluster && { router: cluster.router }),
       recordOf: devices.recordOf,
-      signRequestKey: (key) => signFor('request-key', key, context.instance.privateKey),
+      // Request keys live in one process's memory, so a cluster cannot offer them.
+      ...(!cluster && { signRequestKey: (key) => signFor('request-key', key, context.instance.privateKey) }),
       rootOf: standing.rootOf,
       publicUrl: features.delivery.publicUrl,
       describeInstance: features.delivery.describeInstance,

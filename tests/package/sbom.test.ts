@@ -5,7 +5,7 @@ import { expect, it } from 'vitest'
 import { natives, targets } from '../../resources/package/product.mjs'
 import { billOfMaterials } from '../../resources/package/sbom.mjs'
 
-const lock: { packages: Record<string, { version: string; dev?: boolean }> } = JSON.parse(
+const lock: { packages: Record<string, { version: string; dev?: boolean; devOptional?: boolean }> } = JSON.parse(
   readFileSync(join(import.meta.dirname, '../../package-lock.json'), 'utf8'),
 )
 const bill = billOfMaterials({ electron: true })
@@ -14,7 +14,7 @@ const purls = bill.components.map(({ purl }) => purl).sort()
 it('is complete by the lockfile, as npm wrote it', () => {
   // npm marks what is there for development alone. The pinned Node runs the repository's scripts; no package brings it.
   const entries = Object.entries(lock.packages).filter(
-    ([path, { dev }]) => path !== '' && !dev && !/\/node-(bin-)?(linux|darwin|win)-/.test(path),
+    ([path, { dev, devOptional }]) => path !== '' && !dev && !devOptional && !/\/node-(bin-)?(linux|darwin|win)-/.test(path),
   )
   const expected = entries.map(
     ([path, { version }]) => `pkg:npm/${path.replace(/^.*node_modules\//, '').replace('@', '%40')}@${version}`,
