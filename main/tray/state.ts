@@ -29,6 +29,9 @@ export type TrayLine =
   | 'unreached'
   | 'importing'
   | 'syncing'
+  | 'tunnel-down'
+  | 'tunnel'
+  | 'peers'
   | 'network'
   | 'local'
 
@@ -52,8 +55,9 @@ function lineOf(node: NodeState, locked: boolean, paused: boolean, view: NodeVie
   if (view.importing) return 'importing'
   if (paused) return 'paused'
   if (view.nodes.some(({ trouble }) => trouble)) return 'unreached'
+  if (view.connection === 'tunnel-down') return view.connection
   if (view.nodes.some(({ behind }) => behind)) return 'syncing'
-  return view.network ? 'network' : 'local'
+  return view.connection ?? (view.network ? 'network' : 'local')
 }
 
 const pictures: Readonly<Partial<Record<TrayLine, TrayIcon>>> = {
@@ -61,6 +65,7 @@ const pictures: Readonly<Partial<Record<TrayLine, TrayIcon>>> = {
   'given-up': 'trouble',
   'trouble': 'trouble',
   'unreached': 'trouble',
+  'tunnel-down': 'trouble',
   'locked': 'locked',
   'paused': 'paused',
   'importing': 'syncing',

@@ -17,6 +17,9 @@ describe('the tray at a glance', () => {
   it.each([
     [{}, 'local', 'on'],
     [{ view: { ...calm, network: true } }, 'network', 'on'],
+    [{ view: { ...calm, connection: 'peers' } }, 'peers', 'on'],
+    [{ view: { ...calm, network: true, connection: 'tunnel' } }, 'tunnel', 'on'],
+    [{ view: { ...calm, network: true, connection: 'tunnel-down' } }, 'tunnel-down', 'trouble'],
     [{ view: { ...calm, importing: true } }, 'importing', 'syncing'],
     [{ view: { ...calm, nodes: [{ behind: true, trouble: false }] } }, 'syncing', 'syncing'],
     [{ view: { ...calm, nodes: [{ behind: false, trouble: true }] } }, 'unreached', 'trouble'],
@@ -121,6 +124,8 @@ describe('what is known of the node', () => {
         })
         return new Response(body)
       }
+      if (path.endsWith('/tunnel')) return Response.json({ state: 'connecting' })
+      if (path.endsWith('/network')) return Response.json({ state: 'running' })
       return Response.json(path.endsWith('/status') ? status : { items: [{ id, title: 'Lisbon', more: 1 }] })
     }
     const watch = createWatch({
@@ -168,6 +173,7 @@ describe('what is known of the node', () => {
       .poll(() => watch.view)
       .toEqual({
         ...{ network: false, importing: true, trouble: false, nodes: [{ behind: true, trouble: false }] },
+        connection: 'tunnel-down',
         recent: [{ id, title: 'Lisbon' }],
       })
     await expect.poll(() => next().map(({ milliseconds }) => milliseconds)).toEqual([30_000])

@@ -7,6 +7,8 @@ import type { NodeAddress } from '../node/node-state.ts'
 export interface NodeView {
   /** Whether other machines can reach the node. */
   readonly network: boolean
+  /** The state of the tunnel or, without one, of the peer. Absent if both are off. */
+  readonly connection?: 'tunnel' | 'tunnel-down' | 'peers'
   readonly importing: boolean
   /** Whether a problem needs the user's attention. */
   readonly trouble: boolean
@@ -42,6 +44,7 @@ const statusShape = z.object({
   ),
   warnings: z.array(z.object({ code: z.string() })),
 })
+const stateShape = z.object({ state: z.string() })
 const recentShape = z.object({
   items: z.array(z.object({ id: z.string().regex(entityPattern), title: z.string().nullable() })),
 })
@@ -79,7 +82,9 @@ export function createWatch({ node, send, later, titles, onChange }: WatchDeps):
       const status = statusShape.parse(await json(send, address, '/api/v1/status', signal))
       const path = `/api/v1/conversations?limit=${maxRecent}`
       const { items } = titles() ? recentShape.parse(await json(send, address, path, signal)) : { items: [] }
-      if (!signal.aborted) become(viewOf(status, items))
+      const stateAt = async (at: string) => stateShape.parse(await json(send, address, at, signal)).state
+      const connection = connectionOf(await stateAt('/api/v1/tunnel'), await stateAt('/api/v1/network'))
+      if (!signal.aborted) become({ ...viewOf(status, items), ...(connection && { connection }) })
     } catch {
       // The node is stopped or busy. Keep the last status.
     } finally {
@@ -142,6 +147,11 @@ async function json(send: typeof fetch, { origin, token }: NodeAddress, path: st
   const answer = await send(origin + path, { headers: { authorization: `Bearer ${token}` }, signal })
   if (!answer.ok) throw new Error(`status ${answer.status}`)
   return await answer.json()
+}
+
+function connectionOf(tunnel: string, peer: string): NodeView['connection'] {
+  if (tunnel !== 'off') return tunnel === 'up' ? 'tunnel' : 'tunnel-down'
+  return peer === 'running' ? 'peers' : undefined
 }
 
 const viewOf = (

@@ -12,25 +12,35 @@ import { openMail, sealMail } from './mail-cipher.ts'
 import { collect, deposit, lookUp, MAX_LISTED_CARDS, notify, register } from './protocol.ts'
 
 const CHECK_MS = 60_000
+const MAX_PAUSE_MS = 6 * 3_600_000
 
-export function createRelayClient({ instance }: FeatureContext, host: PeerHost, delivery: Delivery): { status(): RelayStatus[] } {
+export function createRelayClient(
+  { instance, clock }: FeatureContext,
+  host: PeerHost,
+  delivery: Delivery,
+): { status(): RelayStatus[] } {
   const cards = new Map<Did, Uint8Array>()
   const links = new Map<string, { status: RelayStatus; check(): void }>()
+  /** Anyone can fill a mailbox with messages that are refused. They are skipped for a growing time, to save bandwidth. */
+  const refusals = new Map<string, { after: number; pause: number; until: number }>()
 
-  /** Returns whether the relay may delete the message: it was handled, or it never can be. */
-  async function receive(message: Uint8Array): Promise<boolean> {
+  /** `done`: handled, or it never can be. `refused`: may be accepted later, for example once a clock is right. */
+  async function receive(message: Uint8Array): Promise<'done' | 'refused' | 'failed'> {
     try {
       await delivery.receive(await openMail(message, instance.privateKey))
-      return true
+      return 'done'
     } catch (error) {
-      return isVivimError(error) && error.status < 500 && !error.retryable && !isVivimError(error, 'network-off', 'cancelled')
+      if (!isVivimError(error) || error.status >= 500 || isVivimError(error, 'too-many-requests', 'cancelled')) return 'failed'
+      return error.retryable ? 'refused' : 'done'
     }
   }
 
   /** Error: `unavailable` if messages were left for another attempt. */
   async function emptyMailbox(peer: Peer, relay: PeerTarget): Promise<void> {
-    let after = 0
-    let left = 0
+    const paused = refusals.get(relay.id)
+    const isPaused = paused !== undefined && clock.monotonic() < paused.until
+    let after = isPaused ? paused.after : 0
+    const outcomes = new Set<string>()
     const done: number[] = []
     for (;;) {
       const batch = await callRpc(peer, relay, collect, { after, done: done.splice(0) })
@@ -38,11 +48,17 @@ export function createRelayClient({ instance }: FeatureContext, host: PeerHost, 
       for (const { id, message } of batch) {
         if (id <= after) throw new VivimError('bad-request', 'The relay repeated a message.')
         after = id
-        if (await receive(message)) done.push(id)
-        else left++
+        const outcome = await receive(message)
+        outcomes.add(outcome)
+        if (outcome === 'done') done.push(id)
       }
     }
-    if (left > 0) throw new VivimError('unavailable')
+    if (outcomes.has('failed')) throw new VivimError('unavailable')
+    if (isPaused) paused.after = after
+    else if (outcomes.has('refused')) {
+      const pause = Math.min(paused ? 2 * paused.pause : CHECK_MS / 2, MAX_PAUSE_MS)
+      refusals.set(relay.id, { after, pause, until: clock.monotonic() + pause })
+    } else refusals.delete(relay.id)
   }
 
   async function checkRelay(peer: Peer, status: RelayStatus): Promise<void> {

@@ -6,7 +6,6 @@ import { people } from '../../../node-core/contract/api/people.ts'
 import { errorOf } from '../../../node-core/contract/errors.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
 import { useText } from '../../app/language.tsx'
-import { CopyButton } from '../../components/copy-button.tsx'
 import { errorText, Notice } from '../../components/notice.tsx'
 import { PageSection } from '../../components/parts.tsx'
 import { ActionButton, Checkbox, Field, Fold, Form, Pending, TextArea } from '../../components/social/controls.tsx'
@@ -14,8 +13,8 @@ import { PersonRow } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
 import { useRead } from '../../queries/social.ts'
-import { QrCode } from '../settings/qr-code.tsx'
 import { NetworkMode } from './network-mode.tsx'
+import { PublicAddress, TorOnly, TunnelSection, useTunnel } from './tunnel.tsx'
 
 const polled = { refetchInterval: 5000 }
 
@@ -23,9 +22,10 @@ export default function NetworkScreen() {
   const text = useText()
   const { data: status, error } = useRead(network['network.status'], {}, polled)
   const peers = useRead(network['network.peers'], {}, polled).data?.items ?? []
+  const tunnel = useTunnel()
   return (
     <SocialPage title={text('social.nav.network')}>
-      <NetworkMode />
+      {!status?.torOnly && <NetworkMode />}
       {status?.diagnosis
         .filter(({ code }) => code !== 'off')
         .map(({ code, severity, text: finding, remedy }) => (
@@ -35,7 +35,8 @@ export default function NetworkScreen() {
             </p>
           </Notice>
         ))}
-      <Deliveries />
+      {status && tunnel && <TunnelSection status={tunnel} peer={status} />}
+      <Deliveries tunnelUrl={tunnel?.url} />
       <PageSection title={text('social.network.peers')}>
         {peers.length === 0 && <p className={css.soft}>{text('social.people.none')}</p>}
         {peers.map(({ id, path, contacts, transport, isRelay }) => (
@@ -60,20 +61,16 @@ function Contact({ id }: { id: string }) {
   return data && <PersonRow person={data} />
 }
 
-function Deliveries() {
+function Deliveries({ tunnelUrl }: { tunnelUrl: string | null | undefined }) {
   const text = useText()
   const { data } = useRead(delivery['delivery.status'], {}, polled)
   if (!data) return null
   const { publicUrl, home, pending, failed, items } = data
   return (
     <>
-      {publicUrl && (
+      {publicUrl && publicUrl !== tunnelUrl && (
         <PageSection title={text('social.network.address')}>
-          <div className={css.row}>
-            <code dir="ltr">{publicUrl}</code>
-            <CopyButton content={publicUrl} />
-          </div>
-          {publicUrl.startsWith('https:') && <QrCode content={publicUrl} label={publicUrl} />}
+          <PublicAddress url={publicUrl} />
         </PageSection>
       )}
       {home.device && (
@@ -128,6 +125,9 @@ function Advanced({ status }: { status: NetworkStatus }) {
           <Checkbox label={text('social.network.listed')} name="listed" defaultChecked={status.listed} />
           <Checkbox label={text('social.network.ipfs')} name="ipfs" defaultChecked={status.ipfs} />
         </Form>
+      </Fold>
+      <Fold title={text('tunnel.provider.tor')}>
+        <TorOnly status={status} />
       </Fold>
       <Fold title={text('social.network.doctor')}>
         <Form

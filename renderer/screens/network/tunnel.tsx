@@ -1,0 +1,179 @@
+import { useState } from 'react'
+import { Link } from 'wouter'
+import { type NetworkStatus, network } from '../../../node-core/contract/api/network.ts'
+import { type TunnelStatus, tunnel } from '../../../node-core/contract/api/tunnel.ts'
+import { type TunnelChoice, traitsOf, tunnelProviders } from '../../../node-core/contract/tunnel.ts'
+import { useText } from '../../app/language.tsx'
+import { CopyButton } from '../../components/copy-button.tsx'
+import { Notice } from '../../components/notice.tsx'
+import { PageSection } from '../../components/parts.tsx'
+import { ActionButton, Checkbox, Field, Form, Select } from '../../components/social/controls.tsx'
+import css from '../../components/social/social.module.css'
+import { useRead } from '../../queries/social.ts'
+import { QrCode } from '../settings/qr-code.tsx'
+
+type Traits = ReturnType<typeof traitsOf>
+
+export const useTunnel = () => useRead(tunnel['tunnel.status'], {}, { refetchInterval: 2000 }).data
+
+/** Turns the public address on and off. */
+export function TunnelSection({ status, peer }: { status: TunnelStatus; peer: NetworkStatus }) {
+  const text = useText()
+  return (
+    <PageSection title={text('tunnel.title')}>
+      {status.traits ? <Running status={status} traits={status.traits} /> : <Setup last={status.choice} peer={peer} />}
+    </PageSection>
+  )
+}
+
+function Caveats({ traits }: { traits: Traits }) {
+  const text = useText()
+  return (
+    <>
+      <Notice kind={traits.readers === 'nobody' ? 'note' : 'warning'}>
+        <p>{text(`tunnel.readers.${traits.readers}`)}</p>
+        {traits.temporary && <p>{text('tunnel.temporary')}</p>}
+      </Notice>
+      {!traits.tested && <p className={css.soft}>{text('tunnel.untested')}</p>}
+    </>
+  )
+}
+
+function Setup({ last, peer }: { last: TunnelChoice | null; peer: NetworkStatus }) {
+  const text = useText()
+  const offered = peer.torOnly ? (['tor'] as const) : tunnelProviders
+  const [draft, setDraft] = useState<TunnelChoice>(last ?? { provider: 'relay' })
+  const choice = offered.some((one) => one === draft.provider) ? draft : { provider: offered[0] }
+  const { provider, target, url, tls, remotePort, federate } = choice
+  const change = (changes: Partial<TunnelChoice>): void => setDraft({ ...choice, ...changes })
+  const traits = traitsOf(choice)
+  const needsRelay = provider === 'relay' && peer.relays.length === 0
+  const needsMode = provider === 'relay' && (peer.mode === 'off' || peer.mode === 'lan')
+  const needsUrl = provider === 'ssh' || target !== undefined
+  const shares = federate ?? !traits.temporary
+  return (
+    <Form
+      keep
+      submit={text('tunnel.on')}
+      action={async (call, field) => {
+        const relays = needsRelay ? [field('relay')] : undefined
+        if (needsRelay || needsMode) await call(network['network.configure'], { mode: 'internet', relays })
+        await call(tunnel['tunnel.up'], { ...choice, url: needsUrl ? url : undefined })
+      }}
+    >
+      <p className={css.soft}>{text('tunnel.lead')}</p>
+      <Select
+        label={text('tunnel.provider')}
+        value={provider}
+        onChange={(event) => setDraft({ provider: offered[event.target.selectedIndex] ?? provider })}
+        options={offered.map((one) => [one, text(`tunnel.provider.${one}`)])}
+      />
+      {needsRelay && <Field label={text('tunnel.relay')} name="relay" dir="ltr" placeholder="/dns/…/p2p/…" required />}
+      {needsMode && <p className={css.soft}>{text('tunnel.relay.mode')}</p>}
+      {(provider === 'ssh' || provider === 'cloudflared') && (
+        <Field
+          label={text(`tunnel.target.${provider}`)}
+          dir="ltr"
+          value={target ?? ''}
+          required={provider === 'ssh'}
+          onChange={(event) => change({ target: event.target.value.trim() || undefined })}
+        />
+      )}
+      {needsUrl && (
+        <Field
+          label={text('tunnel.url')}
+          type="url"
+          dir="ltr"
+          placeholder="https://vivim.example.org"
+          value={url ?? ''}
+          required
+          onChange={(event) => change({ url: event.target.value })}
+        />
+      )}
+      {provider === 'ssh' && (
+        <>
+          <Field
+            label={text('tunnel.port')}
+            type="number"
+            min={1}
+            max={65_535}
+            placeholder={tls === 'node' ? '443' : '8080'}
+            value={remotePort ?? ''}
+            onChange={(event) => change({ remotePort: event.target.valueAsNumber || undefined })}
+          />
+          <Checkbox
+            label={text('tunnel.tls')}
+            checked={tls === 'node'}
+            onChange={(event) => change({ tls: event.target.checked ? 'node' : 'server' })}
+          />
+        </>
+      )}
+      <Caveats traits={traits} />
+      <Checkbox label={text('tunnel.federate')} checked={shares} onChange={() => change({ federate: !shares })} />
+      {traits.certified && <p className={css.soft}>{text('tunnel.terms')}</p>}
+    </Form>
+  )
+}
+
+function Running({
+  status: { state, url, reachability, problem, federating },
+  traits,
+}: {
+  status: TunnelStatus
+  traits: Traits
+}) {
+  const text = useText()
+  const isUp = state === 'up'
+  return (
+    <div className={css.stack}>
+      <p role="status">{text(isUp ? `tunnel.up.${reachability}` : 'tunnel.connecting')}</p>
+      {problem && (
+        <Notice kind="warning">
+          <p>{text(`tunnel.problem.${problem.code}`)}</p>
+          <p lang="en" dir="ltr">
+            {problem.text}
+          </p>
+        </Notice>
+      )}
+      {url && <PublicAddress url={url} />}
+      <Caveats traits={traits} />
+      {url && !federating && <p className={css.soft}>{text('tunnel.private')}</p>}
+      <div className={css.row}>
+        <ActionButton label={text('tunnel.off')} action={(call) => call(tunnel['tunnel.down'], {})} />
+        {isUp && <ActionButton label={text('tunnel.check')} action={(call) => call(tunnel['tunnel.check'], {})} />}
+        {isUp && <Link href="/settings/devices">{text('tunnel.pair')}</Link>}
+      </div>
+    </div>
+  )
+}
+
+export function PublicAddress({ url }: { url: string }) {
+  return (
+    <>
+      <div className={css.row}>
+        <code dir="ltr">{url}</code>
+        <CopyButton content={url} />
+      </div>
+      {url.startsWith('https:') && <QrCode content={url} label={url} />}
+    </>
+  )
+}
+
+export function TorOnly({ status: { torOnly, torOnlyAtNextStart } }: { status: NetworkStatus }) {
+  const text = useText()
+  return (
+    <Form
+      keep
+      submit={text('social.save')}
+      action={(call, _field, data) => call(network['network.configure'], { torOnly: data.has('torOnly') })}
+    >
+      <Checkbox label={text('tunnel.tor-only')} name="torOnly" defaultChecked={torOnlyAtNextStart} />
+      <p className={css.soft}>{text('tunnel.tor-only.more')}</p>
+      {torOnly !== torOnlyAtNextStart && (
+        <Notice kind="warning">
+          <p>{text('tunnel.tor-only.restart')}</p>
+        </Notice>
+      )}
+    </Form>
+  )
+}

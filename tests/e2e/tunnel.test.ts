@@ -1,0 +1,57 @@
+/** The tunnel on the Network screen. A script stands in for cloudflared. */
+import { mkdir, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { axeFindings } from '../kit/axe.ts'
+import { launchChromium } from '../kit/chromium.ts'
+import { newMachine } from '../kit/product.ts'
+import { requires } from '../kit/requires.ts'
+import { press } from '../kit/social-browser.ts'
+
+// The reachability check refuses to contact a loopback address, so this test sends nothing.
+const ADDRESS = 'https://127.0.0.1:1'
+
+it('warns before the tunnel is turned on, then shows its address', async (test) => {
+  await requires(test, 'chromium')
+  await requires(test, 'posix')
+  await using machine = await newMachine()
+  const bin = join(machine.folder, 'bin')
+  await mkdir(bin)
+  await writeFile(join(bin, 'cloudflared'), '#!/bin/sh\necho INF Registered tunnel connection\nexec sleep 600\n', { mode: 0o755 })
+  machine.environment['PATH'] = `${bin}:${machine.environment['PATH']}`
+  const node = await machine.serve()
+  await using browser = await launchChromium()
+  const page = await (await browser.newContext({ locale: 'en' })).newPage()
+  await page.goto(node.link)
+  await page.getByRole('link', { name: 'Network', exact: true }).click()
+
+  await page.getByLabel('Relay address, from its operator').fill('relay.example.org')
+  await page.screenshot({ path: '/tmp/tunnel-x/1.png' }) // SHOT
+  await press(page, 'Turn on tunnel')
+  await page.getByRole('alert').getByText('must be a multiaddr').waitFor()
+
+  await page.getByLabel('Connect through').selectOption('cloudflared')
+  await page.getByText('This address changes whenever the tunnel restarts.').waitFor()
+  const federate = page.getByLabel('Use this address for my profile and links')
+  expect(await federate.isChecked()).toBe(false)
+  await page.getByLabel('Tunnel name').fill('home')
+  await page.getByLabel('Public address').fill(ADDRESS)
+  expect(await federate.isChecked()).toBe(true)
+  expect(await axeFindings(page)).toEqual([])
+  await press(page, 'Turn on tunnel')
+
+  await page.getByText('The tunnel is on.').waitFor()
+  await page.getByText('Cloudflare can read and change the traffic.').waitFor()
+  await page.getByRole('img', { name: ADDRESS }).waitFor()
+  expect(await axeFindings(page)).toEqual([])
+  await page.screenshot({ path: '/tmp/tunnel-x/2.png' }) // SHOT
+  await press(page, 'Turn off tunnel')
+  expect(await page.getByLabel('Tunnel name').inputValue()).toBe('home')
+
+  await page.locator('summary', { hasText: /^Tor$/ }).click()
+  await page.getByLabel('Use only Tor').check()
+  await press(page, 'Save')
+  await page.getByText('Restart VIVIM to apply this.').waitFor()
+  expect((await machine.done(['config', 'get', 'torOnly'])).stdout.trim()).toBe('true')
+  { const p = await (await browser.newContext({ locale: 'ar', colorScheme: 'dark', viewport: { width: 390, height: 1700 } })).newPage(); await p.goto((await machine.done(['link'])).stdout.trim()); await p.getByRole('navigation').first().waitFor(); await p.goto(`${node.origin}/network`); await p.locator('select').selectOption('ssh'); await p.screenshot({ path: '/tmp/tunnel-x/3.png' }) } // SHOT
+})

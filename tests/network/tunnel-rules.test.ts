@@ -1,0 +1,175 @@
+/** Tunnel rules on loopback. Scripts stand in for cloudflared and tailscale, and print what those programs document. */
+import { createHash, randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { type IncomingMessage, request } from 'node:http'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import { tmpdir } from 'node:os'
+import { delimiter, join } from 'node:path'
+import { Duplex } from 'node:stream'
+import { setTimeout as delay } from 'node:timers/promises'
+import { connect as connectTls } from 'node:tls'
+import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest'
+import WebSocket from 'ws'
+import { runProgram } from '../../node-core/adapters/tunnel/program.ts'
+import { splice } from '../../node-core/adapters/tunnel/splice.ts'
+import { callRpc, readFrame } from '../../node-core/network/p2p/index.ts'
+import { claimIngress, INGRESS_PROTOCOL, ingressHeader } from '../../node-core/network/relay/index.ts'
+import { barePeer } from '../kit/bare-peer.ts'
+import { loopbackRelay, peerNode } from '../kit/peer-nodes.ts'
+import { eventually } from '../kit/peers.ts'
+import { requires } from '../kit/requires.ts'
+import { type SocialNode, socialNode } from '../kit/social.ts'
+
+vi.setConfig({ testTimeout: 120_000 })
+const TEMPORARY = 'https://four-random-test-words.trycloudflare.com'
+const outputs = {
+  cloudflared: `ERR retrying https://api.trycloudflare.com/tunnel\nINF |  ${TEMPORARY}  |\nINF Registered tunnel connection connIndex=0`,
+  tailscale: 'Available on the internet:\n\nhttps://laptop.tail0000.ts.net/\n|-- proxy http://127.0.0.1:1',
+}
+let bin: string
+beforeAll(async () => {
+  bin = await mkdtemp(join(tmpdir(), 'vivim-bin-'))
+  for (const [name, output] of Object.entries(outputs))
+    await writeFile(join(bin, name), `#!/bin/sh\necho "$@" > ${bin}/args\necho '${output}'\nexec sleep 600\n`, { mode: 0o755 })
+  process.env['PATH'] = bin + delimiter + process.env['PATH']
+})
+afterAll(() => rm(bin, { recursive: true }))
+beforeEach((test) => requires(test, 'posix'))
+
+const status = (node: SocialNode) => node.call('tunnel.status', {})
+const programArgs = async (): Promise<string> => (await readFile(join(bin, 'args'), 'utf8')).trim()
+const tunnelPort = async (): Promise<number> => Number(/127\.0\.0\.1:(\d+)/.exec(await programArgs())?.[1])
+
+async function statusOf(port: number, path: string, headers: Record<string, string>): Promise<number | undefined> {
+  const [response] = await once(request({ host: '127.0.0.1', port, path, headers, agent: false }).end(), 'response')
+  return (response as IncomingMessage).resume().statusCode
+}
+
+it('gives tunnelled requests no loopback privileges, whatever their headers', async () => {
+  await using node = await socialNode({ settings: { trustedProxies: ['127.0.0.1'], rateLimit: 3 } })
+  await node.call('tunnel.up', { provider: 'cloudflared' })
+  await eventually(() => status(node)).toMatchObject({ state: 'up' })
+  const [own, port, { host }] = [Number(new URL(node.url).port), await tunnelPort(), new URL(TEMPORARY)]
+
+  expect(await statusOf(own, '/metrics', { host: node.host })).toBe(200)
+  for (const headers of [
+    { host },
+    { host: node.host },
+    { host: `127.0.0.1:${port}` },
+    { host, 'x-forwarded-host': node.host, 'x-forwarded-for': '127.0.0.1' },
+  ])
+    expect(await statusOf(port, '/metrics', headers), JSON.stringify(headers)).toBe(403)
+  expect(await statusOf(port, '/api/v1/status', { host })).toBe(401)
+  expect(await statusOf(port, '/healthz', { host, origin: `http://${host}` })).toBe(403)
+  const socket = new WebSocket(`ws://127.0.0.1:${port}/ws`, { headers: { host: node.host } })
+  await expect(once(socket, 'open')).rejects.toThrow(/hang up/)
+
+  // Loopback is exempt from rate limits. Each visitor has an allowance, by the address that the proxy added last.
+  const visit = (from: string) => statusOf(port, '/.well-known/did.json', { host, 'x-forwarded-for': from })
+  for (const claimed of [1, 2, 3]) expect(await visit(`11.0.0.${claimed}, 11.1.1.1`)).toBe(200)
+  expect([await visit('11.0.0.4, 11.1.1.1'), await visit('11.2.2.2')]).toEqual([429, 200])
+
+  await node.call('tunnel.down', {})
+  await expect(visit('11.2.2.2')).rejects.toThrow(/ECONNREFUSED/)
+})
+
+it('federates from a temporary address only when asked, and from a lasting one even while it is stopped', async () => {
+  await using node = await socialNode({ handle: 'alice', settings: { allowLoopbackPeers: false } })
+  const publicUrl = async () => (await node.call('delivery.status', {})).publicUrl
+  await node.call('tunnel.up', { provider: 'cloudflared' })
+  await eventually(() => status(node)).toMatchObject({ url: TEMPORARY, traits: { temporary: true, readers: 'cloudflare' } })
+  expect(await publicUrl()).toBeNull()
+  expect(await node.call('pairings.list', {})).toMatchObject({ addresses: [TEMPORARY] })
+  expect(await node.call('status.get', {})).toMatchObject({ reach: 'network' })
+  await node.call('tunnel.up', { provider: 'cloudflared', federate: true })
+  await eventually(publicUrl).toBe(TEMPORARY)
+
+  await node.call('tunnel.up', { provider: 'cloudflared', target: 'home', url: 'https://vivim.example.org/' })
+  await eventually(publicUrl).toBe('https://vivim.example.org')
+  expect(await programArgs()).toMatch(/^tunnel --no-autoupdate run --url http:\/\/127\.0\.0\.1:\d+ home$/)
+
+  await node.call('tunnel.up', { provider: 'tailscale' })
+  await eventually(publicUrl).toBe('https://laptop.tail0000.ts.net')
+  await node.stop()
+  await node.start()
+  expect(node.delivery.publicUrl()).toBe('https://laptop.tail0000.ts.net')
+  expect(node.errors).toEqual([])
+})
+
+it('refuses bad options and other accounts, and changes nothing', async () => {
+  await using node = await socialNode()
+  const url = 'https://vivim.example.org'
+  for (const choice of [
+    { provider: 'relay' },
+    { provider: 'ssh', target: 'me@example.org' },
+    { provider: 'ssh', target: '-oProxyCommand=true', url },
+    { provider: 'ssh', target: 'me@example.org', url: 'http://vivim.example.org' },
+    { provider: 'tailscale', url },
+  ] as const)
+    await expect(node.call('tunnel.up', choice), JSON.stringify(choice)).rejects.toMatchObject({ code: 'bad-request' })
+
+  const { did: guest } = await node.call('accounts.create', {})
+  const { link } = await node.client(guest).call('links.create', {})
+  const post = (path: string, body: object, token?: string) =>
+    fetch(`${node.url}/api/v1/${path}`, {
+      method: 'POST',
+      body: JSON.stringify(body),
+      headers: { 'content-type': 'application/json', ...(token && { authorization: `Bearer ${token}` }) },
+    })
+  const { accessToken } = (await (await post('auth/link', { secret: link.split('=')[1] })).json()) as { accessToken: string }
+  expect(await (await post('tunnel', { provider: 'tailscale' }, accessToken)).text()).toContain('Only the node’s owner')
+  expect(await status(node)).toMatchObject({ state: 'off', choice: null })
+})
+
+it('says how to install a missing program', async () => {
+  const program = { name: 'vivim-no-such-program', args: [], install: 'Run the installer.', onLine: () => true }
+  await expect(runProgram(program, new AbortController().signal)).rejects.toMatchObject({
+    code: 'program-missing',
+    message: 'vivim-no-such-program is not installed. Run the installer.',
+  })
+})
+
+it('explains a relay that refuses the node or has no ingress', async () => {
+  const ingress = { ingressDomain: 'relay.test', ingressHost: '127.0.0.1', ingressPort: 0 }
+  await using closed = await loopbackRelay({ ...ingress, relayAllow: [`12D3KooW${'A'.repeat(44)}`] })
+  await using plain = await loopbackRelay()
+  await using node = await peerNode('alice', { relays: [closed.address], acmeDirectory: 'https://127.0.0.1:1/unused' })
+  const problem = async () => (await status(node)).problem?.text
+  await node.call('tunnel.up', { provider: 'relay' })
+  await eventually(problem).toContain('Send its operator your peer id')
+  await node.call('network.configure', { relays: [plain.address] })
+  await eventually(problem).toContain('offers no public addresses')
+})
+
+it('routes by server name, and delivers every byte to a slow visitor after the member has closed', async () => {
+  await using member = await barePeer()
+  const ingressNames = [`alice.example.org=${member.id}`]
+  await using relay = await loopbackRelay({ ingressDomain: 'relay.test', ingressHost: '127.0.0.1', ingressPort: 0, ingressNames })
+  const payload = randomBytes(12 << 20)
+  await using origin = createServer((socket) => socket.once('data', () => socket.end(payload, () => socket.destroy())))
+  await once(origin.listen(0, '127.0.0.1'), 'listening')
+  const clients: string[] = []
+  await member.handle(INGRESS_PROTOCOL, async (stream) => {
+    clients.push((await readFrame(stream, ingressHeader, 256)).client)
+    splice(connect((origin.address() as AddressInfo).port, '127.0.0.1'), stream)
+  })
+  const { hostname, port } = await callRpc(member, relay.target, claimIngress, null)
+  expect(hostname).toBe('alice.example.org')
+
+  async function visit(servername: string): Promise<string> {
+    const socket = connect(port, '127.0.0.1').on('error', () => {})
+    // Only the ClientHello is real. The relay does not look further.
+    const hello = new Duplex({ read() {}, write: (chunk) => void socket.write(chunk) })
+    connectTls({ socket: hello, servername })
+    const hash = createHash('sha256')
+    for await (const chunk of socket) {
+      hash.update(chunk)
+      await delay(2)
+    }
+    return hash.digest('hex')
+  }
+  expect(await visit('bob.example.org')).toBe(createHash('sha256').digest('hex'))
+  expect(await visit(hostname)).toBe(createHash('sha256').update(payload).digest('hex'))
+  expect(clients).toEqual(['127.0.0.1'])
+})
