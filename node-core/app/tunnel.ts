@@ -5,7 +5,6 @@ import type { OrderCertificate } from '../adapters/tunnel/certificates.ts'
 import { changeSettings } from '../bin/change-settings.ts'
 import type { TunnelStatus } from '../contract/api/tunnel.ts'
 import { isVivimError } from '../contract/errors.ts'
-import type { Did } from '../contract/ids.ts'
 import { type TunnelProviderName, type TunnelSettings, traitsOf } from '../contract/tunnel.ts'
 import type { FeatureContext } from '../features/feature.ts'
 import type { Delivery } from '../network/delivery/index.ts'
@@ -29,7 +28,7 @@ const order: OrderCertificate = async (request) => (await import('../adapters/tu
 
 export function createNodeTunnel(
   context: FeatureContext,
-  { delivery, host, outbound, owner }: { delivery: Delivery; host: PeerHost; outbound: Outbound; owner: Did },
+  { delivery, host, outbound }: { delivery: Delivery; host: PeerHost; outbound: Outbound },
 ): NodeTunnel {
   const { config, clock, random, instance } = context
   const directory = join(config.dataDirectory, 'tunnel')
@@ -77,7 +76,7 @@ export function createNodeTunnel(
   })
   return {
     ...createTunnel(context, {
-      ...{ delivery, host, owner, probe },
+      ...{ delivery, host, probe },
       load: async (settings) => ({ provider: await providers[settings.provider](), endpoint: await endpointFor(settings) }),
       save: (tunnel) => changeSettings(config.dataDirectory, { tunnel }),
     }),

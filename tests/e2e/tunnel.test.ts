@@ -26,7 +26,6 @@ it('warns before the tunnel is turned on, then shows its address', async (test) 
   await page.getByRole('link', { name: 'Network', exact: true }).click()
 
   await page.getByLabel('Relay address, from its operator').fill('relay.example.org')
-  await page.screenshot({ path: '/tmp/tunnel-x/1.png' }) // SHOT
   await press(page, 'Turn on tunnel')
   await page.getByRole('alert').getByText('must be a multiaddr').waitFor()
 
@@ -35,7 +34,7 @@ it('warns before the tunnel is turned on, then shows its address', async (test) 
   const federate = page.getByLabel('Use this address for my profile and links')
   expect(await federate.isChecked()).toBe(false)
   await page.getByLabel('Tunnel name').fill('home')
-  await page.getByLabel('Public address').fill(ADDRESS)
+  await page.getByRole('textbox', { name: 'Public address' }).fill(ADDRESS)
   expect(await federate.isChecked()).toBe(true)
   expect(await axeFindings(page)).toEqual([])
   await press(page, 'Turn on tunnel')
@@ -43,8 +42,8 @@ it('warns before the tunnel is turned on, then shows its address', async (test) 
   await page.getByText('The tunnel is on.').waitFor()
   await page.getByText('Cloudflare can read and change the traffic.').waitFor()
   await page.getByRole('img', { name: ADDRESS }).waitFor()
+  await page.getByText('Local only').waitFor({ state: 'detached' })
   expect(await axeFindings(page)).toEqual([])
-  await page.screenshot({ path: '/tmp/tunnel-x/2.png' }) // SHOT
   await press(page, 'Turn off tunnel')
   expect(await page.getByLabel('Tunnel name').inputValue()).toBe('home')
 
@@ -53,5 +52,4 @@ it('warns before the tunnel is turned on, then shows its address', async (test) 
   await press(page, 'Save')
   await page.getByText('Restart VIVIM to apply this.').waitFor()
   expect((await machine.done(['config', 'get', 'torOnly'])).stdout.trim()).toBe('true')
-  { const p = await (await browser.newContext({ locale: 'ar', colorScheme: 'dark', viewport: { width: 390, height: 1700 } })).newPage(); await p.goto((await machine.done(['link'])).stdout.trim()); await p.getByRole('navigation').first().waitFor(); await p.goto(`${node.origin}/network`); await p.locator('select').selectOption('ssh'); await p.screenshot({ path: '/tmp/tunnel-x/3.png' }) } // SHOT
 })

@@ -53,13 +53,9 @@ it('gives tunnelled requests no loopback privileges, whatever their headers', as
   const [own, port, { host }] = [Number(new URL(node.url).port), await tunnelPort(), new URL(TEMPORARY)]
 
   expect(await statusOf(own, '/metrics', { host: node.host })).toBe(200)
-  for (const headers of [
-    { host },
-    { host: node.host },
-    { host: `127.0.0.1:${port}` },
-    { host, 'x-forwarded-host': node.host, 'x-forwarded-for': '127.0.0.1' },
-  ])
+  for (const headers of [{ host }, { host, 'x-forwarded-host': node.host, 'x-forwarded-for': '127.0.0.1' }])
     expect(await statusOf(port, '/metrics', headers), JSON.stringify(headers)).toBe(403)
+  for (const name of [node.host, `127.0.0.1:${port}`]) expect(await statusOf(port, '/metrics', { host: name })).toBe(421)
   expect(await statusOf(port, '/api/v1/status', { host })).toBe(401)
   expect(await statusOf(port, '/healthz', { host, origin: `http://${host}` })).toBe(403)
   const socket = new WebSocket(`ws://127.0.0.1:${port}/ws`, { headers: { host: node.host } })
@@ -118,7 +114,7 @@ it('refuses bad options and other accounts, and changes nothing', async () => {
       headers: { 'content-type': 'application/json', ...(token && { authorization: `Bearer ${token}` }) },
     })
   const { accessToken } = (await (await post('auth/link', { secret: link.split('=')[1] })).json()) as { accessToken: string }
-  expect(await (await post('tunnel', { provider: 'tailscale' }, accessToken)).text()).toContain('Only the node’s owner')
+  expect(await (await post('tunnel', { provider: 'tailscale' }, accessToken)).text()).toContain('Only the node’s operator')
   expect(await status(node)).toMatchObject({ state: 'off', choice: null })
 })
 

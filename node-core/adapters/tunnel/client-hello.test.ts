@@ -1,16 +1,10 @@
-import { once } from 'node:events'
 import { Duplex } from 'node:stream'
 import { connect } from 'node:tls'
 import { expect, it } from 'vitest'
 import { parseClientHello } from './client-hello.ts'
 
-async function helloOf(options: { servername?: string; ALPNProtocols?: string[] }): Promise<Buffer> {
-  const socket: Duplex = new Duplex({ read() {}, write: (chunk) => void socket.emit('written', chunk) })
-  const client = connect({ socket, ...options })
-  const [bytes] = await once(socket, 'written')
-  client.on('error', () => {}).destroy()
-  return bytes
-}
+const helloOf = (options: { servername?: string; ALPNProtocols?: string[] }): Promise<Buffer> =>
+  new Promise((resolve) => connect({ ...options, socket: new Duplex({ read() {}, write: resolve }) }))
 const record = (fragment: Buffer): Buffer => Buffer.from([22, 3, 1, fragment.length >> 8, fragment.length & 255, ...fragment])
 
 it('reads the name and protocols, also when the hello spans records or arrives in pieces', async () => {

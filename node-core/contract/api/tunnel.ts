@@ -1,4 +1,4 @@
-/** The tunnel, which gives a node behind NAT a public address. */
+/** The tunnel, which gives a node behind NAT a public address. Hosted users may call none of these methods. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
 import { tunnelChoice, tunnelTraits } from '../tunnel.ts'
@@ -7,7 +7,7 @@ const tunnelStatus = z
   .object({
     state: z.enum(['off', 'stopped', 'connecting', 'up']).describe('stopped: turned on, but the node is not serving.'),
     url: z.string().nullable().describe('The public address. It is kept while the tunnel reconnects.'),
-    choice: tunnelChoice.nullable().describe('The current or last options. Only the node’s owner sees them.'),
+    choice: tunnelChoice.nullable().describe('The current or last options.'),
     traits: tunnelTraits.nullable(),
     federating: z.boolean().describe('Whether profiles and links use the address.'),
     reachability: z
@@ -33,14 +33,14 @@ export const tunnel = defineMethods({
   'tunnel.up': {
     ...common,
     http: 'POST /api/v1/tunnel',
-    summary: 'Stores the options and starts connecting. Only for the node’s first account or the local socket.',
+    summary: 'Stores the options and starts connecting.',
     capability: 'admin',
     input: tunnelChoice,
   },
   'tunnel.down': {
     ...common,
     http: 'DELETE /api/v1/tunnel',
-    summary: 'Closes the tunnel and its connections. Only for the node’s first account or the local socket.',
+    summary: 'Closes the tunnel and its connections.',
     capability: 'admin',
   },
   'tunnel.check': {

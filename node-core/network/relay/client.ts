@@ -30,7 +30,7 @@ export function createRelayClient(
       await delivery.receive(await openMail(message, instance.privateKey))
       return 'done'
     } catch (error) {
-      if (!isVivimError(error) || error.status >= 500 || isVivimError(error, 'too-many-requests', 'cancelled')) return 'failed'
+      if (!isVivimError(error) || error.status >= 500 || ['too-many-requests', 'cancelled'].includes(error.code)) return 'failed'
       return error.retryable ? 'refused' : 'done'
     }
   }

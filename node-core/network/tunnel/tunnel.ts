@@ -1,7 +1,6 @@
 /** Handlers for `contract/api/tunnel.ts`. Stores the user's choice, and gives the tunnel's address to delivery. */
 import type { tunnel as methods, TunnelStatus } from '../../contract/api/tunnel.ts'
 import { VivimError } from '../../contract/errors.ts'
-import type { Did } from '../../contract/ids.ts'
 import { type TunnelChoice, type TunnelSettings, traitsOf, tunnelFault } from '../../contract/tunnel.ts'
 import type { Feature, FeatureContext } from '../../features/feature.ts'
 import type { Delivery } from '../delivery/index.ts'
@@ -12,17 +11,11 @@ import { type Supervisor, type SupervisorDeps, superviseTunnel } from './supervi
 interface TunnelDeps extends Pick<SupervisorDeps, 'load' | 'probe'> {
   readonly delivery: Delivery
   readonly host: PeerHost
-  /** The account that may change settings for the whole node. */
-  readonly owner: Did
   save(settings: TunnelSettings): Promise<void>
 }
 export interface Tunnel extends Feature<typeof methods> {
   /** The public origin while the tunnel is turned on, also when it is reconnecting. */
   url(): string | undefined
-}
-interface Caller {
-  readonly account: Did
-  readonly caller: string
 }
 
 const choiceOf = ({ on: _on, address: _address, ...choice }: TunnelSettings): TunnelChoice => choice
@@ -35,7 +28,6 @@ export function createTunnel({ config, clock, failed }: FeatureContext, deps: Tu
   let serving = false
   let changes: Promise<unknown> = Promise.resolve()
 
-  const isOwner = ({ account, caller }: Caller): boolean => caller === 'local' || account === deps.owner
   const federates = (): boolean =>
     settings?.on === true && (settings.federate ?? (!traitsOf(settings).temporary && config.publicUrl === undefined))
   const faultOf = (choice: TunnelChoice): string | undefined =>
@@ -78,9 +70,9 @@ export function createTunnel({ config, clock, failed }: FeatureContext, deps: Tu
     connect()
   }
 
-  function status(call: Caller): TunnelStatus {
+  function status(): TunnelStatus {
     const fault = settings?.on ? faultOf(settings) : undefined
-    const { problem, ...progress } = supervisor?.status() ?? {
+    const progress = supervisor?.status() ?? {
       state: !settings?.on ? 'off' : serving ? 'connecting' : 'stopped',
       reachability: 'unknown',
       problem: fault ? { code: 'connection', text: fault } : null,
@@ -90,14 +82,8 @@ export function createTunnel({ config, clock, failed }: FeatureContext, deps: Tu
       url: url ?? null,
       traits: settings?.on ? traitsOf(settings) : null,
       federating: url !== undefined && federates(),
-      choice: settings && isOwner(call) ? choiceOf(settings) : null,
-      problem: isOwner(call) ? problem : null,
+      choice: settings ? choiceOf(settings) : null,
     }
-  }
-  async function asOwner(call: Caller, change: () => Promise<void> | undefined): Promise<TunnelStatus> {
-    if (!isOwner(call)) throw new VivimError('forbidden', 'Only the node’s owner can change its tunnel.')
-    await change()
-    return status(call)
   }
 
   if (settings?.on && settings.address && !faultOf(settings)) setUrl(settings.address)
@@ -105,20 +91,25 @@ export function createTunnel({ config, clock, failed }: FeatureContext, deps: Tu
   return {
     url: () => url,
     handlers: {
-      'tunnel.status': async (_, call) => status(call),
-      'tunnel.up': (choice, call) =>
-        asOwner(call, () =>
-          inOrder(async () => {
-            const needsRelay = choice.provider === 'relay' && activeRelays(deps.host.settings()).length === 0
-            const fault = faultOf(choice) ?? (needsRelay ? NEEDS_RELAY : undefined)
-            if (fault) throw new VivimError('bad-request', fault)
-            const isSame = (['provider', 'target', 'url'] as const).every((key) => settings?.[key] === choice[key])
-            await apply({ ...choice, on: true, address: isSame ? settings?.address : undefined })
-          }),
-        ),
-      'tunnel.down': (_, call) =>
-        asOwner(call, () => inOrder(async () => settings && (await apply({ ...choiceOf(settings), on: false })))),
-      'tunnel.check': (_, call) => asOwner(call, () => supervisor?.check()),
+      'tunnel.status': async () => status(),
+      async 'tunnel.up'(choice) {
+        const needsRelay = choice.provider === 'relay' && activeRelays(deps.host.settings()).length === 0
+        const fault = faultOf(choice) ?? (needsRelay ? NEEDS_RELAY : undefined)
+        if (fault) throw new VivimError('bad-request', fault)
+        await inOrder(() => {
+          const isSame = (['provider', 'target', 'url'] as const).every((key) => settings?.[key] === choice[key])
+          return apply({ ...choice, on: true, address: isSame ? settings?.address : undefined })
+        })
+        return status()
+      },
+      async 'tunnel.down'() {
+        await inOrder(async () => settings && (await apply({ ...choiceOf(settings), on: false })))
+        return status()
+      },
+      async 'tunnel.check'() {
+        await supervisor?.check()
+        return status()
+      },
     },
     start() {
       serving = true

@@ -5,6 +5,7 @@ import { network } from '../../../node-core/contract/api/network.ts'
 import { people } from '../../../node-core/contract/api/people.ts'
 import { errorOf } from '../../../node-core/contract/errors.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
+import { peerAddress } from '../../../node-core/contract/multiaddr.ts'
 import { useText } from '../../app/language.tsx'
 import { errorText, Notice } from '../../components/notice.tsx'
 import { PageSection } from '../../components/parts.tsx'
@@ -12,7 +13,9 @@ import { ActionButton, Checkbox, Field, Fold, Form, Pending, TextArea } from '..
 import { PersonRow } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
+import { useRole } from '../../queries/hosting.ts'
 import { useRead } from '../../queries/social.ts'
+import { checked } from './checked.ts'
 import { NetworkMode } from './network-mode.tsx'
 import { PublicAddress, TorOnly, TunnelSection, useTunnel } from './tunnel.tsx'
 
@@ -22,12 +25,13 @@ export default function NetworkScreen() {
   const text = useText()
   const { data: status, error } = useRead(network['network.status'], {}, polled)
   const peers = useRead(network['network.peers'], {}, polled).data?.items ?? []
-  const tunnel = useTunnel()
+  const isOperator = useRole().data?.role === 'operator'
+  const tunnel = useTunnel(isOperator)
   return (
     <SocialPage title={text('social.nav.network')}>
-      {!status?.torOnly && <NetworkMode />}
+      {isOperator && !status?.torOnly && <NetworkMode />}
       {status?.diagnosis
-        .filter(({ code }) => code !== 'off')
+        .filter(({ code }) => isOperator && code !== 'off')
         .map(({ code, severity, text: finding, remedy }) => (
           <Notice key={code + finding} kind={severity === 'info' ? 'note' : 'warning'}>
             <p lang="en" dir="ltr">
@@ -51,7 +55,7 @@ export default function NetworkScreen() {
           </div>
         ))}
       </PageSection>
-      {status ? <Advanced status={status} /> : <Pending error={error} />}
+      {status ? isOperator && <Advanced status={status} /> : <Pending error={error} />}
     </SocialPage>
   )
 }
@@ -111,7 +115,7 @@ function Advanced({ status }: { status: NetworkStatus }) {
           submit={text('social.save')}
           action={(call, field, data) =>
             call(network['network.configure'], {
-              relays: field('relays').match(/\S+/g) ?? [],
+              relays: (field('relays').match(/\S+/g) ?? []).map((address) => checked(peerAddress, address)),
               ipfs: data.has('ipfs'),
               listed: data.has('listed'),
             })

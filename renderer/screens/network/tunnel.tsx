@@ -1,8 +1,11 @@
-import { useState } from 'react'
+import { useQueryClient } from '@tanstack/react-query'
+import { useEffect, useState } from 'react'
 import { Link } from 'wouter'
+import { delivery } from '../../../node-core/contract/api/delivery.ts'
 import { type NetworkStatus, network } from '../../../node-core/contract/api/network.ts'
 import { type TunnelStatus, tunnel } from '../../../node-core/contract/api/tunnel.ts'
-import { type TunnelChoice, traitsOf, tunnelProviders } from '../../../node-core/contract/tunnel.ts'
+import { peerAddress } from '../../../node-core/contract/multiaddr.ts'
+import { type TunnelChoice, traitsOf, tunnelChoice, tunnelProviders } from '../../../node-core/contract/tunnel.ts'
 import { useText } from '../../app/language.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
 import { Notice } from '../../components/notice.tsx'
@@ -11,10 +14,20 @@ import { ActionButton, Checkbox, Field, Form, Select } from '../../components/so
 import css from '../../components/social/social.module.css'
 import { useRead } from '../../queries/social.ts'
 import { QrCode } from '../settings/qr-code.tsx'
+import { checked } from './checked.ts'
 
 type Traits = ReturnType<typeof traitsOf>
 
-export const useTunnel = () => useRead(tunnel['tunnel.status'], {}, { refetchInterval: 2000 }).data
+export function useTunnel(enabled: boolean): TunnelStatus | undefined {
+  const { data } = useRead(tunnel['tunnel.status'], {}, { enabled, refetchInterval: 2000 })
+  const queries = useQueryClient()
+  const url = data?.url
+  // The header says whether the node is local only.
+  useEffect(() => {
+    if (url !== undefined) void queries.invalidateQueries({ queryKey: ['status'] })
+  }, [url, queries])
+  return data
+}
 
 /** Turns the public address on and off. */
 export function TunnelSection({ status, peer }: { status: TunnelStatus; peer: NetworkStatus }) {
@@ -50,13 +63,16 @@ function Setup({ last, peer }: { last: TunnelChoice | null; peer: NetworkStatus 
   const needsRelay = provider === 'relay' && peer.relays.length === 0
   const needsMode = provider === 'relay' && (peer.mode === 'off' || peer.mode === 'lan')
   const needsUrl = provider === 'ssh' || target !== undefined
-  const shares = federate ?? !traits.temporary
+  const publicUrl = useRead(delivery['delivery.status'], {}).data?.publicUrl
+  const shares = federate ?? (!traits.temporary && !publicUrl)
   return (
     <Form
       keep
       submit={text('tunnel.on')}
       action={async (call, field) => {
-        const relays = needsRelay ? [field('relay')] : undefined
+        const relays = needsRelay ? [checked(peerAddress, field('relay'))] : undefined
+        if (target) checked(tunnelChoice.shape.target, target)
+        if (needsUrl && url) checked(tunnelChoice.shape.url, url)
         if (needsRelay || needsMode) await call(network['network.configure'], { mode: 'internet', relays })
         await call(tunnel['tunnel.up'], { ...choice, url: needsUrl ? url : undefined })
       }}
