@@ -57,9 +57,7 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
   }
   const hosting = add(await createHosting(context, { clustered, signOut, publicUrl: delivery.publicUrl }))
   const p2p = add(createP2p(context, { delivery, owner: core.store.first.did }))
-  const tunnel = add(
-    createNodeTunnel(context, { delivery, host: p2p.host, outbound: core.outbound, owner: core.store.first.did }),
-  )
+  const tunnel = add(createNodeTunnel(context, { delivery, host: p2p.host, outbound: core.outbound }))
   const notifications = add(createNotifications(context))
   const people = add(createPeople(context, { delivery, notifications }))
   const forwarder = createForwarder(context, p2p.host, tunnel.torRoute)

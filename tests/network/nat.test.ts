@@ -131,6 +131,8 @@ it('finds one of 20 nodes by DID alone', async () => {
   const [left, right] = await Promise.all([start(), start(), ...Array.from({ length: 15 }, start)])
   await using alice = await nodeOn(host, 'alice', via(left))
   await using bob = await nodeOn(host, 'bob', via(right))
+  // The look-up fails until Alice's record has been published.
+  await eventually(() => bob.call('people.follow', { who: alice.did })).toBeDefined()
   await expectSharing(bob, alice, alice.did)
 })
 

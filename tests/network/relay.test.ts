@@ -5,9 +5,11 @@ import { join } from 'node:path'
 import { expect, it, vi } from 'vitest'
 import { systemClock } from '../../node-core/adapters/clock.ts'
 import { readSettings } from '../../node-core/config.ts'
+import { VivimError } from '../../node-core/contract/errors.ts'
 import { didOf } from '../../node-core/crypto/ed25519.ts'
 import { peerIdOf } from '../../node-core/crypto/peer-id.ts'
 import { callRpc } from '../../node-core/network/p2p/index.ts'
+import { sealMail } from '../../node-core/network/relay/mail-cipher.ts'
 import { collect, deposit, lookUp, register } from '../../node-core/network/relay/protocol.ts'
 import { type BarePeer, barePeer } from '../kit/bare-peer.ts'
 import { loopbackRelay, peerNode } from '../kit/peer-nodes.ts'
@@ -76,6 +78,30 @@ it('keeps mail across a restart without learning the accounts, and a full mailbo
   await alice.start()
   await settled(alice)
   await eventually(invitations).toBe(5)
+})
+
+it('keeps a refused message without downloading it again for each new one', async () => {
+  await using relay = await loopbackRelay()
+  await using bob = await peerNode('bob', { relays: [relay.address] })
+  await using stranger = await barePeer()
+  await eventually(() => relayOf(bob)).toMatchObject({ mailbox: true })
+  const received: string[] = []
+  using _inbox = vi.spyOn(bob.delivery, 'receive').mockImplementation(async (envelope) => {
+    received.push(Buffer.from(envelope).toString())
+    if (received.at(-1) === 'from the future') throw new VivimError('envelope-expired')
+    return undefined
+  })
+  const { did } = bob.context.instance
+  async function send(text: string): Promise<void> {
+    await callRpc(stranger, relay.target, deposit, { to: peerIdOf(did), message: await sealMail(Buffer.from(text), did) })
+    await eventually(() => received).toContain(text)
+  }
+  for (const text of ['from the future', 'one', 'two']) await send(text)
+  expect(received).toEqual(['from the future', 'one', 'two'])
+
+  using _later = vi.spyOn(systemClock, 'monotonic').mockReturnValue(systemClock.monotonic() + 3_600_000)
+  await send('three')
+  expect(received.slice(3)).toContain('from the future')
 })
 
 it('serves only the peers on its access list, but lets anyone reach them', async () => {

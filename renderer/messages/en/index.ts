@@ -22,6 +22,7 @@ import search from './search.json' with { type: 'json' }
 import settings from './settings.json' with { type: 'json' }
 import social from './social.json' with { type: 'json' }
 import tokens from './tokens.json' with { type: 'json' }
+import tunnel from './tunnel.json' with { type: 'json' }
 import welcome from './welcome.json' with { type: 'json' }
 
 export default {
@@ -49,5 +50,6 @@ export default {
   ...settings,
   ...social,
   ...tokens,
+  ...tunnel,
   ...welcome,
 }

@@ -23,6 +23,7 @@ import search from './search.json' with { type: 'json' }
 import settings from './settings.json' with { type: 'json' }
 import social from './social.json' with { type: 'json' }
 import tokens from './tokens.json' with { type: 'json' }
+import tunnel from './tunnel.json' with { type: 'json' }
 import welcome from './welcome.json' with { type: 'json' }
 
 export default {
@@ -50,5 +51,6 @@ export default {
   ...settings,
   ...social,
   ...tokens,
+  ...tunnel,
   ...welcome,
 } satisfies Messages

@@ -37,7 +37,7 @@ export function PairingOptions(props: {
   return (
     <>
       {closed && <Unreachable open={openNetwork} pending={opening} />}
-      {certificate && <Certificate {...certificate} />}
+      {certificate && !isPublic(address) && <Certificate {...certificate} />}
       <div className={css.ways}>
         {scans && (
           <div>
@@ -75,6 +75,9 @@ export function PairingOptions(props: {
     </>
   )
 }
+
+/** A name outside `.local`, such as a tunnel's, is not covered by the node's own certificate. */
+const isPublic = (address: string): boolean => /\.(?!local$)[a-z][a-z\d-]*$/.test(new URL(address).hostname)
 
 /** Instructions for trusting the node's certificate. Expanded for the first pairing. */
 function Certificate({ page, fingerprint }: { page: string; fingerprint: string }) {
