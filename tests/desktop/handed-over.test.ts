@@ -27,6 +27,8 @@ it('keeps files that are opened with it until a person has unlocked the keys', a
   await begins.getByLabel('Confirm passphrase').fill(passphrase)
   await begins.getByRole('button', { name: 'Use this passphrase' }).click()
   await begins.getByRole('navigation').first().waitFor()
+  // The shell appears before the node has created its keys.
+  await expect.poll(() => begins.evaluate(async () => (await fetch('/api/v1/account')).status)).toBe(200)
   await first.quit()
 
   const before = writeExport(first.home, 'chatgpt', { seed: 5, conversations: 3 })

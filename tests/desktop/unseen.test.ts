@@ -14,6 +14,8 @@ it('says that the library waits for its passphrase, and that another folder is o
   for (const label of ['New passphrase', 'Confirm passphrase']) await page.getByLabel(label, { exact: true }).fill(passphrase)
   await page.getByRole('button', { name: 'Use this passphrase' }).click()
   await page.getByRole('navigation').first().waitFor()
+  // The shell appears before the node has created its keys.
+  await expect.poll(() => page.evaluate(async () => (await fetch('/api/v1/account')).status)).toBe(200)
   expect(await first.quit()).toBe(0)
 
   await using app = await launchApp({ ...options, folder: first.folder, args: ['--hidden'] })

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest'
 import { natives, targets } from '../../resources/package/product.mjs'
 import { billOfMaterials } from '../../resources/package/sbom.mjs'
 
-const lock: { packages: Record<string, { version: string; dev?: boolean; devOptional?: boolean }> } = JSON.parse(
+const lock: { packages: Record<string, { name?: string; version: string; dev?: boolean; devOptional?: boolean }> } = JSON.parse(
   readFileSync(join(import.meta.dirname, '../../package-lock.json'), 'utf8'),
 )
 const bill = billOfMaterials({ electron: true })
@@ -17,7 +17,7 @@ it('is complete by the lockfile, as npm wrote it', () => {
     ([path, { dev, devOptional }]) => path !== '' && !dev && !devOptional && !/\/node-(bin-)?(linux|darwin|win)-/.test(path),
   )
   const expected = entries.map(
-    ([path, { version }]) => `pkg:npm/${path.replace(/^.*node_modules\//, '').replace('@', '%40')}@${version}`,
+    ([path, { name = path.replace(/^.*node_modules\//, ''), version }]) => `pkg:npm/${name.replace('@', '%40')}@${version}`,
   )
   expect(expected.length).toBeGreaterThan(150)
   expect(purls.filter((purl) => purl.startsWith('pkg:npm/'))).toEqual([...new Set(expected)].sort())
