@@ -5,6 +5,7 @@ import { setTimeout } from 'node:timers/promises'
 import { describe, expect, it, vi } from 'vitest'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
 import { joinStore } from '../../node-core/app/join.ts'
+import { createCache } from '../../node-core/features/cache/index.ts'
 import { makeExport } from '../kit/exports.ts'
 import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/feed.ts'
 import { patient } from '../kit/paired-nodes.ts'
@@ -108,6 +109,27 @@ describe.for(databases)('on %s', (database) => {
     expect(await titles(server)).not.toContain(deleted?.title)
     expect(await run(server, 'doctor.verify')).toEqual([])
     expect(server.errors).toEqual([])
+  })
+
+  it('pages through feed activity from several years', async () => {
+    await using node = await nodeOn(database)
+    const limits = () => ({ items: 100, bytes: Infinity })
+    const cache = createCache<number>(node.context, {
+      name: 'years',
+      time: (year) => Date.UTC(year, 6),
+      groups: () => ['feed'],
+      limits,
+    })
+    for (const year of [2030, 2020, 2050, 2027]) await cache.put(node.did, `post ${year}`, year)
+    await cache.put(node.did, 'post 2020', 2028)
+    const first = await cache.list(node.did, { group: 'feed', limit: 2 })
+    const second = await cache.list(node.did, { group: 'feed', limit: 10, cursor: first.next ?? undefined })
+    expect([first.items, second.items]).toEqual([
+      [2050, 2030],
+      [2028, 2027],
+    ])
+    await cache.deleteGroup(node.did, 'feed')
+    expect(await cache.count(node.did, { group: 'feed' })).toBe(0)
   })
 
   it('shares with followers and a circle on another node, takes replies and revokes', async () => {

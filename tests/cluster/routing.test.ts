@@ -1,7 +1,12 @@
 /** Two processes on one database. Ada's account is held by the first and Bo's by the second; each is reached through the other. */
+import { generateKeyPairSync, sign } from 'node:crypto'
 import { request } from 'node:https'
+import { setTimeout } from 'node:timers/promises'
 import { afterAll, beforeEach, expect, it, vi } from 'vitest'
+import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
+import { joinStore } from '../../node-core/app/join.ts'
 import { readEvents } from '../../node-core/contract/request.ts'
+import { proofBytes } from '../../node-core/features/sessions/proofs.ts'
 import { freePort } from '../../resources/cluster/service.ts'
 import { conversation, raw } from '../kit/chatgpt.ts'
 import { openLive } from '../kit/live.ts'
@@ -62,7 +67,6 @@ it('forwards uploads, event streams, WebSockets and API tokens', async () => {
   await expect.poll(async () => (await call(two.url, 'search.find', { q: 'marmot' }, token)).total, patient).toBe(1)
   live.send('no-such-channel', {}, 1)
   expect(await live.next()).toMatchObject({ type: 'error', id: 1, payload: { code: 'not-found' } })
-  await ada.call(two.url, 'sessions.list', {})
   live.socket.close()
   expect((await bo.call(one.url, 'search.find', { q: 'marmot' })).total).toBe(0)
   expect(two.node.accounts).not.toContain(ada.did)
@@ -77,6 +81,36 @@ it('delivers between accounts on different processes, and serves their pages and
   const secret = await ada.call(two.url, 'shares.create', { comment: 'By link', policy: { link: true } })
   for (const path of [`/@ada/${id}`, `/actor/${ada.did}/outbox`, `/acu/${id}`, `/s/${secret.id}/package`, '/@bo'])
     for (const { url } of [one, two]) expect((await fetch(url + path)).status, url + path).toBe(200)
+})
+
+it('pairs and syncs a laptop through a process that does not hold the account', async () => {
+  const { pairing, link } = await ada.call(two.url, 'pairings.create', {})
+  const user = {
+    ...{ clock: systemClock, random: systemRandom, device: { name: 'laptop', kind: 'desktop' as const } },
+    wait: () => setTimeout(20),
+    agree: async () => false,
+    onProgress() {},
+    onFingerprint: (fingerprint: string) => void ada.call(two.url, 'pairings.confirm', { pairing, fingerprint }),
+  }
+  await using laptop = await socialNode({
+    prepare: (data, keychain) =>
+      joinStore(data, { url: two.url + link, code: undefined }, { ...user, keychain }, new AbortController().signal),
+  })
+  await laptop.call('notes.create', { text: 'a synced otter' })
+  await expect.poll(async () => (await ada.call(two.url, 'search.find', { q: 'otter' })).total, patient).toBe(1)
+  expect(two.node.accounts).not.toContain(ada.did)
+})
+
+it('renews a browser’s session through either process', async () => {
+  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
+  const secret = (await ada.call(two.url, 'links.create', {})).link.replace(/^.*=/, '')
+  const { x = '', y = '' } = publicKey.export({ format: 'jwk' })
+  const { session } = await call(two.url, 'auth.link', { secret, publicKey: { kty: 'EC', crv: 'P-256', x, y } })
+  const { challenge, audience } = await call(two.url, 'auth.renew-challenge', { session })
+  const signature = sign('sha256', proofBytes(challenge, audience, session), { key: privateKey, dsaEncoding: 'ieee-p1363' })
+  const renewed = await call(one.url, 'auth.renew', { session, challenge, signature: signature.toString('base64url') })
+  await call(two.url, 'auth.end', {}, renewed.accessToken)
+  for (const { url } of [one, two]) expect((await send(url, 'notes.list', {}, renewed.accessToken)).status).toBe(401)
 })
 
 it('keeps handles unique across processes, and frees a changed one', async () => {
@@ -138,6 +172,11 @@ it('closes an idle account, and serves fresh data when it returns from another p
   await di.call(three.url, 'notes.create', { text: 'third marmot' })
   expect(three.node.accounts).toContain(di.did)
   expect(await found(three)).toBe(3)
+
+  // The UI's files are not rate limited, so they must not be a way to open accounts.
+  await three.context.host.close(di.did)
+  await fetch(`${three.url}/?did=${di.did}`)
+  expect(three.node.accounts).not.toContain(di.did)
 
   await three.context.host.remove(di.did)
   expect((await send(one.url, 'notes.list', {}, di.token)).status).toBe(401)

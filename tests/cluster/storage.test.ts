@@ -205,6 +205,7 @@ describe('the product’s schema', () => {
     expect(tables.length).toBeGreaterThan(45)
     expect(tables.filter(({ key, fenced }) => key !== 'HASH (account)' || !fenced)).toEqual([
       { name: 'account_alias', key: null, fenced: false },
+      { name: 'cached_group', key: 'RANGE (sort)', fenced: true },
       { name: 'chunk', key: 'RANGE (id)', fenced: true },
       { name: 'published_account', key: null, fenced: true },
     ])

@@ -5,10 +5,16 @@ import { FENCED } from './connection.ts'
 /** More partitions make every statement slower, because a cached plan locks all of them. */
 const PARTITIONS = 8
 
+interface Ranges {
+  /** Added to the table's primary key if it is not part of it. */
+  readonly column: string
+  /** In ascending order. The first and the last partition are open-ended. */
+  readonly boundaries: readonly number[]
+}
 /** What the shared migrations cannot express. */
 export interface SchemaOptions {
-  /** Tables that are partitioned by ranges of their `id`, with the boundaries in ascending order. */
-  readonly ranges?: Readonly<Record<string, readonly number[]>>
+  /** Tables that are partitioned by ranges of a column instead of by account. */
+  readonly ranges?: Readonly<Record<string, Ranges>>
   /** Idempotent statements that run after the migrations. */
   readonly extras?: string
 }
@@ -37,12 +43,17 @@ export function translateMigration(sql: string, { ranges = {} }: SchemaOptions):
     .join(';\n')
 }
 
-function createTable(name: string, columns: string, boundaries: readonly number[] | undefined): string[] {
+function createTable(name: string, columns: string, byRange: Ranges | undefined): string[] {
   const table = `CREATE TABLE ${name} (${columns})`
   const partition = (bounds: string, n: number): string => `CREATE TABLE ${name}_p${n} PARTITION OF ${name} FOR VALUES ${bounds}`
-  if (boundaries) {
+  if (byRange) {
+    const { column, boundaries } = byRange
+    const keyed = table.replace(
+      /PRIMARY KEY \(([^)]*)\)/,
+      (_, key: string) => `PRIMARY KEY (${[...new Set([...key.split(', '), column])]})`,
+    )
     const ranges = ['MINVALUE', ...boundaries].map((from, n) => `FROM (${from}) TO (${boundaries[n] ?? 'MAXVALUE'})`)
-    return [`${table} PARTITION BY RANGE (id)`, ...ranges.map(partition)]
+    return [`${keyed} PARTITION BY RANGE (${column})`, ...ranges.map(partition)]
   }
   // A partitioned table's unique keys must include the partition key.
   const [first = '', ...rest] = columns.split(',')

@@ -11,6 +11,9 @@ const MIN_STALL_MS = 5000
 /** Chunks are looked up by a key that starts with the account, so their partitions are ranges of accounts. */
 const chunkBoundaries = [2 ** 20, 2 ** 19, 2 ** 18, 2 ** 17, 2 ** 16, 2 ** 15, 0].map((account) => chunkKeyOf(account, 0, 0))
 
+/** Timelines read `cached_group` from its newest end, so with one partition per year the older indexes stay out of memory. */
+const years = Array.from({ length: 11 }, (_, n) => Date.UTC(2026 + n, 0))
+
 /** Tables and indexes that only a cluster needs. */
 const extras = `${aliasTable}
 CREATE INDEX IF NOT EXISTS session_by_id ON session (id);
@@ -26,5 +29,5 @@ export const openClusterStorage = (
   openPostgresStorage({
     ...{ url, holder, directory, migrations, extras, onUncertainCommit },
     stallMs: Math.max(leaseMs, MIN_STALL_MS),
-    ranges: { chunk: chunkBoundaries },
+    ranges: { chunk: { column: 'id', boundaries: chunkBoundaries }, cached_group: { column: 'sort', boundaries: years } },
   })

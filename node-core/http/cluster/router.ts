@@ -53,6 +53,8 @@ interface RouterDeps {
 
 /** A lease can move while a request is on its way. */
 const MAX_HOPS = 3
+/** These concern no account, and have no rate limit that would bound the accounts that they open. */
+const unlimitedRoutes = ['/*', '/healthz', '/readyz']
 const publicReads = /^\/(actor\/|@|\.well-known\/webfinger)/
 
 const bearerOf = ({ headers }: IncomingMessage): string | undefined =>
@@ -160,9 +162,9 @@ export function createRouter(deps: RouterDeps): Router {
           .then((here) => here && done(), done)
       })
       app.addHook('preHandler', (request, reply, done) => {
-        if (deps.accountRoutes.has(routeOf(request))) return done()
         const { params, query, body, method, routeOptions } = request
         const route = routeOptions.url ?? ''
+        if (deps.accountRoutes.has(routeOf(request)) || unlimitedRoutes.includes(route)) return done()
         const run = async (): Promise<void> => {
           const account = await deps.ofAnonymous({ route, params, query, body })
           if (!(await place(request, reply, account, true))) return
