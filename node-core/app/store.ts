@@ -55,7 +55,7 @@ export async function openStore(config: Config, { logger, onStart, ...given }: S
     }
   const { databaseUrl } = config
   const prepared =
-    databaseUrl === undefined ? undefined : await (await import('./cluster/store.ts')).prepareCluster(config, databaseUrl)
+    databaseUrl === undefined ? undefined : await (await import('./cluster/store.ts')).prepareCluster(config, databaseUrl, random)
   let cluster: ClusterStore | undefined
 
   const onNews = (news: WriterNotification): void => {

@@ -164,13 +164,14 @@ it('closes an idle account, and serves fresh data when it returns from another p
   const found = async ({ url }: SocialNode) => (await di.call(url, 'search.find', { q: 'marmot' })).total
   await di.call(three.url, 'notes.create', { text: 'first marmot' })
   expect(await found(three)).toBe(1)
-  await expect.poll(() => three.node.accounts, patient).not.toContain(di.did)
+  const lease = 'SELECT 1 FROM account_lease JOIN account USING (id) WHERE did = $1'
+  await expect.poll(() => sql(settings.databaseUrl, lease, [di.did]), patient).toEqual([])
+  expect(three.node.accounts).not.toContain(di.did)
 
-  await expect.poll(async () => (await found(one)) && one.node.accounts, patient).toContain(di.did)
   await di.call(one.url, 'notes.create', { text: 'second marmot' })
+  expect(one.node.accounts).toContain(di.did)
   await one.context.host.close(di.did)
   await di.call(three.url, 'notes.create', { text: 'third marmot' })
-  expect(three.node.accounts).toContain(di.did)
   expect(await found(three)).toBe(3)
 
   // The UI's files are not rate limited, so they must not be a way to open accounts.

@@ -1,5 +1,5 @@
 /** The parts of a store that are different in a cluster: its keys, its leases, and how it gets its first account. */
-import { createSecretKey, hkdfSync, randomUUID } from 'node:crypto'
+import { createSecretKey, hkdfSync } from 'node:crypto'
 import { mkdir, readFile } from 'node:fs/promises'
 import { Counter } from 'prom-client'
 import { openPostgresKeychain } from '../../adapters/keychain-postgres/keychain.ts'
@@ -34,7 +34,7 @@ async function readMasterKey(file: string | undefined): Promise<Buffer> {
 }
 
 /** Checks the settings before anything connects. Error: `bad-request`. */
-export async function prepareCluster(config: Config, url: string) {
+export async function prepareCluster(config: Config, url: string, random: RandomBytes) {
   if ((config.network ?? 'off') !== 'off' || config.p2pListen.length > 0 || config.roles.includes('relay'))
     throw new VivimError('bad-request', 'A cluster is reached over HTTPS only. Run a relay as a separate process.')
   if (config.tunnel || config.torOnly) throw new VivimError('bad-request', 'A cluster cannot use a tunnel or Tor.')
@@ -44,7 +44,7 @@ export async function prepareCluster(config: Config, url: string) {
   const derive = (purpose: string): Buffer => Buffer.from(hkdfSync('sha256', master, '', `vivim/v1/cluster/${purpose}`, 32))
   const shared: SharedStore = {
     url,
-    holder: randomUUID(),
+    holder: Buffer.from(random(16)).toString('hex'),
     leaseMs: config.leaseSeconds * 1000,
     blobs: config.blobsDirectory ?? blobsDirectory(config.dataDirectory),
   }
