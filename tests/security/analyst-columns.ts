@@ -73,9 +73,9 @@ export const columns: Record<string, Record<string, Kind>> = {
     size: 'number',
     sealed: 'sealed',
     // computed from the id
+    part: 'number',
     account: 'number',
     position: 'number',
-    part: 'number',
   },
   chunk_awaited: { chunk: 'number' },
   chunk_left: { account: 'number', chunk: 'number' },
@@ -178,6 +178,7 @@ export const columns: Record<string, Record<string, Kind>> = {
   },
   other_node: { account: 'number', name: 'random', added: 'number', sealed: 'sealed' },
   projection: { account: 'number', name: 'word', version: 'number', position: 'number' },
+  removed_account: { id: 'number' },
   said_chunk: { account: 'number', conversation: 'number', name: 'once', chunk: 'number' },
   search_block: { account: 'number', segment: 'random', n: 'number', sealed: 'sealed' },
   search_deleted: { account: 'number', before_seq: 'number', conversation: 'number', ordinal: 'number' },
