@@ -17,7 +17,7 @@ it('is complete by the lockfile, as npm wrote it', () => {
     ([path, { dev, devOptional }]) => path !== '' && !dev && !devOptional && !/\/node-(bin-)?(linux|darwin|win)-/.test(path),
   )
   const expected = entries.map(
-    ([path, { name = path.replace(/^.*node_modules\//, ''), version }]) => `pkg:npm/${name.replace('@', '%40')}@${version}`,
+    ([path, { name, version }]) => `pkg:npm/${(name ?? path.replace(/^.*node_modules\//, '')).replace('@', '%40')}@${version}`,
   )
   expect(expected.length).toBeGreaterThan(150)
   expect(purls.filter((purl) => purl.startsWith('pkg:npm/'))).toEqual([...new Set(expected)].sort())
