@@ -17,7 +17,8 @@ async function main(): Promise<number> {
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, resolve)
   })
   say('Starting PostgreSQL with a replica, Redis, HAProxy and three nodes…')
-  await using cluster = await startCluster()
+  // The public URL is plain HTTP on loopback, and accounts reach each other through it.
+  await using cluster = await startCluster({ serveArguments: ['--allow-loopback-peers'] })
   const { postgres, redis, proxy, nodes } = cluster
   const parts = [
     ['HAProxy', proxy.url, proxy.service],
