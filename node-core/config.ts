@@ -73,6 +73,21 @@ export const settings = z.strictObject({
     .default('127.0.0.1:0')
     .describe('Cluster: where the other processes reach this one.'),
   blobsDirectory: z.string().min(1).optional().describe('Cluster: the folder for files, shared by all processes.'),
+  s3Url: z
+    .string()
+    .regex(/^https?:\/\/[^\s@?#]+$/)
+    .optional()
+    .describe('Cluster: an S3 bucket for files, instead of a folder.'),
+  s3Region: z
+    .string()
+    .regex(/^[\w-]{1,64}$/)
+    .default('us-east-1')
+    .describe('Cluster: the bucket’s region.'),
+  s3Credentials: z
+    .string()
+    .regex(/^[^\s:]+:\S+$/)
+    .optional()
+    .describe('Cluster: the bucket’s access key.'),
   leaseSeconds: integerSetting(1, 600).default(15).describe('Cluster: how long a silent process keeps its accounts.'),
   idleSeconds: integerSetting(1, MAX_INTEGER).default(600).describe('Cluster: how long an unused account stays open.'),
   network: z.enum(['off', 'lan', 'internet']).optional().describe('Peer-to-peer networking. Off until it is set.'),
@@ -149,6 +164,9 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   redisUrl: 'an address like redis://cache.example.org:6379',
   clusterListen: 'one address of this machine with a port, like 10.0.0.5:4749',
   blobsDirectory: 'the name of a folder',
+  s3Url: 'an address like https://s3.example.org/bucket',
+  s3Region: 'a region, like eu-central-1',
+  s3Credentials: 'ACCESS_KEY_ID:SECRET_ACCESS_KEY',
   leaseSeconds: 'a whole number from 1 to 600',
   idleSeconds: 'a whole number from 1',
   network: 'off, lan or internet',
@@ -189,7 +207,7 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   logRequests: 'true or false',
 }
 /** Never printed, and never accepted on the command line, which other users can read. */
-export const secretSettings: ReadonlySet<string> = new Set<keyof Settings>(['turnSecret', 'metricsToken'])
+export const secretSettings: ReadonlySet<string> = new Set<keyof Settings>(['s3Credentials', 'turnSecret', 'metricsToken'])
 
 /** Returns an error message for an invalid setting, otherwise undefined. */
 export function validateSetting(key: string, value: unknown): string | undefined {
@@ -288,6 +306,8 @@ export function readConfig(
   const parsed = settings.parse({ ...kept, ...wished })
   if ((parsed.tlsCert === undefined) !== (parsed.tlsKey === undefined))
     throw new VivimError('bad-request', 'A certificate needs its key: give both tlsCert and tlsKey, or neither.')
+  if (parsed.s3Url !== undefined && parsed.s3Credentials === undefined)
+    throw new VivimError('bad-request', 's3Url needs an access key: set VIVIM_S3_CREDENTIALS_FILE.')
   return {
     ...parsed,
     dataDirectory,

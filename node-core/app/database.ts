@@ -1,4 +1,5 @@
 /** Chooses the database for a worker thread. PostgreSQL's driver is loaded only in a cluster. */
+import type { BucketOptions } from '../adapters/blobs-s3/bucket.ts'
 import { openSqliteReader } from '../adapters/storage-sqlite/reader.ts'
 import type { Reader } from '../ports/storage.ts'
 
@@ -10,6 +11,8 @@ export interface SharedStore {
   readonly leaseMs: number
   /** The folder of blobs that all nodes mount. */
   readonly blobs: string
+  /** Replaces that folder. */
+  readonly bucket: BucketOptions | undefined
 }
 
 export async function openReader(directory: string, shared: SharedStore | undefined): Promise<Reader & AsyncDisposable> {

@@ -1,7 +1,5 @@
 /** Builds the context that every feature receives. */
 import type { Registry } from 'prom-client'
-import { memoryPresence } from '../adapters/presence-memory/presence.ts'
-import { memoryPubSub } from '../adapters/pubsub-memory/pubsub.ts'
 import type { Did } from '../contract/ids.ts'
 import type { FeatureContext } from '../features/feature.ts'
 import { meteredBlobs } from '../features/hosting/metered-blobs.ts'
@@ -9,6 +7,7 @@ import type { AccountHost } from '../features/identity/host.ts'
 import { createRecords, type Records } from '../features/records/records.ts'
 import type { Content } from './content.ts'
 import type { Devices } from './devices.ts'
+import type { SharedState } from './shared-state.ts'
 import type { OpenedStore } from './store.ts'
 import { grouped } from './workers/execute.ts'
 
@@ -18,6 +17,7 @@ export function createFeatureContext(
   devices: Devices,
   metrics: Registry,
   host: AccountHost,
+  { pubsub, presence }: SharedState,
 ): FeatureContext {
   const { config, logger, clock, random, after, failed, accountOf, keysOf, reader, writer, onCommit, append } = store
   const recordStores = new Map<Did, Records>()
@@ -28,8 +28,8 @@ export function createFeatureContext(
     writer: { append: (...call) => writer.append(...call), execute: grouped((statements) => writer.execute(statements)) },
     instance: devices.nodeKey,
     blobs: meteredBlobs(content.blobs, store),
-    pubsub: memoryPubSub(failed('notifying a subscriber')),
-    presence: memoryPresence(clock),
+    pubsub,
+    presence,
     accounts: () => store.keyring.accounts,
     records(did) {
       const { id } = accountOf(did)

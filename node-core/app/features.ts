@@ -47,7 +47,7 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
     return feature
   }
 
-  const clustered = 'databaseUrl' in context.config
+  const clustered = context.config.databaseUrl !== undefined
   const backups = await createBackups({ ...core.store, clustered, blobs: context.blobs, onError: context.failed('backing up') })
   add({ stop: () => backups.close() })
   const delivery = add(await createDelivery(context, core.outbound))

@@ -14,21 +14,24 @@ import type { SharedStore } from './database.ts'
 export const blobsDirectory = (dataDirectory: string): string => join(dataDirectory, 'blobs')
 export const stagingDirectory = (dataDirectory: string): string => join(dataDirectory, 'staging')
 
-export const openBlobs = (
+export async function openBlobs(
   dataDirectory: string,
   find: (did: Did) => OpenAccount,
   random: RandomBytes,
   shared?: SharedStore,
-): Promise<Blobs> =>
-  openFsBlobs({
+): Promise<Blobs> {
+  const keys = (did: Did) => {
+    const account = find(did)
+    return { seal: account.blobs, name: keyedHash(account.names) }
+  }
+  if (shared?.bucket) return (await import('../adapters/blobs-s3/blobs.ts')).openS3Blobs({ ...shared.bucket, keys, random })
+  return await openFsBlobs({
     directory: shared?.blobs ?? blobsDirectory(dataDirectory),
     shared: shared !== undefined,
     random,
-    keys: (did) => {
-      const account = find(did)
-      return { seal: account.blobs, name: keyedHash(account.names) }
-    },
+    keys,
   })
+}
 
 /** Staged files are encrypted with the account's blob key, with their name as associated data. */
 export function openStaging(dataDirectory: string, account: OpenAccount, random: RandomBytes): Staging {

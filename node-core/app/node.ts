@@ -42,6 +42,7 @@ import { createNodes } from './nodes.ts'
 import { createOutbound, type OutboundAdapters } from './outbound.ts'
 import { serveSync } from './peer-sync.ts'
 import { createRenewal } from './renewal.ts'
+import { openSharedState } from './shared-state.ts'
 import { openStore, type StoreOptions } from './store.ts'
 
 /** Dependencies that differ between desktop, server and tests. */
@@ -125,7 +126,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         { store, content, nodes, devices, host, metrics },
         closing,
       )
-    const context = createFeatureContext(store, content, devices, metrics.registry, host)
+    const shared = await openSharedState(store, closing)
+    const context = createFeatureContext(store, content, devices, metrics.registry, host, shared)
     const direct = createOutbound(config, proxies, () => address, options.outbound)
     const outbound = cluster?.outbound(direct) ?? direct
     const features = await createFeatures(
@@ -171,6 +173,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       config: { ...config, tunnelUrl, ...(page ? { page } : {}) },
       ...(tls ? { tls } : {}),
       ...(cluster && { router: cluster.router }),
+      rateCounters: shared.rateCounters,
       recordOf: devices.recordOf,
       // Request keys live in one process's memory, so a cluster cannot offer them.
       ...(!cluster && { signRequestKey: (key) => signFor('request-key', key, context.instance.privateKey) }),

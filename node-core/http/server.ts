@@ -14,6 +14,7 @@ import type { Did } from '../contract/ids.ts'
 import type { Dispatch } from '../dispatch.ts'
 import type { Clock } from '../ports/clock.ts'
 import type { LiveChannel } from '../ports/live.ts'
+import type { RateCounters } from '../ports/rate-counters.ts'
 import type { Tls } from '../ports/tls.ts'
 import { identify, type TokenCheck } from './callers.ts'
 import type { Router } from './cluster/router.ts'
@@ -94,6 +95,7 @@ export interface HttpDeps {
   readonly routes?: readonly FastifyPluginAsync[]
   /** In a cluster: sends each request to the process that holds its account. */
   readonly router?: Router
+  readonly rateCounters?: RateCounters | undefined
   readonly metrics?: Metrics
   /** Timer override for tests. */
   readonly after?: After
@@ -237,7 +239,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     for (const [name, value] of Object.entries(commonHeaders)) if (!reply.hasHeader(name)) reply.header(name, value)
     done(null, payload)
   })
-  const newRateLimit = await rateLimits(app, config.rateLimit ?? Number.MAX_SAFE_INTEGER, isUnlimited)
+  const newRateLimit = await rateLimits(app, config.rateLimit ?? Number.MAX_SAFE_INTEGER, isUnlimited, needs.rateCounters)
   const publicRateLimit = newRateLimit()
   addRoutes(app, {
     rateLimit: newRateLimit(),

@@ -42,11 +42,13 @@ export async function prepareCluster(config: Config, url: string, random: Random
   const master = await readMasterKey(config.masterKeyFile)
   await mkdir(config.dataDirectory, { recursive: true, mode: 0o700 })
   const derive = (purpose: string): Buffer => Buffer.from(hkdfSync('sha256', master, '', `vivim/v1/cluster/${purpose}`, 32))
+  const [, accessKeyId = '', secretAccessKey = ''] = /^(.*?):(.*)$/.exec(config.s3Credentials ?? '') ?? []
   const shared: SharedStore = {
     url,
     holder: Buffer.from(random(16)).toString('hex'),
     leaseMs: config.leaseSeconds * 1000,
     blobs: config.blobsDirectory ?? blobsDirectory(config.dataDirectory),
+    bucket: config.s3Url === undefined ? undefined : { url: config.s3Url, region: config.s3Region, accessKeyId, secretAccessKey },
   }
   return { shared, connect: (deps: ConnectDeps) => connect(config, shared, derive, deps) }
 }
