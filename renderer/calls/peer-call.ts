@@ -105,9 +105,9 @@ export class PeerCall {
     this.#addCandidates()
   }
 
-  end(reason: EndReason, outcome: Outcome = reason, error?: unknown): void {
+  end(reason: EndReason, outcome: Outcome = reason): void {
     if (this.state.phase === 'ended') return
-    this.#close(outcome, error)
+    this.#close(outcome)
     // The other side also notices the closed connection, or stops ringing by itself.
     void this.#sending.then(() => this.#call(calls['calls.end'], { id: this.state.id, reason })).catch(() => {})
   }
@@ -140,7 +140,9 @@ export class PeerCall {
     work().catch((error: unknown) => {
       // Another device answered first, and its call must go on.
       if (isVivimError(error, 'conflict')) this.#close('elsewhere')
-      else this.end('failed', 'failed', isVivimError(error) ? error : undefined)
+      else this.end('failed')
+      // The node's own signal may have ended the call already, but only the response gives the reason.
+      if (this.state.outcome === 'failed' && isVivimError(error)) this.#update({ error })
     })
   }
 
@@ -252,12 +254,12 @@ export class PeerCall {
     })
   }
 
-  #close(outcome: Outcome, error?: unknown): void {
+  #close(outcome: Outcome): void {
     if (this.#ended()) return
     clearTimeout(this.#timer)
     stop(this.#microphone)
     stop(this.state.camera)
-    this.#update({ phase: 'ended', outcome: this.state.received ? 'transferred' : outcome, error, camera: undefined })
+    this.#update({ phase: 'ended', outcome: this.state.received ? 'transferred' : outcome, camera: undefined })
     this.#connection?.close()
   }
 }

@@ -92,7 +92,11 @@ it('shows presence to the circle that was chosen in Settings', async () => {
   await ada.page.getByText('Online', { exact: true }).waitFor()
 })
 
-it('rings, and creates no connection for a declined call', async () => {
+it('says why a call is refused, and creates no connection for a declined one', async () => {
+  await bo.call('calls.configure', { enabled: false })
+  await press(ada.page, 'Voice call')
+  await shows(ada, 'This person does not accept calls')
+  await bo.call('calls.configure', { enabled: true })
   await press(ada.page, 'Voice call')
   await shows(bo, 'Incoming voice call')
   expect(await axeFindings(bo.page)).toEqual([])
