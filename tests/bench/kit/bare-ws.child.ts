@@ -2,7 +2,8 @@
 import type { AddressInfo } from 'node:net'
 import { WebSocketServer } from 'ws'
 
-const server = new WebSocketServer({ host: '127.0.0.1', port: 0 }, () => process.send?.((server.address() as AddressInfo).port))
+const server = new WebSocketServer({ host: '127.0.0.1', port: 0 })
+server.on('listening', () => process.send?.((server.address() as AddressInfo).port))
 /** An event of the node, so that both servers send the same bytes. */
 const template = JSON.parse(process.argv[2] ?? '{}')
 
