@@ -164,14 +164,14 @@ export const points: readonly Point[] = [
       must(/setPermissionCheckHandler\([\s\S]{0,80}isPermissionAllowed\(/, 'checks are answered by another rule'),
       must(/setDevicePermissionHandler\(\(\) => false\)/, 'devices are let in'),
       must(
-        /allowedPermissions(: readonly string\[\])? = \[\s*['"]clipboard-sanitized-write['"],\s*['"]fullscreen['"]\s*\]/,
+        /allowedPermissions(: readonly string\[\])? = \[\s*['"]clipboard-sanitized-write['"],\s*['"]fullscreen['"],\s*['"]media['"]\s*\]/,
         'the list is another',
       ),
     ),
     without: [
       swap(/\bguardSession\(memory\);?/, ''),
       swap(/answer\(isPermissionAllowed\([^)]*\)\)/, 'answer(true)'),
-      swap(/['"]fullscreen['"]/, '"fullscreen", "media"'),
+      swap(/['"]fullscreen['"]/, '"fullscreen", "geolocation"'),
     ],
   },
   {
