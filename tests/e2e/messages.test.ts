@@ -1,21 +1,24 @@
 /** Two people chat in real browsers on two node processes. The tests build on each other. */
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Page } from 'playwright-core'
+import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { did } from '../../node-core/contract/api/fields.ts'
 import { axeFindings } from '../kit/axe.ts'
 import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
+import { makeDevice } from '../kit/phone.ts'
+import { signIn } from '../kit/plain-http.ts'
 import { requires } from '../kit/requires.ts'
 import { press, type SocialUser, socialUser } from '../kit/social-browser.ts'
 import { shortExport } from '../screens/conversations.ts'
 
 const cleanup = new AsyncDisposableStack()
+let browser: Browser
 let ada: SocialUser
 let bo: SocialUser
 beforeAll(async () => {
   if (await chromiumMissing()) return
-  const browser = cleanup.adopt(await launchChromium(), (one) => one.close())
+  browser = cleanup.adopt(await launchChromium(), (one) => one.close())
   ;[ada, bo] = await Promise.all([socialUser(cleanup, browser, 'ada'), socialUser(cleanup, browser, 'bo')])
   await ada.call('profile.set', { handle: 'ada', name: 'Ada' })
   await bo.call('profile.set', { handle: 'bo', name: 'Bo' })
@@ -79,25 +82,30 @@ it('sends files and library content, none of it readable on the wire', async () 
   expect(ada.traffic() + bo.traffic()).not.toMatch(/marmalade|Lisbon|recipe/)
 })
 
-it('runs a group from the page and the command line, at phone width too', async () => {
+it('runs a group from a page, a paired phone and the command line', async () => {
   await press(ada.page, 'New chat')
   await press(ada.page, 'New group')
   await ada.page.getByLabel('Group name').fill('Picnic')
   await ada.page.getByLabel('Other addresses').fill(bo.address)
   await accessible(ada.page)
   await press(ada.page, 'Create group')
-  await bo.page.setViewportSize({ width: 375, height: 720 })
-  await bo.page.getByRole('link', { name: 'Back to all chats' }).click()
-  await bo.page.getByRole('link', { name: /^Picnic/ }).waitFor()
+  const context = await browser.newContext({ viewport: { width: 375, height: 720 }, hasTouch: true, isMobile: true })
+  const [link = ''] = /http\S+/.exec((await bo.machine.done(['link'])).stdout) ?? []
+  await makeDevice(context, bo.node.origin, await signIn(link), ['read', 'write', 'share'])
+  const phone = { ...bo, page: await context.newPage() }
+  await phone.page.goto(`${bo.node.origin}/messages`)
+  await phone.page.getByRole('link', { name: /^Picnic/ }).waitFor()
   await bo.machine.done(['message', 'send', 'Picnic', 'From the terminal'])
   await shows(ada, 'From the terminal')
   await say(ada, 'Got it')
-  await bo.page.getByRole('link', { name: /Got it 1 unread/ }).waitFor()
-  await accessible(bo.page)
+  await phone.page.getByRole('link', { name: /Got it 1 unread/ }).waitFor()
+  await accessible(phone.page)
   expect((await bo.machine.done(['message', 'list', 'Picnic'])).stdout).toMatch(/Got it.*From the terminal/s)
-  await bo.page.getByRole('link', { name: /^Picnic/ }).click()
-  await shows(bo, 'Got it')
-  await accessible(bo.page)
+  await phone.page.getByRole('link', { name: /^Picnic/ }).click()
+  await shows(phone, 'Got it')
+  await say(phone, 'From the phone')
+  await shows(ada, 'From the phone')
+  await accessible(phone.page)
 
   await press(ada.page, 'Chat details')
   await ada.page.getByText('Safety number').click()
@@ -107,5 +115,5 @@ it('runs a group from the page and the command line, at phone width too', async 
   await accessible(ada.page)
   await press(ada.page, 'Remove')
   await press(ada.page.getByRole('alertdialog'), 'Remove')
-  await bo.page.getByText('You are no longer in this group.').waitFor()
+  await phone.page.getByText('You are no longer in this group.').waitFor()
 })

@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest'
+import { type ChatNode, chatNode, soon } from '../kit/chats.ts'
+import { loopbackRelay, peerSettings } from '../kit/peer-nodes.ts'
+import { settled } from '../kit/social.ts'
+
+it('carries a chat through a relay’s mailboxes between nodes that are never online together', async () => {
+  await using relay = await loopbackRelay()
+  const settings = { ...peerSettings, relays: [relay.address] }
+  await using ada = await chatNode({ handle: 'ada', settings })
+  await using bo = await chatNode({ handle: 'bo', settings })
+  for (const node of [ada, bo])
+    await expect.poll(async () => (await node.call('network.status', {})).relays, soon).toMatchObject([{ mailbox: true }])
+  const who = await bo.invite()
+  await bo.stop()
+  const { id: chat } = await ada.call('chats.open', { who })
+  await ada.say(chat, 'hello')
+
+  async function changeTurns(leaving: ChatNode, coming: ChatNode): Promise<void> {
+    await settled(leaving)
+    await leaving.stop()
+    await coming.start()
+  }
+  await changeTurns(ada, bo)
+  await expect.poll(() => bo.call('chats.get', { chat }), soon).toMatchObject({ state: 'request' })
+  // This waits for the turn that answers the key exchange.
+  await bo.call('chats.accept', { chat })
+  await changeTurns(bo, ada)
+  await expect.poll(async () => (await ada.messages(chat))[0]?.waiting, soon).toBe(0)
+  await changeTurns(ada, bo)
+  await bo.sees(chat, 'hello')
+  expect([ada, bo].flatMap(({ errors }) => errors)).toEqual([])
+})
