@@ -61,11 +61,13 @@ async function pair({ local, host, signal }: Move): Promise<string> {
 }
 
 async function stateOf(node: Caller, signal: AbortSignal) {
-  const { heads, merkleRoot } = await node.call('sync.heads', {}, signal)
+  const { heads, merkleRoot, rebuilding = false } = await node.call('sync.heads', {}, signal)
   const { lacking, next } = await node.call('sync.fill', {}, signal)
   return {
     merkleRoot: Buffer.from(merkleRoot).toString('hex'),
     events: heads.reduce((sum, { seq }) => sum + seq, 0),
+    /** A node that is rebuilding lists nothing as lacking. */
+    rebuilding,
     /** The first page of the files and chunks that the node lacks. */
     lacking: JSON.stringify(lacking),
     lacksNothing: lacking.parts.length + lacking.blobs.length === 0,
@@ -80,7 +82,8 @@ async function converge({ local, host, direction, signal, onProgress }: Move, no
     const [here, there] = [await stateOf(local, signal), await stateOf(host, signal)]
     const destination = direction === 'to-host' ? there : here
     const hasFiles = destination.lacksNothing || (here.lacking === there.lacking && !destination.lacksMore)
-    if (here.merkleRoot === there.merkleRoot && hasFiles) return { merkleRoot: here.merkleRoot, events: here.events }
+    const isComplete = hasFiles && !destination.rebuilding
+    if (here.merkleRoot === there.merkleRoot && isComplete) return { merkleRoot: here.merkleRoot, events: here.events }
     onProgress?.(Math.abs(here.events - there.events))
 
     const state = JSON.stringify([here, there])

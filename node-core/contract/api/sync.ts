@@ -116,6 +116,7 @@ export type SyncResponse = z.output<typeof syncResponse>
 export const syncHeads = z.object({
   heads: z.array(z.object({ device: chain, seq: z.int().min(1), id: eventId })),
   merkleRoot: bytes(32),
+  rebuilding: z.boolean().optional().describe('True during a rebuild, when `sync.fill` cannot list what the node lacks.'),
 })
 export type SyncHeads = z.output<typeof syncHeads>
 

@@ -17,6 +17,8 @@ import { merkleRoot } from './merkle.ts'
 import { type ChainEnd, clockOf, epochOf, readId, readLogSnapshot, readMissingEvents, readParts, resumePosition } from './read.ts'
 import type { StalledDevices } from './stalled-devices.ts'
 
+const selectRebuilding = 'SELECT 1 FROM projection WHERE account = ? AND (position IS NOT NULL OR version = 0)'
+
 export interface SyncDeps {
   reader: Reader
   keysOf: KeysOf
@@ -95,6 +97,7 @@ export function syncHandlers(parts: SyncDeps): SyncHandlers {
       return {
         heads: heads.map((head) => ({ device: head.device, seq: head.seq, id: eventIdOf(head.id) })),
         merkleRoot: merkleRoot(held.heads),
+        ...((await reader.get(selectRebuilding, [id])) ? { rebuilding: true } : {}),
       }
     },
   }

@@ -37,9 +37,18 @@ export type Link = ReturnType<typeof createLink>
 
 const HEADER = 'vivim-forwarding'
 const TIMEOUT_MS = 30_000
+const MAX_HEADERS = 200
 /** Node supports external pre-shared keys reliably only up to TLS 1.2. The suite has forward secrecy. */
 const suite = { ciphers: 'ECDHE-PSK-CHACHA20-POLY1305', minVersion: 'TLSv1.2', maxVersion: 'TLSv1.2' } as const
 const perConnection = ['connection', 'keep-alive', 'expect', 'upgrade']
+
+/**
+ * Some versions of Node parse every header but report only the first thousand. A client could then hide a body's length, an
+ * upgrade or the forwarding header, and have the holder read the client's bytes as a member's request.
+ */
+function assertFewHeaders({ rawHeaders }: IncomingMessage): void {
+  if (rawHeaders.length > 2 * MAX_HEADERS) throw new VivimError('bad-request', 'The request has too many headers.')
+}
 
 const holderAway = (cause: unknown): VivimError =>
   new VivimError('unavailable', 'The process that serves this account does not answer.', { cause })
@@ -86,6 +95,7 @@ export function createLink(key: Buffer, logger: Logger) {
   return {
     /** Proxies a request. `body` replaces one that was already read. Rejects with `unavailable` if nothing was sent back. */
     async forward(address: string, from: IncomingMessage, to: ServerResponse, forwarding: Forwarding, body?: Buffer) {
+      assertFewHeaders(from)
       const headers = body
         ? { ...without(from.headers, [...perConnection, 'transfer-encoding']), 'content-length': body.length }
         : without(from.headers, perConnection)
@@ -107,6 +117,7 @@ export function createLink(key: Buffer, logger: Logger) {
 
     /** Joins a client's socket to the holder, which answers the upgrade. */
     async forwardUpgrade(address: string, from: IncomingMessage, socket: Duplex, head: Buffer, forwarding: Forwarding) {
+      assertFewHeaders(from)
       const holder = track(connect({ ...hostAndPort(address), ...client }), address).setNoDelay()
       await once(holder, 'secureConnect').catch((error: unknown) => Promise.reject(holderAway(error)))
       const headers = Object.entries({ ...from.headers, [HEADER]: JSON.stringify(forwarding) })
