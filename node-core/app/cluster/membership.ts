@@ -15,7 +15,6 @@ interface MembershipDeps {
   resume(): Promise<void>
   onError(error: unknown): void
 }
-export type Membership = Awaited<ReturnType<typeof joinCluster>>
 
 const RENEWALS_PER_LEASE = 4
 

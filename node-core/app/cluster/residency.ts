@@ -32,7 +32,6 @@ interface Use {
   /** Requests, streams and sockets in progress. Each can be cut off. */
   readonly holds: Set<() => void>
 }
-export type Residency = ReturnType<typeof createResidency>
 
 export function createResidency({ store, cluster, host, metrics, hasWork, onProcesses }: ResidencyDeps) {
   const { clock, keyring, reader, config } = store
