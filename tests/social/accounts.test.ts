@@ -41,6 +41,17 @@ it('closes an account, and opens it again with its data and sessions', async () 
   expect(node.errors).toEqual([])
 })
 
+it('stops being the home of an account that is looked up while it closes', async () => {
+  const { host } = node.context
+  const { did } = await host.create()
+  await node.client(did).call('profile.set', { handle: 'closing' })
+  const closing = host.close(did)
+  // Without leaving the microtask queue, so that a lookup falls between any two steps of closing.
+  for (let turn = 0; turn < 500; turn++) await node.delivery.isHome(did).catch(() => false)
+  await closing
+  expect(await node.delivery.isHome(did)).toBe(false)
+})
+
 it('removes every row and file of an account, and never reuses its number', async () => {
   const { host, reader, blobs } = node.context
   await write(node.did, 'the operator stays')
