@@ -179,7 +179,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
       },
     },
     async openAccount({ did }) {
-      identities.forget(did)
+      maintenance.forget(did)
       await identities.get(did)
       maintenance.review(did)
     },

@@ -53,7 +53,9 @@ export function createIdentities(context: FeatureContext, addresses: () => Promi
   }
   /** Undefined unless the account is open here and activated. */
   async function get(account: Did): Promise<Identity | undefined> {
-    if (!loaded.has(account) && context.accounts().some((open) => open.did === account)) loaded.set(account, load(account))
+    // An entry can be loaded while its account is closing.
+    if (!context.accounts().some((open) => open.did === account)) loaded.delete(account)
+    else if (!loaded.has(account)) loaded.set(account, load(account))
     return loaded.get(account)?.catch((error: unknown) => {
       loaded.delete(account)
       throw error
