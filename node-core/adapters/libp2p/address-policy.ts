@@ -27,6 +27,8 @@ const thisMachine: Machine = {
 const hostOf = (address: string): string => address.split('/')[2] ?? ''
 const socketOf = (address: string): string => address.split('/', 5).join('/')
 const familyOf = (ip: string): 'ipv4' | 'ipv6' => (isIP(ip) === 6 ? 'ipv6' : 'ipv4')
+/** Nodes have TCP and QUIC. The native webrtc-direct listener can crash its process if it is closed during a handshake. */
+const isForBrowsers = (address: string): boolean => address.includes('/webrtc-direct')
 export const isLoopback = (address: string): boolean => /^\/(ip4\/127\.|ip6\/::1\/)/.test(address)
 export const isLinkLocal = (address: string): boolean => /^\/(ip4\/169\.254\.|ip6\/fe[89ab].:|ip6zone\/)/i.test(address)
 export const isPublic = (address: string): boolean => address.startsWith('/ip') && isPublicAddress(hostOf(address))
@@ -56,8 +58,9 @@ export function createAddressPolicy(
     return subnets.check(host, familyOf(host))
   }
   const isLocal = (address: string): boolean => isLoopback(address) || isOnLink(address)
+  const isPermitted = (address: string): boolean => (internet && isPublic(address)) || isOnLink(address)
   const mayDial = (address: string): boolean =>
-    isTrusted(address) || (isLoopback(address) ? loopback : (internet && isPublic(address)) || isOnLink(address))
+    isTrusted(address) || (isLoopback(address) ? loopback : !isForBrowsers(address) && isPermitted(address))
 
   return {
     mayDial,

@@ -32,6 +32,12 @@ describe('the address policy', () => {
     expect(await internet.pin('/dns/example.org/tcp/1')).toEqual(['/ip4/11.0.0.1/tcp/1'])
   })
 
+  it('leaves webrtc-direct to browsers, unless the user configured the address', () => {
+    const address = '/ip4/192.168.1.9/udp/1/webrtc-direct/certhash/x'
+    expect(internet.mayDial(address)).toBe(false)
+    expect(createAddressPolicy({ listen: [], trusted: [address] }, machine).mayDial(address)).toBe(true)
+  })
+
   it('stays on the local network in LAN mode, in both directions', () => {
     const addresses = ['/ip4/192.168.1.9/tcp/1', '/ip4/11.0.0.1/tcp/1', '/ip4/192.168.2.9/tcp/1']
     expect(addresses.map(lan.mayDial)).toEqual([true, false, false])
