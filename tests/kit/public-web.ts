@@ -20,8 +20,6 @@ export async function run([program = '', ...args]: readonly string[], input = ''
 export const curl = (host: Host, ...args: string[]): Promise<string> =>
   run(host.place(['curl', '-sS', '--noproxy', '*', '--max-time', '60', ...args]))
 
-export type PublicWeb = Awaited<ReturnType<typeof publicWeb>>
-
 /** `domains` maps a domain, with all names below it, to its host. */
 export async function publicWeb(internet: Internet, domains: Record<string, Host>) {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-web-'))
