@@ -12,7 +12,7 @@ export interface SharedStore {
   /** The folder of blobs that all nodes mount. */
   readonly blobs: string
   /** Replaces that folder. */
-  readonly bucket: BucketOptions | undefined
+  readonly bucket?: BucketOptions | undefined
 }
 
 export async function openReader(directory: string, shared: SharedStore | undefined): Promise<Reader & AsyncDisposable> {

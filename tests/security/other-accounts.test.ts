@@ -33,7 +33,8 @@ const socialFields = ['circle', 'chat', 'share', 'post', 'items', 'token']
 type IdField = (typeof idFields)[number]
 /** Fields that name nothing private to an account. */
 const otherFields = new Set(
-  `after alone alt anonymous answer approveFollowers archived at attachments authority bio capabilities caret challenge
+  `accountOnly suspended uses
+  after alone alt anonymous answer approveFollowers archived at attachments authority bio capabilities caret challenge
   changes circles code cold comment conversations csv current days description did digest domain draft drafts drop enabled
   encryption every expires federate file files fingerprint folder forward from full given handle history host ice id
   include index inferred input ipfs keep key kind lastSeen limit link listed megabytes members mode model name nearest
@@ -177,6 +178,8 @@ describe('another account’s ids', () => {
     expect(taking.filter((name) => !inputs[name]).sort()).toEqual([
       'devices.grant',
       'events.stream',
+      'hosting.accounts',
+      'hosting.create-invite',
       'sync.exchange',
       'sync.heads',
       'sync.stream',
