@@ -9,7 +9,7 @@ import { type Announcement, announce } from './messages.ts'
 const MAX_PARALLEL = 32
 const MAX_PENDING = 20_000
 const TIMEOUT_MS = 10_000
-/** An unreachable person is skipped for this long, unless they announce themselves. */
+/** After two failures in a row a person is skipped for this long, unless they announce themselves. */
 const BACK_OFF_MS = 120_000
 
 interface Job {
@@ -32,11 +32,12 @@ export function createAnnouncer(
     const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(TIMEOUT_MS)])
     try {
       const reply = await delivery.request(account, to, announce, body, signal)
+      retryAt.delete(key)
       if (reply) await onReply(account, to, reply)
     } catch (error) {
       if (!signal.aborted && !isVivimError(error)) failed('announcing presence')(error)
       // A member who has not yet received the circle's roster refuses for a moment only.
-      if (!isVivimError(error, 'forbidden')) retryAt.set(key, clock.monotonic() + BACK_OFF_MS)
+      if (!isVivimError(error, 'forbidden')) retryAt.set(key, retryAt.has(key) ? clock.monotonic() + BACK_OFF_MS : 0)
     }
   }
 
