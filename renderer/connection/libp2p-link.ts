@@ -9,6 +9,7 @@ import { connectByWebTransport } from './webtransport.ts'
 
 /** The node accepts 32 streams per peer, and learns of a finished one only after a delay. */
 const MAX_STREAMS = 16
+const READ_TIMEOUT_MS = 20_000
 
 export interface PeerLink {
   readonly fetch: Fetch
@@ -32,7 +33,11 @@ export async function dialNode(instance: Did, addresses: readonly string[]): Pro
   const acquire = semaphore(MAX_STREAMS)
   const fetch = framedFetch(async (request, done) => {
     await acquire(done)
-    return await readMessage(byteReader(streams.exchange(writeMessage(request), done)), responseHead)
+    // A read on a stalled stream fails, so that it can be repeated. A write may be a long upload.
+    const stalled = new AbortController()
+    const timer = request.head.method === 'GET' ? setTimeout(() => stalled.abort(), READ_TIMEOUT_MS) : undefined
+    const reply = streams.exchange(writeMessage(request), AbortSignal.any([done, stalled.signal]))
+    return await readMessage(byteReader(reply), responseHead).finally(() => clearTimeout(timer))
   })
   return { fetch, isOpen: () => open }
 }

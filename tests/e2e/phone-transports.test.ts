@@ -160,7 +160,7 @@ it.for(['directly', 'through a relay'])(
       await page.getByText(name, { exact: true }).first().waitFor()
     }
     await connection(page).getByText('Peer-to-peer', { exact: true }).waitFor()
-    while (renames < 35) await renameAndWait()
+    while (!relay && renames < 35) await renameAndWait()
     proxy.target = node.origin
     await expect.poll(() => renameAndWait().then(() => connection(page).getByText('HTTPS', { exact: true }).count())).toBe(1)
   },

@@ -24,9 +24,16 @@ export async function servePeerStream(inner: InnerServer, stream: Duplex, peer: 
     }
   }
   try {
-    const request = await readMessage(byteReader(active(stream)), requestHead)
+    const reader = byteReader(active(stream))
+    const { head, body } = await readMessage(reader, requestHead)
     clearTimeout(headTimer)
-    // The browser resets the stream once it has read the response.
+    async function* untilBrowserEnds() {
+      yield* body
+      // The browser resets the stream when it is done. Over WebRTC that can arrive as a plain end, which only a read detects.
+      const close = () => stream.destroy()
+      reader.read(1).then(close, close)
+    }
+    const request = { head, body: untilBrowserEnds() }
     await pipeline(active(writeMessage(await inner(request, peer, done.signal))), stream, { end: false })
   } catch {
     stream.destroy()
