@@ -9,6 +9,7 @@ import { watchingMigration } from '../features/imports/watching/store.ts'
 import { libraryUpgradeMigration } from '../features/library/projection/upgrade.ts'
 import { libraryMigration } from '../features/library/store/tables.ts'
 import { messagesMigration } from '../features/messages/tables.ts'
+import { handlesMigration } from '../features/people/handles.ts'
 import { recordsMigration } from '../features/records/tables.ts'
 import { searchMigration } from '../features/search/tables.ts'
 import { sessionsMigration } from '../features/sessions/store.ts'
@@ -40,6 +41,7 @@ const networkTables = [
   hostingMigration,
   deliveryMigration,
   cacheMigration,
+  handlesMigration,
   messagesMigration,
   formerDevicesMigration,
   removedAccountsMigration,

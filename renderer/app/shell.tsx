@@ -13,7 +13,7 @@ import {
   Share2,
   Users,
 } from 'lucide-react'
-import { lazy, type ReactNode, Suspense } from 'react'
+import { lazy, type ReactNode, Suspense, useState } from 'react'
 import { Link, useLocation } from 'wouter'
 import { ErrorBoundary } from '../components/boundary.tsx'
 import { Loading } from '../components/loading.tsx'
@@ -21,6 +21,7 @@ import type { MessageId } from '../messages/shape.ts'
 import { useCommands } from './command-registry.ts'
 import { ScreenBoundary } from './error-screens.tsx'
 import { useText } from './language.tsx'
+import { usePreload } from './preload.ts'
 import css from './shell.module.css'
 import { useShortcuts } from './shortcuts.ts'
 import { StatusButton } from './status-button.tsx'
@@ -66,6 +67,9 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
   const [path] = useLocation()
   useShortcuts({ palette: openPalette })
   useCommands({ palette: openPalette })
+  // Chat and call code loads after the first screen has its data.
+  const [settled, setSettled] = useState(false)
+  usePreload(async () => setSettled(true), 0)
   return (
     <div className={css.shell}>
       <a className={css.skip} href="#main">
@@ -93,16 +97,14 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
         <StatusButton />
       </header>
       <ErrorBoundary fallback={null}>
-        <Suspense>
-          <LiveSocial />
-        </Suspense>
+        <Suspense>{settled && <LiveSocial />}</Suspense>
       </ErrorBoundary>
       <nav className={css.rail} aria-label={text('app.places')}>
         {navItems.map(({ to, name, icon: Icon, holds, wide }) => (
           <Link key={to} href={to} className={css.place} data-wide={wide} aria-current={holds(path) ? 'page' : undefined}>
             <Icon size={20} strokeWidth={1.75} aria-hidden />
             <span>{text(name)}</span>
-            {to === '/messages' && (
+            {to === '/messages' && settled && (
               <ErrorBoundary fallback={null}>
                 <Suspense>
                   <UnreadChats />

@@ -22,6 +22,7 @@ export const columns: Record<string, Record<string, Kind>> = {
   acknowledged: { account: 'number', device: 'public', synced: 'number' },
   activity_ref: { account: 'number', name: 'once', outgoing: 'number', stored: 'number', sealed: 'sealed' },
   actor_key: { account: 'number', sealed: 'sealed' },
+  handle_claim: { account: 'number', name: 'once', claimed: 'number' },
   api_token: { account: 'number', id: 'once', hash: 'once', used: 'number', sealed: 'sealed' },
   delivery_queue: {
     account: 'number',

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { afterAll, expect, it, vi } from 'vitest'
+import { ownProfile, SELF } from '../../node-core/features/people/collections.ts'
 import { acceptMessage, followMessage, profileMessage, unfollowMessage } from '../../node-core/features/people/index.ts'
 import { feedIds, follow, logLength, noticesAbout, publish, send } from '../kit/feed.ts'
 import { type SocialNode, settled, socialNode } from '../kit/social.ts'
@@ -146,4 +147,19 @@ it('needs a profile with a handle that is free on the node', async () => {
   await expect(second.call('profile.set', { name: 'No handle' })).rejects.toMatchObject({ code: 'bad-request' })
   await expect(second.call('profile.set', { handle: 'ALICE' })).rejects.toMatchObject({ code: 'already-there' })
   expect(await second.call('profile.get', {})).toEqual({ profile: null })
+})
+
+it('keeps a handle with its owner when an older account takes it by sync', async () => {
+  await using host = await socialNode({ handle: 'operator' })
+  const { did } = await host.call('accounts.create', {})
+  await host.client(did).call('profile.set', { handle: 'victim' })
+  const claimed = Date.now()
+  await expect.poll(Date.now).toBeGreaterThan(claimed)
+  // A synced profile does not pass through profile.set.
+  await host.context.records(host.did).update(async (batch) => {
+    const profile = await batch.get(ownProfile, SELF)
+    if (profile) batch.put(ownProfile, SELF, { ...profile, handle: 'victim', updated: profile.updated + 1 })
+  })
+  expect((await host.call('profile.get', {})).profile?.username).toBe('victim')
+  expect((await bob.call('people.lookup', { who: `victim@${host.host}` })).id).toBe(did)
 })

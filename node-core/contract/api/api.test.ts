@@ -9,7 +9,7 @@ const methods: [string, Method][] = Object.entries(api)
 
 describe('the list of methods', () => {
   it.each(methods)('%s is named, placed and guarded', (name, method) => {
-    expect(name).toMatch(/^[a-z]+\.[a-z]+(-[a-z]+)*$/)
+    expect(name).toMatch(/^[a-z]+(-[a-z]+)*\.[a-z]+(-[a-z]+)*$/)
     expect(method.summary).toMatch(/\.$/)
     const { path, pathFields } = addressOf(method)
     expect(path).toMatch(/^\/api\/v1(\/[a-z0-9-]+|\/\{[a-z]+\})+$/)
@@ -17,8 +17,8 @@ describe('the list of methods', () => {
     for (const code of method.errors) expect(Object.keys(catalogue)).toContain(code)
     // Deny by default: whoever may call without a capability is named here.
     if (!method.capability) expect(method.callers !== 'session' || name === 'auth.end').toBe(true)
-    if (method.callers === 'open') expect(name).toMatch(/^auth\.|^pairings\.(claim|progress)$/)
-    // Nothing unknown passes the door.
+    if (method.callers === 'open') expect(name).toMatch(/^auth\.|^pairings\.(claim|progress)$|^hosting\.(info|sign-up|recover)$/)
+    // Unknown fields are refused.
     expect(z.toJSONSchema(method.input, { io: 'input' })).toMatchObject({ additionalProperties: false })
   })
 

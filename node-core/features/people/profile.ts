@@ -10,6 +10,7 @@ import { stripImage } from '../files/index.ts'
 import type { RecordReader } from '../records/index.ts'
 import { followers, following, ownProfile, SELF } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
+import { createHandles } from './handles.ts'
 import { profileMessage, profileRequest } from './messages.ts'
 import { personOf, publicProfile } from './rules.ts'
 import type { OwnProfile } from './types.ts'
@@ -20,18 +21,15 @@ export async function requireProfile(records: RecordReader): Promise<OwnProfile>
   return profile
 }
 
-export function createProfile({ records, accounts, clock, blobs, delivery }: PeopleDeps) {
+export function createProfile(deps: PeopleDeps) {
+  const { records, clock, blobs, delivery } = deps
+  const accountByHandle = createHandles(deps)
   const exclusive = createLocks()
   const profileOf = (account: Did) => records(account).get(ownProfile, SELF)
   const counts = async (account: Did) => ({
     followers: await records(account).count(followers),
     following: await records(account).count(following, 'accepted'),
   })
-
-  async function accountByHandle(handle: string): Promise<Did | undefined> {
-    for (const { did } of accounts()) if ((await profileOf(did))?.handle === handle.toLowerCase()) return did
-    return undefined
-  }
 
   async function view(account: Did, profile: OwnProfile): Promise<Profile> {
     const { handle: username, bio, approveFollowers } = profile
@@ -68,13 +66,16 @@ export function createProfile({ records, accounts, clock, blobs, delivery }: Peo
       exclusive(handle?.toLowerCase() ?? account, async () => {
         const holder = handle && (await accountByHandle(handle))
         if (holder && holder !== account) throw new VivimError('already-there', 'Another account on this node has that handle.')
-        return await save(account, (before) => ({
+        const saved = await save(account, (before) => ({
           ...before,
           handle: handle?.toLowerCase() ?? before.handle,
           name: name ?? before.name,
           bio: bio ?? before.bio,
           approveFollowers: approveFollowers ?? before.approveFollowers,
         }))
+        // The look-up records the claim.
+        if (handle) await accountByHandle(handle)
+        return saved
       }),
     async 'profile.set-avatar'(_, { account, body }) {
       await requireProfile(records(account))
