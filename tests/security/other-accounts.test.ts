@@ -333,7 +333,7 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
     answer: 'granted',
   }
 
-  const special: Record<string, object> = {
+  const special: Record<string, Record<string, unknown>> = {
     'chats.send': { chat, text: 'taken' },
     'shares.create': { items: [ids.conversation], policy: { public: true } },
   }
@@ -343,7 +343,7 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
       if (field in theirs) return [[field, theirs[field]]]
       return schema.safeParse(undefined).success ? [] : [[field, rest[field]]]
     })
-    return [[name, special[name] ?? Object.fromEntries(input)] as [keyof Api, object]]
+    return [[name, special[name] ?? Object.fromEntries(input)] as [keyof Api, Record<string, unknown>]]
   })
   expect(cases.length).toBeGreaterThan(40)
   for (const [name, input] of cases) {
