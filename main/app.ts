@@ -101,10 +101,10 @@ export function createApp(
   // An in-memory session, so that no displayed content is written to a browser profile.
   const memory = session.fromPartition('window')
   guardSession(memory)
-  const doors = { address: keyring.address, refused: node.refused }
+  const endpoints = { address: keyring.address, refused: node.refused }
   memory.protocol.handle(
     scheme,
-    withCancellation((request, signal) => handleAppRequest(request, join(out, 'renderer'), doors, fetch, signal)),
+    withCancellation((request, signal) => handleAppRequest(request, join(out, 'renderer'), endpoints, fetch, signal)),
   )
 
   const kept = (name: string) => join(app.getPath('userData'), name)
@@ -177,7 +177,7 @@ export function createApp(
   keyring.locks.on(tray.refresh)
   keyring.locks.on(menus.refresh)
   node.on((state) => {
-    for (const window of windows.all()) windows.tell(window, { type: 'node', standing: toNodeStatus(state) })
+    for (const window of windows.all()) windows.tell(window, { type: 'node', currentState: toNodeStatus(state) })
   })
   notifyOnNodeStop({ node, words, quiet: () => notices.current.quiet, show: () => windows.show() })
   const computer = createComputerHandlers({

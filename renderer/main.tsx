@@ -95,8 +95,8 @@ async function start(): Promise<void> {
     },
   })
   session.subscribe(() => {
-    const { standing } = session
-    if (standing.state === 'signed-in') {
+    const { currentState } = session
+    if (currentState.state === 'signed-in') {
       void offline.open(session.device).then(async () => (await offline.layer())?.retry())
       if (session.device)
         import('./connection/peer-addresses.ts')
@@ -106,11 +106,11 @@ async function start(): Promise<void> {
       if (keeper.current.held) void device.load().then((kept) => kept ?? keeper.change({ held: false }))
     }
     // Keep the cache if the sign-out reason may be temporary, such as a different node responding.
-    if (standing.state !== 'signed-out') return
-    if (standing.why !== 'left' && standing.why !== 'revoked' && standing.why !== 'forgotten') return
+    if (currentState.state !== 'signed-out') return
+    if (currentState.why !== 'left' && currentState.why !== 'revoked' && currentState.why !== 'forgotten') return
     // Reset first, so a reload does not mistake the removal for eviction.
     keeper.change({ held: false })
-    void offline.remove(standing.why !== 'left')
+    void offline.remove(currentState.why !== 'left')
   })
   for (const event of ['online', 'focus']) window.addEventListener(event, async () => (await offline.layer())?.retry())
   show({ session, client: offline.client, offline: { offline, install, connection } })

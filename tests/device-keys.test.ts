@@ -108,7 +108,7 @@ describe('the page of a device', () => {
   it('signs in by its key, goes on by refresh tokens, and proves itself anew where one is no longer taken', async () => {
     const { state, page } = await setUp()
     await page.start()
-    expect(page.standing).toEqual({ state: 'signed-in' })
+    expect(page.currentState).toEqual({ state: 'signed-in' })
     expect(page.token()).toBe('token 1')
     expect(await Promise.all([page.renew(), page.renew()])).toEqual([true, true])
     expect([page.token(), state.proofs]).toEqual(['token 2', 1])
@@ -121,7 +121,7 @@ describe('the page of a device', () => {
     const { device, state, page } = await setUp()
     state.known = false
     await page.start()
-    expect(page.standing).toEqual({ state: 'signed-out', why: 'no-session' })
+    expect(page.currentState).toEqual({ state: 'signed-out', why: 'no-session' })
     expect(await device.load()).toBeDefined()
     state.known = true
     await page.start()
@@ -130,7 +130,7 @@ describe('the page of a device', () => {
     state.online = true
     state.revoked = true
     expect(await page.renew()).toBe(false)
-    expect(page.standing).toEqual({ state: 'signed-out', why: 'revoked' })
+    expect(page.currentState).toEqual({ state: 'signed-out', why: 'revoked' })
     expect(page.token()).toBeUndefined()
     expect(await device.load()).toBeUndefined()
   })
@@ -139,7 +139,7 @@ describe('the page of a device', () => {
     const { device, state, page } = await setUp()
     state.audience = account
     await page.start()
-    expect(page.standing).toEqual({ state: 'signed-out', why: 'other-node' })
+    expect(page.currentState).toEqual({ state: 'signed-out', why: 'other-node' })
     expect([state.proofs, await device.load()]).toEqual([0, expect.anything()])
   })
 
@@ -147,7 +147,7 @@ describe('the page of a device', () => {
     const { device, page } = await setUp()
     await page.start()
     await page.leave()
-    expect(page.standing).toEqual({ state: 'signed-out', why: 'left' })
+    expect(page.currentState).toEqual({ state: 'signed-out', why: 'left' })
     expect(await device.load()).toBeUndefined()
   })
 })

@@ -63,7 +63,7 @@ export interface Keyring {
 export function createKeyring(parts: KeyringDeps): Keyring {
   const { folder, store, sealedBy, screen, touch, showPhrase, start, clearWindows, tell, random, repeat } = parts
   const { chooseBackup, mayPutAside, mayGiveUp } = parts
-  const door = createKeychainProxy(
+  const proxy = createKeychainProxy(
     () => openOsKeychain({ random, timeoutMs: keychainTimeoutMs }),
     openEntryNames(join(folder, 'keychain-names.json'), store),
   )
@@ -71,7 +71,7 @@ export function createKeyring(parts: KeyringDeps): Keyring {
   let node: NodeProcess | undefined
   let restore: Restore | undefined
   const keys = createKeys({
-    door,
+    proxy,
     say: (message) => node?.post(message),
     windowsLocked: () => locks.state.is === 'windows',
     changed: () => tell(state()),
@@ -93,7 +93,7 @@ export function createKeyring(parts: KeyringDeps): Keyring {
       lock: locks.state,
       how: keys.typed ? 'passphrase' : touch ? 'touch' : 'click',
       node: node?.state ?? { state: 'starting' },
-      trouble: classifyKeychainProblem(classifyKeychainError(door.trouble), sealedBy()),
+      trouble: classifyKeychainProblem(classifyKeychainError(proxy.trouble), sealedBy()),
       recovering: keys.recovering,
       restore: restore?.state,
     })

@@ -45,7 +45,7 @@ it('hands nothing over where the keychain does not open, and says why to who ask
   const keychain = new MemoryKeychain()
   await keychain.set('device:a', secret)
   let opened = 0
-  const door = createKeychainProxy(
+  const proxy = createKeychainProxy(
     async () => {
       opened++
       if (locked) throw new VivimError('keychain-unavailable', 'It is locked.')
@@ -53,23 +53,23 @@ it('hands nothing over where the keychain does not open, and says why to who ask
     },
     openEntryNames(file, ''),
   )
-  expect(await door.held()).toEqual([])
+  expect(await proxy.held()).toEqual([])
   const refused = { failed: { code: 'keychain-unavailable', text: 'It is locked.' } }
-  expect(await door.answer({ do: 'open' })).toEqual(refused)
-  expect(await door.answer({ do: 'get', entry: 'device:a' })).toEqual(refused)
-  expect(door.trouble).toMatchObject({ code: 'keychain-unavailable' })
+  expect(await proxy.answer({ do: 'open' })).toEqual(refused)
+  expect(await proxy.answer({ do: 'get', entry: 'device:a' })).toEqual(refused)
+  expect(proxy.trouble).toMatchObject({ code: 'keychain-unavailable' })
   // Nobody is asked twice in one start.
   expect(opened).toBe(1)
   locked = false
-  expect(await door.held()).toEqual([{ entry: 'device:a', secret }])
-  expect(door.trouble).toBeUndefined()
+  expect(await proxy.held()).toEqual([{ entry: 'device:a', secret }])
+  expect(proxy.trouble).toBeUndefined()
 })
 
 it('acknowledges nothing that the keychain did not keep', async () => {
   const forgetful = new MemoryKeychain()
   forgetful.set = async () => undefined
-  const door = createKeychainProxy(async () => forgetful, openEntryNames(newFile(), ''))
-  expect(await door.answer({ do: 'set', entry: 'a', secret: secret.slice() })).toMatchObject({
+  const proxy = createKeychainProxy(async () => forgetful, openEntryNames(newFile(), ''))
+  expect(await proxy.answer({ do: 'set', entry: 'a', secret: secret.slice() })).toMatchObject({
     failed: { code: 'keychain-unavailable' },
   })
 })

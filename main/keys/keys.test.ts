@@ -9,7 +9,7 @@ function stage(held: StartKeys['held'] = []) {
   const said: ToNode[] = []
   let locked = false
   const keys = createKeys({
-    door: { held: async () => held, answer: async () => ({ secret: Uint8Array.of(9) }), trouble: undefined },
+    proxy: { held: async () => held, answer: async () => ({ secret: Uint8Array.of(9) }), trouble: undefined },
     say: (message) => void said.push(structuredClone(message)),
     windowsLocked: () => locked,
     changed: () => undefined,

@@ -37,7 +37,7 @@ export interface Keys {
 }
 
 export interface KeysDeps {
-  readonly door: KeychainProxy
+  readonly proxy: KeychainProxy
   /** Sends a message to the running node. */
   readonly say: (message: { type: 'keys'; ask: number; task: KeysTask }) => void
   /** True while the windows are locked. The session of a restarted node is then ended immediately. */
@@ -46,7 +46,7 @@ export interface KeysDeps {
   readonly changed: () => void
 }
 
-export function createKeys({ door, say, windowsLocked, changed }: KeysDeps): Keys {
+export function createKeys({ proxy, say, windowsLocked, changed }: KeysDeps): Keys {
   let place: KeyLocation | undefined
   /** The backend last reported by the node. */
   let backend: KeyLocation['backend'] | undefined
@@ -104,7 +104,7 @@ export function createKeys({ door, say, windowsLocked, changed }: KeysDeps): Key
       wipe()
       place = undefined
       endTasks('The node was restarted.')
-      const held = await door.held()
+      const held = await proxy.held()
       const once = { ...(phrase && { phrase }), ...(restore && { restore }), ...(generate && { generate }) }
       recovering = phrase !== undefined
       phrase = undefined
@@ -118,7 +118,7 @@ export function createKeys({ door, say, windowsLocked, changed }: KeysDeps): Key
       wipe()
       switch (message.type) {
         case 'keychain':
-          void door.answer(message.question).then((answer) => {
+          void proxy.answer(message.question).then((answer) => {
             post({ type: 'keychain-answer', ask: message.ask, ...answer })
             answer.secret?.fill(0)
           })

@@ -21,7 +21,7 @@ describe('how much the node does by itself', () => {
     [{ ...awake, asleep: true }, { ...usual, anyNetwork: true }, 'paused', true],
     [awake, { ...usual, paused: true }, 'normal', false],
   ] as const)('%o with %o', (facts, wishes, level, sync) => {
-    expect(workPolicyFor(facts, wishes)).toEqual({ type: 'pace', level, sync })
+    expect(workPolicyFor(facts, wishes)).toEqual({ type: 'work-policy', level, sync })
   })
 })
 
@@ -58,7 +58,7 @@ function stage() {
     said: () => told.splice(0),
   }
 }
-const pace = (level: 'normal' | 'saving' | 'paused', sync = true) => ({ type: 'pace', level, sync })
+const workPolicy = (level: 'normal' | 'saving' | 'paused', sync = true) => ({ type: 'work-policy', level, sync })
 
 describe('the node is told', () => {
   it('of sleep and of waking, and to look then', async () => {
@@ -66,9 +66,9 @@ describe('the node is told', () => {
     await settled()
     said()
     change('suspend')
-    expect(said()).toEqual([pace('paused')])
+    expect(said()).toEqual([workPolicy('paused')])
     change('resume')
-    expect(said()).toEqual([pace('normal'), { type: 'look' }])
+    expect(said()).toEqual([workPolicy('normal'), { type: 'look' }])
   })
 
   it('of waking also where the system said nothing of it', async () => {
@@ -79,7 +79,7 @@ describe('the node is told', () => {
     await tick()
     expect(said()).toEqual([])
     await tick()
-    expect(said()).toEqual([pace('normal'), { type: 'look' }])
+    expect(said()).toEqual([workPolicy('normal'), { type: 'look' }])
   })
 
   it('of battery, of networks that cost, of another network, and of what a person chose', async () => {
@@ -89,28 +89,28 @@ describe('the node is told', () => {
     machine.battery = true
     change('power')
     await settled()
-    expect(said()).toEqual([pace('saving')])
+    expect(said()).toEqual([workPolicy('saving')])
     choices.change({ anyNetwork: true })
     await settled()
-    expect(said()).toEqual([pace('normal')])
+    expect(said()).toEqual([workPolicy('normal')])
     choices.change({ anyNetwork: false })
     machine.battery = false
     // not every system says so
     await tick()
-    expect(said()).toEqual([pace('saving'), pace('normal')])
+    expect(said()).toEqual([workPolicy('saving'), workPolicy('normal')])
 
     machine.metered = true
     machine.network = 'phone'
     await tick()
-    expect(said()).toEqual([{ type: 'look' }, pace('saving')])
+    expect(said()).toEqual([{ type: 'look' }, workPolicy('saving')])
     expect(pacing.knowsMetered).toBe(true)
     machine.metered = undefined
     await tick()
-    expect(said()).toEqual([pace('normal')])
+    expect(said()).toEqual([workPolicy('normal')])
     // where the system does not say, the person does
     choices.change({ meteredHere: true })
     await settled()
-    expect(said()).toEqual([pace('saving')])
+    expect(said()).toEqual([workPolicy('saving')])
   })
 
   it('of a pause', async () => {
@@ -118,8 +118,8 @@ describe('the node is told', () => {
     await settled()
     said()
     pacing.pause(true)
-    expect(said()).toEqual([pace('normal', false)])
+    expect(said()).toEqual([workPolicy('normal', false)])
     pacing.pause(false)
-    expect(said()).toEqual([pace('normal')])
+    expect(said()).toEqual([workPolicy('normal')])
   })
 })

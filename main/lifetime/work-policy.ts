@@ -14,9 +14,9 @@ export interface MachineFacts {
 export function workPolicyFor(
   { asleep, battery, metered }: MachineFacts,
   { anyNetwork, paused }: { readonly anyNetwork: boolean; readonly paused: boolean },
-): ToNode & { type: 'pace' } {
+): ToNode & { type: 'work-policy' } {
   const level = asleep ? 'paused' : (battery || metered) && !anyNetwork ? 'saving' : 'normal'
-  return { type: 'pace', level, sync: !paused }
+  return { type: 'work-policy', level, sync: !paused }
 }
 
 /** Source of power and network state. */
@@ -56,11 +56,11 @@ export function createWorkPolicyController(
   let told = ''
   const listeners: (() => void)[] = []
   const tell = () => {
-    const pace = workPolicyFor(facts, { anyNetwork: choices.now.anyNetwork, paused })
-    const text = JSON.stringify(pace)
+    const workPolicy = workPolicyFor(facts, { anyNetwork: choices.now.anyNetwork, paused })
+    const text = JSON.stringify(workPolicy)
     if (text === told) return
     told = text
-    node.post(pace)
+    node.post(workPolicy)
     for (const listener of listeners) listener()
   }
   const ask = async () => {

@@ -65,7 +65,7 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
   let failure: VivimError | undefined
   let askedAgain = false
   /** The latest background-work policy, sent to each new process before it starts. */
-  let pace: ToNode | undefined
+  let workPolicy: ToNode | undefined
   let cancelRestart: (() => void) | undefined
   let stopping: Promise<void> | undefined
   /** Pending while a requested shutdown is in progress. */
@@ -159,7 +159,7 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
     options().then(
       (given) => {
         if (child !== started || stopping) return
-        if (pace) started.post(pace)
+        if (workPolicy) started.post(workPolicy)
         started.post({ type: 'start', ...given })
       },
       (error: unknown) => {
@@ -202,7 +202,7 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
     post(message) {
       // Stop using the session immediately, before the node has ended it.
       if (message.type === 'lock') address = undefined
-      if (message.type === 'pace') pace = message
+      if (message.type === 'work-policy') workPolicy = message
       child?.post(message)
     },
     start() {

@@ -83,7 +83,7 @@ export function createAccounts({ store, content, nodes, devices, settle, hooks }
     try {
       await content.refreshAccount(account)
       await devices.sessions.load(account.did)
-      await devices.standing.refresh(account)
+      await devices.authorization.refresh(account)
       await start(account)
       store.announceOpen(account.id)
       return account
@@ -104,7 +104,7 @@ export function createAccounts({ store, content, nodes, devices, settle, hooks }
         .reverse(),
       () => nodes.closeAccount(account.id),
       () => content.stopAccount(account),
-      () => devices.standing.forget(account.did),
+      () => devices.authorization.forget(account.did),
       () => store.closeAccount(account),
     ]
     for (const step of steps) await Promise.resolve().then(step).catch(store.failed('closing an account'))

@@ -79,22 +79,22 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
     isUndone: (account, importId) => isImportUndone(reader, account, importId),
     onError: store.failed('importing'),
     onEnd: (account) => {
-      upkeep.touched(account)
-      upkeep.imported(accountAt(account))
+      maintenance.touched(account)
+      maintenance.imported(accountAt(account))
     },
   })
-  const upkeep = createMaintenance({
+  const maintenance = createMaintenance({
     ...{ reader, writer, keysOf, blobs, clock, countSeals },
-    ...{ tailOf: store.tailOf, transactor: store.transactor, after: store.after, onError: store.failed('upkeep') },
-    pace: store.pace,
+    ...{ tailOf: store.tailOf, transactor: store.transactor, after: store.after, onError: store.failed('maintenance') },
+    workPolicy: store.workPolicy,
     importing: () => keyring.accounts.some((account) => jobs.counts(account).running > 0),
   })
   const { watching, handlers: ofWatching } = createFolderWatching(store, jobs)
-  closing.push(() => upkeep.close())
+  closing.push(() => maintenance.close())
   closing.push(() => watching.close())
   closing.push(() => jobs.close())
   closing.push(() => watching.stop())
-  store.onCommit((account) => upkeep.touched(account))
+  store.onCommit((account) => maintenance.touched(account))
 
   /** Clears the caches after a projection changes. */
   const forget = (): void => {
@@ -146,7 +146,7 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
   /** Closed accounts that may still have entries in the caches. */
   const closed = new Set<number>()
   return {
-    ...{ blobs, library, jobs, upkeep, watching, remake, exporters, handlers },
+    ...{ blobs, library, jobs, maintenance, watching, remake, exporters, handlers },
     /** Prepares the caches and projections of an account that opens while the node runs. */
     async refreshAccount({ id }: OpenAccount): Promise<void> {
       if (closed.has(id)) {
@@ -157,13 +157,13 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
     },
     async startAccount(account: OpenAccount): Promise<void> {
       await jobs.resumeInterrupted(account)
-      upkeep.watch(account)
+      maintenance.watch(account)
       if (!shared) await watching.start(account)
     },
     async stopAccount(account: OpenAccount): Promise<void> {
       closed.add(account.id)
       indexes.forget(account.id)
-      await Promise.all([upkeep.unwatch(account.id), watching.forget(account), jobs.interrupt(account)])
+      await Promise.all([maintenance.unwatch(account.id), watching.forget(account), jobs.interrupt(account)])
     },
     /** Deletes the blobs and staged uploads of a closed account. */
     async deleteFiles(account: OpenAccount): Promise<void> {

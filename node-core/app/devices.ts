@@ -32,7 +32,7 @@ export async function createDevices(
   tunnelUrl: () => string | undefined,
 ) {
   const { config, keychain, reader, keysOf, accountOf, random, clock, after, append, accept } = store
-  const standing = createDeviceAuthorization({
+  const authorization = createDeviceAuthorization({
     ...{ reader, keysOf, clock, after },
     async onGone(account, device) {
       await sessions.endDevice(account, device)
@@ -41,9 +41,9 @@ export async function createDevices(
     onChange: ({ id }) => remake(id),
     onError: store.failed('devices'),
   })
-  closing.push(() => standing.close())
+  closing.push(() => authorization.close())
   store.onCommit((account) => {
-    if (store.keyring.has(account)) standing.touched(store.accountAt(account))
+    if (store.keyring.has(account)) authorization.touched(store.accountAt(account))
   })
   const owner = store.first.device
   const tls = await openTls(config, {
@@ -55,7 +55,7 @@ export async function createDevices(
   const nodeKey = await openNodeKey(keychain, owner, random)
   const sessions = await createSessions({
     ...{ clock, random, nodeKey },
-    devices: { ...standing, introduce: introduction({ reader, keysOf, accountOf, accept, refresh: standing.refresh }) },
+    devices: { ...authorization, introduce: introduction({ reader, keysOf, accountOf, accept, refresh: authorization.refresh }) },
     store: createSessionStore({
       storage: store.transactor,
       shared: store.cluster !== undefined,
@@ -69,10 +69,10 @@ export async function createDevices(
     })
   let cancelTimer = sweep()
   closing.push(() => cancelTimer())
-  for (const account of store.opened) await standing.refresh(account)
+  for (const account of store.opened) await authorization.refresh(account)
 
   const grantDeps: GrantDeps = {
-    ...{ reader, keysOf, clock, standing, accountOf, append },
+    ...{ reader, keysOf, clock, authorization, accountOf, append },
     signedIn: (account) => sessions.signedInDevices(account),
     synced: acknowledged.synced,
     needsUpdate: stalled.has,
@@ -88,10 +88,10 @@ export async function createDevices(
     ...sessionHandlers({ sessions, instance, hostOf: accountOf }),
     ...deviceHandlers({ ...grantDeps, rootOf: (account) => rootKeyOf({ keychain }, account) }),
     ...pairingHandlers({
-      ...{ instance, reached, pairings: createPairings({ clock, random, ...standing }) },
+      ...{ instance, reached, pairings: createPairings({ clock, random, ...authorization }) },
       letIn: createGrants(grantDeps).letIn,
     }),
     ...records.handlers,
   }
-  return { instance, nodeKey, standing, sessions, tls, reached, recordOf: records.recordOf, handlers }
+  return { instance, nodeKey, authorization, sessions, tls, reached, recordOf: records.recordOf, handlers }
 }

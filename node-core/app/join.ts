@@ -120,9 +120,9 @@ async function pairAndCreateAccount(
   const grant = await awaitConfirmation(peer, claimed, parts.wait, signal)
   const { account: did, instance } = claimed
   const who = { account: did, device: keys.device, deviceKey: keys.deviceKey, instance }
-  const door = peer.transport(peerTokens(peer, who, clock, signal))
-  const recovery = await fetchRecoveryKey(door, signal)
-  const successor = await fetchSuccessorCommitment(door, signal)
+  const transport = peer.transport(peerTokens(peer, who, clock, signal))
+  const recovery = await fetchRecoveryKey(transport, signal)
+  const successor = await fetchSuccessorCommitment(transport, signal)
   const account = await beginJoin(parts, { did, recovery, successor, grant }, keys)
   const node: KnownNode = { id: toBase32(random(16)), url, instance, added: clock.now(), authority }
   await parts.writer.write([putNode({ id: account.id, sealer: sealerOf(parts, account) }, node)])
@@ -141,12 +141,12 @@ async function confirmPeerCa(parts: JoinContext, url: string, signal: AbortSigna
 async function downloadAccount(parts: JoinContext, account: OpenAccount, node: KnownNode, signal: AbortSignal): Promise<number> {
   const { reader, writer, clock } = parts
   const peer = parts.peers.at(node.url, node.authority)
-  const door = peer.transport(peerTokens(peer, { ...account, account: account.did, instance: node.instance }, clock, signal))
+  const transport = peer.transport(peerTokens(peer, { ...account, account: account.did, instance: node.instance }, clock, signal))
   let events = 0
   const outbound = {
     reader,
     account: { id: account.id, sealer: sealerOf(parts, account) },
-    peer: syncPeer(door),
+    peer: syncPeer(transport),
     clocks: { times: () => timesOf({ reader, clock }, account.id) },
     async accept(...call: Parameters<Writer['accept']>) {
       const outcomes = await writer.accept(...call)
@@ -164,8 +164,8 @@ async function downloadAccount(parts: JoinContext, account: OpenAccount, node: K
   return events
 }
 
-async function fetchRecoveryKey(door: LivePeerTransport, signal: AbortSignal): Promise<Uint8Array> {
-  const { status, body } = await door.ask('/api/v1/account', undefined, signal)
+async function fetchRecoveryKey(transport: LivePeerTransport, signal: AbortSignal): Promise<Uint8Array> {
+  const { status, body } = await transport.ask('/api/v1/account', undefined, signal)
   const answer =
     status === 200 ? z.object({ recovery: z.string().length(43) }).safeParse(JSON.parse(Buffer.from(body).toString())) : undefined
   if (!answer?.success) throw new VivimError('unavailable', 'The other node did not return its account details.')
@@ -173,8 +173,8 @@ async function fetchRecoveryKey(door: LivePeerTransport, signal: AbortSignal): P
 }
 
 /** Fetches the successor-key commitment from the account's genesis event. */
-async function fetchSuccessorCommitment(door: LivePeerTransport, signal: AbortSignal): Promise<Uint8Array> {
-  const answer: z.output<typeof syncResponse> = await syncPeer(door).exchange(
+async function fetchSuccessorCommitment(transport: LivePeerTransport, signal: AbortSignal): Promise<Uint8Array> {
+  const answer: z.output<typeof syncResponse> = await syncPeer(transport).exchange(
     { cursor: null, vectorClock: {}, changes: [] },
     signal,
   )

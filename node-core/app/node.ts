@@ -66,7 +66,7 @@ export interface VivimNode extends AsyncDisposable {
   /** Like `link`, as a whole URL. Works in a cluster, where it is undefined if the account cannot be reached. */
   signInUrl(origin: string, account?: Did): Promise<string | undefined>
   /** Sets the background-work policy. */
-  setWorkPolicy(pace: WorkPolicyState): void
+  setWorkPolicy(workPolicy: WorkPolicyState): void
   /** Syncs with other nodes now, for example after waking or a network change. */
   syncNow(): void
   /** Flushes pending edits to the log. Call before the machine sleeps. */
@@ -90,7 +90,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
   }
   try {
     const store = await openStore(config, options, closing)
-    const { reader, writer, keyring, keysOf, accountOf, append, random, clock, after, pace, opened, first } = store
+    const { reader, writer, keyring, keysOf, accountOf, append, random, clock, after, workPolicy, opened, first } = store
     const content = await createContent(store, closing)
     const proxies = createProxies(config)
     const tunnelUrl = (): string | undefined => features.tunnel.url()
@@ -98,7 +98,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     const devices = await createDevices(store, content, nodes, () => address, closing, tunnelUrl)
     const renewal = createRenewal(store, nodes, devices, closing)
     await watchFormerDevices(store, closing)
-    const { sessions, standing, instance, tls } = devices
+    const { sessions, authorization, instance, tls } = devices
     const { jobs, watching } = content
 
     const liveNotes = createLiveNotes({
@@ -147,7 +147,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         await features.tokens.revokeAll(call.account)
         return await devices.handlers['sessions.end-all'](input, call)
       },
-      ...rootHandlers({ ...{ keysOf, accountOf, standing, renew: renewal.renew }, accountDeps: store.accountDeps }),
+      ...rootHandlers({ ...{ keysOf, accountOf, authorization, renew: renewal.renew }, accountDeps: store.accountDeps }),
       ...statusHandlers({
         ...{ reader, writer, keysOf, clock, jobs, host, instance, isOpen: keyring.has },
         ...{ keychain: store.keychain, blobs: content.blobs, missing: store.missing, accountDeps: store.accountDeps },
@@ -177,7 +177,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       recordOf: devices.recordOf,
       // Request keys live in one process's memory, so a cluster cannot offer them.
       ...(!cluster && { signRequestKey: (key) => signFor('request-key', key, context.instance.privateKey) }),
-      rootOf: standing.rootOf,
+      rootOf: authorization.rootOf,
       publicUrl: features.delivery.publicUrl,
       describeInstance: features.delivery.describeInstance,
       ready: () => ready && assertWritable(config.dataDirectory),
@@ -222,8 +222,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       link: (account = first.did) => sessions.createLink(account, capabilities).link,
       signInUrl: async (url, account = first.did) =>
         cluster ? await cluster.signInUrl(url, account) : url + sessions.createLink(account, capabilities).link,
-      setWorkPolicy: pace.set,
-      syncNow: pace.requestPoll,
+      setWorkPolicy: workPolicy.set,
+      syncNow: workPolicy.requestPoll,
       settle: () => liveNotes.settle(),
       async keychainEntries() {
         const rows = await reader.all<{ device: Did }>('SELECT device FROM account ORDER BY id')

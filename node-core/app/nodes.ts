@@ -50,8 +50,8 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
   })
   const ofForks: ((account: number, by: Did) => void)[] = []
   const channels: ReplicationChannel[] = []
-  let letInAnew: NodeDeps['letInAnew'] = () => Promise.reject(new VivimError('unavailable'))
-  const standingOf = async (account: number, device: Did): Promise<HostAuthorization> => {
+  let reauthorized: NodeDeps['reauthorized'] = () => Promise.reject(new VivimError('unavailable'))
+  const authorizationOf = async (account: number, device: Did): Promise<HostAuthorization> => {
     const said = await readAuthorityEvents(reader, account, keysOf(account).sealer)
     const found = listDevices(store.accountAt(account).did, said).devices.get(device)
     return found && (found.revoked ? 'revoked' : 'stands')
@@ -61,12 +61,12 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
   const following = createReplication({
     ...{ reader, keysOf, clock, clocks, random, write, accept, filler, after },
     changed: wakeups.next,
-    pace: store.pace,
+    workPolicy: store.workPolicy,
     ...{ peers, channels },
     onForked: (account, by) => {
       for (const listener of ofForks) listener(account, by)
     },
-    standingOf,
+    authorizationOf,
     onError: store.failed('replicating'),
   })
   closing.push(() => following.close())
@@ -93,8 +93,8 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
     /** Adds a live channel to future replication connections. */
     speak: (channel: ReplicationChannel): void => void channels.push(channel),
     /** Sets the handler that switches this device to a new key authorized by another node. */
-    onLetInAnew: (how: NodeDeps['letInAnew']): void => {
-      letInAnew = how
+    onReauthorized: (how: NodeDeps['reauthorized']): void => {
+      reauthorized = how
     },
     channel: syncChannel({
       ...news,
@@ -105,9 +105,9 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
       ...syncing,
       ...streamHandlers(news),
       ...nodeHandlers({
-        ...{ reader, keysOf, following, accountOf, keychain, clock, random, accept, standingOf, peers, after },
+        ...{ reader, keysOf, following, accountOf, keychain, clock, random, accept, authorizationOf, peers, after },
         device: accountDeps.device,
-        letInAnew: (...asked) => letInAnew(...asked),
+        reauthorized: (...asked) => reauthorized(...asked),
       }),
     },
   }

@@ -43,10 +43,10 @@ beforeEach(async () => {
     },
     {
       onForked: (listener) => void say.push(listener),
-      onLetInAnew() {},
+      onReauthorized() {},
       following: { restart: async ({ device }) => void restarted.push(device), hearAll: async () => isServing },
     },
-    { standing: { refresh: async () => {}, grantOf: () => grant } },
+    { authorization: { refresh: async () => {}, grantOf: () => grant } },
     createCleanupStack(() => {}),
   ))
   told = async (by) => {

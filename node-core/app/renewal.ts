@@ -22,7 +22,7 @@ export type RenewedStore = Pick<OpenedStore, 'keychain' | 'keyring' | 'keysOf' |
     writer: AccountDeps['writer']
     logger: Pick<OpenedStore['logger'], 'info'>
   }
-export interface RenewedNodes extends Pick<Nodes, 'onForked' | 'onLetInAnew'> {
+export interface RenewedNodes extends Pick<Nodes, 'onForked' | 'onReauthorized'> {
   following: Pick<Nodes['following'], 'restart' | 'hearAll'>
 }
 
@@ -36,7 +36,7 @@ export interface Renewal {
 export function createRenewal(
   store: RenewedStore,
   nodes: RenewedNodes,
-  { standing }: { standing: Pick<Devices['standing'], 'refresh' | 'grantOf'> },
+  { authorization }: { authorization: Pick<Devices['authorization'], 'refresh' | 'grantOf'> },
   closing: CleanupStack,
 ): Renewal {
   const { reader, writer, keychain, keyring, keysOf, clock, random, logger } = store
@@ -48,7 +48,7 @@ export function createRenewal(
   async function renew(id: number, told: Did | undefined): Promise<void> {
     const account = keyring.accounts.find((one) => one.id === id)
     if (!account) return
-    await standing.refresh(account)
+    await authorization.refresh(account)
     const forked = await isForked(reader, id, account.device)
     if (told !== undefined && !forked) {
       if (believed.has(told)) return
@@ -60,11 +60,11 @@ export function createRenewal(
   }
   /** Whether this device lacks the `grant` capability and holds a root key that can give it. */
   async function isWanting(account: OpenAccount): Promise<boolean> {
-    if (standing.grantOf(account.did, account.device)?.capabilities.includes('grant') !== false) return false
+    if (authorization.grantOf(account.did, account.device)?.capabilities.includes('grant') !== false) return false
     if (!(await rootKeyOf({ keychain }, account))) return false
     // Sync first: another node may know that the root was replaced, which would void the new grant.
     if (!(await nodes.following.hearAll(account.id, stopping.signal))) return false
-    await standing.refresh(account)
+    await authorization.refresh(account)
     return !stopping.signal.aborted
   }
   const partsFor = (id: number) => {
@@ -74,7 +74,7 @@ export function createRenewal(
   async function goOn({ account }: RenewedDevice): Promise<void> {
     keyring.open(account)
     logger.info({ account: account.id }, 'this node’s device has a new key')
-    await standing.refresh(account)
+    await authorization.refresh(account)
     await nodes.following.restart(account)
   }
   /** Runs operations one at a time. */
@@ -96,9 +96,9 @@ export function createRenewal(
   store.onFork((account) => later(account))
   store.onOpen?.((account) => later(account))
   nodes.onForked((account, by) => later(account, by))
-  nodes.onLetInAnew((id, letIn) =>
+  nodes.onReauthorized((id, authorized) =>
     inTurn(async () => {
-      const renewed = await renewByGrant(partsFor(id), store.accountAt(id), keysOf(id).sealer, letIn)
+      const renewed = await renewByGrant(partsFor(id), store.accountAt(id), keysOf(id).sealer, authorized)
       await goOn(renewed)
       return renewed.account
     }),

@@ -120,7 +120,7 @@ export async function openStore(config: Config, { logger, onStart, ...given }: S
     operations: createOperations(clock),
     accountAt: (id: number): OpenAccount => keyring.get(id),
     wakeups,
-    pace: createWorkPolicy(),
+    workPolicy: createWorkPolicy(),
     tailOf: (account: number): Tail => ({ reader, account, sealer: keysOf(account).sealer, wakeups }),
     /** Calls `listener` with the local account ID after each commit. */
     onCommit: (listener: (account: number) => void): void => void listeners.push(listener),

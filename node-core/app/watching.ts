@@ -8,9 +8,9 @@ import type { OpenedStore } from './store.ts'
 import { recogniseFiles } from './workers/spawn.ts'
 
 export function createFolderWatching(store: OpenedStore, jobs: ImportJobs) {
-  const { config, reader, keysOf, keyring, accountOf, clock, pace, after, write } = store
+  const { config, reader, keysOf, keyring, accountOf, clock, workPolicy, after, write } = store
   const watching = createWatching({
-    ...{ reader, keysOf, write, jobs, clock, pace, after },
+    ...{ reader, keysOf, write, jobs, clock, workPolicy, after },
     recognise: recogniseFiles,
     free: () => freeBytes(config.dataDirectory),
     importing: () =>

@@ -78,4 +78,4 @@ export const computerMethods = {
   'app.quit': { input: nothing, output: nothing },
 } as const
 
-export const computerEvent = z.object({ type: z.literal('node'), standing: nodeProcessState })
+export const computerEvent = z.object({ type: z.literal('node'), currentState: nodeProcessState })

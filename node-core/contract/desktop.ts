@@ -21,7 +21,7 @@ export const toNode = z.discriminatedUnion('type', [
   /** Close the store and exit. */
   z.object({ type: z.literal('stop') }),
   /** Set the background-work policy. */
-  z.object({ type: z.literal('pace'), level: z.enum(['normal', 'saving', 'paused']), sync: z.boolean() }),
+  z.object({ type: z.literal('work-policy'), level: z.enum(['normal', 'saving', 'paused']), sync: z.boolean() }),
   /** After sleep or a network change: refresh sessions and poll other nodes. */
   z.object({ type: z.literal('look') }),
   /** The window's session was rejected: renew or replace it. */

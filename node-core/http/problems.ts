@@ -1,6 +1,7 @@
 /** Turns errors into problem documents (RFC 9457). Internal details go only to the log. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { type ErrorCode, isVivimError, toProblem, VivimError } from '../contract/errors.ts'
+import type {} from './request.ts'
 
 /** The subset of a pino logger that the HTTP server uses. */
 export interface Logger {

@@ -311,9 +311,9 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
           const near = isLoopbackAddress(remoteAddress) && isLoopbackAddress(localAddress)
           return near || trusted(remoteAddress) ? plain : setup
         })
-      const door = shared ?? plain
-      await listening(door, logger, `${config.host}, port ${config.port}`, () =>
-        door.listen({ host: config.host, port: config.port }),
+      const listener = shared ?? plain
+      await listening(listener, logger, `${config.host}, port ${config.port}`, () =>
+        listener.listen({ host: config.host, port: config.port }),
       )
       servers.push(plain)
       if (shared && secure) {
@@ -322,7 +322,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
         // These servers never call listen(), so emit the event that starts connection tracking and header timeouts.
         for (const server of [plain, secure, setup]) server.emit('listening')
       }
-      const address = door.address()
+      const address = listener.address()
       const port = typeof address === 'object' && address ? address.port : config.port
       hosts = createHosts(port, { ...config, certified, currentUrl })
       const secureUrl = ({ headers, socket }: IncomingMessage): string => {

@@ -8,7 +8,7 @@ import type { Chains } from './chain.ts'
 
 const [laptop, phone, tablet, thief] = [keyOf(2), keyOf(3), keyOf(4), keyOf(5)]
 const placeOf = ({ signed: { envelope, id } }: Made) => ({ device: envelope.device, seq: envelope.seq, id })
-const standing = ({ authority }: Chains, events: readonly Made[]) =>
+const accepted = ({ authority }: Chains, events: readonly Made[]) =>
   events.map((event) => isEventValid(authority, placeOf(event)))
 const codeOf = (work: () => unknown): string | undefined => {
   try {
@@ -94,7 +94,7 @@ describe('a revocation', () => {
     const revoked = history.revoke(laptop, phone, cut)
     const later = history.write(phone)
     const chains = takeAll(history.owner, history.made.slice(0, -1)).chains
-    expect(standing(chains, [kept, late, revoked])).toEqual([true, false, true])
+    expect(accepted(chains, [kept, late, revoked])).toEqual([true, false, true])
     expect(codeOf(() => take(chains, later, false))).toBe('event-revoked')
     expect(codeOf(() => take(chains, later))).toBeUndefined()
     const without = takeAll(
@@ -144,7 +144,7 @@ describe('a revocation', () => {
     const [, after] = history.grant(phone, thief)
     history.revoke(laptop, phone, cut)
     const chains = history.chains()
-    expect(before && after && standing(chains, [before, after])).toEqual([true, false])
+    expect(before && after && accepted(chains, [before, after])).toEqual([true, false])
     expect(cutoffOf(chains.authority, didOf(tablet))).toBeUndefined()
     expect(cutoffOf(chains.authority, didOf(thief))).toEqual({ seq: 0, id: null })
     // who is void revokes nobody
@@ -177,7 +177,7 @@ describe('a succession', () => {
     const { chains, left } = takeAll(history.owner, history.made)
     expect(left).toEqual([])
     expect(rootsOf(chains.authority).map(({ did }) => did)).toEqual([history.owner, didOf(newRoot)])
-    expect(standing(chains, [genesis, revoked])).toEqual([true, false])
+    expect(accepted(chains, [genesis, revoked])).toEqual([true, false])
     const cuts = [laptop, phone, tablet].map((key) => cutoffOf(chains.authority, didOf(key)))
     expect(cuts).toEqual([undefined, undefined, undefined])
     expect(cutoffOf(chains.authority, didOf(thief))).toEqual({ seq: 0, id: null })
@@ -259,7 +259,7 @@ it('is the same whatever order events come in', () => {
           order.map(({ event }) => event),
         )
         expect(new Set(mixed.left)).toEqual(new Set(forth.left))
-        expect(standing(mixed.chains, history.made)).toEqual(standing(forth.chains, history.made))
+        expect(accepted(mixed.chains, history.made)).toEqual(accepted(forth.chains, history.made))
       },
     ),
     { numRuns: 60 },

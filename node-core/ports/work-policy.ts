@@ -11,8 +11,8 @@ export interface WorkPolicyState {
   readonly sync: boolean
 }
 
-/** `sync`: event exchange. `files`: file transfers. `upkeep`: maintenance. */
-export type BackgroundWorkKind = 'sync' | 'files' | 'upkeep'
+/** `sync`: event exchange. `files`: file transfers. `maintenance`: compaction, backups and scans. */
+export type BackgroundWorkKind = 'sync' | 'files' | 'maintenance'
 
 export interface WorkPolicy {
   allows(work: BackgroundWorkKind): boolean

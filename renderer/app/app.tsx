@@ -73,12 +73,12 @@ export function App(props: {
 
 /** Picks the screen for the session state. */
 function Gate({ session, client }: { session: Session; client: Client }) {
-  const standing = useSyncExternalStore(session.subscribe, () => session.standing)
+  const currentState = useSyncExternalStore(session.subscribe, () => session.currentState)
   const again = () => void session.start()
   const { state } = useOfflineState()
-  const late = useSlow(standing.state === 'starting')
+  const late = useSlow(currentState.state === 'starting')
   // Clear in an effect, because screens save their position when they unmount.
-  const left = standing.state === 'signed-out'
+  const left = currentState.state === 'signed-out'
   const drafts = useDrafts()
   useEffect(() => {
     if (!left) return
@@ -86,24 +86,24 @@ function Gate({ session, client }: { session: Session; client: Client }) {
     drafts.forget()
   }, [left, drafts])
   // Show the offline cache while the node is slow or unreachable.
-  if (state === 'on' && (standing.state === 'offline' || late)) return <SignedIn client={client} />
-  switch (standing.state) {
+  if (state === 'on' && (currentState.state === 'offline' || late)) return <SignedIn client={client} />
+  switch (currentState.state) {
     case 'starting':
       return <Starting />
     case 'signed-in':
       return <SignedIn client={client} />
     case 'signed-out':
-      return <SignedOut why={standing.why} pair={() => session.pair()} />
+      return <SignedOut why={currentState.why} pair={() => session.pair()} />
     case 'pairing':
       return (
         <Suspense fallback={<Starting />}>
           {/* The key resets the screen for each new link. */}
-          <Pair key={standing.secret} session={session} secret={standing.secret} />
+          <Pair key={currentState.secret} session={session} secret={currentState.secret} />
         </Suspense>
       )
     case 'offline':
       return <Offline again={again} />
     case 'failed':
-      return <Failed error={standing.error} again={again} />
+      return <Failed error={currentState.error} again={again} />
   }
 }

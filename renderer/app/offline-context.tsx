@@ -20,5 +20,5 @@ const never = () => () => {}
 /** The state of the offline cache. */
 export function useOfflineState(): OfflineState {
   const held = useOffline()
-  return useSyncExternalStore(held?.offline.subscribe ?? never, () => held?.offline.standing ?? nothing)
+  return useSyncExternalStore(held?.offline.subscribe ?? never, () => held?.offline.currentState ?? nothing)
 }

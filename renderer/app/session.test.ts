@@ -92,7 +92,7 @@ describe('the page’s session', () => {
     const store = storeInMemory<StoredSession>()
     const first = pageOf(fetch, { store })
     await first.start({ link: secret })
-    expect(first.standing).toEqual({ state: 'signed-in' })
+    expect(first.currentState).toEqual({ state: 'signed-in' })
     expect(first.token()).toBe('token 1')
     expect((await store.load())?.key.extractable).toBe(false)
     expect(state.key).toMatchObject({ kty: 'EC', crv: 'P-256' })
@@ -100,7 +100,7 @@ describe('the page’s session', () => {
 
     const next = pageOf(fetch, { store })
     await next.start()
-    expect(next.standing).toEqual({ state: 'signed-in' })
+    expect(next.currentState).toEqual({ state: 'signed-in' })
     expect(next.token()).toBe('token 2')
   })
 
@@ -108,9 +108,9 @@ describe('the page’s session', () => {
     const { fetch } = door()
     const none = pageOf(fetch)
     await none.start()
-    expect(none.standing).toEqual({ state: 'signed-out', why: 'no-session' })
+    expect(none.currentState).toEqual({ state: 'signed-out', why: 'no-session' })
     await none.start({ link: 'x'.repeat(43) })
-    expect(none.standing).toEqual({ state: 'signed-out', why: 'link-invalid' })
+    expect(none.currentState).toEqual({ state: 'signed-out', why: 'link-invalid' })
   })
 
   it('goes on with its session where the link was used already', async () => {
@@ -119,7 +119,7 @@ describe('the page’s session', () => {
     await pageOf(fetch, { store }).start({ link: secret })
     const again = pageOf(fetch, { store })
     await again.start({ link: secret })
-    expect(again.standing).toEqual({ state: 'signed-in' })
+    expect(again.currentState).toEqual({ state: 'signed-in' })
   })
 
   it('keeps a link’s secret until the node has answered to it', async () => {
@@ -127,10 +127,10 @@ describe('the page’s session', () => {
     state.online = false
     const page = pageOf(fetch)
     await page.start({ link: secret })
-    expect(page.standing).toEqual({ state: 'offline' })
+    expect(page.currentState).toEqual({ state: 'offline' })
     state.online = true
     await page.start()
-    expect(page.standing).toEqual({ state: 'signed-in' })
+    expect(page.currentState).toEqual({ state: 'signed-in' })
   })
 
   it('proves its key once for all requests that were refused together', async () => {
@@ -160,7 +160,7 @@ describe('the page’s session', () => {
     await page.start({ link: secret })
     state.key = undefined
     expect(await page.renew()).toBe(false)
-    expect(page.standing).toEqual({ state: 'signed-out', why: 'ended' })
+    expect(page.currentState).toEqual({ state: 'signed-out', why: 'ended' })
     expect(page.token()).toBeUndefined()
     expect(await store.load()).toBeUndefined()
   })
@@ -175,7 +175,7 @@ describe('the page’s session', () => {
     expect(state.proofs).toBe(0)
     state.audience = node
     await page.start()
-    expect(page.standing).toEqual({ state: 'signed-in' })
+    expect(page.currentState).toEqual({ state: 'signed-in' })
   })
 
   it('says of a device that another node answers than its own, and signs nothing there', async () => {
@@ -188,16 +188,16 @@ describe('the page’s session', () => {
     state.audience = otherNode
     const page = pageOf(fetch, { device })
     await page.start()
-    expect(page.standing).toEqual({ state: 'signed-out', why: 'other-node' })
+    expect(page.currentState).toEqual({ state: 'signed-out', why: 'other-node' })
     expect(await page.renew()).toBe(false)
-    expect(page.standing).toEqual({ state: 'signed-out', why: 'other-node' })
+    expect(page.currentState).toEqual({ state: 'signed-out', why: 'other-node' })
     expect([state.proofs, (await device.load())?.did]).toEqual([0, keys.did])
     // nor is it taken off the screen on which it is paired again
     page.pair()
     expect(await page.renew()).toBe(false)
-    expect(page.standing).toEqual({ state: 'pairing', secret: undefined })
+    expect(page.currentState).toEqual({ state: 'pairing', secret: undefined })
     await page.forget()
-    expect(page.standing).toEqual({ state: 'signed-out', why: 'forgotten' })
+    expect(page.currentState).toEqual({ state: 'signed-out', why: 'forgotten' })
     expect(await device.load()).toBeUndefined()
   })
 
@@ -210,12 +210,12 @@ describe('the page’s session', () => {
     state.forked = true
     const page = pageOf(fetch, { device })
     await page.start()
-    expect(page.standing).toEqual({ state: 'signed-out', why: 'forked' })
+    expect(page.currentState).toEqual({ state: 'signed-out', why: 'forked' })
     expect(await device.load()).toMatchObject({ did: keys.did, forked: true })
     // where the person pairs it again they are left alone
     page.pair()
     expect(await page.renew()).toBe(false)
-    expect(page.standing).toEqual({ state: 'pairing', secret: undefined })
+    expect(page.currentState).toEqual({ state: 'pairing', secret: undefined })
   })
 
   it('keeps the key that it got while the node still answered about the one before', async () => {
@@ -251,7 +251,7 @@ describe('the page’s session', () => {
     state.tired = true
     await page.leave()
     expect(state.key).toBeUndefined()
-    expect(page.standing).toEqual({ state: 'signed-out', why: 'left' })
+    expect(page.currentState).toEqual({ state: 'signed-out', why: 'left' })
     expect(page.token()).toBeUndefined()
     expect(await store.load()).toBeUndefined()
   })
@@ -263,7 +263,7 @@ describe('the page’s session', () => {
     await page.start({ link: secret })
     state.online = false
     await expect(page.leave()).rejects.toMatchObject({ code: 'unavailable' })
-    expect(page.standing).toEqual({ state: 'signed-in' })
+    expect(page.currentState).toEqual({ state: 'signed-in' })
     expect(await store.load()).toBeDefined()
   })
 })

@@ -30,7 +30,7 @@ export type SessionState =
   | { state: 'failed'; error: Error }
 
 export interface Session extends TokenProvider {
-  readonly standing: SessionState
+  readonly currentState: SessionState
   /** The session id, if any. Not a secret. */
   readonly id: SessionId | undefined
   /** Subscribes to state changes and returns an unsubscribe function. */
@@ -69,7 +69,7 @@ export interface SessionDeps {
 }
 
 export function createSession({ fetch, store, device, pending, name }: SessionDeps): Session {
-  let standing: SessionState = { state: 'starting' }
+  let currentState: SessionState = { state: 'starting' }
   let token: string | undefined
   let id: SessionId | undefined
   /** The link secret, retained until the node responds. */
@@ -78,13 +78,13 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
   let own: Did | undefined
   const listeners = new Set<() => void>()
   const become = (next: SessionState) => {
-    standing = next
+    currentState = next
     for (const listener of listeners) listener()
   }
 
   /** A failed background request must not close the pairing screen. */
   const end = (why: SignOutReason) => {
-    if (standing.state !== 'pairing') become({ state: 'signed-out', why })
+    if (currentState.state !== 'pairing') become({ state: 'signed-out', why })
   }
 
   const exchange = async (secret: string): Promise<void> => {
@@ -156,13 +156,13 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
     if (entry && 'pair' in entry) return become({ state: 'pairing', secret: entry.pair })
     unused = entry?.link ?? unused
     // Background retries keep the offline screen in place.
-    if (standing.state !== 'offline') become({ state: 'starting' })
+    if (currentState.state !== 'offline') become({ state: 'starting' })
     try {
       if (unused === undefined && (await pending.load())) return become({ state: 'pairing', secret: undefined })
       const link = unused === undefined ? 'none' : (await accepted(exchange(unused))) ? 'accepted' : 'refused'
       unused = undefined
       if (link === 'accepted' || (await prove())) become({ state: 'signed-in' })
-      else if (standing.state !== 'signed-out')
+      else if (currentState.state !== 'signed-out')
         become({ state: 'signed-out', why: link === 'refused' ? 'link-invalid' : 'no-session' })
     } catch (error) {
       if (isVivimError(error, 'unavailable')) become({ state: 'offline' })
@@ -171,8 +171,8 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
   }
 
   return {
-    get standing() {
-      return standing
+    get currentState() {
+      return currentState
     },
     get id() {
       return id
@@ -203,9 +203,9 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
     token: () => token,
     async renew(signal) {
       const renewed = await proveOnce(signal)
-      if (!renewed && standing.state !== 'signed-out') end('ended')
+      if (!renewed && currentState.state !== 'signed-out') end('ended')
       // The node is reachable again.
-      if (renewed && standing.state === 'offline') become({ state: 'signed-in' })
+      if (renewed && currentState.state === 'offline') become({ state: 'signed-in' })
       return renewed
     },
     async forget() {

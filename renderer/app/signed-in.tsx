@@ -51,7 +51,7 @@ export function SignedIn({ client }: { client: Client }) {
   // Group tabs by device, since each tab of a paired browser has its own session.
   const session = device ?? id
   const held = useOffline()
-  const [queries] = useState(() => newQueries(() => held?.offline.standing.figures?.away === true))
+  const [queries] = useState(() => newQueries(() => held?.offline.currentState.figures?.away === true))
   const host = useHost()
   const [path] = useLocation()
   // The desktop app's standalone capture window.

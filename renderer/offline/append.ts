@@ -16,12 +16,12 @@ export interface AppendDeps {
  * Errors: `unavailable` before this key's first sync, since the chain head is unknown; `storage-full`.
  */
 export async function append({ outbox, signer, now, random }: AppendDeps, intents: readonly Intent[]): Promise<void> {
-  let standing = await outbox.standing()
-  if (standing.by !== signer.did) throw new VivimError('unavailable')
-  for (const intent of standing.own ? intents : [grantIntent(signer), ...intents]) {
-    const made = await signNext(signer, standing, intent, now(), random)
-    standing = made.standing
-    await outbox.add(made.event, standing).catch((cause: unknown) => {
+  let currentState = await outbox.currentState()
+  if (currentState.by !== signer.did) throw new VivimError('unavailable')
+  for (const intent of currentState.own ? intents : [grantIntent(signer), ...intents]) {
+    const made = await signNext(signer, currentState, intent, now(), random)
+    currentState = made.currentState
+    await outbox.add(made.event, currentState).catch((cause: unknown) => {
       throw new VivimError('storage-full', undefined, { cause })
     })
   }

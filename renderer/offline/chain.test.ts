@@ -46,15 +46,21 @@ describe('events that a page signs', () => {
     expect(hex(first.event.envelope)).toBe(granted.envelope)
     expect(hex(first.event.id)).toBe(granted.digest)
     expect(first.event.chunks.map((chunk) => chunk && hex(chunk))).toEqual([granted.chunk])
-    const next = await signNext(device, first.standing, intentOf(contribution), contribution.time[0] ?? 0, randomOf(contribution))
+    const next = await signNext(
+      device,
+      first.currentState,
+      intentOf(contribution),
+      contribution.time[0] ?? 0,
+      randomOf(contribution),
+    )
     expect(next.event.seq).toBe(contribution.seq)
     expect(hex(next.event.envelope)).toBe(contribution.envelope)
   })
 
   it('are later than everything that was seen, whatever the clock shows', async () => {
     const seen: SyncState = { ...initialSyncState, time: [9_000_000, 4] }
-    const { standing } = await signNext(await signer(), seen, intentOf(contribution), 5, randomOf(contribution))
-    expect(standing.time).toEqual([9_000_000, 5])
+    const { currentState } = await signNext(await signer(), seen, intentOf(contribution), 5, randomOf(contribution))
+    expect(currentState.time).toEqual([9_000_000, 5])
   })
 
   it('name a cause once', async () => {
@@ -64,8 +70,8 @@ describe('events that a page signs', () => {
       heads: { [vectors.owner]: { seq: 1, id: toBase64url(bytes(genesis.digest)) } },
     }
     const first = await signNext(device, seen, intentOf(granted), 1, randomOf(granted))
-    expect(first.standing.named).toEqual({ [vectors.owner]: 1 })
-    const second = await signNext(device, first.standing, intentOf(contribution), 2, randomOf(contribution))
+    expect(first.currentState.named).toEqual({ [vectors.owner]: 1 })
+    const second = await signNext(device, first.currentState, intentOf(contribution), 2, randomOf(contribution))
     expect(fromBase64url(second.event.envelope).length).toBeLessThan(fromBase64url(first.event.envelope).length + 20)
   })
 
@@ -75,10 +81,16 @@ describe('events that a page signs', () => {
     const [before, one, other] = ids.map((id, n) => ({ seq: n + 1, id: toBase64url(bytes(id)) }))
     if (!before || !one || !other) throw new Error('The vectors have changed.')
     const heads = { [did]: before, [`${did}#one`]: one, [`${did}#other`]: other }
-    const { event, standing } = await signNext(device, { ...initialSyncState, heads }, intentOf(granted), 1, randomOf(granted))
+    const { event, currentState } = await signNext(
+      device,
+      { ...initialSyncState, heads },
+      intentOf(granted),
+      1,
+      randomOf(granted),
+    )
     const { deps } = decode(fromBase64url(event.envelope)) as { deps: [string, number, { multihash: { digest: Uint8Array } }][] }
     expect(deps.map(([cause, seq, { multihash }]) => [cause, seq, toBase64url(multihash.digest)])).toEqual([[did, 3, other.id]])
-    expect(standing.named).toEqual({ [did]: 1, [`${did}#one`]: 2, [`${did}#other`]: 3 })
+    expect(currentState.named).toEqual({ [did]: 1, [`${did}#one`]: 2, [`${did}#other`]: 3 })
   })
 
   it('are refused where a part is too large for any event', async () => {

@@ -81,17 +81,17 @@ export const encoded = (value: unknown): string => toBase64url(encode(value))
  */
 export async function signNext(
   signer: Signer,
-  standing: SyncState,
+  currentState: SyncState,
   intent: Intent,
   now: number,
   random: (length: number) => Uint8Array,
-): Promise<{ event: ChainEvent; standing: SyncState }> {
+): Promise<{ event: ChainEvent; currentState: SyncState }> {
   const chunks = intent.parts.map((part) => chunkBytes(fromBase64url(part), random(16)))
   if (chunks.some(({ length }) => length > limits.chunkBytes) || chunks.length > limits.chunks)
     throw new VivimError('event-too-large')
-  const { own, heads, named } = standing
+  const { own, heads, named } = currentState
   const seen = Object.entries(heads).filter(([chain, { seq }]) => chain !== signer.did && seq > (named[chain] ?? 0))
-  const time = nextHlc(standing.time, now - standing.ahead)
+  const time = nextHlc(currentState.time, now - currentState.ahead)
   const envelope: Envelope = {
     owner: signer.account,
     device: signer.did,
@@ -114,13 +114,13 @@ export async function signNext(
     chunks: chunks.map(toBase64url),
   }
   const next: SyncState = {
-    ...standing,
+    ...currentState,
     time,
     by: signer.did,
     own: { seq: envelope.seq, id },
     named: { ...named, ...Object.fromEntries(seen.map(([chain, { seq }]) => [chain, seq])) },
   }
-  return { event, standing: next }
+  return { event, currentState: next }
 }
 
 /** Cites one branch head per forked device. The fork event references all of them. */

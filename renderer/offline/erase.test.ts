@@ -63,11 +63,11 @@ const meet = () => exchange({ call, held, outbox, signer, now: store.clock.now, 
 /** Signs a change as the page does without its node. */
 async function write(type: EventType, ...parts: readonly object[]) {
   for (;;) {
-    const standing = await outbox.standing()
+    const currentState = await outbox.currentState()
     const change = { type, parts: parts.map(encoded), shown: { kind: 'note' as const, conversation: '', text: 'secret' } }
-    const made = await signNext(signer, standing, standing.own ? change : grantIntent(signer), store.clock.now(), random)
-    await outbox.add(made.event, made.standing)
-    if (standing.own) return
+    const made = await signNext(signer, currentState, currentState.own ? change : grantIntent(signer), store.clock.now(), random)
+    await outbox.add(made.event, made.currentState)
+    if (currentState.own) return
   }
 }
 async function writeNote(target: object | null, text = 'secret'): Promise<NoteId> {
@@ -123,10 +123,10 @@ describe('what a device keeps of its own events', () => {
     expect(await compactNotes(parts(), store.account.id, 0, store.clock.now() + 1e9)).toBe(1)
     await store.call('notes.delete', { note: one })
     // it was away for so long that it begins at the newest events
-    await outbox.setStanding({ ...(await outbox.standing()), cursor: null }, [])
+    await outbox.setCurrentState({ ...(await outbox.currentState()), cursor: null }, [])
     await meet()
     expect(await kept()).toEqual([null, 'library.note-written'])
-    expect((await outbox.standing()).lookFrom).toBeUndefined()
+    expect((await outbox.currentState()).lookFrom).toBeUndefined()
     await store.call('notes.delete', { note: other })
     await meet()
     expect(await kept()).toEqual([null, null])

@@ -41,11 +41,11 @@ type Opened = Awaited<ReturnType<typeof opened>>
 
 /** Changes that wait, signed by `signer` at `now`. */
 async function waits({ outbox }: Opened, signer: Signer, from: SyncState, intents: readonly Intent[], now: number) {
-  let standing = from
+  let currentState = from
   for (const intent of intents) {
-    const made = await signNext(signer, standing, intent, now, random)
-    standing = made.standing
-    await outbox.add(made.event, standing)
+    const made = await signNext(signer, currentState, intent, now, random)
+    currentState = made.currentState
+    await outbox.add(made.event, currentState)
   }
   return await outbox.waiting()
 }
@@ -55,8 +55,8 @@ describe('a browser that got a new key', () => {
     const [old, fresh] = [await newSigner(), await newSigner()]
     const page = await opened()
     const { held, outbox } = page
-    const standing = { ...initialSyncState, own: { seq: 4, id: encoded('before') } }
-    const before = await waits(page, old, standing, ['one', 'two', 'three'].map(tagged), 5)
+    const currentState = { ...initialSyncState, own: { seq: 4, id: encoded('before') } }
+    const before = await waits(page, old, currentState, ['one', 'two', 'three'].map(tagged), 5)
     const [kept] = before
     if (!kept) throw new Error('nothing waits')
     const heads = [{ device: old.did, seq: kept.seq, id: cidOf(fromBase64url(kept.id)).toString() }]
@@ -77,7 +77,7 @@ describe('a browser that got a new key', () => {
     ])
     expect(after.slice(1).map(({ parts: values }) => values)).toEqual(before.slice(1).map(({ parts: values }) => values))
     for (const { envelope } of after) expect(decode(fromBase64url(envelope))).toMatchObject({ device: fresh.did })
-    expect(await outbox.standing()).toMatchObject({ by: fresh.did, former: [old.did], own: { seq: 3 } })
+    expect(await outbox.currentState()).toMatchObject({ by: fresh.did, former: [old.did], own: { seq: 3 } })
     // how far its chain goes is known by now: writing goes on without the node
     await append({ outbox, signer: fresh, now: () => 5, random }, [tagged('four')])
     after.push(...(await outbox.behind(3)))

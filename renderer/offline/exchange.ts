@@ -62,33 +62,33 @@ export async function exchange(parts: ExchangeDeps): Promise<ExchangeResult> {
   let everything = false
   let sent = 0
   let refused = 0
-  let standing = await outbox.standing()
+  let currentState = await outbox.currentState()
   // Another tab has a new key and will re-sign the pending events.
-  if (standing.former?.includes(signer.did)) throw new VivimError('device-forked')
-  if (hasKeyChanged(standing, signer)) standing = await resignWithNewKey(parts, standing)
-  let clock = clockOf(standing)
+  if (currentState.former?.includes(signer.did)) throw new VivimError('device-forked')
+  if (hasKeyChanged(currentState, signer)) currentState = await resignWithNewKey(parts, currentState)
+  let clock = clockOf(currentState)
   let begun = false
   const begin = async () => {
-    const fresh = await skipToLatest(parts, standing)
-    standing = fresh.standing
+    const fresh = await skipToLatest(parts, currentState)
+    currentState = fresh.currentState
     clock = fresh.clock
     everything = true
     begun = true
   }
-  if (standing.cursor === null) await begin()
+  if (currentState.cursor === null) await begin()
   for (let pages = 0, rounds = 0; ; pages++) {
     signal.throwIfAborted()
     const changes = (await outbox.waiting()).slice(0, maxChanges)
-    const request = { ...requestOf(standing, clock, changes, signer.did), now: parts.now() }
+    const request = { ...requestOf(currentState, clock, changes, signer.did), now: parts.now() }
     const answer = await call(sync['sync.exchange'], request, signal)
-    if (wasRedated(standing, answer)) {
-      standing = await resumeAfterRedate(parts, standing, answer.newest)
-      clock = clockOf(standing)
+    if (wasRedated(currentState, answer)) {
+      currentState = await resumeAfterRedate(parts, currentState, answer.newest)
+      clock = clockOf(currentState)
       everything = true
       continue
     }
-    standing = advanceState(standing, answer, signer.did)
-    clock = { ...clock, ...clockOf(standing) }
+    currentState = advanceState(currentState, answer, signer.did)
+    clock = { ...clock, ...clockOf(currentState) }
     const unplaced = new Set<NoteId>()
     for (const event of answer.events) {
       const { device, touched: of, notes } = readEvent(event)
@@ -107,7 +107,7 @@ export async function exchange(parts: ExchangeDeps): Promise<ExchangeResult> {
     )
     // Erase before advancing the cursor.
     await eraseDeleted(parts, answer.events)
-    await outbox.setStanding(standing, everything ? 'all' : [...touched])
+    await outbox.setCurrentState(currentState, everything ? 'all' : [...touched])
     for (const id of changed) touched.add(id)
     sent += taken.length
     if (bad) {
@@ -122,16 +122,16 @@ export async function exchange(parts: ExchangeDeps): Promise<ExchangeResult> {
         continue
       }
       if (failed && (await handleRejection(parts, failed, bad, answer.now, rounds > maxRounds))) refused += 1
-      standing = await outbox.standing()
-      if (standing.cursor === null) {
+      currentState = await outbox.currentState()
+      if (currentState.cursor === null) {
         everything = true
-        clock = clockOf(standing)
+        clock = clockOf(currentState)
       }
       continue
     }
     // A node restored from backup lacks events it had accepted. Resend them.
     const holds = answer.vectorClock[signer.did] ?? 0
-    if (holds < (standing.own?.seq ?? 0) && (await outbox.waiting()).length === 0 && rounds++ < maxRounds) {
+    if (holds < (currentState.own?.seq ?? 0) && (await outbox.waiting()).length === 0 && rounds++ < maxRounds) {
       await outbox.holdsUpTo(holds)
       if ((await outbox.waiting()).length > 0) continue
     }
@@ -140,7 +140,7 @@ export async function exchange(parts: ExchangeDeps): Promise<ExchangeResult> {
       continue
     }
     if ((await outbox.waiting()).length > 0 && rounds < maxRounds) continue
-    else if (!equal(rootOf(standing, signer.did), answer.merkleRoot) && !begun) await begin()
+    else if (!equal(rootOf(currentState, signer.did), answer.merkleRoot) && !begun) await begin()
     else break
   }
   return { sent, refused, notes: everything || touched.has(standaloneKey) }
@@ -150,10 +150,10 @@ export async function exchange(parts: ExchangeDeps): Promise<ExchangeResult> {
 const clockOf = ({ heads }: SyncState): Record<string, number> =>
   Object.fromEntries(Object.entries(heads).map(([device, { seq }]) => [device, seq]))
 
-function requestOf(standing: SyncState, clock: Record<string, number>, changes: readonly ChainEvent[], device: string) {
-  const first = Math.min(changes[0]?.seq ?? (standing.own?.seq ?? 0) + 1, standing.lookFrom ?? Number.POSITIVE_INFINITY)
+function requestOf(currentState: SyncState, clock: Record<string, number>, changes: readonly ChainEvent[], device: string) {
+  const first = Math.min(changes[0]?.seq ?? (currentState.own?.seq ?? 0) + 1, currentState.lookFrom ?? Number.POSITIVE_INFINITY)
   return {
-    cursor: standing.cursor && { epoch: standing.cursor.epoch, seq: standing.cursor.seq },
+    cursor: currentState.cursor && { epoch: currentState.cursor.epoch, seq: currentState.cursor.seq },
     vectorClock: { ...clock, ...(first > 1 ? { [device]: first - 1 } : {}) },
     changes: changes.map(({ envelope, chunks }) => ({ envelope, chunks: [...chunks] })),
   }
@@ -181,13 +181,13 @@ function advanceState(before: SyncState, answer: SyncResponse, own: string): Syn
 async function skipToLatest(
   { call, outbox, signer, signal }: ExchangeDeps,
   before: SyncState,
-): Promise<{ standing: SyncState; clock: Record<string, number> }> {
+): Promise<{ currentState: SyncState; clock: Record<string, number> }> {
   const { heads } = await call(sync['sync.heads'], {}, signal)
   const mine = heads.find(({ device }) => device === signer.did)
   const clock = heads.filter(({ device, seq }) => device !== signer.did && seq > 1).map(({ device, seq }) => [device, seq - 1])
   const own = before.own ?? (mine ? { seq: mine.seq, id: digestIn(mine.id) } : null)
   const lookFrom = await outbox.oldest()
-  return { standing: { ...before, by: signer.did, heads: {}, own, cursor: null, lookFrom }, clock: Object.fromEntries(clock) }
+  return { currentState: { ...before, by: signer.did, heads: {}, own, cursor: null, lookFrom }, clock: Object.fromEntries(clock) }
 }
 
 /**
@@ -200,25 +200,25 @@ async function resignWithNewKey(parts: ExchangeDeps, before: SyncState): Promise
   const there = new Set(heads.map(({ id }) => digestIn(id)))
   const left = (await outbox.waiting()).filter((event) => isChange(event) && !there.has(event.id))
   const former = [...(before.former ?? []), ...(before.by ? [before.by] : [])]
-  const { events, standing } = await signAll(
+  const { events, currentState } = await signAll(
     parts,
     { ...before, by: signer.did, former, own: null, named: {}, cursor: null },
     left,
   )
-  await outbox.replace(0, events, standing)
-  return standing
+  await outbox.replace(0, events, currentState)
+  return currentState
 }
 
 /** Signs changes in order, starting a new chain with its grant. */
 async function signAll({ signer, now, random }: ExchangeDeps, from: SyncState, changes: readonly Intent[]) {
   const events: ChainEvent[] = []
-  let standing = from
+  let currentState = from
   for (const { type, parts, shown } of from.own || changes.length === 0 ? changes : [grantIntent(signer), ...changes]) {
-    const made = await signNext(signer, standing, { type, parts, shown }, now(), random)
-    standing = made.standing
+    const made = await signNext(signer, currentState, { type, parts, shown }, now(), random)
+    currentState = made.currentState
     events.push(made.event)
   }
-  return { events, standing }
+  return { events, currentState }
 }
 
 /**
@@ -237,9 +237,9 @@ async function resumeAfterRedate(parts: ExchangeDeps, before: SyncState, newest:
   const { heads } = await call(sync['sync.heads'], {}, signal)
   const waiting = (await outbox.waiting()).filter(isChange)
   const from: SyncState = { ...before, ...chainPositions(heads, signer.did), time: [newest + 1, 0], seen: [newest, 0] }
-  const { events, standing } = await signAll(parts, from, waiting)
-  await outbox.replace(from.own?.seq ?? 0, events, standing)
-  return standing
+  const { events, currentState } = await signAll(parts, from, waiting)
+  await outbox.replace(from.own?.seq ?? 0, events, currentState)
+  return currentState
 }
 
 /** Chain positions according to the node. */
@@ -279,12 +279,12 @@ async function handleRejection(
 ): Promise<boolean> {
   const { call, outbox, signer, now, signal } = parts
   const early = code === 'event-clock-ahead'
-  const anew = early || code === 'event-missing-cause' || code === 'event-sequence'
+  const canResign = early || code === 'event-missing-cause' || code === 'event-sequence'
   // Clock errors resolve with time, so never drop a change for one.
-  if ((!anew || (early && giveUp)) && catalogue[code].retryable) throw new VivimError(code, detail)
-  const lost = !anew || giveUp
+  if ((!canResign || (early && giveUp)) && catalogue[code].retryable) throw new VivimError(code, detail)
+  const lost = !canResign || giveUp
   const { heads } = await call(sync['sync.heads'], {}, signal)
-  const before = await outbox.standing()
+  const before = await outbox.currentState()
   const { own, ...others } = chainPositions(heads, signer.did)
   const from: SyncState = {
     ...before,
@@ -297,9 +297,9 @@ async function handleRejection(
   const held = own?.seq ?? 0
   const [first, ...rest] = await outbox.behind(held)
   const again = [...(!lost && first ? [first] : []), ...rest].filter(isChange)
-  const { events, standing } = await signAll(parts, from, again)
+  const { events, currentState } = await signAll(parts, from, again)
   const givenUp = lost && first && isChange(first) ? { intent: first, code } : undefined
-  await outbox.replace(held, events, standing, givenUp)
+  await outbox.replace(held, events, currentState, givenUp)
   return lost && isChange(failed)
 }
 

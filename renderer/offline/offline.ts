@@ -24,7 +24,7 @@ export interface OfflineState {
 export interface Offline {
   /** The API client with offline fallback. */
   readonly client: Client
-  readonly standing: OfflineState
+  readonly currentState: OfflineState
   subscribe(changed: () => void): () => void
   /** Opens the cache if this browser is paired. Idempotent. `as` is the current device id. */
   open(as?: Did): Promise<void>
@@ -47,16 +47,16 @@ export interface OfflineDeps {
 }
 
 export function createOffline({ base, device, wanted, load, install, erase }: OfflineDeps): Offline {
-  let standing: OfflineState = { state: 'off', figures: undefined, version: 0, lost: [] }
+  let currentState: OfflineState = { state: 'off', figures: undefined, version: 0, lost: [] }
   let layer: Promise<Layer | undefined> = Promise.resolve(undefined)
   const listeners = new Set<() => void>()
   const become = (next: Partial<OfflineState>) => {
-    standing = { ...standing, ...next }
+    currentState = { ...currentState, ...next }
     for (const listener of listeners) listener()
   }
   const told = (figures: CacheStats, content: boolean) => {
-    const moved = content || figures.away !== (standing.figures?.away ?? false)
-    become({ figures, version: standing.version + (moved ? 1 : 0) })
+    const moved = content || figures.away !== (currentState.figures?.away ?? false)
+    become({ figures, version: currentState.version + (moved ? 1 : 0) })
   }
   const through = async (): Promise<Client> => (await layer)?.client ?? base
   return {
@@ -68,20 +68,20 @@ export function createOffline({ base, device, wanted, load, install, erase }: Of
       download: base.download,
       upload: base.upload,
     },
-    get standing() {
-      return standing
+    get currentState() {
+      return currentState
     },
     subscribe(changed) {
       listeners.add(changed)
       return () => listeners.delete(changed)
     },
     async open(as) {
-      if (standing.state === 'on' && as !== undefined) {
+      if (currentState.state === 'on' && as !== undefined) {
         const before = await layer
-        if (before?.device === as || standing.state !== 'on') return
+        if (before?.device === as || currentState.state !== 'on') return
         // The device key changed. Reopen the same cache with the new key.
         before?.close()
-      } else if (standing.state !== 'off') return
+      } else if (currentState.state !== 'off') return
       become({ state: 'opening' })
       // Assign before any await, so no request bypasses the layer.
       layer = (async () => {

@@ -28,11 +28,11 @@ export interface DroppedChange {
 }
 
 export interface Outbox {
-  standing(): Promise<SyncState>
+  currentState(): Promise<SyncState>
   /** Saves sync state and stale marks atomically, since the page may close before refetching. */
-  setStanding(standing: SyncState, outdated: readonly CacheKey[] | 'all'): Promise<void>
+  setCurrentState(currentState: SyncState, outdated: readonly CacheKey[] | 'all'): Promise<void>
   /** Appends an event and saves sync state atomically. */
-  add(event: ChainEvent, standing: SyncState): Promise<void>
+  add(event: ChainEvent, currentState: SyncState): Promise<void>
   /** Events that the node does not have, in their order. */
   waiting(): Promise<ChainEvent[]>
   /** Marks events as accepted and the affected cache entries as stale. */
@@ -51,7 +51,7 @@ export interface Outbox {
    * Replaces events after `seq`, saves sync state and records any dropped change. Atomic, so closing the page cannot lose a
    * change.
    */
-  replace(seq: number, events: readonly ChainEvent[], standing: SyncState, givenUp?: DroppedChange): Promise<void>
+  replace(seq: number, events: readonly ChainEvent[], currentState: SyncState, givenUp?: DroppedChange): Promise<void>
   refused(): Promise<RejectedChange[]>
   forget(id: number): Promise<void>
 }
@@ -76,17 +76,17 @@ export function createOutbox(database: Database, held: OfflineCache): Outbox {
     // No validation needed, since this module wrote the data.
     (await Promise.all(rows.map(({ seq, sealed }) => open(`chain/${seq}`, sealed)))) as ChainEvent[]
   return {
-    standing: async () => ((await held.global('standing')) as SyncState | undefined) ?? initialSyncState,
-    async setStanding(standing, outdated) {
-      const piece = await held.globalPiece('standing', standing)
+    currentState: async () => ((await held.global('standing')) as SyncState | undefined) ?? initialSyncState,
+    async setCurrentState(currentState, outdated) {
+      const piece = await held.globalPiece('standing', currentState)
       await write(async () => {
         await held.outdate(outdated)
         await database.pieces.put(piece)
       })
     },
-    async add(event, standing) {
+    async add(event, currentState) {
       const sealed = await seal(`chain/${event.seq}`, event)
-      const piece = await held.globalPiece('standing', standing)
+      const piece = await held.globalPiece('standing', currentState)
       await write(async () => {
         await chain.put({ seq: event.seq, taken: 0, sealed })
         await database.pieces.put(piece)
@@ -125,11 +125,11 @@ export function createOutbox(database: Database, held: OfflineCache): Outbox {
       }
     },
     behind: async (seq) => eventsOf(await chain.where('seq').above(seq).sortBy('seq')),
-    async replace(seq, events, standing, givenUp) {
+    async replace(seq, events, currentState, givenUp) {
       const rows = await Promise.all(
         events.map(async (event) => ({ seq: event.seq, taken: 0 as const, sealed: await seal(`chain/${event.seq}`, event) })),
       )
-      const piece = await held.globalPiece('standing', standing)
+      const piece = await held.globalPiece('standing', currentState)
       const lost = givenUp && (await seal('refused', droppedRow(givenUp)))
       await write(async () => {
         await chain.where('seq').above(seq).delete()

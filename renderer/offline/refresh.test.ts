@@ -122,10 +122,10 @@ describe('what is to be fetched again', () => {
     const shown = { kind: 'tag' as const, conversation: store.idOf(one), text: 'mine' }
     const tagged = { type: 'library.tagged' as const, parts: [encoded({ target, tag: 'mine', on: true })], shown }
     for (const intent of [grantIntent(signer), tagged]) {
-      const made = await signNext(signer, await outbox.standing(), intent, store.clock.now(), random)
-      await outbox.add(made.event, made.standing)
+      const made = await signNext(signer, await outbox.currentState(), intent, store.clock.now(), random)
+      await outbox.add(made.event, made.currentState)
     }
-    const ending: Outbox = { ...outbox, setStanding: () => Promise.reject(new Error('gone')) }
+    const ending: Outbox = { ...outbox, setCurrentState: () => Promise.reject(new Error('gone')) }
     await expect(meet(ending)).rejects.toThrow('gone')
     await reopen()
     expect((await held.rows()).filter(({ stale }) => stale).map(({ id }) => id)).toEqual([store.idOf(one)])

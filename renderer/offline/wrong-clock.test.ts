@@ -45,13 +45,13 @@ async function phoneOf(store: TestStore) {
   return {
     /** Writes a tag while the node is out of reach. */
     async tag(tag: string) {
-      let standing = await outbox.standing()
+      let currentState = await outbox.currentState()
       const part = encoded({ target: { conversation: new Uint8Array(16) }, tag, on: true })
       const tagged: Intent = { type: 'library.tagged', parts: [part], shown: { kind: 'tag', conversation: '', text: tag } }
-      for (const intent of standing.own ? [tagged] : [grantIntent(signer), tagged]) {
-        const made = await signNext(signer, standing, intent, clock.now(), random)
-        standing = made.standing
-        await outbox.add(made.event, standing)
+      for (const intent of currentState.own ? [tagged] : [grantIntent(signer), tagged]) {
+        const made = await signNext(signer, currentState, intent, clock.now(), random)
+        currentState = made.currentState
+        await outbox.add(made.event, currentState)
       }
     },
     sync: () => exchange({ call, held, outbox, signer, now: clock.now, random, signal }),

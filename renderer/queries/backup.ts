@@ -9,10 +9,10 @@ export type ScheduledBackups = Output<(typeof backups)['backups.schedule']>
 const key = ['own-backups']
 
 /** Downloads an encrypted backup. */
-export function useBackup(): { standing: SavingState; start: (name: string) => void } {
+export function useBackup(): { currentState: SavingState; start: (name: string) => void } {
   const { download } = useClient()
-  const { standing, start } = useSaving('backup')
-  return { standing, start: (name) => start((signal) => download(backups['backups.get'], {}, signal), name) }
+  const { currentState, start } = useSaving('backup')
+  return { currentState, start: (name) => start((signal) => download(backups['backups.get'], {}, signal), name) }
 }
 
 /** Scheduled backup status. Polled, because backups emit no log events. */

@@ -7,8 +7,8 @@ import { type SavingState, useSaving } from './saving.ts'
 export type ExportChoice = z.input<(typeof store)['export.get']['input']>
 
 /** Saves an export as a file. */
-export function useExport(): { standing: SavingState; start: (choice: ExportChoice, name: string) => void } {
+export function useExport(): { currentState: SavingState; start: (choice: ExportChoice, name: string) => void } {
   const { download } = useClient()
-  const { standing, start } = useSaving('export')
-  return { standing, start: (choice, name) => start((signal) => download(store['export.get'], choice, signal), name) }
+  const { currentState, start } = useSaving('export')
+  return { currentState, start: (choice, name) => start((signal) => download(store['export.get'], choice, signal), name) }
 }

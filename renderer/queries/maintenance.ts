@@ -13,11 +13,11 @@ export type MaintenanceState =
 const none: MaintenanceState = { state: 'none' }
 
 /** Verifies the store or rebuilds derived data. Continues across navigation. */
-export function useMaintenance(kind: 'verify' | 'rebuild'): { standing: MaintenanceState; start: () => void } {
+export function useMaintenance(kind: 'verify' | 'rebuild'): { currentState: MaintenanceState; start: () => void } {
   const { listen } = useClient()
   const queries = useQueryClient()
-  const key = ['upkeep', kind]
-  const { data: standing = none } = useQuery<MaintenanceState>({
+  const key = ['maintenance', kind]
+  const { data: currentState = none } = useQuery<MaintenanceState>({
     queryKey: key,
     queryFn: () => none,
     enabled: false,
@@ -42,9 +42,9 @@ export function useMaintenance(kind: 'verify' | 'rebuild'): { standing: Maintena
     }
   }
   return {
-    standing,
+    currentState,
     start() {
-      if (standing.state !== 'running') void run()
+      if (currentState.state !== 'running') void run()
     },
   }
 }

@@ -9,7 +9,7 @@ export type SavingState =
   | { state: 'failed'; error: unknown }
 
 export interface Saving {
-  readonly standing: SavingState
+  readonly currentState: SavingState
   /** Does nothing while a download is running. */
   readonly start: (download: (signal: AbortSignal) => Promise<Response>, name: string) => void
 }
@@ -22,7 +22,7 @@ const progressStepBytes = 256 * 1024
 export function useSaving(kind: 'export' | 'backup'): Saving {
   const queries = useQueryClient()
   const key = [kind]
-  const { data: standing = none } = useQuery<SavingState>({
+  const { data: currentState = none } = useQuery<SavingState>({
     queryKey: key,
     queryFn: () => none,
     enabled: false,
@@ -50,9 +50,9 @@ export function useSaving(kind: 'export' | 'backup'): Saving {
     }
   }
   return {
-    standing,
+    currentState,
     start(download, name) {
-      if (standing.state !== 'running') void run(download, name)
+      if (currentState.state !== 'running') void run(download, name)
     },
   }
 }

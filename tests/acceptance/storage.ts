@@ -226,7 +226,7 @@ export function storageAcceptance(
       })
     })
 
-    describe('upkeep', () => {
+    describe('maintenance', () => {
       let directory: string
       beforeEach(async () => {
         directory = await mkdtemp(join(tmpdir(), 'vivim-storage-'))

@@ -105,7 +105,7 @@ it(`bears ${kills} kills (VIVIM_TEST_SEED=${seed})`, { timeout: 60_000 + kills *
         } catch (error) {
           if (error instanceof Error && error.name === 'AssertionError') throw error
           // The page, the node or the app has just been killed.
-          if (error === lost) await app.lookAnew()
+          if (error === lost) await app.rescan()
           await after(20)
         }
       }

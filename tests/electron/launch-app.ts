@@ -80,7 +80,7 @@ function launcherOf(running: Running, again: (args: readonly string[]) => Promis
       const first = await until(async () => (await drive.windows())[0])
       return await running.pageOf(first.target)
     },
-    lookAnew: running.letGo,
+    rescan: running.letGo,
     async urlOf(page) {
       const { hostname, pathname, search, hash } = new URL(page.url())
       return hostname.endsWith('.localhost')

@@ -41,7 +41,7 @@ export function turn(id: string, n: number, question: string, more: { uuid?: str
 export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, options: FolderKitOptions = {}) {
   const timers = new Set<{ at: number; run(): void }>()
   const errors: unknown[] = []
-  const pace = createWorkPolicy()
+  const workPolicy = createWorkPolicy()
   const watching = createWatching({
     reader: store.reader,
     keysOf: store.keyring.keysOf,
@@ -60,7 +60,7 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
       return running + waiting > 0
     },
     clock,
-    pace,
+    workPolicy,
     after(milliseconds, run) {
       const timer = { at: clock.monotonic() + milliseconds, run }
       timers.add(timer)
@@ -94,7 +94,7 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
   }
   return {
     watching,
-    pace,
+    workPolicy,
     jobs,
     errors,
     until,

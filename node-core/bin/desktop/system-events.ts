@@ -12,20 +12,20 @@ export interface SystemEvents {
 }
 
 export function createSystemEvents(): SystemEvents {
-  let pace: (ToNode & { type: 'pace' }) | undefined
+  let workPolicy: (ToNode & { type: 'work-policy' }) | undefined
   let node: Parameters<SystemEvents['serve']>[0] | undefined
   const lookers: ((refused: boolean) => void)[] = []
   const obey = () => {
-    if (!node || !pace) return
-    const { level, sync } = pace
+    if (!node || !workPolicy) return
+    const { level, sync } = workPolicy
     node.setWorkPolicy({ level, sync })
     // Flush now: the machine is about to sleep and may not wake.
     if (level === 'paused') void node.settle()
   }
   return {
     hear(message) {
-      if (message.type === 'pace') {
-        pace = message
+      if (message.type === 'work-policy') {
+        workPolicy = message
         obey()
       } else if (message.type === 'look') {
         for (const looker of lookers) looker(false)

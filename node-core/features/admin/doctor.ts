@@ -130,14 +130,14 @@ async function* withProgress<T, E>(
     () => true,
   )
   for (;;) {
-    const news = new Promise<boolean>((resolve) => {
+    const pendingUpdate = new Promise<boolean>((resolve) => {
       wake = () => resolve(false)
     })
     if (told !== undefined) {
       const done = told
       told = undefined
       yield said(done)
-    } else if (await Promise.race([news, ended])) break
+    } else if (await Promise.race([pendingUpdate, ended])) break
   }
   if (told !== undefined) yield said(told)
   return await result

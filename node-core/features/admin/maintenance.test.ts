@@ -38,7 +38,7 @@ async function opened() {
   const begin = async (parts: Partial<MaintenanceDeps> = {}): Promise<void> => {
     const swept = Promise.withResolvers<void>()
     const { reader, storage, writer, keyring } = store
-    const upkeep = createMaintenance({
+    const maintenance = createMaintenance({
       reader,
       keysOf: keyring.keysOf,
       blobs,
@@ -46,7 +46,7 @@ async function opened() {
       transactor: storage,
       tailOf: (account) => ({ account, reader, sealer: store.keys.sealer, wakeups: createWakeups() }),
       importing: () => false,
-      pace: createWorkPolicy(),
+      workPolicy: createWorkPolicy(),
       countSeals: async () => {},
       after: () => () => {},
       onError: (error) => void errors.push(error),
@@ -63,9 +63,9 @@ async function opened() {
         },
       },
     })
-    upkeep.watch(store.account)
+    maintenance.watch(store.account)
     if (parts.importing === undefined) await swept.promise
-    await upkeep.close()
+    await maintenance.close()
     expect(errors).toEqual([])
   }
   const kept = async () => Promise.all([used, stray].map(async (id: BlobId) => (await blobs.size(did, id)) !== undefined))
@@ -96,13 +96,13 @@ describe('the sweep of files', () => {
   it('waits for power, and is caught up with', async () => {
     const { store, clock, begin, kept } = await opened()
     clock.advance(2 * DAY)
-    const pace = createWorkPolicy()
-    pace.set({ level: 'saving', sync: true })
-    const done = begin({ pace })
+    const workPolicy = createWorkPolicy()
+    workPolicy.set({ level: 'saving', sync: true })
+    const done = begin({ workPolicy })
     // many times what a sweep takes where it is not held back
     for (let turn = 0; turn < 200; turn++) await store.reader.get('SELECT files FROM account', [])
     expect(await kept()).toEqual([true, true])
-    pace.set({ level: 'normal', sync: true })
+    workPolicy.set({ level: 'normal', sync: true })
     await done
     expect(await kept()).toEqual([true, false])
   })
@@ -137,16 +137,16 @@ describe('notes', () => {
     const note = await store.call('notes.create', { text: '0' })
     for (let n = 1; n < 40; n++) await store.call('notes.update', { note: note.id, text: `${n}` })
     clock.advance(10 * DAY)
-    const pace = createWorkPolicy()
-    pace.set({ level: 'saving', sync: true })
+    const workPolicy = createWorkPolicy()
+    workPolicy.set({ level: 'saving', sync: true })
     const ticks: (() => void)[] = []
     const after = (milliseconds: number, run: () => void) => {
       if (milliseconds === 60_000) ticks.push(run)
       return () => {}
     }
-    const done = begin({ pace, after })
+    const done = begin({ workPolicy, after })
     expect(ticks.length).toBeGreaterThan(0)
-    pace.set({ level: 'normal', sync: true })
+    workPolicy.set({ level: 'normal', sync: true })
     for (const tick of [...ticks]) tick()
     await done
     expect((await store.events()).at(-1)).toBe('library.note-compacted')

@@ -20,7 +20,7 @@ export interface MaintenanceDeps {
   keysOf: KeysOf
   blobs: Blobs
   clock: Clock
-  pace: Pick<WorkPolicy, 'allows' | 'when'>
+  workPolicy: Pick<WorkPolicy, 'allows' | 'when'>
   tailOf(account: number): Tail
   transactor: Parameters<typeof runConsumer>[1]
   /** Whether an import is under way. */
@@ -54,7 +54,7 @@ const RECENT_NOTES_MS = 2 * DAY
 const erasing: ReadonlySet<string> = new Set(['library.conversation-deleted', 'library.note-deleted', 'imports.erased'])
 
 export function createMaintenance(parts: MaintenanceDeps): Maintenance {
-  const { reader, writer, keysOf, blobs, clock, pace, after, onError } = parts
+  const { reader, writer, keysOf, blobs, clock, workPolicy, after, onError } = parts
   const stopping = new AbortController()
   const running = new Set<Promise<void>>()
   const waiting = new Map<number, () => void>()
@@ -90,7 +90,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     let steps = 0
     while (!isStopped(account) && (await writer.reindexSearch(account))) {
       if (++steps % REINDEX_STEPS_PER_MERGE === 0) await merge(account, false)
-      await pace.when('upkeep', stopping.signal)
+      await workPolicy.when('maintenance', stopping.signal)
     }
     if (steps > 0) await merge(account, true)
   }
@@ -141,7 +141,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     if (sweeping.has(account.id)) return
     sweeping.add(account.id)
     void background('sweeping files', async () => {
-      await pace.when('upkeep', stopping.signal)
+      await workPolicy.when('maintenance', stopping.signal)
       sweeping.delete(account.id)
       if (!isStopped(account.id)) await sweep(account)
     })
@@ -182,7 +182,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
   /** Accounts whose note compaction was deferred. Their next run scans all notes. */
   const behind = new Set<number>()
   const notes = (account: { id: number }, since: number) => {
-    if (!pace.allows('upkeep')) return void behind.add(account.id)
+    if (!workPolicy.allows('maintenance')) return void behind.add(account.id)
     const from = behind.delete(account.id) ? 0 : since
     return void background('compacting notes', async () => {
       const within = { reader, keysOf, append: writer.append }

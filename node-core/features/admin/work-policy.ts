@@ -7,9 +7,9 @@ export interface WorkPolicyControl extends WorkPolicy {
   requestPoll(): void
 }
 
-const workKinds: readonly BackgroundWorkKind[] = ['sync', 'files', 'upkeep']
+const workKinds: readonly BackgroundWorkKind[] = ['sync', 'files', 'maintenance']
 const allowed = ({ level, sync }: WorkPolicyState, work: BackgroundWorkKind): boolean =>
-  (work === 'sync' ? level !== 'paused' : level === 'normal') && (work === 'upkeep' || sync)
+  (work === 'sync' ? level !== 'paused' : level === 'normal') && (work === 'maintenance' || sync)
 
 export function createWorkPolicy(): WorkPolicyControl {
   let now: WorkPolicyState = { level: 'normal', sync: true }

@@ -109,7 +109,7 @@ const handlersOf = async (node: SmallNode) => {
       writer,
       clock,
       random,
-      pace: { allows: () => true },
+      workPolicy: { allows: () => true },
       after: () => () => {},
       onError: fail,
     })

@@ -20,7 +20,7 @@ export interface BackupHandlerDeps extends Pick<BackupDeps, 'reader' | 'writer' 
   blobs: Blobs
   accountOf(did: Did): { id: number; did: Did }
   config: { readonly dataDirectory: string; readonly version: string }
-  pace: Pick<WorkPolicy, 'allows'>
+  workPolicy: Pick<WorkPolicy, 'allows'>
   /** Schedules `run` and returns a cancel function. */
   after(milliseconds: number, run: () => void): () => void
   operations?: { succeeded(operation: 'backup'): void; failed(operation: 'backup', error: unknown): void }
@@ -32,7 +32,14 @@ export interface Backups {
 }
 
 /** Creates the handlers and resumes the saved schedule. */
-export async function createBackups({ config, pace, after, onError, operations, ...parts }: BackupHandlerDeps): Promise<Backups> {
+export async function createBackups({
+  config,
+  workPolicy,
+  after,
+  onError,
+  operations,
+  ...parts
+}: BackupHandlerDeps): Promise<Backups> {
   const { dataDirectory } = config
   const whole = { ...parts, dataDirectory, product: config.version }
   // Backups run one at a time, since they share the disk and the snapshot file.
@@ -48,9 +55,9 @@ export async function createBackups({ config, pace, after, onError, operations, 
   const schedule = createBackupSchedule({
     ...(await readPlan(dataDirectory)),
     clock: parts.clock,
-    pace,
+    workPolicy,
     make: ({ folder, keep }, signal) => inTurn(() => backUpInto(whole, folder, { keep }, signal)),
-    keep: (standing) => savePlan(dataDirectory, standing),
+    keep: (currentState) => savePlan(dataDirectory, currentState),
     after,
     onError,
   })

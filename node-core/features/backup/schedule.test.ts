@@ -17,7 +17,7 @@ function setUp(plan: BackupPlan, last: BackupStatus['last'] = null) {
   const schedule = createBackupSchedule({
     // as the machine's own, which counts parts of milliseconds
     clock: { now: clock.now, monotonic: () => clock.monotonic() + 0.25 },
-    pace: { allows: () => !power.saving },
+    workPolicy: { allows: () => !power.saving },
     plan,
     last,
     after(milliseconds, run) {
@@ -32,7 +32,7 @@ function setUp(plan: BackupPlan, last: BackupStatus['last'] = null) {
       made.push(folder)
       return { path: `${folder}/a`, kind: 'whole', bytes: 1, created: clock.now(), seconds: 0 }
     },
-    keep: async (standing) => void kept.push(standing),
+    keep: async (currentState) => void kept.push(currentState),
     onError: () => {},
   })
   return {

@@ -22,13 +22,13 @@ export interface BackupStatus extends BackupPlan {
 }
 export interface ScheduleDeps {
   clock: Clock
-  pace: Pick<WorkPolicy, 'allows'>
+  workPolicy: Pick<WorkPolicy, 'allows'>
   plan: BackupPlan
   /** The most recent backup before this start. */
   last: BackupStatus['last']
   make(plan: BackupPlan & { folder: string }, signal: AbortSignal): Promise<BackupResult>
   /** Persists the schedule and the last result. */
-  keep(standing: Pick<BackupStatus, 'folder' | 'every' | 'keep' | 'last'>): Promise<void>
+  keep(currentState: Pick<BackupStatus, 'folder' | 'every' | 'keep' | 'last'>): Promise<void>
   after(milliseconds: number, run: () => void): () => void
   onError(error: unknown): void
 }
@@ -67,7 +67,7 @@ export function createBackupSchedule(parts: ScheduleDeps): BackupSchedule {
     return Math.max(Math.ceil(now + notBefore - clock.monotonic()), since)
   }
   /** Power saving defers a backup by at most one interval. */
-  const held = (at: number): boolean => !parts.pace.allows('upkeep') && clock.now() < at + plan.every * HOUR
+  const held = (at: number): boolean => !parts.workPolicy.allows('maintenance') && clock.now() < at + plan.every * HOUR
   function arm(soonest = 0): void {
     cancel?.()
     cancel = undefined

@@ -109,7 +109,7 @@ describe('an account’s record', () => {
       accountDeps: store.accountDeps,
       keysOf: () => store.keys,
       accountOf: () => store.account,
-      standing: { refresh: async () => {} },
+      authorization: { refresh: async () => {} },
       renew: async () => {},
     })
     await succeed({ phrase, keep: [], drop: [] }, call())

@@ -33,7 +33,7 @@ async function setUp(store: TestStore) {
   const cold = { root: false }
   const { account, reader, clock } = store
   const keysOf = () => store.keys
-  const standing = createDeviceAuthorization({
+  const authorization = createDeviceAuthorization({
     reader,
     keysOf,
     clock,
@@ -47,13 +47,13 @@ async function setUp(store: TestStore) {
       throw error
     },
   })
-  await standing.refresh(account)
+  await authorization.refresh(account)
   const seen = new Map<Did, number>()
   const parts = {
     reader,
     keysOf,
     clock,
-    standing,
+    authorization,
     accountOf: () => account,
     append: store.writer.append,
     signedIn: () => seen,
@@ -71,7 +71,7 @@ async function setUp(store: TestStore) {
   return {
     ...store,
     letIn: (who: Parameters<typeof grants.letIn>[1]) => grants.letIn(account.did, who),
-    standing,
+    authorization,
     gone,
     timers,
     cold,
@@ -88,7 +88,7 @@ async function setUp(store: TestStore) {
       }
       return undefined
     },
-    may: (device: Did) => standing.capabilitiesOf(account.did, device),
+    may: (device: Did) => authorization.capabilitiesOf(account.did, device),
     /** The first events of a device's chain, as if they had come here. */
     begins: (seed: number, grant: Grant) =>
       store.writer.append(
@@ -190,7 +190,7 @@ describe('devices', () => {
       key,
     )
     await at.writer.append(at.account.id, [{ type: 'device.granted', parts: [grant] }], root)
-    await at.standing.refresh(at.account)
+    await at.authorization.refresh(at.account)
     expect(at.may(elder)).toEqual(['read'])
     at.cold.root = true
     expect(await at.code('devices.revoke', { device: elder })).toBe('keys-missing')
@@ -224,7 +224,7 @@ describe('devices', () => {
   it('are looked at again only where something was said of them', async () => {
     expect(at.changes()).toBe(0)
     await at.import([{ source: 'chatgpt', key: 'a', title: 'A', messages: [] }])
-    await at.standing.refresh(at.account)
+    await at.authorization.refresh(at.account)
     expect(at.changes()).toBe(0)
     await at.call('devices.grant', asked)
     expect(at.changes()).toBe(1)

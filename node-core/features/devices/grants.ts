@@ -28,7 +28,7 @@ export interface GrantDeps {
   reader: Reader
   keysOf: KeysOf
   clock: Clock
-  standing: Pick<DeviceAuthorization, 'refresh'>
+  authorization: Pick<DeviceAuthorization, 'refresh'>
   accountOf(did: Did): Account
   /** Appends as the account's own device, or with the root's key. */
   append(account: number, changes: readonly Change[], root?: { did: Did; key: KeyObject }): Promise<unknown>
@@ -53,7 +53,7 @@ const cannotGrantMessage =
   'This node was paired without permission to authorize devices. To enable it, run “vivim account root --warm” and enter your recovery phrase.'
 
 export function createGrants(parts: GrantDeps) {
-  const { reader, clock, accountOf, append, standing } = parts
+  const { reader, clock, accountOf, append, authorization } = parts
   const listingOf = async (account: Account): Promise<DeviceListing> =>
     listDevices(account.did, await readAuthorityEvents(reader, account.id, parts.keysOf(account.id).sealer))
   const known = async (account: Account, did: Did): Promise<{ listing: DeviceListing; device: Device }> => {
@@ -115,7 +115,7 @@ export function createGrants(parts: GrantDeps) {
       if (!own.grant.capabilities.includes('grant') || !isWithinGrant(grant, own.grant))
         throw new VivimError('event-not-granted', cannotGrantMessage)
       await append(account.id, [{ type: 'device.granted', parts: [grant] }])
-      await standing.refresh(account)
+      await authorization.refresh(account)
       const { device: made } = await known(account, device)
       return { device: itemOf(account, made, undefined), grant: Buffer.from(encode(grant)).toString('base64url') }
     },

@@ -15,7 +15,7 @@ export interface DeviceDeps extends GrantDeps {
 }
 
 export function deviceHandlers(parts: DeviceDeps): Handlers<typeof devices> {
-  const { reader, accountOf, append, standing } = parts
+  const { reader, accountOf, append, authorization } = parts
   const grants = createGrants(parts)
   const { listingOf, known, itemOf } = grants
   const rowsOf = async (account: Account): Promise<Map<Did, Row>> =>
@@ -50,7 +50,7 @@ export function deviceHandlers(parts: DeviceDeps): Handlers<typeof devices> {
           )
         await append(account.id, [change], root)
       }
-      await standing.refresh(account)
+      await authorization.refresh(account)
       return {}
     },
 

@@ -25,16 +25,16 @@ const everything = ['read', 'write', 'share', 'publish', 'grant'] as const
 function withMethods(store: TestStore) {
   const { account, reader, clock } = store
   const keysOf = () => store.keys
-  const standing = { refresh: async () => {} }
+  const authorization = { refresh: async () => {} }
   const dispatch = createDispatch(
     { ...roots, ...devices },
     {
-      ...rootHandlers({ accountDeps: store.accountDeps, keysOf, accountOf: () => account, standing, renew: async () => {} }),
+      ...rootHandlers({ accountDeps: store.accountDeps, keysOf, accountOf: () => account, authorization, renew: async () => {} }),
       ...deviceHandlers({
         reader,
         keysOf,
         clock,
-        standing,
+        authorization,
         accountOf: () => account,
         append: store.writer.append,
         rootOf: (one) => rootKeyOf(store, one),

@@ -18,12 +18,12 @@ export interface RootDeps {
   accountDeps: Pick<AccountDeps, 'reader' | 'writer' | 'keychain'>
   keysOf: KeysOf
   accountOf(did: Did): OpenAccount
-  standing: { refresh(account: { id: number; did: Did }): Promise<void> }
+  authorization: { refresh(account: { id: number; did: Did }): Promise<void> }
   /** Replaces the device key if needed and the root key is available. */
   renew(account: number): Promise<void>
 }
 
-export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }: RootDeps): Handlers<typeof roots> {
+export function rootHandlers({ accountDeps, keysOf, accountOf, authorization, renew }: RootDeps): Handlers<typeof roots> {
   const { reader, writer } = accountDeps
   const listingOf = async ({ id, did }: OpenAccount): Promise<DeviceListing> =>
     listDevices(did, await readAuthorityEvents(reader, id, keysOf(id).sealer))
@@ -64,7 +64,7 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
       if (found.revoked) return {}
       const revocation = { device, ...(await endOfChain(reader, account.id, device)) }
       await writer.append(account.id, [{ type: 'device.revoked', parts: [revocation] }], root)
-      await standing.refresh(account)
+      await authorization.refresh(account)
       return {}
     },
 
@@ -101,7 +101,7 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, standing, renew }
         root,
       )
       await saveRootKey(accountDeps, account, root, { unlessCold: true })
-      await standing.refresh(account)
+      await authorization.refresh(account)
       const after = await listingOf(account)
       const gone = [...after.devices.values()].filter((one) => one.revoked && !before.devices.get(one.did)?.revoked)
       return { root: root.did, gone: gone.map((one) => one.did) }

@@ -42,7 +42,7 @@ async function openNode(store: TestStore, name: string) {
   })
   const doors = new Map<string, ReturnType<typeof httpPeerTransport>>()
   const following = createReplication({
-    ...{ reader, keysOf, clock, random, onError, after: time.after, pace: createWorkPolicy(), filler: fillerOf(store) },
+    ...{ reader, keysOf, clock, random, onError, after: time.after, workPolicy: createWorkPolicy(), filler: fillerOf(store) },
     clocks: clocksOf(store),
     write: (queries) => writer.write(queries),
     accept: (...call) => writer.accept(...call),
@@ -53,7 +53,7 @@ async function openNode(store: TestStore, name: string) {
         transport: () => doors.get(url) as ReturnType<typeof httpPeerTransport>,
       }),
     },
-    standingOf: async () => 'stands',
+    authorizationOf: async () => 'stands',
     channels: [replicatedNotes(live, time.after)],
     onForked: () => {},
   })

@@ -76,21 +76,21 @@ async function searchOnce(set: SegmentSet, query: Query, options: SearchOptions,
   signal?.throwIfAborted()
   if (query.required.length === 0) return { hits: [], more: false, estimatedTotal: 0 }
   const { nearest = false } = options
-  const pace = pacer(signal)
+  const workPolicy = pacer(signal)
   const segments = await set.current()
   const required = await Promise.all(query.required.map((clause) => resolve(segments, clause)))
   const excluded = await Promise.all(query.excluded.map((clause) => resolve([], clause)))
   const matching = required.map(() => ({ clause: 0, exact: 0 }))
   const found: { segment: OpenSegment; candidates: Candidates }[] = []
   for (const segment of segments) {
-    const matches = await matchAll(segment, required, matching, nearest, pace)
+    const matches = await matchAll(segment, required, matching, nearest, workPolicy)
     if (matches) {
       const candidates = nearest ? anyOf(matches, segment.header.documents) : allOf(matches)
       if (candidates.count > 0) {
         const out: Matches[] = []
         for (const clause of excluded) {
           out.push(await match(segment, clause))
-          await pace(out.at(-1)!.count)
+          await workPolicy(out.at(-1)!.count)
         }
         removeExcluded(candidates, await set.deleted(segment), out)
         if (hasFilters(options)) await applyFilter(segment, candidates, options)
@@ -107,7 +107,7 @@ async function searchOnce(set: SegmentSet, query: Query, options: SearchOptions,
   const norms = lengthNorms(words / Math.max(1, documents))
   const scoresOf = (segment: OpenSegment, candidates: Candidates) =>
     options.order === 'newest' ? times(segment, candidates) : relevance(segment, candidates, rarities, norms, nearest)
-  const hits = await bestOf(found, scoresOf, options, pace)
+  const hits = await bestOf(found, scoresOf, options, workPolicy)
   return {
     hits: hits.slice(0, options.limit),
     more: hits.length > options.limit,
@@ -120,7 +120,7 @@ async function bestOf(
   found: readonly { segment: OpenSegment; candidates: Candidates }[],
   scoresOf: (segment: OpenSegment, candidates: Candidates) => Promise<Float64Array>,
   { limit, after }: SearchOptions,
-  pace: Pace,
+  workPolicy: Pace,
 ): Promise<Hit[]> {
   let hits: Hit[] = []
   for (const { segment, candidates } of found) {
@@ -132,7 +132,7 @@ async function bestOf(
       hits.sort(byRank)
       hits.length = Math.min(hits.length, limit + 1)
     }
-    await pace(candidates.count)
+    await workPolicy(candidates.count)
   }
   return hits
 }
@@ -159,7 +159,7 @@ async function matchAll(
   clauses: readonly ResolvedClause[],
   matching: { clause: number; exact: number }[],
   nearest: boolean,
-  pace: Pace,
+  workPolicy: Pace,
 ): Promise<Matches[] | undefined> {
   const all: Matches[] = []
   let some = true
@@ -177,7 +177,7 @@ async function matchAll(
     if (found.count === 0 && !nearest) some = false
     all.push(found)
     // A phrase reads the positions of its words even where it does not match.
-    await pace(clause.kind === 'phrase' ? segment.header.documents / 4 : found.count)
+    await workPolicy(clause.kind === 'phrase' ? segment.header.documents / 4 : found.count)
   }
   return some ? all : undefined
 }

@@ -52,7 +52,7 @@ export function createTokens({ clock, nodeKey }: { clock: Clock; nodeKey: NodeKe
   const cache = new Map<string, Claims>()
   const header = { alg: 'EdDSA', typ: 'at+jwt' }
 
-  async function verifyAnew(token: string, digest: string): Promise<Claims> {
+  async function verifyUncached(token: string, digest: string): Promise<Claims> {
     let verified: unknown
     try {
       const result = await jwtVerify(token, nodeKey.publicKey, {
@@ -104,7 +104,7 @@ export function createTokens({ clock, nodeKey }: { clock: Clock; nodeKey: NodeKe
       if (token.length > MAX_TOKEN_LENGTH) throw new VivimError('unauthenticated')
       const digest = hash('sha256', token, 'base64url')
       const known = cache.get(digest)
-      if (!known) return verifyAnew(token, digest)
+      if (!known) return verifyUncached(token, digest)
       if (known.expires > clock.now()) return known
       cache.delete(digest)
       throw new VivimError('unauthenticated', 'The access token has expired; renew it.')

@@ -11,9 +11,9 @@ export type HostAuthorization = 'stands' | 'revoked' | undefined
  */
 export async function checkHost(
   parts: OutboundDeps,
-  standing: () => Promise<HostAuthorization>,
+  authorization: () => Promise<HostAuthorization>,
   signal: AbortSignal,
 ): Promise<void> {
-  if (!(await standing())) await pullUntil(parts, async () => !!(await standing()), signal)
-  if ((await standing()) !== 'stands') throw new VivimError('node-revoked')
+  if (!(await authorization())) await pullUntil(parts, async () => !!(await authorization()), signal)
+  if ((await authorization()) !== 'stands') throw new VivimError('node-revoked')
 }

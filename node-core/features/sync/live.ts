@@ -42,11 +42,11 @@ function openSyncHandler(parts: SyncChannelDeps, link: LiveLink): ChannelHandler
 
   /** Pushes one page of new events and returns whether more remain. */
   async function pushPage(): Promise<{ more: boolean } | undefined> {
-    const news = given && !signal.aborted ? await readSyncUpdate(parts, id, given) : undefined
-    if (!news) return undefined
-    link.send(news.answer)
-    given = news.fits ? news.next : undefined
-    return { more: news.fits && news.answer.more }
+    const pendingUpdate = given && !signal.aborted ? await readSyncUpdate(parts, id, given) : undefined
+    if (!pendingUpdate) return undefined
+    link.send(pendingUpdate.answer)
+    given = pendingUpdate.fits ? pendingUpdate.next : undefined
+    return { more: pendingUpdate.fits && pendingUpdate.answer.more }
   }
   async function push(): Promise<void> {
     pushing = true

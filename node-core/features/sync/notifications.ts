@@ -83,11 +83,11 @@ export async function* watchUpdates<T extends { more: boolean }>(
   while (!signal.aborted) {
     const rest = new AbortController()
     // Subscribe before reading, so a commit in between is not missed.
-    const news = changed(AbortSignal.any([signal, rest.signal]))
+    const nextChange = changed(AbortSignal.any([signal, rest.signal]))
     try {
       const found = await read()
       if (found) yield found
-      if (!found?.more) await news
+      if (!found?.more) await nextChange
     } finally {
       rest.abort()
     }

@@ -243,13 +243,13 @@ export async function runSyncLoop(
     const rest = new AbortController()
     const either = AbortSignal.any([signal, rest.signal])
     // Subscribe first, so changes made during the sync are not missed.
-    const news = changed(either)
+    const nextChange = changed(either)
     try {
       const report = await syncOnce(parts, state, signal)
       failures = 0
       onReport?.(report)
       await fill(report.lacks > 0)
-      await (meanwhile ? meanwhile(state, report, either) : Promise.race([news, wait(syncDelays.idle, either)]))
+      await (meanwhile ? meanwhile(state, report, either) : Promise.race([nextChange, wait(syncDelays.idle, either)]))
     } catch (error) {
       if (signal.aborted) return
       if (!isVivimError(error, 'unavailable')) Object.assign(state, unknownPeer())

@@ -25,19 +25,19 @@ export interface SyncPeer {
   heads(of: { device?: ChainId; seq?: number }, signal: AbortSignal): Promise<SyncHeads>
 }
 
-export function syncPeer(door: PeerTransport): SyncPeer {
+export function syncPeer(transport: PeerTransport): SyncPeer {
   return {
     async exchange(request, signal) {
       const { path } = addressOf(sync['sync.exchange'])
-      return parsePeerResponse(syncResponse, await door.ask(path, encode(request), signal), decode)
+      return parsePeerResponse(syncResponse, await transport.ask(path, encode(request), signal), decode)
     },
     async fill(request, signal) {
       const { path } = addressOf(sync['sync.fill'])
-      return parsePeerResponse(fillResponse, await door.ask(path, encode(request), signal), decode)
+      return parsePeerResponse(fillResponse, await transport.ask(path, encode(request), signal), decode)
     },
     async heads(of, signal) {
       const { target } = toRequest(sync['sync.heads'], of)
-      return parsePeerResponse(syncHeads, await door.ask(target, undefined, signal))
+      return parsePeerResponse(syncHeads, await transport.ask(target, undefined, signal))
     },
   }
 }

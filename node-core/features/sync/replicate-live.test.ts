@@ -44,7 +44,7 @@ async function follow() {
     return token
   })
   const counts = { requests: 0, opened: 0, idles: 0 }
-  const door: LivePeerTransport = {
+  const transport: LivePeerTransport = {
     ask(...call) {
       counts.requests++
       return http.ask(...call)
@@ -75,7 +75,7 @@ async function follow() {
     },
     onError: (error: unknown) => errors.push(error),
   }
-  const parts = { ...outboundOf(second, door), door }
+  const parts = { ...outboundOf(second, transport), transport }
   const done = runSyncLoop(parts, { ...pacing, meanwhile: liveSyncStep(parts, pacing, stop.signal) }, stop.signal)
   return {
     counts,

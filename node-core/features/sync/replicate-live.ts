@@ -21,7 +21,7 @@ import { clockOf, readLogSnapshot, readMissingEvents } from './read.ts'
 import { type IncomingLiveMessage, type SharedLink, shareLink } from './shared-link.ts'
 
 export interface LiveDeps extends OutboundDeps {
-  door: LivePeerTransport
+  transport: LivePeerTransport
   /** Other channels that share the connection. */
   channels?: readonly ReplicationChannel[]
 }
@@ -46,12 +46,12 @@ export function liveSyncStep(
     link = undefined
   }
   return async (state, report, signal) => {
-    const news = () => changed(signal)
+    const nextChange = () => changed(signal)
     // Rejected events would be resent and rejected in a loop, unless they came from a fork that is now resolved.
     const stuck = report.refused.length > 0 && !(report.fork && report.equal)
     if (stuck || link?.gone.aborted) end()
     if (!stuck && !link) {
-      const opened = await parts.door.connect(ends).catch(() => undefined)
+      const opened = await parts.transport.connect(ends).catch(() => undefined)
       if (opened && !opened.gone.aborted) {
         onLive?.(true)
         opened.gone.addEventListener('abort', () => onLive?.(false), { once: true })
@@ -60,7 +60,7 @@ export function liveSyncStep(
     }
     const open = link
     if (!open) {
-      await Promise.race([news(), wait(syncDelays.idle, signal)])
+      await Promise.race([nextChange(), wait(syncDelays.idle, signal)])
       return
     }
     const talk = createLiveExchange(parts, state, open, onReport)
@@ -68,7 +68,7 @@ export function liveSyncStep(
     try {
       await talk.begin()
       const idle = wait(syncDelays.idle, signal).then(() => 'idle' as const)
-      let fresh = news().then(() => 'news' as const)
+      let fresh = nextChange().then(() => 'news' as const)
       // Push changes made since the sync.
       if (!(await talk.tell())) return
       for (;;) {
@@ -81,7 +81,7 @@ export function liveSyncStep(
         }
         if (what === 'idle') return
         if (what === 'news') {
-          fresh = news().then(() => 'news' as const)
+          fresh = nextChange().then(() => 'news' as const)
           if (!(await talk.tell())) return
           continue
         }

@@ -56,13 +56,21 @@ export function notifyWaiters(one: ReplicatedNode): void {
 export function toNodeStatus(
   { node, state, live, lastSynced, trouble }: ReplicatedNode,
   held: LogSnapshot,
-  pace: WorkPolicy,
+  workPolicy: WorkPolicy,
 ): OtherNode {
   const { id, url, instance, added, authority } = node
   return {
     ...{ id, url, instance, added, lastSynced, trouble, behind: replicationLag(held, state) },
     authority: authority ? new X509Certificate(authority).fingerprint256 : null,
-    state: !pace.allows('sync') ? 'paused' : trouble ? 'trouble' : live ? 'live' : lastSynced === null ? 'starting' : 'polling',
+    state: !workPolicy.allows('sync')
+      ? 'paused'
+      : trouble
+        ? 'trouble'
+        : live
+          ? 'live'
+          : lastSynced === null
+            ? 'starting'
+            : 'polling',
   }
 }
 

@@ -24,7 +24,7 @@ afterEach(async () => {
 
 /** The second node follows the first. Time stands still: whatever happens was not waited for. */
 async function follow() {
-  const pace = createWorkPolicy()
+  const workPolicy = createWorkPolicy()
   const asked: string[] = []
   const errors: unknown[] = []
   const reach = { there: true }
@@ -39,13 +39,13 @@ async function follow() {
   }
   const { writer, reader, keyring, clock, random, account } = second
   following = createReplication({
-    ...{ reader, keysOf: keyring.keysOf, clock, random, pace, filler: fillerOf(second) },
+    ...{ reader, keysOf: keyring.keysOf, clock, random, workPolicy, filler: fillerOf(second) },
     clocks: clocksOf(second),
     write: (queries) => writer.write(queries),
     accept: (...call) => writer.accept(...call),
     changed: createWakeups().next,
     after: () => () => {},
-    standingOf: async () => 'stands',
+    authorizationOf: async () => 'stands',
     channels: [],
     peers: { at: () => ({ post: () => Promise.reject(new VivimError('unavailable')), transport: () => live }) },
     onForked: () => {},
@@ -56,7 +56,7 @@ async function follow() {
   const of = async () => (await following?.list(account.id))?.find((one) => one.id === id)
   const titles = async () => (await second.call('conversations.list', {})).items.map(({ title }) => title).sort()
   const nodeOf = following
-  return { pace, asked, errors, reach, of, titles, sync: () => nodeOf.sync(account.id, id, new AbortController().signal) }
+  return { workPolicy, asked, errors, reach, of, titles, sync: () => nodeOf.sync(account.id, id, new AbortController().signal) }
 }
 const conversation = (key: string, blobs: string[] = []) => ({
   source: 'chatgpt' as const,
@@ -75,12 +75,12 @@ const conversation = (key: string, blobs: string[] = []) => ({
 })
 
 it('asks nobody while it is paused, says so, and has everything as soon as it goes on', async () => {
-  const { pace, asked, errors, of, titles, sync } = await follow()
+  const { workPolicy, asked, errors, of, titles, sync } = await follow()
   await first.import([conversation('one')])
   await sync()
   expect(await titles()).toEqual(['one'])
 
-  pace.set({ level: 'normal', sync: false })
+  workPolicy.set({ level: 'normal', sync: false })
   await expect.poll(async () => (await of())?.state).toBe('paused')
   const before = asked.length
   await first.import([conversation('two')])
@@ -88,16 +88,16 @@ it('asks nobody while it is paused, says so, and has everything as soon as it go
   expect(asked).toHaveLength(before)
   expect(await titles()).toEqual(['one'])
 
-  pace.set({ level: 'normal', sync: true })
+  workPolicy.set({ level: 'normal', sync: true })
   await expect.poll(titles).toEqual(['one', 'two'])
   expect((await of())?.state).toBe('polling')
   expect(errors).toEqual([])
 })
 
 it('brings events and no files while it saves, and the files afterwards', async () => {
-  const { pace, asked, titles, errors, sync } = await follow()
+  const { workPolicy, asked, titles, errors, sync } = await follow()
   await sync()
-  pace.set({ level: 'saving', sync: true })
+  workPolicy.set({ level: 'saving', sync: true })
   const { id } = await first.blobs.put(
     first.account.did,
     (async function* () {
@@ -111,14 +111,14 @@ it('brings events and no files while it saves, and the files afterwards', async 
   const lacking = () => fillerOf(second).count(second.account.id)
   expect([filled(), await lacking()]).toEqual([0, 1])
 
-  pace.set({ level: 'normal', sync: true })
+  workPolicy.set({ level: 'normal', sync: true })
   await expect.poll(lacking).toBe(0)
   expect(filled()).toBeGreaterThan(0)
   expect(errors).toEqual([])
 })
 
 it('asks again at once after a sleep, however long it would have waited', async () => {
-  const { pace, asked, reach, of, titles, sync } = await follow()
+  const { workPolicy, asked, reach, of, titles, sync } = await follow()
   await sync()
   reach.there = false
   await first.import([conversation('meanwhile')])
@@ -126,7 +126,7 @@ it('asks again at once after a sleep, however long it would have waited', async 
   expect((await of())?.state).toBe('trouble')
   reach.there = true
   const before = asked.length
-  pace.requestPoll()
+  workPolicy.requestPoll()
   await expect.poll(titles).toEqual(['meanwhile'])
   expect(asked.length).toBeGreaterThan(before)
   expect((await of())?.state).toBe('polling')

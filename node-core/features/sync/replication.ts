@@ -38,7 +38,7 @@ export interface ReplicationDeps {
   accept: OutboundDeps['accept']
   filler: Backfiller
   /** A device's authorization state according to the local log. */
-  standingOf(account: number, device: Did): Promise<HostAuthorization>
+  authorizationOf(account: number, device: Did): Promise<HostAuthorization>
   /** Resolves when an account has new events after the call, or the signal aborts. */
   changed(account: number, signal: AbortSignal): Promise<void>
   /** Schedules `run` and returns a cancel function. */
@@ -46,7 +46,7 @@ export interface ReplicationDeps {
   peers: Pick<Peers, 'at'>
   /** Other features' channels on the replication connections. */
   channels: readonly ReplicationChannel[]
-  pace: WorkPolicy
+  workPolicy: WorkPolicy
   /** Called when a peer rejects this device because its chain has forked. */
   onForked(account: number, by: Did): void
   /** Called for unexpected local errors. */
@@ -59,8 +59,8 @@ const PEER_WAIT_MS = 5000
 export type Replication = ReturnType<typeof createReplication>
 
 export function createReplication(parts: ReplicationDeps) {
-  const { reader, keysOf, clock, clocks, random, write, accept, filler, changed, after, peers, channels, pace } = parts
-  const { standingOf, onForked, onError } = parts
+  const { reader, keysOf, clock, clocks, random, write, accept, filler, changed, after, peers, channels, workPolicy } = parts
+  const { authorizationOf, onForked, onError } = parts
   const all = new Map<string, ReplicatedNode>()
   /** Loops deferred until the node is listening, so offline commands contact no peers. */
   let waiting: (() => void)[] | undefined = []
@@ -86,17 +86,17 @@ export function createReplication(parts: ReplicationDeps) {
       ...{ ...account, account: account.did, instance: node.instance, first },
       async meets(host: Did, token: string) {
         const from = syncPeer(peer.transport(() => Promise.resolve(token)))
-        await checkHost({ ...own, peer: from }, () => standingOf(account.id, host), stop.signal)
+        await checkHost({ ...own, peer: from }, () => authorizationOf(account.id, host), stop.signal)
         one.host = host
       },
     }
-    const door = peer.transport(peerTokens(peer, who, clock, stop.signal))
+    const transport = peer.transport(peerTokens(peer, who, clock, stop.signal))
     const outbound = {
-      ...{ ...own, door, channels, peer: syncPeer(door) },
+      ...{ ...own, transport, channels, peer: syncPeer(transport) },
       filling: {
         count: () => filler.count(account.id),
         once: (signal: AbortSignal) =>
-          whileAllowed(pace, signal, (ends) => backfillOnce({ account, filler, peer: syncPeer(door) }, ends)),
+          whileAllowed(workPolicy, signal, (ends) => backfillOnce({ account, filler, peer: syncPeer(transport) }, ends)),
       },
     }
     const pacing = {
@@ -125,14 +125,14 @@ export function createReplication(parts: ReplicationDeps) {
     }
     const round = async (): Promise<void> => {
       one.round = new AbortController()
-      const ends = AbortSignal.any([stop.signal, one.round.signal, pace.during('sync')])
+      const ends = AbortSignal.any([stop.signal, one.round.signal, workPolicy.during('sync')])
       await runSyncLoop(outbound, { ...pacing, meanwhile: liveSyncStep(outbound, pacing, ends) }, ends, one.state)
       one.live = false
-      if (!pace.allows('sync')) notifyWaiters(one)
+      if (!workPolicy.allows('sync')) notifyWaiters(one)
     }
     const rounds = async (): Promise<void> => {
       while (!stop.signal.aborted) {
-        await pace.when('sync', stop.signal)
+        await workPolicy.when('sync', stop.signal)
         await round()
       }
     }
@@ -163,7 +163,7 @@ export function createReplication(parts: ReplicationDeps) {
   }
 
   /** Restarts replication with the selected nodes, including sign-in. */
-  async function anew(account: ReplicatedAccount, which: (one: ReplicatedNode) => boolean): Promise<void> {
+  async function restartWhere(account: ReplicatedAccount, which: (one: ReplicatedNode) => boolean): Promise<void> {
     const before = [...all.values()].filter((one) => one.account === account.id && which(one))
     for (const { stop, node } of before) {
       stop.abort()
@@ -174,7 +174,7 @@ export function createReplication(parts: ReplicationDeps) {
   }
 
   // After sleep, connections may be silently dead and loops may be in a long backoff.
-  pace.onPollRequest(() => {
+  workPolicy.onPollRequest(() => {
     for (const { round } of all.values()) round.abort()
   })
 
@@ -190,21 +190,22 @@ export function createReplication(parts: ReplicationDeps) {
       for (const node of await readNodes(reader, accountIn(account.id))) follow(account, node)
     },
     /** Reconnects to an account's nodes with its current device key. */
-    restart: (account: ReplicatedAccount): Promise<void> => anew(account, () => true),
+    restart: (account: ReplicatedAccount): Promise<void> => restartWhere(account, () => true),
     /** Stops sending to a node whose device lost access, until it presents a valid device. */
     async leave(account: ReplicatedAccount, device: Did): Promise<void> {
       const isIt = (one: ReplicatedNode): boolean => one.account === account.id && one.host === device
-      if ([...all.values()].some(isIt) && (await standingOf(account.id, device)) !== 'stands') await anew(account, isIt)
+      if ([...all.values()].some(isIt) && (await authorizationOf(account.id, device)) !== 'stands')
+        await restartWhere(account, isIt)
     },
     async list(account: number): Promise<OtherNode[]> {
       const held = await readLogSnapshot(reader, account)
-      return [...all.values()].filter((one) => one.account === account).map((one) => toNodeStatus(one, held, pace))
+      return [...all.values()].filter((one) => one.account === account).map((one) => toNodeStatus(one, held, workPolicy))
     },
     /** Syncs now and returns the node's status. Returns immediately if replication is not running. Error: `not-found`. */
     async sync(account: number, id: string, signal: AbortSignal): Promise<OtherNode> {
       const one = found(account, id)
-      if (!waiting && pace.allows('sync')) await triggerSync(one, signal)
-      return toNodeStatus(one, await readLogSnapshot(reader, account), pace)
+      if (!waiting && workPolicy.allows('sync')) await triggerSync(one, signal)
+      return toNodeStatus(one, await readLogSnapshot(reader, account), workPolicy)
     },
     /** Syncs with all of an account's nodes, waiting briefly for them. Returns false if replication has not started. */
     async hearAll(account: number, signal: AbortSignal): Promise<boolean> {
@@ -213,7 +214,7 @@ export function createReplication(parts: ReplicationDeps) {
       const cancelTimer = after(PEER_WAIT_MS, () => patience.abort())
       const ends = AbortSignal.any([signal, patience.signal])
       const own = [...all.values()].filter((one) => one.account === account)
-      if (pace.allows('sync')) await Promise.all(own.map((one) => triggerSync(one, ends)))
+      if (workPolicy.allows('sync')) await Promise.all(own.map((one) => triggerSync(one, ends)))
       cancelTimer()
       return true
     },
@@ -234,7 +235,7 @@ export function createReplication(parts: ReplicationDeps) {
         if (node.url === other.url || node.instance === other.instance) await remove(account.id, node.id)
       const node: KnownNode = { ...other, id: toBase32(random(16)), added: clock.now() }
       await write([putNode(accountIn(account.id), node)])
-      return toNodeStatus(follow(account, node), await readLogSnapshot(reader, account.id), pace)
+      return toNodeStatus(follow(account, node), await readLogSnapshot(reader, account.id), workPolicy)
     },
     remove,
     /** Stops replicating an account that is closing. */
@@ -268,13 +269,13 @@ const triggerSync = (one: ReplicatedNode, signal: AbortSignal): Promise<void> =>
 
 /** Transfers files while the work policy allows. The rest are requested when it next does. */
 async function whileAllowed(
-  pace: WorkPolicy,
+  workPolicy: WorkPolicy,
   signal: AbortSignal,
   work: (ends: AbortSignal) => Promise<FillReport>,
 ): Promise<FillReport> {
   const left: FillReport = { pulled: 0, pushed: 0, lacking: { here: true, there: true } }
-  if (!pace.allows('files')) return left
-  const held = pace.during('files')
+  if (!workPolicy.allows('files')) return left
+  const held = workPolicy.during('files')
   try {
     return await work(AbortSignal.any([signal, held]))
   } catch (error) {

@@ -28,9 +28,9 @@ export function streamHandlers(parts: SyncUpdateDeps & { accountOf(did: Did): { 
         (ends) => parts.changed(id, ends),
         signal,
         async () => {
-          const news = await readSyncUpdate(parts, id, given)
-          given = news?.next ?? given
-          return news && { ...news, more: news.answer.more }
+          const pendingUpdate = await readSyncUpdate(parts, id, given)
+          given = pendingUpdate?.next ?? given
+          return pendingUpdate && { ...pendingUpdate, more: pendingUpdate.answer.more }
         },
       )
       for await (const { answer, fits, next } of pages)

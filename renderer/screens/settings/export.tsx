@@ -11,7 +11,7 @@ import { Saving } from './saving.tsx'
 export function ExportPart() {
   const text = useText()
   const now = useClock()
-  const { standing, start } = useExport()
+  const { currentState, start } = useExport()
   const [choice, setChoice] = useState<ExportChoice>()
   const begin = () => start(choice ?? {}, `vivim-export-${new Date(now()).toISOString().slice(0, 10)}.zip`)
   return (
@@ -19,7 +19,7 @@ export function ExportPart() {
       <p>{text('settings.export.what')}</p>
       <HelpText>{text('settings.export.open')}</HelpText>
       {choice && <ExportChoices choice={choice} change={setChoice} />}
-      <Saving standing={standing}>
+      <Saving currentState={currentState}>
         <Button kind="primary" onClick={begin}>
           {text(choice ? 'settings.export.chosen' : 'settings.export.all')}
         </Button>

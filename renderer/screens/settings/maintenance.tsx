@@ -12,23 +12,23 @@ const most = 20
 /** A maintenance task with its description, progress and result. */
 export function Maintenance({ kind }: { kind: 'verify' | 'rebuild' }) {
   const text = useText()
-  const { standing, start } = useMaintenance(kind)
-  const found = standing.state === 'done' ? standing.found : []
+  const { currentState, start } = useMaintenance(kind)
+  const found = currentState.state === 'done' ? currentState.found : []
   return (
     <>
       <p>{text(`settings.upkeep.${kind}.text`)}</p>
       <Actions>
-        {standing.state === 'running' ? (
+        {currentState.state === 'running' ? (
           <>
-            <progress aria-label={text(`settings.upkeep.${kind}`)} value={standing.share} />
-            <Button onClick={standing.stop}>{text('app.cancel')}</Button>
+            <progress aria-label={text(`settings.upkeep.${kind}`)} value={currentState.share} />
+            <Button onClick={currentState.stop}>{text('app.cancel')}</Button>
           </>
         ) : (
           <Button onClick={start}>{text(`settings.upkeep.${kind}`)}</Button>
         )}
       </Actions>
       <p role="status" className={css.said}>
-        {standing.state === 'done' && found.length === 0 && text(`settings.upkeep.${kind}.done`)}
+        {currentState.state === 'done' && found.length === 0 && text(`settings.upkeep.${kind}.done`)}
       </p>
       {found.length > 0 && (
         <Notice kind="danger">
@@ -45,7 +45,7 @@ export function Maintenance({ kind }: { kind: 'verify' | 'rebuild' }) {
           </p>
         </Notice>
       )}
-      {standing.state === 'failed' && <ErrorNotice error={standing.error} />}
+      {currentState.state === 'failed' && <ErrorNotice error={currentState.error} />}
     </>
   )
 }

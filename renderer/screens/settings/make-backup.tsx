@@ -8,9 +8,9 @@ import { Saving } from './saving.tsx'
 export function MakeBackup() {
   const text = useText()
   const now = useClock()
-  const { standing, start } = useBackup()
+  const { currentState, start } = useBackup()
   return (
-    <Saving standing={standing}>
+    <Saving currentState={currentState}>
       <Button kind="primary" onClick={() => start(`vivim-${new Date(now()).toISOString().slice(0, 10)}.backup`)}>
         {text('settings.backup.make.button')}
       </Button>

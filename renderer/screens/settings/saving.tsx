@@ -10,21 +10,21 @@ import type { SavingState } from '../../queries/saving.ts'
 import css from './saving.module.css'
 
 /** Shows the save buttons, then download progress and the result. */
-export function Saving({ standing, children }: { standing: SavingState; children: ReactNode }) {
+export function Saving({ currentState, children }: { currentState: SavingState; children: ReactNode }) {
   const text = useText()
   const intl = useIntl()
   return (
     <>
       <Actions>
-        {standing.state === 'running' ? (
+        {currentState.state === 'running' ? (
           <>
             <progress aria-label={text('settings.saving')} />
             <span>
-              {standing.bytes === 0
+              {currentState.bytes === 0
                 ? text('settings.saving.begins')
-                : text('settings.saving.so-far', { size: formatBytes(standing.bytes, intl) })}
+                : text('settings.saving.so-far', { size: formatBytes(currentState.bytes, intl) })}
             </span>
-            <Button onClick={standing.stop}>{text('app.cancel')}</Button>
+            <Button onClick={currentState.stop}>{text('app.cancel')}</Button>
           </>
         ) : (
           children
@@ -32,12 +32,12 @@ export function Saving({ standing, children }: { standing: SavingState; children
       </Actions>
       {/* Announce only the start and end. */}
       <p role="status" className={css.said}>
-        {standing.state === 'running' && <span className="visually-hidden">{text('settings.saving')}</span>}
-        {standing.state === 'done' && text('settings.saving.done', { size: formatBytes(standing.bytes, intl) })}
+        {currentState.state === 'running' && <span className="visually-hidden">{text('settings.saving')}</span>}
+        {currentState.state === 'done' && text('settings.saving.done', { size: formatBytes(currentState.bytes, intl) })}
       </p>
-      {standing.state === 'failed' &&
-        (isVivimError(standing.error) ? (
-          <ErrorNotice error={standing.error} />
+      {currentState.state === 'failed' &&
+        (isVivimError(currentState.error) ? (
+          <ErrorNotice error={currentState.error} />
         ) : (
           <Notice kind="danger">
             <p>{text('settings.saving.broken')}</p>

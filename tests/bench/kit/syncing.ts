@@ -22,14 +22,14 @@ export async function openSyncing(
   const { writer, reader, opened } = writing
   const keyring = createKeyring(systemRandom)
   keyring.open(opened)
-  const door = httpPeerTransport(origin, async () => token)
-  const parts: OutboundDeps & { door: typeof door } = {
+  const transport = httpPeerTransport(origin, async () => token)
+  const parts: OutboundDeps & { transport: typeof transport } = {
     reader,
     account: { id: opened.id, sealer: keyring.keysOf(opened.id).sealer },
     accept: (...call) => writer.accept(...call),
-    peer: syncPeer(door),
+    peer: syncPeer(transport),
     clocks: { times: () => timesOf({ reader, clock: systemClock }, opened.id) },
-    door,
+    transport,
   }
   return { ...writing, parts, fresh, [Symbol.asyncDispose]: () => writing[Symbol.asyncDispose]() }
 }

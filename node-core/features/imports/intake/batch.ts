@@ -30,20 +30,20 @@ export const newBatch = (documents: DocumentBatches): Batch => ({
 /** A conversation diffed against the stored version, ready to write. */
 export interface ConversationDiff {
   conversation: Conversation
-  news: Prepared | undefined
+  additions: Prepared | undefined
   vouched: [digest: Uint8Array, part: number][]
 }
 
 /** Adds a conversation to the batch and offsets its part indexes to their positions in the event. */
-export function addToBatch(into: Batch, { conversation, news, vouched }: ConversationDiff): void {
+export function addToBatch(into: Batch, { conversation, additions, vouched }: ConversationDiff): void {
   into.vouched.push(...vouched)
-  if (!news) return
-  for (const contribution of news.prepared.contributions) contribution.part += into.parts
+  if (!additions) return
+  for (const contribution of additions.prepared.contributions) contribution.part += into.parts
   into.conversations.push(conversation)
-  into.ready.push(news)
-  for (const document of news.documents.splice(0)) into.documents.add(document)
-  into.parts += news.parts.length
-  into.bytes += bytesOf(news)
+  into.ready.push(additions)
+  for (const document of additions.documents.splice(0)) into.documents.add(document)
+  into.parts += additions.parts.length
+  into.bytes += bytesOf(additions)
 }
 
 /** Converts a batch to log changes. */
@@ -71,8 +71,8 @@ export function vouchesOf(importId: Uint8Array, { vouched }: Batch): Change[] {
 }
 
 /** Whether `news` must wait for the next batch. */
-export const overflows = (batch: Batch, news: Prepared): boolean =>
-  batch.ready.length > 0 && (batch.parts + news.parts.length > BATCH.parts || batch.bytes + bytesOf(news) > BATCH.bytes)
+export const overflows = (batch: Batch, additions: Prepared): boolean =>
+  batch.ready.length > 0 && (batch.parts + additions.parts.length > BATCH.parts || batch.bytes + bytesOf(additions) > BATCH.bytes)
 
 export const isFull = (batch: Batch): boolean =>
   batch.ready.length >= BATCH.conversations ||
@@ -80,4 +80,4 @@ export const isFull = (batch: Batch): boolean =>
   batch.bytes >= BATCH.bytes ||
   batch.vouched.length >= BATCH.vouched
 
-const bytesOf = (news: Prepared): number => news.parts.reduce((sum, part) => sum + part.length, 0)
+const bytesOf = (additions: Prepared): number => additions.parts.reduce((sum, part) => sum + part.length, 0)

@@ -70,9 +70,9 @@ export function createIntake(parts: IntakeDeps): Intake {
   }
 
   async function compare(conversation: Conversation): Promise<ConversationDiff> {
-    const { vouches, news } = await retryOnConflict(() => prepareConversation(context, conversation))
+    const { vouches, additions } = await retryOnConflict(() => prepareConversation(context, conversation))
     const foreign = vouches ? await unvouchedParts(reader, account.id, vouches.local, parts.import) : []
-    return { conversation, news, vouched: foreign.filter(({ n }) => vouches?.holds(n)).map(({ id, part }) => [id, part]) }
+    return { conversation, additions, vouched: foreign.filter(({ n }) => vouches?.holds(n)).map(({ id, part }) => [id, part]) }
   }
 
   async function send(full: Batch, documents: PreparedDocuments | undefined): Promise<void> {
@@ -124,9 +124,9 @@ export function createIntake(parts: IntakeDeps): Intake {
       // Flush first, so that a duplicate within the export is diffed against its first copy.
       if (pending.has(keyOf(conversation))) await settle()
       const compared = await compare(conversation)
-      const { news } = compared
-      if (news && overflows(batch, news)) await close()
-      if (news) pending.add(keyOf(conversation))
+      const { additions } = compared
+      if (additions && overflows(batch, additions)) await close()
+      if (additions) pending.add(keyOf(conversation))
       addToBatch(batch, compared)
       if (isFull(batch)) await close()
     },

@@ -186,7 +186,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
       if (code === null) trouble = null
       else say(code)
     },
-    standing: () => ({
+    currentState: () => ({
       looked,
       pending: ready.length + unsettled,
       unsettled,

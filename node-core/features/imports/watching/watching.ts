@@ -24,7 +24,7 @@ export interface WatchingDeps extends AutoImportDeps {
   importing(): boolean
   clock: Clock
   /** Auto-import pauses while the background-work policy disallows maintenance. */
-  pace: Pick<WorkPolicy, 'allows' | 'when'>
+  workPolicy: Pick<WorkPolicy, 'allows' | 'when'>
   after(milliseconds: number, run: () => void): () => void
   listen: ChangeWatcherFactory
   onError(error: unknown, what: string): void
@@ -74,7 +74,7 @@ const FAILURE_RETRY_MS = 600_000
 const SESSION_THROTTLE_MS = 60_000
 
 export function createWatching(parts: WatchingDeps): Watching {
-  const { reader, keysOf, write, clock, pace, after } = parts
+  const { reader, keysOf, write, clock, workPolicy, after } = parts
   const stopping = new AbortController()
   const all = new Map<string, Watched>()
   let begun = false
@@ -119,7 +119,7 @@ export function createWatching(parts: WatchingDeps): Watching {
   function rest(): void {
     if (resting) return
     resting = true
-    void pace.when('upkeep', stopping.signal).then(() => {
+    void workPolicy.when('maintenance', stopping.signal).then(() => {
       resting = false
       turnIn(0)
     })
@@ -131,7 +131,7 @@ export function createWatching(parts: WatchingDeps): Watching {
       const able = [...all.values()].filter(({ folder }) => folder.waiting().ready.length > 0)
       const next = able.find((one) => dueAt(one) <= now)
       if (stopping.signal.aborted || able.length === 0) return
-      if (!pace.allows('upkeep')) return rest()
+      if (!workPolicy.allows('maintenance')) return rest()
       if (parts.importing()) return turnIn(BUSY_RETRY_MS)
       if (!next) return turnIn(Math.min(...able.map(dueAt)) - now)
       importing = next
@@ -155,9 +155,9 @@ export function createWatching(parts: WatchingDeps): Watching {
   const dueAt = ({ folder, notBefore, again }: Watched): number =>
     folder.waiting().ready.every((file) => file.again) ? Math.max(notBefore, again) : notBefore
 
-  const standingOf = (watched: Watched): WatchedFolderStatus => {
+  const statusOf = (watched: Watched): WatchedFolderStatus => {
     const { folder, last } = watched
-    const { looked, pending, trouble, files, failed } = folder.standing()
+    const { looked, pending, trouble, files, failed } = folder.currentState()
     const { path, kind, added } = folder
     const state = trouble
       ? 'trouble'
@@ -165,7 +165,7 @@ export function createWatching(parts: WatchingDeps): Watching {
         ? 'importing'
         : !looked
           ? 'looking'
-          : !pace.allows('upkeep')
+          : !workPolicy.allows('maintenance')
             ? 'held'
             : pending > 0
               ? 'waiting'
@@ -193,7 +193,7 @@ export function createWatching(parts: WatchingDeps): Watching {
       const watched = take(account, kept)
       if (kind === 'exports' && !given) await watched.folder.pass(files)
       if (begun) watched.folder.begin()
-      return standingOf(watched)
+      return statusOf(watched)
     },
     async remove(account, path) {
       const watched = all.get(keyOf(account, path))
@@ -207,7 +207,7 @@ export function createWatching(parts: WatchingDeps): Watching {
       for (const [key] of own) all.delete(key)
       await Promise.all(own.map(([, { folder }]) => folder.close()))
     },
-    list: (account) => [...all.values()].filter((one) => one.account.id === account.id).map(standingOf),
+    list: (account) => [...all.values()].filter((one) => one.account.id === account.id).map(statusOf),
     stop() {
       stopping.abort()
       wake?.cancel()

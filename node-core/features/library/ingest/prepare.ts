@@ -62,7 +62,7 @@ export interface PrepareResult {
    */
   vouches?: { local: number; holds(n: number): boolean }
   /** Data not stored yet. */
-  news?: Prepared
+  additions?: Prepared
 }
 
 export interface PrepareContext {
@@ -89,7 +89,7 @@ export async function prepareConversation(context: PrepareContext, conversation:
   // Include the id so that identical conversations get different fingerprints.
   const fingerprint = keys.keyed('fingerprint', Buffer.concat([id, encoded.fingerprint]))
   const empty = emptyState(id, conversation.source, conversation.key)
-  if (!existing || existing.gone) return { news: await prepareNew(context, encoded, empty, existing, fingerprint) }
+  if (!existing || existing.gone) return { additions: await prepareNew(context, encoded, empty, existing, fingerprint) }
   const { local, version, incarnation, contributions } = existing
   const known = (n: number): boolean => n < contributions
   if (existing.fingerprint && Buffer.compare(existing.fingerprint, fingerprint) === 0) return { vouches: { local, holds: known } }
@@ -107,7 +107,7 @@ export async function prepareConversation(context: PrepareContext, conversation:
   const place = { local, base: version, replaces: null, incarnation, fingerprint: covered ? fingerprint : null }
   return {
     vouches,
-    news: buildPrepared(
+    additions: buildPrepared(
       context,
       encoded.updated,
       said,

@@ -100,8 +100,8 @@ export function textAt(update: Uint8Array, revision: Uint8Array): string | undef
   if (is(now) || vector.length === 0) return is(now) ? now : undefined
   try {
     // Yjs deletions have no clock, so try both with and without them.
-    const [standing, all] = [true, false].map((gone) => textIn(Y.encodeStateAsUpdate(docUpTo(update, vector, gone))))
-    if (standing !== undefined && is(standing)) return standing
+    const [visible, all] = [true, false].map((gone) => textIn(Y.encodeStateAsUpdate(docUpTo(update, vector, gone))))
+    if (visible !== undefined && is(visible)) return visible
     return all !== undefined && (is(all) || !isGarbageCollected(update)) ? all : undefined
   } catch {
     return undefined

@@ -29,7 +29,7 @@ export interface NodeAuthorizerDeps {
   random: RandomBytes
   accept: OutboundDeps['accept']
   /** A device's authorization state according to the local log. */
-  standingOf(account: number, device: Did): Promise<HostAuthorization>
+  authorizationOf(account: number, device: Did): Promise<HostAuthorization>
 }
 /** The device this node pairs as. `seeds` is set if its keys are new. */
 export type PairingDevice = NewDevice & Partial<FreshKeys>
@@ -42,7 +42,7 @@ export function createNodeAuthorizer({
   keysOf,
   random,
   accept,
-  standingOf,
+  authorizationOf,
 }: NodeAuthorizerDeps) {
   /** The current device's details. */
   async function asItself(account: ReplicatedAccount): Promise<PairingDevice> {
@@ -54,10 +54,10 @@ export function createNodeAuthorizer({
   }
   const grantOf = async ({ id, did, device }: ReplicatedAccount): Promise<Grant | undefined> =>
     authorityFrom(did, await readAuthorityEvents(reader, id, keysOf(id).sealer)).grants.get(device)
-  const anew = (): PairingDevice => ({ ...freshKeys(random), ...own })
-  const exchanging = (id: number, door: PeerTransport): OutboundDeps => {
+  const newDevice = (): PairingDevice => ({ ...freshKeys(random), ...own })
+  const exchanging = (id: number, transport: PeerTransport): OutboundDeps => {
     const clocks = { times: () => timesOf({ reader, clock }, id) }
-    return { reader, account: { id, sealer: keysOf(id).sealer }, accept, peer: syncPeer(door), clocks }
+    return { reader, account: { id, sealer: keysOf(id).sealer }, accept, peer: syncPeer(transport), clocks }
   }
 
   return {
@@ -71,12 +71,12 @@ export function createNodeAuthorizer({
       account: ReplicatedAccount,
       signal: AbortSignal,
     ): Promise<{ device: PairingDevice; claimed: Claimed }> {
-      const device = (await isRevokedOrForked(reader, account.id, account.device)) ? anew() : await asItself(account)
+      const device = (await isRevokedOrForked(reader, account.id, account.device)) ? newDevice() : await asItself(account)
       try {
         return { device, claimed: await claimPairing(peer, secret, device, signal) }
       } catch (error) {
         if (!isVivimError(error, 'device-forked', 'device-revoked')) throw error
-        const fresh = anew()
+        const fresh = newDevice()
         return { device: fresh, claimed: await claimPairing(peer, secret, fresh, signal) }
       }
     },
@@ -87,8 +87,8 @@ export function createNodeAuthorizer({
      */
     async bringProof(peer: PeerAddress, account: ReplicatedAccount, who: PeerIdentity, signal: AbortSignal): Promise<void> {
       const { id, device } = account
-      const door = peer.transport(peerTokens(peer, who, clock, signal))
-      await syncOnce(exchanging(id, door), unknownPeer(), signal)
+      const transport = peer.transport(peerTokens(peer, who, clock, signal))
+      await syncOnce(exchanging(id, transport), unknownPeer(), signal)
       if (!(await isRevokedOrForked(reader, id, device)))
         throw new VivimError('conflict', 'The other node rejected this device’s key without proof that it is invalid.')
     },
@@ -104,7 +104,7 @@ export function createNodeAuthorizer({
             account.id,
             peer.transport(() => Promise.resolve(token)),
           ),
-          () => standingOf(account.id, host),
+          () => authorizationOf(account.id, host),
           signal,
         )
       try {

@@ -20,7 +20,7 @@ export interface NodeDeps extends NodeAuthorizerDeps {
   accountOf(did: Did): ReplicatedAccount
   peers: Peers
   /** Replaces this node's invalid device key and returns the updated account. */
-  letInAnew(account: number, letIn: Reauthorization): Promise<ReplicatedAccount>
+  reauthorized(account: number, letIn: Reauthorization): Promise<ReplicatedAccount>
   after(milliseconds: number, run: () => void): () => void
 }
 
@@ -70,7 +70,7 @@ export function nodeHandlers(parts: NodeDeps): Handlers<typeof methods> {
         return
       }
       const { instance } = letIn
-      const renewed = await parts.letInAnew(account.id, { ...letIn, vouches: changes === 'bring' })
+      const renewed = await parts.reauthorized(account.id, { ...letIn, vouches: changes === 'bring' })
       waiting.delete(did)
       yield { event: 'done' as const, data: await following.add(renewed, { url, instance, authority }, { again: true }) }
     },
