@@ -9,7 +9,7 @@ const layers = {
   'ports': ['contract'],
   'crypto': ['contract', 'ports'],
   'log': ['contract', 'ports', 'crypto'],
-  'adapters': ['ports', 'contract/ids', 'contract/errors', 'contract/content', 'crypto'],
+  'adapters': ['ports', 'contract/ids', 'contract/errors', 'contract/content', 'contract/tunnel', 'crypto'],
   'http': ['contract', 'dispatch', 'ports'],
 }
 

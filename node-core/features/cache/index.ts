@@ -1,5 +1,5 @@
 /** Bounded, encrypted storage for data that other people send. It is local to the node and never enters the log. */
 
 export { hourlyBudget } from './budget.ts'
-export { type Cache, createCache } from './cache.ts'
+export { createCache } from './cache.ts'
 export { createLocks } from './locks.ts'

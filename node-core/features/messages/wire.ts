@@ -43,7 +43,6 @@ export const content = z.object({
   files: z.array(chatFile.extend({ key: symmetricKey })).max(chatLimits.files),
   shared: postContent.optional(),
 })
-export type Content = z.output<typeof content>
 
 /** The statement in an MLS credential, by which an account vouches for a leaf's signature key in one chat. */
 export const leafStatement = defineMessage('chats.leaf', z.object({ chat: chatId, key: bytes }))

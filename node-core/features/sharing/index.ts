@@ -1,4 +1,4 @@
 /** Shares, policies and consent. */
 export { quotedText } from './content/excerpt.ts'
 export { postDelete, postIdOf, postPublish, postUpdate } from './messages.ts'
-export type { PostStore, Sharing } from './types.ts'
+export type { Sharing } from './types.ts'

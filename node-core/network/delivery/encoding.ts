@@ -9,7 +9,7 @@ export const MINUTE = 60_000
 export const HOUR = 60 * MINUTE
 export const DAY = 24 * HOUR
 /** How far another node's clock may differ from ours. */
-export const CLOCK_SKEW_MS = HOUR
+export const CLOCK_SKEW_MS = 60 * MINUTE
 const MAX_JSON_DEPTH = 32
 
 export const anyBytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)

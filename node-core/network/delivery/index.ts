@@ -1,8 +1,7 @@
 /** Authenticated, encrypted, at-least-once messages between accounts. See docs/delivery.md. */
 
 export { compareCards, verifyCard } from './card.ts'
-export { MAX_ENVELOPE_BYTES } from './envelope.ts'
 export { responseError } from './failures.ts'
 export { type ActorId, defineMessage, defineRequest, type Incoming, isDid, type MessageKind } from './message.ts'
 export { verifyDocument, verifyProof } from './proof.ts'
-export type { Bridge, Contact, Delivery, InboxRequest, NetworkMode, Outgoing, Resolver, Transport } from './types.ts'
+export type { Bridge, Contact, Delivery, Outgoing } from './types.ts'
