@@ -64,7 +64,12 @@ export const settings = z.strictObject({
   databaseReplicaUrl: urlText(/^postgres(ql)?:$/)
     .optional()
     .describe('Cluster: a replica for public pages.'),
-  masterKeyFile: z.string().min(1).optional().describe('Cluster: the file with the key that protects the accounts’ keys.'),
+  masterKeyFile: z
+    .string()
+    .min(1)
+    .max(4096)
+    .optional()
+    .describe('Cluster: the file with the key that protects the accounts’ keys.'),
   redisUrl: urlText(/^rediss?:$/)
     .optional()
     .describe('Cluster: Redis, for notifications, presence and rate limits.'),

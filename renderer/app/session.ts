@@ -41,7 +41,7 @@ export interface Session extends TokenProvider {
   readonly device: Did | undefined
   /** Dependencies for the pairing screen. */
   readonly pairing: PairingDeps
-  /** Signs in with a link or stored credentials, or resumes pairing. Never throws; the result is in `standing`. */
+  /** Signs in with a link or stored credentials, or resumes pairing. Never throws; the result is in `currentState`. */
   start(entry?: UrlSecret): Promise<void>
   /** Opens the pairing screen. */
   pair(secret?: string): void

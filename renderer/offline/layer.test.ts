@@ -3,8 +3,10 @@ import 'fake-indexeddb/auto'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { accounts } from '../../node-core/contract/api/account.ts'
 import { conversations } from '../../node-core/contract/api/conversations.ts'
+import { feed } from '../../node-core/contract/api/feed.ts'
 import { imports } from '../../node-core/contract/api/imports.ts'
 import { notes } from '../../node-core/contract/api/notes.ts'
+import { people } from '../../node-core/contract/api/people.ts'
 import { sync } from '../../node-core/contract/api/sync.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { Method } from '../../node-core/contract/method.ts'
@@ -16,7 +18,15 @@ import { cacheChannel } from './exchange.ts'
 import { type Layer, openLayer } from './layer.ts'
 import type { CacheStats } from './stats.ts'
 
-const methods: Readonly<Record<string, Method>> = { ...accounts, ...conversations, ...imports, ...notes, ...sync }
+const methods: Readonly<Record<string, Method>> = {
+  ...accounts,
+  ...conversations,
+  ...imports,
+  ...notes,
+  ...sync,
+  ...people,
+  ...feed,
+}
 const random = (length: number) => crypto.getRandomValues(new Uint8Array(length))
 
 let store: TestStore
@@ -33,7 +43,7 @@ beforeEach(async () => {
   meanwhile = () => {}
   layer = await open()
   layer.retry()
-  await until(() => asked.includes('imports.list'))
+  await until(() => asked.includes('feed.list'))
 })
 afterEach(async () => {
   layer.close()
@@ -42,9 +52,11 @@ afterEach(async () => {
   await store[Symbol.asyncDispose]()
 })
 
-/** What is due by now is done; no time passes. */
+/** Runs due timers until the condition holds, without advancing the fake clock. */
 async function until(so: () => unknown) {
+  const deadline = performance.now() + 60_000
   while (!(await so())) {
+    if (performance.now() > deadline) throw new Error(`Timed out after these calls: ${asked.slice(-10).join(', ')}`)
     await vi.advanceTimersByTimeAsync(0)
     await new Promise((resolve) => setImmediate(resolve))
   }
@@ -58,8 +70,8 @@ async function open() {
     asked.push(name)
     await meanwhile(name, signal)
     if (name in sync) return await ask(name as SyncMethod, input)
-    // of these the layer keeps whatever they say
-    return name in accounts || name in imports ? {} : await store.call(name as 'notes.get', input as never)
+    // The layer caches these answers without reading them.
+    return name in { ...accounts, ...imports, ...people, ...feed } ? {} : await store.call(name as 'notes.get', input as never)
   }
   const base = { call, listen: async function* () {} } as unknown as Client
   const storage = { estimate: async () => ({}), persisted: async () => true, persist: async () => true }
@@ -136,7 +148,7 @@ it('goes on from where it was, by its own words and others’, and begins nothin
   for (let times = 0; times < 2; times++) {
     asked = []
     layer.retry()
-    await until(() => asked.includes('imports.list'))
+    await until(() => asked.includes('feed.list'))
     expect(asked).toContain('sync.exchange')
     expect(asked).not.toContain('sync.heads')
   }
@@ -186,7 +198,7 @@ it('looks for notes that changed where an exchange broke off, or another had one
   const brought = async () => {
     asked = []
     layer.retry()
-    await until(() => asked.includes('imports.list'))
+    await until(() => asked.includes('feed.list'))
     return asked.includes('notes.list')
   }
   expect(await brought()).toBe(false)

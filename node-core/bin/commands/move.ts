@@ -93,7 +93,7 @@ const backup = command({
   summary: 'writes an encrypted backup of one account',
   words: 'FILE',
   least: 1,
-  examples: [['account backup hanna.backup --account DID', 'works on a cluster too']],
+  examples: [['account backup account.backup', 'add --account to choose one; works in a cluster too']],
   more: 'Only that account’s recovery phrase opens it. “vivim restore” restores it.',
   async run({ words: [file = ''], context: { terminal, signal, connect } }) {
     const path = resolve(file)

@@ -28,6 +28,7 @@ function manualQueue({ reader, writer, keys, account, random }: TestStore) {
     accountOf: () => account,
     accounts: () => [account],
     clock: { now: () => now },
+    config: {},
   }
   const queue = createQueue(context as unknown as FeatureContext, {
     tasks,
