@@ -97,10 +97,13 @@ it('finds a neighbour on the LAN, but only once networking is turned on', async 
   await eventually(() => alice.call('people.follow', { who: bob.did })).toBeDefined()
   await expectSharing(alice, bob, bob.did)
 
+  const webRtcPort = /udp\/(\d+)\/webrtc-direct/.exec(JSON.stringify(await status(bob)))?.[1]
   await bob.call('network.configure', { mode: 'off' })
   await eventually(() => alice.peer(bob.peerId)).toBeUndefined()
-  // QUIC's closed client sockets, on ephemeral ports, are released only by garbage collection.
-  await eventually(() => laptop.sockets().filter((line) => !/^udp.*:[3-6]\d{4} /.test(line))).toEqual([])
+  // QUIC's closed client sockets, on ephemeral ports, are released only by garbage collection. The native WebRTC module
+  // keeps its stopped listener's port until the process ends.
+  const lingering = new RegExp(`^udp.*:([3-6]\\d{4}|${webRtcPort}) `)
+  await eventually(() => laptop.sockets().filter((line) => !lingering.test(line))).toEqual([])
 })
 
 it('connects with every transport over IPv4 and IPv6, restarting the peer each time', async () => {
