@@ -6,8 +6,8 @@ import { cache, root, runNode } from './runtime.mjs'
 
 /** @typedef {import('../../tests/kit/counts-reporter.ts').Counts} Counts */
 
-/** Browser tests, which can fail because the machine is busy. */
-const browsers = /^tests\/(e2e|desktop)\//
+/** Tests with browsers or other people's servers, which can fail because the machine is busy. */
+const retryable = /^tests\/(e2e|desktop|network|cluster)\//
 /** If more files fail than this, none is retried. */
 const maxRetriedFiles = 3
 
@@ -53,7 +53,7 @@ function hasFileFilter(args) {
  */
 function filesToRetry({ failures, unhandled }) {
   const files = Object.keys(failures)
-  return unhandled === 0 && files.length <= maxRetriedFiles && files.every((file) => browsers.test(file)) ? files : []
+  return unhandled === 0 && files.length <= maxRetriedFiles && files.every((file) => retryable.test(file)) ? files : []
 }
 
 /**

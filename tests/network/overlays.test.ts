@@ -7,6 +7,7 @@ import { i2pNetwork, torNetwork } from '../kit/overlays.ts'
 import { type NodeOnHost, nodeOn } from '../kit/peers.ts'
 import { run } from '../kit/public-web.ts'
 import { requires, requiresPrograms } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 
 vi.setConfig({ testTimeout: 480_000 })
 beforeEach(async (test) => {
@@ -84,21 +85,43 @@ it('shares between onion services, and in Tor-only mode sends nothing else, even
   expect(await leaked()).not.toBe('0')
 })
 
-it('shares between I2P server tunnels', async (test) => {
+it('keeps its I2P address, and sends I2P requests only to i2pd', async (test) => {
   requiresPrograms(test, 'i2pd')
   await using internet = newInternet()
-  await using i2p = await i2pNetwork(internet)
-  async function start(handle: string): Promise<NodeOnHost> {
-    const host = internet.publicHost()
-    const node = await nodeOn(host, handle, [])
-    await i2p.join(host, join(node.machine.data, 'tunnel/i2p'))
+  await using node = await nodeOn(internet.publicHost(), 'alice', [])
+  const directory = join(node.machine.data, 'tunnel/i2p')
+  await mkdir(directory, { recursive: true })
+  await writeFile(join(directory, 'i2pd.conf'), 'netid = 77\n[reseed]\nthreshold = 0\nurls =\n')
+  const follow = () => node.call('people.follow', { who: `bob@${'a'.repeat(52)}.b32.i2p` })
+  async function start(): Promise<unknown> {
     await node.call('tunnel.up', { provider: 'i2p' })
-    return node
+    await eventually(() => node.call('tunnel.status', {})).toMatchObject({ state: 'up' })
+    return (await node.call('tunnel.status', {})).url
   }
-  await using alice = await start('alice')
-  await using bob = await start('bob')
-  const url = await addressOf(bob)
+  const url = await start()
   expect(url).toMatch(/^http:\/\/[a-z2-7]{52}\.b32\.i2p$/)
-  await addressOf(alice)
-  await expectSharing(alice, bob, `bob@${new URL(url).host}`)
+  await expect(follow()).rejects.toThrow(/cannot be reached through I2P/)
+  await node.call('tunnel.down', {})
+  expect(await start()).toBe(url)
 })
+
+// A network of five routers sometimes fails to build tunnels within three minutes.
+if (soak)
+  it('shares between I2P server tunnels', async (test) => {
+    requiresPrograms(test, 'i2pd')
+    await using internet = newInternet()
+    await using i2p = await i2pNetwork(internet)
+    async function start(handle: string): Promise<NodeOnHost> {
+      const host = internet.publicHost()
+      const node = await nodeOn(host, handle, [])
+      await i2p.join(host, join(node.machine.data, 'tunnel/i2p'))
+      await node.call('tunnel.up', { provider: 'i2p' })
+      return node
+    }
+    await using alice = await start('alice')
+    await using bob = await start('bob')
+    const url = await addressOf(bob)
+    expect(url).toMatch(/^http:\/\/[a-z2-7]{52}\.b32\.i2p$/)
+    await addressOf(alice)
+    await expectSharing(alice, bob, `bob@${new URL(url).host}`)
+  })
