@@ -7,7 +7,7 @@ import { type SocialNode, socialNode } from '../kit/social.ts'
 import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
 
-const { size, rounds } = readOptions({ size: 1_000_000, seed: 1, rounds: 200 })
+const { size, rounds } = readOptions({ size: 200_000, seed: 1, rounds: 200 })
 const AUTHORS = 20
 const PAGE = 20
 const BATCH = 1000
