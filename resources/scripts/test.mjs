@@ -10,6 +10,7 @@ import { cache, root, runNode } from './runtime.mjs'
 const retryable = /^tests\/(e2e|desktop|network|cluster)\//
 /** If more files fail than this, none is retried. */
 const maxRetriedFiles = 3
+const maxListedFailures = 20
 
 /**
  * @param {string[]} args passed to vitest; a file filter among them overrides the suite
@@ -31,8 +32,8 @@ export async function test(args, { suite, projects = ['unit', 'node'], environme
   }
   const incomplete = ci && process.platform === 'linux' && counts.skipped > counts.excused
   if (incomplete) console.log('This run failed: with CI=true, a test that could run must not be skipped.')
-  for (const [file, names] of recovered ? Object.entries(counts.failures) : [])
-    for (const name of names) console.log(`Failed, and passed when its file was run again alone: ${file} > ${name}`)
+  for (const line of counts.details.slice(0, maxListedFailures))
+    console.log(`${recovered ? 'Failed, and passed when its file was run again alone' : 'Failed'}: ${line}`)
   const failed = recovered ? 0 : counts.failed
   console.log(`${counts.passed + counts.failed - failed} passed, ${failed} failed, ${counts.skipped} skipped`)
   const code = recovered ? 0 : first.code
@@ -79,6 +80,6 @@ function read(path) {
   try {
     return JSON.parse(readFileSync(path, 'utf8'))
   } catch {
-    return { passed: 0, failed: 1, skipped: 0, excused: 0, reasons: {}, failures: {}, unhandled: 1 }
+    return { passed: 0, failed: 1, skipped: 0, excused: 0, reasons: {}, failures: {}, details: [], unhandled: 1 }
   }
 }

@@ -1,6 +1,7 @@
 /** Counts a run for the closing line, and collects why tests were left out; `resources/scripts/test.mjs` prints both last. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
 import type { Reporter, SerializedError, TestModule } from 'vitest/node'
 
 export interface Counts {
@@ -13,6 +14,8 @@ export interface Counts {
   reasons: Record<string, number>
   /** Files with a failure, by their path in the project, and what failed in each. */
   failures: Record<string, string[]>
+  /** One line for each failure, with the start of its error. */
+  details: string[]
   /** Errors that belong to no test. */
   unhandled: number
 }
@@ -21,6 +24,14 @@ export interface Counts {
 export const excuse = 'not possible here: '
 
 const root = join(import.meta.dirname, '../..')
+
+const MAX_ERROR_LENGTH = 300
+
+function detail(name: string, [error]: readonly SerializedError[]): string {
+  const message = stripVTControlCharacters(error?.message ?? '').replaceAll(/\s+/g, ' ')
+  const place = /[\w-]+\.test\.tsx?:\d+/.exec(error?.stack ?? '')?.[0]
+  return `${name}: ${message.slice(0, MAX_ERROR_LENGTH)}${place ? ` (${place})` : ''}`
+}
 
 export default class CountsReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly SerializedError[]): void {
@@ -34,14 +45,20 @@ export default class CountsReporter implements Reporter {
       excused: 0,
       reasons: {},
       failures: {},
+      details: unhandled.map((error) => detail('outside any test', [error])),
       unhandled: unhandled.length,
     }
     for (const module of modules) {
+      const file = relative(root, module.moduleId).replaceAll('\\', '/')
       const failed: string[] = []
+      const fail = (name: string, errors: readonly SerializedError[]): void => {
+        failed.push(name)
+        counts.details.push(detail(`${file} > ${name}`, errors))
+      }
       for (const test of module.children.allTests()) {
         const result = test.result()
         if (result.state === 'passed') counts.passed++
-        else if (result.state === 'failed') failed.push(test.fullName)
+        else if (result.state === 'failed') fail(test.fullName, result.errors)
         else {
           const reason = (result.state === 'skipped' && result.note) || 'marked as skipped'
           counts.skipped++
@@ -49,8 +66,8 @@ export default class CountsReporter implements Reporter {
           counts.reasons[reason] = (counts.reasons[reason] ?? 0) + 1
         }
       }
-      if (module.state() === 'failed' && failed.length === 0) failed.push('the file itself')
-      if (failed.length > 0) counts.failures[relative(root, module.moduleId).replaceAll('\\', '/')] = failed
+      if (module.state() === 'failed' && failed.length === 0) fail('the file itself', module.errors())
+      if (failed.length > 0) counts.failures[file] = failed
       counts.failed += failed.length
     }
     mkdirSync(dirname(path), { recursive: true })

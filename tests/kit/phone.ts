@@ -62,12 +62,13 @@ export async function makeDevice(
   return did
 }
 
-/** Opens an address of the page once the page is served without the node, and everything that is to be held is. */
+/** Opens a page once the app works offline, its cache is full, and the node has confirmed all earlier changes. */
 export async function openHeld(context: BrowserContext, origin: string, conversations: number): Promise<Page> {
   const page = await context.newPage()
   await page.goto(`${origin}/settings/offline`)
   await page.evaluate(async () => void (await navigator.serviceWorker.ready))
   await page.getByText(conversations === 1 ? '1 conversation' : `${conversations} conversations`, { exact: true }).waitFor()
+  await page.locator('header [role=status]', { hasText: 'pending' }).waitFor({ state: 'detached' })
   return page
 }
 
