@@ -79,13 +79,13 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
     isUndone: (account, importId) => isImportUndone(reader, account, importId),
     onError: store.failed('importing'),
     onEnd: (account) => {
-      maintenance.touched(account)
+      maintenance.touched(account, false)
       maintenance.imported(accountAt(account))
     },
   })
   const maintenance = createMaintenance({
     ...{ reader, writer, keysOf, blobs, clock, countSeals },
-    ...{ tailOf: store.tailOf, transactor: store.transactor, after: store.after, onError: store.failed('maintenance') },
+    ...{ after: store.after, onError: store.failed('maintenance') },
     workPolicy: store.workPolicy,
     importing: () => keyring.accounts.some((account) => jobs.counts(account).running > 0),
   })
@@ -94,7 +94,7 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
   closing.push(() => watching.close())
   closing.push(() => jobs.close())
   closing.push(() => watching.stop())
-  store.onCommit((account) => maintenance.touched(account))
+  store.onCommit((account, contentOnly) => maintenance.touched(account, contentOnly))
 
   /** Clears the caches after a projection changes. */
   const forget = (): void => {

@@ -42,8 +42,8 @@ export async function createDevices(
     onError: store.failed('devices'),
   })
   closing.push(() => authorization.close())
-  store.onCommit((account) => {
-    if (store.keyring.has(account)) authorization.touched(store.accountAt(account))
+  store.onCommit((account, contentOnly) => {
+    if (!contentOnly && store.keyring.has(account)) authorization.touched(store.accountAt(account))
   })
   const owner = store.first.device
   const tls = await openTls(config, {

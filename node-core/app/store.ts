@@ -9,10 +9,11 @@ import { integrityOf } from '../features/admin/integrity.ts'
 import { createOperations } from '../features/admin/operations.ts'
 import type { Integrity } from '../features/admin/status.ts'
 import { createWorkPolicy } from '../features/admin/work-policy.ts'
+import type { CommitListener } from '../features/feature.ts'
 import { type AccountDeps, createAccount, openAccounts } from '../features/identity/accounts.ts'
 import { createKeyring, isAccountClosed, type OpenAccount } from '../features/identity/keyring.ts'
 import type { Logger } from '../http/problems.ts'
-import { createWakeups, type Tail } from '../log/consumer.ts'
+import { createWakeups, type Tail } from '../log/tail.ts'
 import type { Keychain } from '../ports/keychain.ts'
 import type { Reader } from '../ports/storage.ts'
 import type { CleanupStack } from './cleanup.ts'
@@ -41,7 +42,7 @@ const random = systemRandom
 export async function openStore(config: Config, { logger, onStart, ...given }: StoreOptions, closing: CleanupStack) {
   const started = clock.now()
   const wakeups = createWakeups()
-  const listeners: ((account: number) => void)[] = []
+  const listeners: CommitListener[] = []
   const ofForks: ((account: number) => void)[] = []
   const openListeners: ((account: number) => void)[] = []
   const closeListeners: ((account: OpenAccount) => void)[] = []
@@ -62,7 +63,7 @@ export async function openStore(config: Config, { logger, onStart, ...given }: S
     if (news.news === 'commit') {
       generation++
       wakeups.wake(news.account)
-      for (const listener of listeners) listener(news.account)
+      for (const listener of listeners) listener(news.account, news.contentOnly)
     } else if (news.news === 'fork') for (const listener of ofForks) listener(news.account)
     else if (news.news === 'rebuild') onStart?.(`Rebuilding ${news.projection}: ${news.position} events`)
     else if (news.news === 'uncertain') cluster?.membership.startOver()
@@ -105,7 +106,7 @@ export async function openStore(config: Config, { logger, onStart, ...given }: S
         'This account needs its own recovery phrase. Stop the node and run “vivim account recover”.',
       )
   }
-  const append: typeof writer.append = (account, changes, root) => writer.append(account, changes, root)
+  const append: typeof writer.append = (...call) => writer.append(...call)
   const accept: typeof writer.accept = (...call) => writer.accept(...call)
   const write: typeof writer.write = (queries) => writer.write(queries)
   return {
@@ -123,7 +124,7 @@ export async function openStore(config: Config, { logger, onStart, ...given }: S
     workPolicy: createWorkPolicy(),
     tailOf: (account: number): Tail => ({ reader, account, sealer: keysOf(account).sealer, wakeups }),
     /** Calls `listener` with the local account ID after each commit. */
-    onCommit: (listener: (account: number) => void): void => void listeners.push(listener),
+    onCommit: (listener: CommitListener): void => void listeners.push(listener),
     /** Calls `listener` with the local account ID when a device's chain forks. */
     onFork: (listener: (account: number) => void): void => void ofForks.push(listener),
     /** Drops an account's keys in both threads. */
@@ -132,7 +133,7 @@ export async function openStore(config: Config, { logger, onStart, ...given }: S
       keyring.close(account.id)
       generation++
       // Features treat a commit as the signal that what they read from the log is out of date.
-      for (const listener of listeners) listener(account.id)
+      for (const listener of listeners) listener(account.id, false)
       for (const listener of closeListeners) listener(account)
       await writer.forget(account.id, seals)
     },

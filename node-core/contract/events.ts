@@ -220,7 +220,7 @@ export const libraryErasableTypes = [
   'library.tagged',
   'library.note-written',
 ] as const
-const isLibraryContent = (type: string): boolean => libraryErasableTypes.some((one) => one === type)
+export const isLibraryContent = (type: string): boolean => libraryErasableTypes.some((one) => one === type)
 /** Whether an event of this type may arrive with parts missing. */
 export const isErasable = (type: string): boolean => isLibraryContent(type) || type === 'social.recorded' || !isKnownType(type)
 

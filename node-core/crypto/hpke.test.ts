@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { Aes128Gcm, CipherSuite, DhkemX25519HkdfSha256, HkdfSha256 } from '@hpke/core'
+import { Aes128Gcm, Aes256Gcm, CipherSuite, DhkemX25519HkdfSha256, HkdfSha256 } from '@hpke/core'
 import { describe, expect, it } from 'vitest'
 import { hpkeOpen, hpkeSeal } from './hpke.ts'
 import { x25519Of } from './x25519.ts'
@@ -23,6 +23,23 @@ describe('HPKE', () => {
     expect(Buffer.from(plain).toString()).toBe('Beauty is truth, truth beauty')
     const publicKey = x25519Of(new Uint8Array(bytes(skRm))).publicKey
     expect(Buffer.from(publicKey).toString('hex')).toBe('3948cfe0ad1ddb695d780e59077195da6c56506b027329794ab02bca80815c4d')
+  })
+
+  it('exchanges messages with the library’s own primitives', async () => {
+    const suite = new CipherSuite({ kem: new DhkemX25519HkdfSha256(), kdf: new HkdfSha256(), aead: new Aes256Gcm() })
+    const [info, place] = [Buffer.from('vivim/v1/envelope'), Buffer.from('a b')]
+    const recipientPublicKey = await suite.kem.deserializePublicKey(recipient.publicKey)
+    const recipientKey = await suite.kem.deserializePrivateKey(recipient.privateKey)
+    for (const length of [0, 1, 16, 70_000]) {
+      const plain = Uint8Array.from(randomBytes(length))
+      const { enc, ct } = await suite.seal({ recipientPublicKey, info }, plain, place)
+      const theirs = Buffer.concat([new Uint8Array(enc), new Uint8Array(ct)])
+      expect(await hpkeOpen('envelope', 'a b', theirs, recipient.privateKey)).toEqual(plain)
+      const ours = await hpkeSeal('envelope', 'a b', plain, recipient.publicKey)
+      expect(new Uint8Array(await suite.open({ recipientKey, enc: ours.slice(0, 32), info }, ours.slice(32), place))).toEqual(
+        plain,
+      )
+    }
   })
 
   it('opens what was sealed to the key, at its place, and nothing else', async () => {

@@ -2,8 +2,9 @@
  * Sealing a few bytes to the holder of an X25519 key: RFC 9180 base mode, DHKEM(X25519, HKDF-SHA256), HKDF-SHA256,
  * AES-256-GCM, single shot, `info = "vivim/v1/<purpose>"`. About 1 ms each way.
  */
-import { Aes256Gcm, CipherSuite, DhkemX25519HkdfSha256, HkdfSha256 } from '@hpke/core'
+import { CipherSuite, DhkemX25519HkdfSha256 } from '@hpke/core'
 import { VivimError } from '../contract/errors.ts'
+import { InlineAes256Gcm, InlineHkdfSha256, toArrayBuffer } from './hpke-primitives.ts'
 
 /**
  * `data-key` wraps an account's data key for its recovery key. `backup` wraps a backup's key for each account's recovery
@@ -11,7 +12,7 @@ import { VivimError } from '../contract/errors.ts'
  */
 export type HpkePurpose = 'data-key' | 'backup' | 'envelope' | 'wrapped-key' | 'mailbox'
 
-const suite = new CipherSuite({ kem: new DhkemX25519HkdfSha256(), kdf: new HkdfSha256(), aead: new Aes256Gcm() })
+const suite = new CipherSuite({ kem: new DhkemX25519HkdfSha256(), kdf: new InlineHkdfSha256(), aead: new InlineAes256Gcm() })
 /** Bytes of the encapsulated key at the front. */
 const ENC = 32
 
@@ -52,7 +53,5 @@ export async function hpkeOpen(
   }
 }
 
-/** The library takes whole ArrayBuffers. */
-const toArrayBuffer = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer
 const utf8 = (text: string): ArrayBuffer => toArrayBuffer(new TextEncoder().encode(text))
 const infoOf = (purpose: HpkePurpose): ArrayBuffer => utf8(`vivim/v1/${purpose}`)

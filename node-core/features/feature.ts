@@ -17,6 +17,9 @@ import type { AccountHost, OpenAccount } from './identity/index.ts'
 import type { Records } from './records/index.ts'
 import type { Writer } from './writer.ts'
 
+/** `contentOnly`: the commit only added library content, so records and devices are unchanged, and nothing was deleted. */
+export type CommitListener = (account: number, contentOnly: boolean) => void
+
 export interface FeatureContext {
   readonly config: Config
   readonly logger: Logger
@@ -44,7 +47,7 @@ export interface FeatureContext {
   readonly pubsub: PubSub
   readonly presence: PresenceStore
   /** Calls `listener` with the account's local number after each commit to its log, local or synced. */
-  onCommit(listener: (account: number) => void): void
+  onCommit(listener: CommitListener): void
 }
 
 export interface FeatureHooks {

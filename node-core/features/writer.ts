@@ -22,7 +22,12 @@ export interface Writer {
   /** Saves an account's key usage, and drops its keys and cached chain state. */
   forget(account: number, seals: Parameters<Writer['countSeals']>[0]): Promise<void>
   /** Appends events; see {@link createLog}. `root`: signed by the account's root key instead of this device. */
-  append(account: number, changes: readonly (Change | EncodedChange)[], root?: { did: Did; key: KeyObject }): Promise<Appended[]>
+  append(
+    account: number,
+    changes: readonly (Change | EncodedChange)[],
+    root?: { did: Did; key: KeyObject },
+    queries?: readonly Query[],
+  ): Promise<Appended[]>
   /** Validates and stores events from the account's other devices; see {@link createAccept}. */
   accept(account: number, events: readonly IncomingEvent[], makers: EventOrigin): Promise<Outcome[]>
   /** Re-signs events timestamped after `latest` and returns their count. Projections then need a rebuild. */

@@ -4,20 +4,20 @@
  * durable with its projections; a failed one leaves no trace.
  */
 
-import type { KeyObject } from 'node:crypto'
 import { setImmediate } from 'node:timers/promises'
 import { isVivimError, VivimError } from '../contract/errors.ts'
-import { capabilityFor, type EventType, eventTypes, type PartOf } from '../contract/events.ts'
-import type { Did } from '../contract/ids.ts'
+import { capabilityFor, type EventType, eventTypes, isLibraryContent, type PartOf } from '../contract/events.ts'
 import type { Clock, RandomBytes } from '../ports/clock.ts'
 import type { Sealer } from '../ports/sealer.ts'
-import type { Transaction, Transactor } from '../ports/storage.ts'
+import type { Query, Transaction, Transactor } from '../ports/storage.ts'
 import { chunkOf, decodeChunk, encodeValue, openChunk, type SealedChunk, sealChunk } from './chunk.ts'
 import { chunkKeyOf } from './chunk-place.ts'
 import { updateDigestIndex } from './digest-index.ts'
-import { compareHlc, type Head, type Hlc, limits, nextHlc, signEnvelope } from './envelope.ts'
+import { limits, nextHlc, signEnvelope } from './envelope.ts'
 import { unreportedForks } from './forks.ts'
+import { type Chain, loadChain, type Signer } from './own-chain.ts'
 import type { Projection, StoredEvent, StoredPart } from './projection.ts'
+import { assertWithinQuota } from './quota.ts'
 import { upToDateProjections } from './rebuild.ts'
 import { reSign } from './redate.ts'
 import { hasCapability, indexAuthorityEvent, isAuthority, updateCutoffs } from './stored-authority.ts'
@@ -36,12 +36,6 @@ export interface Appended {
   position: number
 }
 
-/** The keys needed to sign and encrypt an account's events. */
-export interface Signer {
-  did: Did
-  key: KeyObject
-  sealer: Sealer
-}
 export interface LogDeps {
   storage: Transactor
   /** Returns the signer for a local account id, or undefined if the account is not open. */
@@ -49,16 +43,22 @@ export interface LogDeps {
   projections: readonly Projection[]
   clock: Clock
   random: RandomBytes
-  /** Called after each commit to wake consumers. Must not throw. */
-  onCommit?(account: number): void
+  /** Called after each commit, and must not throw. `contentOnly`: it only added library content, such as notes and tags. */
+  onCommit?(account: number, contentOnly?: boolean): void
 }
 export interface Log {
   /**
    * Signs and stores events as this node's device, or as the root key `as`. Root events depend on no clock or other chain.
+   * `queries` write operational rows in the same transaction.
    * Errors: `unavailable`, `event-revoked`, `event-fork`, `quota-exceeded`, `event-too-large`, `event-schema`, storage
    * errors.
    */
-  append(account: number, changes: readonly (Change | PreparedChange)[], as?: Signer): Promise<Appended[]>
+  append(
+    account: number,
+    changes: readonly (Change | PreparedChange)[],
+    as?: Signer,
+    queries?: readonly Query[],
+  ): Promise<Appended[]>
   /**
    * Appends a `device.forked` event for each unreported fork. Otherwise the next append does so first. Errors: as for
    * `append`.
@@ -73,27 +73,12 @@ export interface Log {
   forget(account: number): void
 }
 
-/** Cached state of one device's chain. */
-interface Chain {
-  owner: Did
-  signer: Signer
-  device: number
-  seq: number
-  prev: Uint8Array | null
-  position: number
-  time: Hlc
-  deps: Head[]
-  /** If true, timestamps only increment the counter and ignore the wall clock. */
-  timeless: boolean
-  /** Events and chunks written by this process that are not yet in the digest index. */
-  unnamed: number
-  /** Cached after the first event that needs the `share` capability. */
-  mayShare?: boolean
-}
 interface PendingAppend {
   account: number
   changes: readonly (Change | PreparedChange)[]
   as: Signer | undefined
+  queries: readonly Query[]
+  result?: Appended[]
   resolve(done: Appended[]): void
   reject(error: unknown): void
 }
@@ -106,6 +91,8 @@ const INDEX_BATCH = 512
 export function createLog(parts: LogDeps): Log {
   const chains = new Map<number, Chain>()
   const waiting: PendingAppend[] = []
+  /** Accounts whose next commit includes fork reports. */
+  const reported = new Set<number>()
   let running = false
 
   async function drain(): Promise<void> {
@@ -126,28 +113,34 @@ export function createLog(parts: LogDeps): Log {
     running = false
   }
 
-  const enqueue = (account: number, changes: PendingAppend['changes'], as: Signer | undefined): Promise<Appended[]> =>
+  const enqueue: Log['append'] = (account, changes, as, queries = []) =>
     new Promise((resolve, reject) => {
-      waiting.push({ account, changes, as, resolve, reject })
+      waiting.push({ account, changes, as, queries, resolve, reject })
       if (!running) void drain()
     })
 
   async function commit(group: readonly PendingAppend[]): Promise<{ error: unknown } | undefined> {
-    const accounts = new Set(group.map((one) => one.account))
-    let results: Appended[][]
+    const byAccount = Map.groupBy(group, ({ account }) => account)
     try {
-      results = await parts.storage.transaction(async (tx) => {
-        const out: Appended[][] = []
-        for (const one of group) out.push(await write(tx, one))
-        return out
+      await parts.storage.transaction(async (tx) => {
+        // Accounts are independent, so over a network their statements can share round trips.
+        const lanes = (tx.pipelined ? [...byAccount.values()] : [group]).map(async (appends) => {
+          for (const one of appends) {
+            one.result = await write(tx, one)
+            for (const { sql, parameters } of one.queries) await tx.run(sql, parameters)
+          }
+        })
+        // No lane may still be running at the rollback.
+        await Promise.allSettled(lanes)
+        await Promise.all(lanes)
       })
     } catch (error) {
-      for (const account of accounts) chains.delete(account)
+      for (const account of byAccount.keys()) chains.delete(account)
       return { error }
     }
     // Notify before resolving, so that callers never read a stale cache.
-    for (const account of accounts) parts.onCommit?.(account)
-    for (const [n, one] of group.entries()) one.resolve(results[n] ?? [])
+    for (const [account, own] of byAccount) parts.onCommit?.(account, !reported.delete(account) && own.every(isContentOnly))
+    for (const one of group) one.resolve(one.result ?? [])
     return undefined
   }
 
@@ -163,6 +156,7 @@ export function createLog(parts: LogDeps): Log {
     const chain = cached?.signer.did === signer.did ? cached : await loadChain(tx, account, signer, timeless)
     chains.set(account, chain)
     const reports = cached === chain || as ? [] : await unreportedForks(tx, account, signer)
+    if (reports.length > 0) reported.add(account)
     return (await put(tx, account, signer, chain, [...reports, ...changes])).slice(reports.length)
   }
 
@@ -222,9 +216,10 @@ export function createLog(parts: LogDeps): Log {
 
   return {
     forget: (account) => void chains.delete(account),
-    append: (account, changes, as) => (changes.length === 0 ? Promise.resolve([]) : enqueue(account, changes, as)),
+    append: (account, changes, as, queries) =>
+      changes.length === 0 && !queries?.length ? Promise.resolve([]) : enqueue(account, changes, as, queries),
     async reportForks(account) {
-      await enqueue(account, [], undefined)
+      await enqueue(account, [])
     },
     async redate(account, latest) {
       const signer = parts.signer(account)
@@ -252,6 +247,8 @@ export function createLog(parts: LogDeps): Log {
 
 /** The initial segment's id. A device never appends to its own forked chain. */
 const INITIAL_SEGMENT = new Uint8Array()
+
+const isContentOnly = ({ changes }: PendingAppend): boolean => changes.every(({ type }) => isLibraryContent(type))
 
 /** Dequeues the appends for one transaction. */
 function nextGroup(waiting: PendingAppend[]): PendingAppend[] {
@@ -340,67 +337,3 @@ export const upsertDevice = `INSERT INTO device (account, id, did, part, parent,
   VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
   ON CONFLICT (account, id) DO UPDATE SET seq = excluded.seq, head = excluded.head, position = excluded.position,
     milliseconds = excluded.milliseconds, counter = excluded.counter, used = device.used + excluded.used`
-
-/** Selects the quota (0: unlimited) and the bytes used by the log and files. */
-export const selectUsed =
-  'SELECT quota, files + (SELECT coalesce(sum(used), 0) FROM device d WHERE d.account = a.id) AS used FROM account a WHERE id = ?'
-
-/** Throws `quota-exceeded` if `bytes` more would exceed the account's quota. */
-export async function assertWithinQuota(tx: Transaction, account: number, bytes: number): Promise<void> {
-  const row = await tx.get<{ quota: number; used: number }>(selectUsed, [account])
-  if (row && row.quota !== 0 && row.used + bytes > row.quota) throw new VivimError('quota-exceeded')
-}
-
-interface DeviceRow {
-  id: number
-  did: Did
-  part: Uint8Array
-  seq: number
-  head: Uint8Array
-  milliseconds: number
-  counter: number
-  /** Log position of the head event. */
-  position: number
-  cut: number | null
-}
-const selectDevices =
-  'SELECT id, did, part, seq, head, milliseconds, counter, position, cut FROM device WHERE account = ? ORDER BY did'
-
-/** Loads a device's chain head and the heads of other devices that have advanced since. */
-async function loadChain(tx: Transaction, account: number, signer: Signer, timeless: boolean): Promise<Chain> {
-  const owner = await tx.get<{ did: Did; named: number }>('SELECT did, named FROM account WHERE id = ?', [account])
-  if (!owner) throw new VivimError('not-found')
-  const devices = await tx.all<DeviceRow>(selectDevices, [account])
-  const parts = devices.filter((device) => device.did === signer.did)
-  const isForked = parts.some(({ part }) => part.length > 0)
-  // Peers reject events on a forked chain, except those of a root key, which extends its longest segment.
-  if (isForked && !timeless) throw new VivimError('event-fork')
-  const own = parts.toSorted((a, b) => b.seq - a.seq || Buffer.compare(a.part, b.part))[0]
-  // Any further event from a revoked device would be void.
-  if (own && own.cut !== null) throw new VivimError('event-revoked')
-  const times = (timeless ? devices.filter((device) => device === own) : devices).map(
-    (device): Hlc => [device.milliseconds, device.counter],
-  )
-  // The first event of a root-authorized device lists no dependencies.
-  const seen = own && own.seq > 1 ? own.position : 0
-  return {
-    owner: owner.did,
-    signer,
-    device: own?.id ?? devices.reduce((most, device) => Math.max(most, device.id), 0) + 1,
-    seq: own?.seq ?? 0,
-    prev: own?.head ?? null,
-    // Positions are never reused, even if the last indexed events were removed.
-    position: devices.reduce((most, device) => Math.max(most, device.position), owner.named),
-    time: times.reduce((newest, time) => (compareHlc(time, newest) > 0 ? time : newest), [0, 0]),
-    deps: timeless ? [] : newestOfEach(devices.filter((device) => device !== own && device.position > seen)),
-    timeless,
-    unnamed: 0,
-  }
-}
-
-/** One head per device. For a forked device, uses the last one stored; the fork report references the rest. */
-function newestOfEach(devices: readonly DeviceRow[]): Head[] {
-  const newest = new Map<Did, DeviceRow>()
-  for (const device of devices) if (device.position > (newest.get(device.did)?.position ?? 0)) newest.set(device.did, device)
-  return [...newest.values()].map(({ did, seq, head }) => ({ device: did, seq, id: head }))
-}

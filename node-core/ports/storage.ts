@@ -29,6 +29,8 @@ export interface Reader {
 
 /** Inside a transaction: its own writes are visible to its reads. */
 export interface Transaction extends Reader {
+  /** Set if statements that are issued together take less time than one after another. */
+  readonly pipelined?: true
   /** Runs a write statement. Returns the number of changed rows and, on SQLite only, the last inserted id. */
   run(sql: string, parameters?: readonly Value[]): Promise<{ changes: number; lastId?: number }>
 }

@@ -89,6 +89,18 @@ describe('leases', () => {
     expect(await one.storage.all('SELECT * FROM item')).toEqual([{ account: 7, n: 1 }])
   })
 
+  it('are checked for each account of a transaction', async () => {
+    const { leases, storage, run } = await member(await emptySchema(), 'one')
+    for (const account of [171, 5]) await leases.acquire(account)
+    await run('INSERT INTO item VALUES (171, 1), (5, 1), (171, 2)')
+    for (const other of [1, 7, 17, 71, 1715]) {
+      const writing = storage.transaction(async (tx) => {
+        for (const account of [171, 5, other]) await tx.run(insert(account, 3))
+      })
+      await expect(writing, String(other)).rejects.toMatchObject(fenced)
+    }
+  })
+
   it('change hands only after the open transaction of an expired holder, and reject its next one', async () => {
     const url = await emptySchema()
     const [one, two] = [await member(url, 'one'), await member(url, 'two')]

@@ -2,7 +2,7 @@
 import type { Capability } from '../../node-core/contract/method.ts'
 import { syncChannel } from '../../node-core/features/sync/live.ts'
 import { streamHandlers } from '../../node-core/features/sync/stream.ts'
-import { createWakeups } from '../../node-core/log/consumer.ts'
+import { createWakeups } from '../../node-core/log/tail.ts'
 import type { LiveChannel } from '../../node-core/ports/live.ts'
 import { openDoor } from './door.ts'
 import { fillerOf, handlersOf, scopesOf } from './in-step.ts'

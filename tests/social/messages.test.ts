@@ -123,7 +123,11 @@ describe('a direct chat', () => {
     ] as const) {
       const session = required(await sessionOf(node, chat))
       const stolen = required(session.group)
-      await createSessions(node.context).put(node.did, chat, { ...session, group: { ...stolen, keyed: 0 } })
+      await node.context
+        .records(node.did)
+        .update((batch) =>
+          createSessions(node.context).put(batch, node.did, chat, { ...session, group: { ...stolen, keyed: 0 } }),
+        )
       await node.say(chat, `old keys ${node.did}`)
       await other.seesLast(chat, `old keys ${node.did}`)
       await settled(ada, bo)

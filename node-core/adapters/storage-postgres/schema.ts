@@ -90,7 +90,7 @@ BEGIN
   IF NOT FOUND THEN
     RAISE 'this process does not hold the lease of account %', owner USING ERRCODE = '${FENCED}';
   END IF;
-  PERFORM set_config('vivim.checked', owner::text, true);
+  PERFORM set_config('vivim.checked', left(concat('(', owner, ')', current_setting('vivim.checked', true)), 1000), true);
   RETURN NULL;
 END $$;`
 
@@ -100,10 +100,11 @@ export const selectUnfenced = `SELECT c.relname AS name FROM pg_class c JOIN pg_
     AND a.attname = 'account' AND a.atttypid = 'bigint'::regtype AND (a.attnum = 1 OR a.attgenerated <> '')
     AND NOT EXISTS (SELECT FROM pg_trigger t WHERE t.tgrelid = c.oid AND t.tgname = 'fence_write')`
 
-/** The condition skips rows of the account that this transaction checked last. */
+/** The condition skips rows of the accounts that this transaction checked last, which are listed as `(7)(12)`. */
 export function createFence(table: string): string {
   const trigger = (name: string, events: string, row: string): string =>
     `CREATE TRIGGER ${name} AFTER ${events} ON ${table} FOR EACH ROW
-      WHEN (${row}.account::text IS DISTINCT FROM current_setting('vivim.checked', true)) EXECUTE FUNCTION fence();`
+      WHEN ((strpos(current_setting('vivim.checked', true), '(' || ${row}.account::text || ')') > 0) IS NOT TRUE)
+      EXECUTE FUNCTION fence();`
   return trigger('fence_write', 'INSERT OR UPDATE', 'NEW') + trigger('fence_delete', 'DELETE', 'OLD')
 }

@@ -14,6 +14,7 @@ const MAX_UNANSWERED = 256
  * transaction, and the next statement that is awaited, or the commit, throws that first error.
  */
 export class PostgresTransaction implements Transaction {
+  readonly pipelined = true
   readonly #client: Client
   #failure: VivimError | undefined
   #unanswered = 0

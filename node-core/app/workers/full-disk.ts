@@ -30,9 +30,9 @@ export async function withDiskReserve(writer: Writer, directory: string): Promis
   const timer = setInterval(refill, REFILL_INTERVAL_MS).unref()
   return {
     ...writer,
-    append(account, changes, root) {
+    append(account, changes, ...rest) {
       const policy = changes.some(({ type }) => essential.test(type)) ? usingReserve : unlessFull
-      return policy(() => writer.append(account, changes, root))
+      return policy(() => writer.append(account, changes, ...rest))
     },
     accept: (account, events, origin) =>
       events.length === 0 ? writer.accept(account, events, origin) : unlessFull(() => writer.accept(account, events, origin)),

@@ -25,7 +25,7 @@ export interface WriterDeps {
   clock: Clock
   random: RandomBytes
   readBlob(owner: Did, id: string): Promise<Uint8Array>
-  onCommit(account: number): void
+  onCommit(account: number, contentOnly?: boolean): void
   /** Called when any device's chain forks, including this node's. */
   onFork?(account: number): void
   onRebuild?(projection: string, position: number): void
@@ -97,7 +97,7 @@ export function createWriter(deps: WriterDeps): Writer {
         forked.delete(account)
       }
     },
-    async append(account, changes, root) {
+    async append(account, changes, root, queries) {
       wroteAt = clock.monotonic()
       const { sealer } = keyring.keysOf(account)
       const sealed = changes.map((change): Change | PreparedChange => {
@@ -105,7 +105,7 @@ export function createWriter(deps: WriterDeps): Writer {
         const { encoded, ...rest } = change
         return { ...rest, chunks: encoded.map((value) => sealChunk(account, chunkOf(value, random), sealer)) }
       })
-      return log.append(account, sealed, root && { ...root, sealer })
+      return log.append(account, sealed, root && { ...root, sealer }, queries)
     },
     async accept(account, events, makers) {
       const outcomes = await accept({ account, sealer: keyring.keysOf(account).sealer, makers }, events)

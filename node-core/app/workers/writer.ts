@@ -22,7 +22,7 @@ export interface WriterData {
 }
 /** Notifications sent to the main thread. */
 export type WriterNotification =
-  | { news: 'commit'; account: number }
+  | { news: 'commit'; account: number; contentOnly: boolean }
   | { news: 'fork'; account: number }
   | { news: 'uncertain' }
   | { news: 'rebuild'; projection: string; position: number }
@@ -64,8 +64,8 @@ const opened = (async (): Promise<Writer> => {
     clock: systemClock,
     random: systemRandom,
     readBlob: (owner, id) => readWholeBlob(blobs, owner, id),
-    onCommit: (account) => {
-      notify({ news: 'commit', account })
+    onCommit: (account, contentOnly = false) => {
+      notify({ news: 'commit', account, contentOnly })
     },
     onFork: (account) => {
       notify({ news: 'fork', account })

@@ -3,7 +3,6 @@ import { fakeClock } from '../../../tests/kit/clock.ts'
 import { testStore } from '../../../tests/kit/store.ts'
 import { MemoryBlobs } from '../../adapters/blobs-memory/blobs.ts'
 import type { BlobId } from '../../contract/ids.ts'
-import { createWakeups } from '../../log/consumer.ts'
 import { createMaintenance, type MaintenanceDeps } from './maintenance.ts'
 import { createWorkPolicy } from './work-policy.ts'
 
@@ -37,14 +36,12 @@ async function opened() {
   const errors: unknown[] = []
   const begin = async (parts: Partial<MaintenanceDeps> = {}): Promise<void> => {
     const swept = Promise.withResolvers<void>()
-    const { reader, storage, writer, keyring } = store
+    const { reader, writer, keyring } = store
     const maintenance = createMaintenance({
       reader,
       keysOf: keyring.keysOf,
       blobs,
       clock,
-      transactor: storage,
-      tailOf: (account) => ({ account, reader, sealer: store.keys.sealer, wakeups: createWakeups() }),
       importing: () => false,
       workPolicy: createWorkPolicy(),
       countSeals: async () => {},

@@ -2,8 +2,8 @@
  * Background maintenance: merges the search index, erases deleted data and counts key usage. Work runs in short steps on the
  * writer.
  */
+import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { type Consumer, runConsumer, type Tail } from '../../log/consumer.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
@@ -13,6 +13,7 @@ import { blobsInUse, orphanedBlobs } from '../files/index.ts'
 import { erasableImports, leftoverTombstones } from '../library/index.ts'
 import { compactNotes, eraseLateNoteWrites } from '../notes/index.ts'
 import type { Writer } from '../writer.ts'
+import { createEraser } from './eraser.ts'
 
 export interface MaintenanceDeps {
   reader: Reader
@@ -21,8 +22,6 @@ export interface MaintenanceDeps {
   blobs: Blobs
   clock: Clock
   workPolicy: Pick<WorkPolicy, 'allows' | 'when'>
-  tailOf(account: number): Tail
-  transactor: Parameters<typeof runConsumer>[1]
   /** Whether an import is under way. */
   importing(): boolean
   /** Records encryption counts and rotates data keys before they reach their limit. */
@@ -38,9 +37,17 @@ export interface Maintenance {
   unwatch(account: number): Promise<void>
   /** Runs work that was deferred until an import ended. */
   imported(account: { id: number; did: Did }): void
-  /** Schedules an index merge shortly after a commit. */
-  touched(account: number): void
+  /** Schedules an index merge shortly after a commit. Unless the commit was `contentOnly`, finishes its deletions at once. */
+  touched(account: number, contentOnly: boolean): void
   close(): Promise<void>
+}
+
+interface Watched {
+  ending: AbortController
+  erase(): Promise<void>
+  /** The latest pass of the eraser, and whether it has yet to start. */
+  pass: Promise<void>
+  queued: boolean
 }
 
 const MERGE_DELAY_MS = 1500
@@ -51,7 +58,6 @@ const TICK = 60_000
 /** Idle time before a note is compacted. Notes outside the recent window are compacted at startup. */
 const NOTE_IDLE_MS = 60_000
 const RECENT_NOTES_MS = 2 * DAY
-const erasing: ReadonlySet<string> = new Set(['library.conversation-deleted', 'library.note-deleted', 'imports.erased'])
 
 export function createMaintenance(parts: MaintenanceDeps): Maintenance {
   const { reader, writer, keysOf, blobs, clock, workPolicy, after, onError } = parts
@@ -59,14 +65,14 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
   const running = new Set<Promise<void>>()
   const waiting = new Map<number, () => void>()
   const merging = new Map<number, Promise<void>>()
-  const watched = new Map<number, { ending: AbortController; consumer: Promise<void> }>()
+  const watched = new Map<number, Watched>()
   const isStopped = (account: number): boolean => stopping.signal.aborted || !watched.has(account)
 
   /** Runs a background task that `close` waits for. */
   function background(what: string, work: () => Promise<void>): Promise<void> {
     const done = work()
       .catch((error: unknown) => {
-        if (!stopping.signal.aborted) onError(error, what)
+        if (!stopping.signal.aborted && !isVivimError(error, 'cancelled')) onError(error, what)
       })
       .finally(() => {
         running.delete(done)
@@ -147,18 +153,30 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     })
   }
 
-  const eraser = (account: { id: number; did: Did }): Consumer => ({
-    name: 'eraser',
-    async handle(event) {
-      // A note may arrive after its conversation's deletion.
-      if (event.type === 'library.note-written') await background('keeping notes', () => eraseLeft(account))
-      if (!erasing.has(event.type)) return
-      await eraseLeft(account)
-      await removeOrphans(account)
-      await merge(account.id, true)
-      await writer.shrink()
-    },
-  })
+  const eraserOf = (account: { id: number; did: Did }): (() => Promise<void>) =>
+    createEraser(account.id, {
+      reader,
+      write: (queries) => writer.write(queries),
+      eraseLeftovers: () => eraseLeft(account),
+      async purge() {
+        await removeOrphans(account)
+        await merge(account.id, true)
+        await writer.shrink()
+        // The merge ends early when the account closes, so the pass must not count as done.
+        if (isStopped(account.id)) throw new VivimError('cancelled')
+      },
+    })
+  function queueErasure(account: number): void {
+    const state = watched.get(account)
+    if (!state || state.queued) return
+    state.queued = true
+    const before = state.pass
+    state.pass = background('erasing deleted data', async () => {
+      await before
+      state.queued = false
+      if (!isStopped(account)) await state.erase()
+    })
+  }
 
   /** Erases changes that another device made to an already deleted conversation. Keeps new notes. */
   async function eraseLeft(account: { id: number }): Promise<void> {
@@ -196,10 +214,8 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     watch(account) {
       const ending = new AbortController()
       const { signal } = ending
-      const consumer = background('erasing deleted data', () =>
-        runConsumer(parts.tailOf(account.id), parts.transactor, eraser(account), signal, after),
-      )
-      watched.set(account.id, { ending, consumer })
+      watched.set(account.id, { ending, erase: eraserOf(account), pass: Promise.resolve(), queued: false })
+      queueErasure(account.id)
       void background('erasing undone imports', () => erase(account))
       void merge(account.id, false)
       void background('updating the search index', () => reindex(account.id))
@@ -211,7 +227,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
       every(DAY, () => sweepLater(account), signal)
     },
     async unwatch(account) {
-      const steps = [watched.get(account)?.consumer, merging.get(account)]
+      const steps = [watched.get(account)?.pass, merging.get(account)]
       watched.get(account)?.ending.abort()
       waiting.get(account)?.()
       for (const state of [watched, waiting, behind]) state.delete(account)
@@ -221,13 +237,16 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     imported(account) {
       void background('removing files', () => removeOrphans(account))
     },
-    touched(account) {
+    touched(account, contentOnly) {
+      if (!contentOnly) queueErasure(account)
       if (isStopped(account) || waiting.has(account)) return
       waiting.set(
         account,
         after(MERGE_DELAY_MS, () => {
           waiting.delete(account)
-          if (!stopping.signal.aborted) void merge(account, false)
+          if (stopping.signal.aborted) return
+          void merge(account, false)
+          queueErasure(account)
         }),
       )
     },

@@ -1,7 +1,7 @@
 /** Counts the files that features store, such as attachments and share packages, against the account's quota. */
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { selectUsed } from '../../log/append.ts'
+import { selectUsed } from '../../log/quota.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
 

@@ -3,7 +3,7 @@ import type { KeyObject } from 'node:crypto'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { AesSealer, keyedHash, type SealerKeys } from '../../crypto/seal.ts'
-import type { Signer } from '../../log/append.ts'
+import type { Signer } from '../../log/own-chain.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { AccountKeys, KeysOf, Sealer } from '../../ports/sealer.ts'
 

@@ -2,7 +2,7 @@
 import type { store } from '../../contract/api/store.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handler } from '../../contract/method.ts'
-import { type Tail, tailLog } from '../../log/consumer.ts'
+import { type Tail, tailLog } from '../../log/tail.ts'
 import type { Reader } from '../../ports/storage.ts'
 
 export interface ChangeDeps {

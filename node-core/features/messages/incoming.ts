@@ -105,7 +105,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
     session.group = { ...group, era: at.era, keyed: clock.now() }
     // The key package's private keys would open the captured welcome, and with it the whole epoch.
     delete session.asked
-    turn.changed = 'sent'
+    turn.changed = true
     // The owner has answered with the latest epoch, whatever a sender claimed.
     for (const missed of Object.values(session.missed)) missed.at = positionOf(turn)
     if (holder && holder.era !== at.era) turn.holder = { ...holder, era: at.era }
@@ -122,7 +122,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
     else if (commit && group?.era === at.era && at.epoch === group.epoch + 1) {
       try {
         turn.session.group = { ...group, ...(await (await loadMls()).apply(turn.authority, group, turn.chat.owner, commit)) }
-        turn.changed = 'sent'
+        turn.changed = true
       } catch (error) {
         if (!isVivimError(error, 'message-invalid')) throw error
         turn.refusal = error
@@ -199,7 +199,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
       for (const own of await history.since(account, chat, after, RESEND_SCAN))
         if (own.from === account && !own.event) defer(turn, own, from)
       session.waits[from] = body.at
-      turn.changed = 'sent'
+      turn.changed = true
       turn.writes.push((batch) => batch.afterCommit(() => schedule(account, chat.id, 0)))
     }),
   )
@@ -216,7 +216,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
       at: before && wire.compare(before.at, at) > 0 ? before.at : at,
       noticed: before && before.noticed > (turn.session.asked?.time ?? 0) ? before.noticed : clock.now(),
     }
-    turn.changed = 'received'
+    turn.changed = true
     if (!overflow) schedule(turn.account, turn.chat.id, 0)
   }
 
@@ -241,7 +241,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
     }
     // Even a duplicate uses up its key.
     session.group = { ...group, ...opened.group }
-    turn.changed = 'received'
+    turn.changed = true
     const { shared, ...content } = parseJson(wire.content, opened.plain)
     const id = wire.messageId(chat.id, from, content.key)
     if (content.time <= chat.cleared || (await history.message(account, chat, id))) return

@@ -59,7 +59,7 @@ export function createKeys({ clock, delivery, accountOf }: MessagesDeps, history
       time: clock.now(),
     }
     session.asked = asked
-    turn.changed = 'sent'
+    turn.changed = true
     turn.send(joinMessage, { chat: chat.id, keyPackage: asked.keyPackage }, [chat.owner], (id) => {
       asked.message = id
     })
@@ -69,7 +69,7 @@ export function createKeys({ clock, delivery, accountOf }: MessagesDeps, history
     cancel(turn, turn.session.invited[who]?.message)
     const invited: (typeof turn.session.invited)[Did] = { time: clock.now() }
     turn.session.invited[who] = invited
-    turn.changed = 'sent'
+    turn.changed = true
     turn.send(updateMessage, update(turn), [who], (id) => {
       invited.message = id
     })
@@ -80,7 +80,7 @@ export function createKeys({ clock, delivery, accountOf }: MessagesDeps, history
     const era = Math.max(clock.now(), (holder?.era ?? 0) + 1)
     const group = { ...(await (await loadMls()).create(turn.authority, groupName(chat.id, era))), era, keyed: clock.now() }
     session.group = group
-    turn.changed = 'sent'
+    turn.changed = true
     turn.holder = { revision: 0, members: [], ...holder, device: accountOf(account).device, era }
     if (!holder?.era) return group
     // A restored roster may be older than the members'. They take it only with a higher revision.
@@ -114,7 +114,7 @@ export function createKeys({ clock, delivery, accountOf }: MessagesDeps, history
         era: before.era,
         keyed: joining && !rejoined && remove.length === 0 ? before.keyed : clock.now(),
       }
-      turn.changed = 'sent'
+      turn.changed = true
       turn.send(updateMessage, update(turn, { commit }), staying)
       if (joining) turn.send(updateMessage, update(turn, { welcome, rejoined }), [joining.who])
     } else if (announce) turn.send(updateMessage, update(turn), staying)

@@ -50,7 +50,7 @@ export function createAdvance(
       else {
         if (memberOf(chat, who)) turn.send(resendMessage, { chat: chat.id, after: missed.after, at }, [who])
         delete session.missed[who]
-        turn.changed = 'sent'
+        turn.changed = true
       }
     }
   }
@@ -70,7 +70,7 @@ export function createAdvance(
     const plain = new TextEncoder().encode(JSON.stringify(content.parse(message)))
     const { group, mls } = await (await loadMls()).encrypt(turn.authority, before, plain)
     turn.session.group = { ...before, ...group }
-    turn.changed = 'sent'
+    turn.changed = true
     turn.send(dataMessage, { chat: message.chat, at: positionOf(turn), id: message.id, time: message.time, mls }, to, (id) => {
       message.queued = [...(message.queued ?? []), id].slice(-chatLimits.members)
     })

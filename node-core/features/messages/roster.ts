@@ -27,7 +27,7 @@ export async function applyRoster(turn: Turn, roster: Roster): Promise<void> {
     await turn.note('owner', roster.owner)
     // The new owner starts a new era, which the old owner cannot read.
     turn.session = { ...emptySession(), missed: turn.session.missed }
-    turn.changed = 'sent'
+    turn.changed = true
   }
   turn.chat = { ...chat, ...roster, members, state: members.some(({ id }) => id === account) ? chat.state : 'removed' }
 }

@@ -6,8 +6,9 @@ import { hkdfSync, type KeyObject } from 'node:crypto'
 import { deserialize, serialize } from 'node:v8'
 import type { Did } from '../../contract/ids.ts'
 import { NONCE_BYTES } from '../../contract/share-package.ts'
+import { decryptGcm, encryptGcm } from '../../crypto/gcm.ts'
 import type { FeatureContext } from '../feature.ts'
-import { decryptGcm, encryptGcm } from './gcm.ts'
+import type { RecordBatch } from '../records/index.ts'
 import type { Group, KeyPackageSecrets } from './mls.ts'
 import type { Position } from './wire.ts'
 
@@ -56,13 +57,13 @@ export function createSessions({ accountOf, keysOf, reader, writer, random }: Fe
       const plain = row && decryptGcm(key, row.sealed.subarray(0, NONCE_BYTES), purpose, row.sealed.subarray(NONCE_BYTES))
       return plain && deserialize(plain)
     },
-    async put(account: Did, chat: string, session: Session): Promise<void> {
+    put(batch: RecordBatch, account: Did, chat: string, session: Session): void {
       const { key, purpose, parameters } = rowOf(account, chat)
       const sql = `INSERT INTO mls_session (account, name, sealed) VALUES (?, ?, ?)
         ON CONFLICT (account, name) DO UPDATE SET sealed = excluded.sealed`
       const nonce = random(NONCE_BYTES)
       const sealed = new Uint8Array(Buffer.concat([nonce, encryptGcm(key, nonce, purpose, serialize(session))]))
-      await writer.execute([{ sql, parameters: [...parameters, sealed] }])
+      batch.execute({ sql, parameters: [...parameters, sealed] })
     },
     async delete(account: Did, chat: string): Promise<void> {
       const { parameters } = rowOf(account, chat)

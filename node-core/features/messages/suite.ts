@@ -1,8 +1,9 @@
 /** The MLS cipher suite. Per-message operations run on `node:crypto`, which spares some twenty trips to the thread pool. */
-import { createHmac, createPrivateKey, hash, timingSafeEqual } from 'node:crypto'
+import { createHmac, createPrivateKey, hash, type KeyObject, timingSafeEqual } from 'node:crypto'
+import { LRUCache } from 'lru-cache'
 import { type CiphersuiteImpl, getCiphersuiteFromName, getCiphersuiteImpl } from 'ts-mls'
 import { didOf, sign, verify } from '../../crypto/ed25519.ts'
-import { decryptGcm, encryptGcm } from './gcm.ts'
+import { decryptGcm, encryptGcm } from '../../crypto/gcm.ts'
 
 export const SUITE = 'MLS_128_DHKEMX25519_AES128GCM_SHA256_Ed25519'
 const HASH_BYTES = 32
@@ -10,11 +11,17 @@ const HASH_BYTES = 32
 const standard = await getCiphersuiteImpl(getCiphersuiteFromName(SUITE))
 const hmac = (key: Uint8Array, data: Uint8Array): Uint8Array => new Uint8Array(createHmac('sha256', key).update(data).digest())
 
+/** Parsing a key takes several times as long as signing with it. Signing keys decrypt nothing. */
+const signingKeys = new LRUCache<string, KeyObject>({
+  max: 256,
+  memoMethod: (key) => createPrivateKey({ key: Buffer.from(key, 'hex'), format: 'der', type: 'pkcs8' }),
+})
+
 export const suite: CiphersuiteImpl = {
   ...standard,
   signature: {
     keygen: standard.signature.keygen,
-    sign: async (key, data) => sign(data, createPrivateKey({ key: Buffer.from(key), format: 'der', type: 'pkcs8' })),
+    sign: async (key, data) => sign(data, signingKeys.memo(Buffer.from(key).toString('hex'))),
     verify: async (key, data, signature) => key.length === 32 && verify(data, signature, didOf(key)),
   },
   hpke: {

@@ -22,8 +22,8 @@ export interface Turn {
   chat: StoredChat
   holder: Holder | undefined
   session: Session
-  /** `sent` stores the session before the log, so that no key is used twice. `received` stores it after, so that no message is lost. */
-  changed: 'sent' | 'received' | undefined
+  /** Whether `session` must be stored. It commits with the messages, so that no key is used twice and no message is lost. */
+  changed: boolean
   readonly messages: StoredMessage[]
   readonly writes: ((batch: RecordBatch) => unknown)[]
   /** Thrown after the changes are stored. */
@@ -74,7 +74,7 @@ export function createTurns(deps: MessagesDeps, { history, sessions, stored }: T
     // State from before another node was the home node is out of date.
     const current = home && holder?.device === accountOf(account).device
     const turn: Turn = {
-      ...{ account, home, chat, created, holder, changed: undefined, messages: [], writes: [] },
+      ...{ account, home, chat, created, holder, changed: false, messages: [], writes: [] },
       authority: authorityOf(account, chat.id),
       session: (current && (await sessions.get(account, chat.id))) || emptySession(),
       send(kind, body, to, queued) {
@@ -112,16 +112,14 @@ export function createTurns(deps: MessagesDeps, { history, sessions, stored }: T
     if (holder && holder !== before.holder) writes.push((batch) => batch.put(holderRecords, chat.id, holder))
     if (!turn.home && (edited || messages.length > 0)) writes.push((batch) => batch.put(dueRecords, chat.id, true))
 
-    const save = (): Promise<void> => sessions.put(account, chat.id, session)
-    // Outbox ids are known only inside the batch, so the session is stored there, before the batch commits.
-    if (changed === 'sent') writes.push(save)
+    // The session goes last, because the other writes put their outbox ids in it.
+    if (changed) writes.push((batch) => sessions.put(batch, account, chat.id, session))
     if (writes.length > 0)
       await records(account).update(async (batch) => {
         for (const write of writes) await write(batch)
       })
     if (wasRequest) await history.dropRequest(account, chat.id)
-    const saving = changed === 'received' ? save() : undefined
-    await Promise.all([saving, stored(account, chat, messages)])
+    await stored(account, chat, messages)
     if (turn.home && !isLive(chat) && (edited || session.group || session.asked)) await sessions.delete(account, chat.id)
   }
 

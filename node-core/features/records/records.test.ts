@@ -64,6 +64,22 @@ it('serializes updates, and writes nothing of one that throws', async () => {
   expect(await records.get(limits, 'k')).toEqual({ n: 3 })
 })
 
+it('commits operational rows together with the records, or neither', async () => {
+  await using store = await testStore()
+  const records = recordsOf(store)
+  const write = (name: number, n?: number) =>
+    records.update((batch) => {
+      if (n) batch.put(limits, 'k', { n })
+      const sql = 'INSERT INTO delivery_seen (account, name, created) VALUES (?, ?, 0)'
+      batch.execute({ sql, parameters: [store.account.id, Uint8Array.of(name)] })
+    })
+  await write(1, 1)
+  await expect(write(1, 2)).rejects.toMatchObject({ code: 'internal' })
+  await write(2)
+  expect(await records.get(limits, 'k')).toEqual({ n: 1 })
+  expect(await store.reader.all('SELECT name FROM delivery_seen')).toHaveLength(2)
+})
+
 it('merges concurrent versions, and lets a later write replace both', async () => {
   await using a = await testStore()
   await using b = await secondNode(a, 'b')

@@ -2,6 +2,7 @@
 import { VivimError } from '../../contract/errors.ts'
 import type { PartOf } from '../../contract/events.ts'
 import type { Change } from '../../log/append.ts'
+import type { Query } from '../../ports/storage.ts'
 import { type Collection, recordName } from './collection.ts'
 import { loadRecord, type RecordReader, type RecordSource, recordReader } from './read.ts'
 
@@ -9,6 +10,8 @@ import { loadRecord, type RecordReader, type RecordSource, recordReader } from '
 export interface RecordBatch extends RecordReader {
   put<T>(collection: Collection<T>, key: string, value: T): void
   delete<T>(collection: Collection<T>, key: string): void
+  /** Writes operational rows, which are not part of the log, in the same transaction. */
+  execute(query: Query): void
   /** Runs `callback` once the batch is durable. It must not throw. */
   afterCommit(callback: () => void): void
 }
@@ -23,7 +26,7 @@ export interface Records extends RecordReader {
   update<Result>(work: (batch: RecordBatch) => Result | Promise<Result>): Promise<Result>
 }
 export interface RecordsDeps extends RecordSource {
-  append(account: number, changes: readonly Change[]): Promise<unknown>
+  append(account: number, changes: readonly Change[], root: undefined, queries: readonly Query[]): Promise<unknown>
 }
 
 const MAX_QUEUED_UPDATES = 2000
@@ -41,6 +44,7 @@ export function createRecords(deps: RecordsDeps): Records {
     const writes = new Map<string, { part: PartOf<'social.recorded'> | undefined; replaces(): Promise<Uint8Array[]> }>()
     // Only versions that `work` has read are replaced. One that sync brings in meanwhile stays, as a concurrent version.
     const seen = new Map<string, Uint8Array[]>()
+    const queries: Query[] = []
     const callbacks: (() => void)[] = []
     const idOf = ({ name }: { name: string }, key: string): string => `${name}\0${key}`
     const load = <T>(collection: Collection<T>, key: string) =>
@@ -60,6 +64,7 @@ export function createRecords(deps: RecordsDeps): Records {
       },
       put: (collection, key, value) => write(collection, key, partOf(collection, key, value)),
       delete: (collection, key) => write(collection, key, undefined),
+      execute: (query) => void queries.push(query),
       afterCommit: (callback) => void callbacks.push(callback),
     })
     const replaced: Uint8Array[] = []
@@ -69,7 +74,7 @@ export function createRecords(deps: RecordsDeps): Records {
       ...slices(recorded, PARTS_PER_EVENT).map((parts) => ({ type: 'social.recorded' as const, parts })),
       ...slices(replaced, DIGESTS_PER_TOMBSTONE).map((chunks) => ({ type: 'social.erased' as const, parts: [{ chunks }] })),
     ]
-    if (changes.length > 0) await deps.append(deps.account, changes)
+    if (changes.length + queries.length > 0) await deps.append(deps.account, changes, undefined, queries)
     for (const callback of callbacks) callback()
     return result
   }

@@ -11,7 +11,7 @@ import { type TestStore, testStore } from '../../../tests/kit/store.ts'
 import { httpPeerTransport } from '../../adapters/peer-http/transport.ts'
 import type { SignedEvent, SyncResponse } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { createWakeups } from '../../log/consumer.ts'
+import { createWakeups } from '../../log/tail.ts'
 import type { PeerTransport } from '../../ports/peer-transport.ts'
 import { runSyncLoop, type SyncReport, syncDelays, syncOnce, unknownPeer } from './outbound.ts'
 

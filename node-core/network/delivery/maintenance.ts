@@ -71,7 +71,8 @@ export function createMaintenance(
     review(account)
   }
 
-  context.onCommit((id) => {
+  context.onCommit((id, contentOnly) => {
+    if (contentOnly) return
     const account = context.accounts().find((open) => open.id === id)?.did
     if (!account) return
     identities.invalidate(account)

@@ -16,7 +16,7 @@ function manualQueue({ reader, writer, keys, account, random }: TestStore) {
   const tried: string[] = []
   const tasks: Tasks = {
     signal: new AbortController().signal,
-    run: (_key, work) => void waiting.push(work),
+    run: (key, work) => void (key === 'queue' ? timers.set(key, work) : waiting.push(work)),
     later: (key, _delay, work) => void timers.set(key, work),
     async stop() {},
   }

@@ -199,7 +199,7 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
         }),
       )
       await writer.execute(statements)
-      wake()
+      if (started) tasks.run('queue', startLanes)
     },
     async retry(account: Did): Promise<void> {
       for (const host of hosts.values()) host.until = 0

@@ -1,7 +1,7 @@
 /** Storing an import's files within the account's quota. */
 import { VivimError } from '../../../contract/errors.ts'
 import type { BlobId, Did } from '../../../contract/ids.ts'
-import { selectUsed } from '../../../log/append.ts'
+import { selectUsed } from '../../../log/quota.ts'
 import type { Blobs } from '../../../ports/blobs.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
 

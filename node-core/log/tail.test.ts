@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { testStore } from '../../tests/kit/store.ts'
-import { createWakeups, runConsumer, tailLog } from './consumer.ts'
+import { createWakeups, tailLog } from './tail.ts'
 
 const conversation = (key: string) => ({ source: 'chatgpt' as const, key, title: key, messages: [] })
 
@@ -68,65 +68,5 @@ describe('follow', () => {
     expect(seen).toEqual([1, 2])
     for await (const { position } of tailLog(tail, 0, new AbortController().signal)) if (position === 1) break
     wakeups.wake(tail.account)
-  })
-})
-
-describe('a follower', () => {
-  it('saves one checkpoint per burst when it has a timer, and one when it stops', async () => {
-    const { store, tail, append } = await followed()
-    const stop = new AbortController()
-    const timers: (() => void)[] = []
-    const saved = async () => (await store.reader.get<{ position: number }>('SELECT position FROM follower'))?.position
-    let handled = 0
-    const consumer = { name: 'f', handle: async () => void handled++ }
-    const running = runConsumer(tail, store.storage, consumer, stop.signal, (_, run) => {
-      timers.push(run)
-      return () => {}
-    })
-    await append('a')
-    await expect.poll(() => handled).toBe(3)
-    expect([timers.length, await saved()]).toEqual([1, undefined])
-    timers[0]?.()
-    await expect.poll(saved).toBe(3)
-    await append('b')
-    await expect.poll(() => handled).toBe(4)
-    stop.abort()
-    await running
-    expect(await saved()).toBe(4)
-  })
-
-  it('goes on behind its checkpoint, and sees again what it had not finished', async () => {
-    const { store, tail, append } = await followed()
-    await append('a')
-    const handled: number[] = []
-    const stop = new AbortController()
-    const failing = {
-      name: 'f',
-      async handle({ position }: { position: number }) {
-        handled.push(position)
-        if (position === 3) throw new Error('cut off')
-      },
-    }
-    await expect(runConsumer(tail, store.storage, failing, stop.signal)).rejects.toThrow('cut off')
-    const going = {
-      name: 'f',
-      async handle({ position }: { position: number }) {
-        handled.push(position)
-        if (position === 4) stop.abort()
-      },
-    }
-    const running = runConsumer(tail, store.storage, going, stop.signal)
-    await append('b')
-    await running
-    expect(handled).toEqual([1, 2, 3, 3, 4])
-    expect(await store.reader.get('SELECT position FROM follower WHERE name = ?', ['f'])).toEqual({ position: 4 })
-    // each has its own
-    const other = { name: 'g', handle: async ({ position }: { position: number }) => void (position === 4 && again.abort()) }
-    const again = new AbortController()
-    await runConsumer(tail, store.storage, other, again.signal)
-    expect(await store.reader.all('SELECT name, position FROM follower ORDER BY name')).toEqual([
-      { name: 'f', position: 4 },
-      { name: 'g', position: 4 },
-    ])
   })
 })

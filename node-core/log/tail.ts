@@ -1,6 +1,6 @@
-/** Consumers process events after commit, each with a durable checkpoint. Delivery is in order and at least once. */
+/** Lets background work follow the log as it grows. */
 import type { Sealer } from '../ports/sealer.ts'
-import type { Reader, Transactor } from '../ports/storage.ts'
+import type { Reader } from '../ports/storage.ts'
 import type { StoredEvent } from './projection.ts'
 import { readEvents } from './read.ts'
 
@@ -69,50 +69,3 @@ export async function* tailLog(
     }
   }
 }
-
-/** A named event handler. `handle` must be idempotent, because events are redelivered after a crash. */
-export interface Consumer {
-  readonly name: string
-  handle(event: StoredEvent, signal: AbortSignal): Promise<void>
-}
-
-const CHECKPOINT_DELAY_MS = 500
-
-/**
- * Runs a consumer from its checkpoint until the signal aborts. Saves the checkpoint after each event or, given a timer, once
- * per burst of events, because each save is a durable commit.
- */
-export async function runConsumer(
-  tail: Tail,
-  storage: Pick<Transactor, 'transaction'>,
-  follower: Consumer,
-  signal: AbortSignal,
-  after?: (milliseconds: number, run: () => void) => () => void,
-): Promise<void> {
-  const row = await tail.reader.get<{ position: number }>('SELECT position FROM follower WHERE account = ? AND name = ?', [
-    tail.account,
-    follower.name,
-  ])
-  let position = row?.position ?? 0
-  let cancel: (() => void) | undefined
-  const save = () => storage.transaction((tx) => tx.run(saveCheckpoint, [tail.account, follower.name, position]))
-  async function saveDeferred(): Promise<void> {
-    cancel?.()
-    cancel = undefined
-    // A lost checkpoint only means that events are delivered again.
-    await save().catch(() => {})
-  }
-  try {
-    for await (const event of tailLog(tail, position, signal)) {
-      await follower.handle(event, signal)
-      position = event.position
-      if (after) cancel ??= after(CHECKPOINT_DELAY_MS, () => void saveDeferred())
-      else await save()
-    }
-  } finally {
-    if (cancel) await saveDeferred()
-  }
-}
-
-const saveCheckpoint = `INSERT INTO follower (account, name, position) VALUES (?, ?, ?)
-  ON CONFLICT (account, name) DO UPDATE SET position = excluded.position`
