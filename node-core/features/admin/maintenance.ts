@@ -51,6 +51,8 @@ interface Watched {
 }
 
 const MERGE_DELAY_MS = 1500
+/** Longer during an import, so that each document is merged once instead of once per tier. */
+const IMPORT_MERGE_DELAY_MS = 3000
 const REINDEX_STEPS_PER_MERGE = 20
 const DAY = 24 * 3600_000
 const ERASE_AFTER = 30 * DAY
@@ -242,7 +244,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
       if (isStopped(account) || waiting.has(account)) return
       waiting.set(
         account,
-        after(MERGE_DELAY_MS, () => {
+        after(parts.importing() ? IMPORT_MERGE_DELAY_MS : MERGE_DELAY_MS, () => {
           waiting.delete(account)
           if (stopping.signal.aborted) return
           void merge(account, false)
