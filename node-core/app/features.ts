@@ -1,4 +1,5 @@
 /** The list of features, each created after the ones it depends on. */
+import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Dispatch } from '../dispatch.ts'
 import { createAssistant } from '../features/assistant/assistant.ts'
@@ -56,6 +57,12 @@ export async function createFeatures(context: FeatureContext, core: Core, closin
     await core.devices.sessions.endAccount(account)
   }
   const hosting = add(await createHosting(context, { clustered, signOut, publicUrl: delivery.publicUrl }))
+  delivery.addFilter(async ({ account }) => {
+    // A retryable error, so that messages in both directions wait for the end of a suspension.
+    if (account !== hosting.operator && (await hosting.stateOf(account)).state === 'suspended')
+      throw new VivimError('peer-failed')
+    return true
+  })
   const p2p = add(createP2p(context, { delivery, owner: core.store.first.did }))
   const tunnel = add(createNodeTunnel(context, { delivery, host: p2p.host, outbound: core.outbound }))
   const notifications = add(createNotifications(context))

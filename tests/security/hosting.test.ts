@@ -11,7 +11,7 @@ import { capabilities, type Method, type SessionId } from '../../node-core/contr
 import { newPhrase } from '../../node-core/crypto/phrase.ts'
 import { userMayCall } from '../../node-core/features/hosting/rules.ts'
 import { httpCaller, redeem, signInWithPhrase, signUp } from '../kit/hosting.ts'
-import { type SocialNode, socialNode } from '../kit/social.ts'
+import { type SocialNode, settled, socialNode } from '../kit/social.ts'
 
 let node: SocialNode
 beforeAll(async () => {
@@ -166,6 +166,33 @@ describe('suspension', () => {
     expect(await script.call('account.get', {})).toMatchObject({ did: user.did })
     expect(await page()).toBe(200)
   })
+
+  it('holds back messages in both directions until it ends', async () => {
+    await using other = await socialNode({ handle: 'other' })
+    const { did, call } = await newUser()
+    await call('profile.set', { handle: 'paused' })
+    await call('people.follow', { who: other.address })
+    await settled(node, other)
+    const { link } = await call('delivery.invite', {})
+    await other.call('people.follow', { who: link })
+    const { id: chat } = await other.call('chats.open', { who: did })
+    await other.call('chats.send', { chat, text: 'before' })
+    await settled(node, other)
+
+    await node.call('hosting.edit', { did, suspended: true })
+    const sides = [node.client(did), other.client()]
+    const texts = () =>
+      Promise.all(
+        sides.map(async (side) => (await side.call('chats.messages', { chat })).items.filter(({ text }) => text).length),
+      )
+    for (const side of sides) {
+      await side.call('chats.send', { chat, text: 'during' })
+      await expect.poll(async () => (await side.call('delivery.status', {})).items).toMatchObject([{ error: 'peer-failed' }])
+    }
+    expect(await texts()).toEqual([2, 2])
+    await node.call('hosting.edit', { did, suspended: false })
+    await expect.poll(texts).toEqual([3, 3])
+  })
 })
 
 describe('deletion', () => {
@@ -179,7 +206,7 @@ describe('deletion', () => {
     await node.context.blobs.put(user.did, Readable.from([randomBytes(100)]))
     await user.call('library.capture', { text: 'goes' })
 
-    await node.call('hosting.delete', { did: user.did })
+    expect(await node.call('hosting.delete', { did: user.did })).toEqual({ deleted: true })
     await expect(user.call('account.get', {})).rejects.toMatchObject({ status: 401 })
     await expect(signInWithPhrase(node.url, user.phrase)).rejects.toMatchObject(failure('not-found'))
     expect((await node.call('hosting.accounts', {})).items.map(({ did }) => did)).not.toContain(user.did)

@@ -161,9 +161,9 @@ const remove = command({
       if (!/^y(es)?$/i.test(answer.trim())) throw new VivimError('cancelled', 'Nothing was deleted.')
     }
     await using node = await connect()
-    await node.call('hosting.delete', { did }, signal)
-    if (terminal.json) terminal.printJson({ did })
-    else terminal.say('Deleted.')
+    const { deleted } = await node.call('hosting.delete', { did }, signal)
+    if (terminal.json) terminal.printJson({ did, deleted })
+    else terminal.say(deleted ? 'Deleted.' : 'The account is locked, but not yet deleted. The node keeps trying.')
     return 0
   },
 })

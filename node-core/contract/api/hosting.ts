@@ -135,7 +135,7 @@ export const hosting = defineMethods({
     summary: 'Permanently deletes an account with its data, files and keys. For the operator.',
     ...operator,
     input: z.strictObject({ did }),
-    output: nothing,
+    output: z.object({ deleted: z.boolean().describe('False if the deletion has not finished. The node keeps trying.') }),
     errors: ['not-found', 'conflict'],
   },
 })

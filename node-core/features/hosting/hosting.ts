@@ -72,7 +72,7 @@ export async function createHosting(
       },
       async 'hosting.delete'({ did }) {
         await change(did, 'deleting')
-        return {}
+        return { deleted: (await states.read(did)).state !== 'deleting' }
       },
     },
   }

@@ -274,6 +274,13 @@ it.each(['### Question', '## Question', '## Answer', '### User', '### System'])(
   },
 )
 
+it('reads Q and A as speakers, but not inside a transcript that has other labels', async () => {
+  for (const text of ['**Q:** Why\n\n**A:** Because', 'Q: Why\nA: Because', '## Q\nWhy\n## A\nBecause'])
+    expect((await imported({ 'chat.md': text })).shown).toEqual([exchange('transcript')])
+  const { shown } = await imported({ 'quiz.md': 'Question: Quiz\nAnswer: Pick one\nQ: Colour?\nA: Red' })
+  expect(shown).toEqual(['transcript Quiz user:Quiz assistant:Pick one\nQ: Colour?\nA: Red'])
+})
+
 it('keeps conversations apart that start alike, and still extends them', async () => {
   const chat = (...texts: string[]) => ({
     messages: texts.map((content, at) => ({ role: at % 2 ? 'assistant' : 'user', content })),

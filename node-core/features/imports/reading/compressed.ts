@@ -7,10 +7,10 @@ import type { ExportFile } from '../formats/format.ts'
 import { importError } from './errors.ts'
 import { exportFile } from './export-file.ts'
 import type { Budget } from './limits.ts'
+import { cutAtFrames, isZstd } from './zstd-frames.ts'
 
 const chunkSize = 256 * 1024
 const isGzip = (head: Uint8Array): boolean => head[0] === 0x1f && head[1] === 0x8b
-const isZstd = (head: Uint8Array): boolean => head[0] === 0x28 && head[1] === 0xb5 && head[2] === 0x2f && head[3] === 0xfd
 
 export const looksCompressed = (head: Uint8Array): boolean => isGzip(head) || isZstd(head)
 
@@ -19,14 +19,15 @@ export const looksCompressed = (head: Uint8Array): boolean => isGzip(head) || is
  * reads the file once to measure it. Errors: `import-bomb`, `import-damaged`, `cancelled`.
  */
 export async function decompressed(file: ExportFile, budget: Budget, signal?: AbortSignal): Promise<ExportFile> {
-  const createDecoder = isGzip(await file.head(4)) ? createGunzip : createZstdDecompress
+  const gzip = isGzip(await file.head(4))
   const { ratio, ratioFloor } = budget.limits
   async function* open(cancel?: AbortSignal): AsyncGenerator<Uint8Array> {
-    const decoder = createDecoder({ chunkSize })
+    const decoder = (gzip ? createGunzip : createZstdDecompress)({ chunkSize })
+    const input = Readable.from(gzip ? file.stream(cancel) : cutAtFrames(file.stream(cancel)), { highWaterMark: 1 })
     let unpacked = 0
     try {
       // Pipeline errors surface through the iterator.
-      for await (const piece of pipeline(Readable.from(file.stream(cancel), { objectMode: false }), decoder, () => {})) {
+      for await (const piece of pipeline(input, decoder, () => {})) {
         unpacked += piece.length
         if (unpacked > Math.max(ratioFloor, file.size * ratio))
           throw importError('import-bomb', file.path, importReason('ratio', { packed: file.size, unpacked }))
@@ -36,9 +37,8 @@ export async function decompressed(file: ExportFile, budget: Budget, signal?: Ab
       if (error instanceof VivimError) throw error
       throw importError('import-damaged', file.path, importReason('bytes-broken', { byte: unpacked }), error)
     }
-    // Node's zstd decoder can stop after the first of several frames without an error.
-    if (createDecoder === createZstdDecompress && decoder.bytesWritten < file.size)
-      throw importError('import-unknown-format', file.path, importReason('packed-with', { program: 'multi-frame zstd' }))
+    if (!gzip && decoder.bytesWritten < file.size)
+      throw importError('import-damaged', file.path, importReason('bytes-broken', { byte: unpacked }))
   }
   let size = 0
   for await (const piece of open(signal)) {

@@ -1,11 +1,14 @@
 import { buffer } from 'node:stream/consumers'
-import { gzipSync, zstdCompressSync } from 'node:zlib'
+import { constants, gzipSync, zstdCompressSync } from 'node:zlib'
 import fc from 'fast-check'
 import { pack } from 'tar-stream'
 import { expect, it } from 'vitest'
 import { memoryAccess } from './access.ts'
+import { decompressed } from './compressed.ts'
 import { parseWrittenTime } from './dates.ts'
 import { decodeSource } from './encoding.ts'
+import { exportFile } from './export-file.ts'
+import { Budget, defaultLimits } from './limits.ts'
 import { openSource } from './source.ts'
 import { memorySpool } from './spool.ts'
 
@@ -47,8 +50,36 @@ it.each([
   ['a high ratio', 'bomb', zstdCompressSync(Buffer.alloc(5e5)), {}],
   ['a truncated tar', 'damaged', plain.subarray(0, 515), {}],
   ['a truncated zstd', 'damaged', zstd.subarray(0, -2), {}],
-  ['unread zstd frames', 'unknown-format', Buffer.concat([zstd, zstd]), {}],
+  ['a truncated second zstd frame', 'damaged', Buffer.concat([zstd, zstd.subarray(0, -2)]), {}],
+  ['other data after a zstd frame', 'damaged', Buffer.concat([zstd, Buffer.from('more text')]), {}],
 ])('rejects %s', (_, code, bytes, limits) => expect(read('a', bytes, limits)).rejects.toMatchObject({ code: `import-${code}` }))
+
+it('reads every frame of a zstd file, however its bytes arrive', async () => {
+  const text = fc.oneof(
+    fc.string(),
+    fc.nat(300_000).map((length) => 'a'.repeat(length)),
+  )
+  const frame = fc.record({ text, skippable: fc.boolean(), checksum: fc.boolean(), sized: fc.boolean() })
+  const property = fc.asyncProperty(
+    fc.array(frame, { minLength: 1, maxLength: 5 }),
+    fc.integer({ min: 1, max: 99 }),
+    async (frames, size) => {
+      const bytes = Buffer.concat(
+        frames.map(({ text, skippable, checksum, sized }) => {
+          if (skippable) return Buffer.from('5a2a4d180400000028b52ffd', 'hex')
+          const params = { [constants.ZSTD_c_checksumFlag]: Number(checksum), [constants.ZSTD_c_contentSizeFlag]: Number(sized) }
+          return zstdCompressSync(text, { params })
+        }),
+      )
+      const file = exportFile('a.zst', bytes.length, async function* () {
+        for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size)
+      })
+      const result = await decompressed(file, new Budget(defaultLimits))
+      expect(String(await buffer(result.stream()))).toBe(frames.map(({ text, skippable }) => (skippable ? '' : text)).join(''))
+    },
+  )
+  await fc.assert(property, { numRuns: 60 })
+})
 
 it.each(
   'en en-GB de fr fr-CA es pt ca it nl pl cs hr hu ro fi da sv tr el ru uk bg ar-EG he hi bn th vi id ms ja ko zh zh-TW'.split(

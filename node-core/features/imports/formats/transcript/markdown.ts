@@ -15,12 +15,14 @@ const assistants = `assistant|ai|bot|model|response|answer|(?:github )?copilot|c
 /** Labels that name a kind of text instead of a speaker. Answers use the same words as headings. */
 const genericLabel = /^\P{L}*(?:prompt|question|response|answer|model)/iu
 const speaker = String.raw`(?:\p{Extended_Pictographic}\S* )?(?:(${users})|${assistants}|(system))(?: said| asked| says)?(?: \([^)]{1,60}\))?`
-/** Label styles: `## User`, `**User**`, `**User:** text` and `User: text`. */
-const labelStyles = [
-  String.raw`^#{1,6} +\*{0,2}${speaker}[:*\s]{0,8}$`,
-  String.raw`^_?\*\*${speaker}(?::\*\*|\*\*:|\*\*_?\s*$)`,
-  `^${speaker}:(?= |$)`,
-].map((pattern) => new RegExp(pattern, 'iu'))
+/** Label styles: `## User`, `**User**`, `**User:** text` and `User: text`. `Q` and `A` are styles of their own. */
+const labelStyles = [speaker, '(?:(q)|a)']
+  .flatMap((name) => [
+    String.raw`^#{1,6} +\*{0,2}${name}[:*\s]{0,8}$`,
+    String.raw`^_?\*\*${name}(?::\*\*|\*\*:|\*\*_?\s*$)`,
+    `^${name}:(?= |$)`,
+  ])
+  .map((pattern) => new RegExp(pattern, 'iu'))
 
 interface Label {
   role: Role
