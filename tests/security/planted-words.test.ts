@@ -371,14 +371,14 @@ async function stagedBytes(data: string, bytes: number): Promise<void> {
   }
 }
 
-/** Waits until the follower that erases has come to the log's end. */
+/** Waits until the eraser's checkpoint has passed every deleted conversation. */
 async function erased(data: string): Promise<void> {
   const db = lookInto(data)
   const behind = db.prepare<[], { n: number }>(
-    `SELECT count(*) AS n FROM account a WHERE (SELECT max(position) FROM event e WHERE e.account = a.id) >
-     coalesce((SELECT position FROM follower f WHERE f.account = a.id AND f.name = 'eraser'), 0)`,
+    `SELECT count(*) AS n FROM event e WHERE type = 'library.conversation-deleted' AND position >
+     coalesce((SELECT position FROM follower f WHERE f.account = e.account AND f.name = 'eraser'), 0)`,
   )
-  while ((behind.get()?.n ?? 1) > 0) await new Promise((resolve) => setImmediate(resolve))
+  await expect.poll(() => behind.get()?.n).toBe(0)
   db.close()
 }
 
