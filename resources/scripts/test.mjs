@@ -6,8 +6,8 @@ import { cache, root, runNode } from './runtime.mjs'
 
 /** @typedef {import('../../tests/kit/counts-reporter.ts').Counts} Counts */
 
-/** Tests with browsers or other people's servers, which can fail because the machine is busy. */
-const retryable = /^tests\/(e2e|desktop|network|cluster)\//
+/** Tests with browsers or running servers, which can fail because the machine is busy. */
+const retryable = /^tests\/(e2e|desktop|social|network|cluster|system)\//
 /** If more files fail than this, none is retried. */
 const maxRetriedFiles = 3
 const maxListedFailures = 20
@@ -49,7 +49,7 @@ function hasFileFilter(args) {
 }
 
 /**
- * The failed files, if they are few and all are browser tests. They are run once more, one at a time.
+ * The failed files, if they are few and all are retryable. They are run once more, one at a time.
  * @param {Counts} counts
  */
 function filesToRetry({ failures, unhandled }) {
