@@ -82,7 +82,13 @@ describe('leases', () => {
     expect(await two.leases.acquire(7)).toEqual({ address: 'one:1' })
     expect(await two.leases.acquireNew(1)).toBe(8)
     await one.run(insert(7, 1))
-    for (const text of [insert(7, 2), 'UPDATE item SET n = 3', 'DELETE FROM item', 'INSERT INTO item VALUES (8, 1), (7, 4)'])
+    for (const text of [
+      insert(7, 1),
+      insert(7, 2),
+      'UPDATE item SET n = 3',
+      'DELETE FROM item',
+      'INSERT INTO item VALUES (8, 1), (7, 4)',
+    ])
       await expect(two.run(text), text).rejects.toMatchObject(fenced)
     await one.leases.release(7)
     await expect(one.run(insert(7, 5))).rejects.toMatchObject(fenced)

@@ -16,7 +16,7 @@ it('says that the library waits for its passphrase, and that another folder is o
   await page.getByRole('navigation').first().waitFor()
   // The shell appears before the node has created its keys.
   await expect.poll(() => page.evaluate(async () => (await fetch('/api/v1/account')).status)).toBe(200)
-  expect(await first.quit()).toBe(0)
+  expect(await first.quit(), first.output()).toBe(0)
 
   await using app = await launchApp({ ...options, folder: first.folder, args: ['--hidden'] })
   await expect.poll(() => app.drive.notifications()).toMatchObject([{ title: 'Your library is locked' }])

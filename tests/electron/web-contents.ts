@@ -74,6 +74,7 @@ export class StandInContents extends EventEmitter {
         ),
       opens: (url) => this.#opens(shownUrl(url)),
       navigated: (url, within) => {
+        if (this.#destroyed) return
         this.#url = shownUrl(url)
         if (!within) this.emit('did-navigate', eventWith({}), this.#url, 200)
         // Electron knows the history by then.
@@ -137,8 +138,8 @@ export class StandInContents extends EventEmitter {
 
   #entries: { at: number; ids: readonly number[] } = { at: 0, ids: [] }
   async #remember(): Promise<void> {
-    const { currentIndex, entries } = await (await this.page()).session
-      .send('Page.getNavigationHistory')
+    const { currentIndex, entries } = await this.page()
+      .then(({ session }) => session.send('Page.getNavigationHistory'))
       .catch(() => ({ currentIndex: 0, entries: [] }))
     // The first is the empty page that every window here begins with.
     this.#entries = { at: currentIndex - 1, ids: entries.slice(1).map(({ id }) => id) }

@@ -26,6 +26,7 @@ export async function migrate(tx: PostgresTransaction, migrations: readonly Migr
   }
   if (options.extras) await tx.query({ text: options.extras })
   await tx.query({ text: fenceFunction })
-  for (const { name } of await tx.all<{ name: string }>(selectUnfenced)) await tx.query({ text: createFence(name) })
+  for (const { name, derived } of await tx.all<{ name: string; derived: number }>(selectUnfenced))
+    await tx.query({ text: createFence(name, derived === 1) })
   await tx.run('UPDATE schema_version SET version = ?', [newest])
 }

@@ -91,20 +91,26 @@ BEGIN
     RAISE 'this process does not hold the lease of account %', owner USING ERRCODE = '${FENCED}';
   END IF;
   PERFORM set_config('vivim.checked', left(concat('(', owner, ')', current_setting('vivim.checked', true)), 1000), true);
-  RETURN NULL;
+  RETURN NEW;
 END $$;`
 
 /** Tables that belong to accounts and have no fence yet: `account` is their first column, or is derived from their key. */
-export const selectUnfenced = `SELECT c.relname AS name FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid
+export const selectUnfenced = `SELECT c.relname AS name, a.attgenerated <> '' AS derived FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid
   WHERE c.relnamespace = current_schema()::regnamespace AND c.relkind IN ('r', 'p') AND NOT c.relispartition
     AND a.attname = 'account' AND a.atttypid = 'bigint'::regtype AND (a.attnum = 1 OR a.attgenerated <> '')
     AND NOT EXISTS (SELECT FROM pg_trigger t WHERE t.tgrelid = c.oid AND t.tgname = 'fence_write')`
 
-/** The condition skips rows of the accounts that this transaction checked last, which are listed as `(7)(12)`. */
-export function createFence(table: string): string {
+/**
+ * The condition skips rows of the accounts that this transaction checked last, which are listed as `(7)(12)`. Writes are
+ * checked first, so that a former holder meets the fence and not a duplicate key. A `derived` column has no value that early.
+ */
+export function createFence(table: string, derived: boolean): string {
   const trigger = (name: string, events: string, row: string): string =>
-    `CREATE TRIGGER ${name} AFTER ${events} ON ${table} FOR EACH ROW
+    `CREATE TRIGGER ${name} ${events} ON ${table} FOR EACH ROW
       WHEN ((strpos(current_setting('vivim.checked', true), '(' || ${row}.account::text || ')') > 0) IS NOT TRUE)
       EXECUTE FUNCTION fence();`
-  return trigger('fence_write', 'INSERT OR UPDATE', 'NEW') + trigger('fence_delete', 'DELETE', 'OLD')
+  return (
+    trigger('fence_write', `${derived ? 'AFTER' : 'BEFORE'} INSERT OR UPDATE`, 'NEW') +
+    trigger('fence_delete', 'AFTER DELETE', 'OLD')
+  )
 }
