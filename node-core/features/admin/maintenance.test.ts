@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { fakeClock } from '../../../tests/kit/clock.ts'
 import { testStore } from '../../../tests/kit/store.ts'
 import { MemoryBlobs } from '../../adapters/blobs-memory/blobs.ts'
+import { VivimError } from '../../contract/errors.ts'
 import type { BlobId } from '../../contract/ids.ts'
 import { createMaintenance, type MaintenanceDeps } from './maintenance.ts'
 import { createWorkPolicy } from './work-policy.ts'
@@ -34,7 +35,7 @@ async function opened() {
     },
   ])
   const errors: unknown[] = []
-  const begin = async (parts: Partial<MaintenanceDeps> = {}): Promise<void> => {
+  const begin = async (parts: Partial<MaintenanceDeps> = {}, mergeSearch = async () => false): Promise<void> => {
     const swept = Promise.withResolvers<void>()
     const { reader, writer, keyring } = store
     const maintenance = createMaintenance({
@@ -50,7 +51,7 @@ async function opened() {
       ...parts,
       writer: {
         reindexSearch: async () => false,
-        mergeSearch: async () => false,
+        mergeSearch,
         append: writer.append,
         shrink: async () => {},
         async write(queries) {
@@ -114,6 +115,13 @@ describe('the sweep of files', () => {
     await begin()
     expect(await kept()).toEqual([true, true])
   })
+})
+
+it('plans a merge again if a rebuild cleared the index meanwhile', async () => {
+  const { begin } = await opened()
+  let calls = 0
+  await begin({}, async () => (calls++ === 0 ? Promise.reject(new VivimError('conflict')) : false))
+  expect(calls).toBe(2)
 })
 
 describe('notes', () => {

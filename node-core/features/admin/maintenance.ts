@@ -53,6 +53,7 @@ interface Watched {
 const MERGE_DELAY_MS = 1500
 /** Longer during an import, so that each document is merged once instead of once per tier. */
 const IMPORT_MERGE_DELAY_MS = 3000
+const MAX_MERGE_CONFLICTS = 5
 const REINDEX_STEPS_PER_MERGE = 20
 const DAY = 24 * 3600_000
 const ERASE_AFTER = 30 * DAY
@@ -87,7 +88,13 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     const before = merging.get(account) ?? Promise.resolve()
     const next = before.then(() =>
       background('merging the search index', async () => {
-        while (!isStopped(account) && (await writer.mergeSearch(account, purge)));
+        let conflicts = 0
+        // A rebuild may clear the index during a merge, which is then planned again.
+        const again = (error: unknown): true => {
+          if (isVivimError(error, 'conflict') && ++conflicts <= MAX_MERGE_CONFLICTS) return true
+          throw error
+        }
+        while (!isStopped(account) && (await writer.mergeSearch(account, purge).catch(again)));
       }),
     )
     merging.set(account, next)
