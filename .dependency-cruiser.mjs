@@ -6,11 +6,12 @@ const test = '\\.test\\.tsx?$'
 const layers = {
   'text': ['contract'],
   'contract': ['text'],
+  'util': ['contract', 'ports'],
   'ports': ['contract'],
   'crypto': ['contract', 'ports'],
-  'log': ['contract', 'ports', 'crypto'],
-  'adapters': ['ports', 'contract/ids', 'contract/errors', 'contract/content', 'contract/tunnel', 'crypto'],
-  'http': ['contract', 'dispatch', 'ports'],
+  'log': ['contract', 'ports', 'crypto', 'util'],
+  'adapters': ['ports', 'contract/ids', 'contract/errors', 'contract/content', 'contract/tunnel', 'crypto', 'util'],
+  'http': ['contract', 'dispatch', 'ports', 'util'],
 }
 
 /** @param {string[]} folders */
@@ -39,7 +40,7 @@ export default {
       severity: 'error',
       comment: 'main/keys holds the system’s keychain for the node, by the node’s own code: one place knows its traps.',
       from: { path: '^(main|preload|renderer)/', pathNot: ['^main/keys/', test] },
-      to: { path: '^node-core/', pathNot: '^node-core/(contract|text)/' },
+      to: { path: '^node-core/', pathNot: ['^node-core/(contract|text)/', '^node-core/util/lock\\.ts$'] },
     },
     {
       name: 'keys-know-the-keychain-only',
@@ -88,7 +89,7 @@ export default {
           '^node-core/$1/',
           '^node-core/(features|network)/[^/]+/index\\.ts$',
           '^node-core/features/[^/]+\\.ts$',
-          ...within(['log', 'ports', 'crypto', 'contract', 'text']),
+          ...within(['log', 'ports', 'crypto', 'contract', 'text', 'util']),
           // File helpers without a port, used for backups and account records.
           ...within([
             'adapters/(durable-file|rename)',

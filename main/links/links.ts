@@ -1,6 +1,8 @@
 /** Handles launch requests: opens deep links after confirmation and imports files. */
+
 import { dialog, type MessageBoxOptions } from 'electron'
 import { toProblem } from '../../node-core/contract/errors.ts'
+import { createLock } from '../../node-core/util/lock.ts'
 import type { LaunchRequest } from '../lifetime/launch-queue.ts'
 import type { Words } from '../messages/index.ts'
 import type { Windows } from '../windows/windows.ts'
@@ -20,7 +22,7 @@ export function createLinks({
   words: () => Words
 }): (handed: LaunchRequest) => void {
   let asked = 0
-  let before = Promise.resolve()
+  const exclusive = createLock()
 
   const ask = (options: MessageBoxOptions) => dialog.showMessageBox(windows.show(), { noLink: true, ...options })
   const follow = async (text: string): Promise<void> => {
@@ -62,8 +64,7 @@ export function createLinks({
     for (const link of links) {
       if (asked >= maxPendingLinks) return
       asked += 1
-      before = before
-        .then(() => follow(link))
+      void exclusive(() => follow(link))
         .catch(() => undefined)
         .finally(() => {
           asked -= 1

@@ -2,9 +2,11 @@
  * Downloads and installs with electron-updater, which sees a release only after its signature is verified. The download is
  * checked against the signed hash. macOS and Windows also check the code signature, if present.
  */
+
 import type { KeyObject } from 'node:crypto'
 import { type AppUpdater, Provider, type ResolvedUpdateFileInfo, type UpdateInfo } from 'electron-updater'
 import type { ProviderRuntimeOptions } from 'electron-updater/out/providers/Provider.js'
+import { createLock } from '../../node-core/util/lock.ts'
 import { type Installation, type Offer, offerOf, releaseName, UpdateRefused } from './release.ts'
 import type { Engine } from './updates.ts'
 
@@ -32,7 +34,7 @@ export function createEngine({ url, key, installation, read, updater, install, r
   updater.isUserWithinRollout = () => true
   updater.logger = null
   /** Serializes downloads, because electron-updater answers a concurrent request with the download in progress. */
-  let loaded: Promise<unknown> = Promise.resolve()
+  const exclusive = createLock()
   const load: Engine['load'] = async (offer, told, signal) => {
     signal.throwIfAborted()
     updater.setFeedURL({ provider: 'custom', updateProvider: providerOf(offer, url) })
@@ -70,11 +72,7 @@ export function createEngine({ url, key, installation, read, updater, install, r
       })
       return offerOf(text, key, { ...installation, channel })
     },
-    load(offer, told, signal) {
-      const mine = loaded.then(() => load(offer, told, signal))
-      loaded = mine.catch(() => undefined)
-      return mine
-    },
+    load: (offer, told, signal) => exclusive(() => load(offer, told, signal)),
   }
 }
 

@@ -3,10 +3,10 @@
  * Invariant: the operations on one account run one at a time, and a closed account leaves nothing behind that the next
  * opening would trust.
  */
+
 import { isVivimError, VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import { capabilities } from '../contract/method.ts'
-import { createLocks } from '../features/cache/index.ts'
 import type { FeatureHooks } from '../features/feature.ts'
 import { type AccountRow, createAccount, findAccount, openAccount } from '../features/identity/accounts.ts'
 import { keychainEntryName } from '../features/identity/bundle.ts'
@@ -15,6 +15,7 @@ import type { OpenAccount } from '../features/identity/keyring.ts'
 import { chunksOfAccount } from '../log/chunk-place.ts'
 import { HeldElsewhere } from '../ports/cluster.ts'
 import type { Query } from '../ports/storage.ts'
+import { createLocks } from '../util/lock.ts'
 import type { Content } from './content.ts'
 import type { Devices } from './devices.ts'
 import { migrations } from './migrations.ts'

@@ -19,6 +19,7 @@ import { snippetHandlers } from '../features/library/snippets.ts'
 import { noteHandlers } from '../features/notes/handlers.ts'
 import { searchHandlers } from '../features/search/handlers.ts'
 import { createSearchIndexes } from '../features/search/indexes.ts'
+import { createLock } from '../util/lock.ts'
 import type { CleanupStack } from './cleanup.ts'
 import { openBlobs, openStaging, readWholeBlob } from './files.ts'
 import type { OpenedStore } from './store.ts'
@@ -102,19 +103,15 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
     library.release()
     indexes.release()
   }
-  let remaking: Promise<void> = Promise.resolve()
+  const remaking = createLock()
   /** Rebuilds an account's outdated projections. Calls run one at a time. */
-  const remake = (account: number): Promise<void> => {
-    remaking = remaking
-      .catch(() => {})
-      .then(async () => {
-        for (const projection of await writer.outdated(account)) {
-          await writer.rebuild(account, projection, false)
-          forget()
-        }
-      })
-    return remaking
-  }
+  const remake = (account: number): Promise<void> =>
+    remaking(async () => {
+      for (const projection of await writer.outdated(account)) {
+        await writer.rebuild(account, projection, false)
+        forget()
+      }
+    })
   const parts = { library, accountOf }
   const exporters: Exporter[] = []
   const handlers = {

@@ -1,6 +1,8 @@
 /** Watches a recovered store for late revocations of its former devices. */
+
 import { isVivimError } from '../contract/errors.ts'
 import { hasFormerDevices, keepFormerChanges } from '../features/identity/former-devices.ts'
+import { createLock } from '../util/lock.ts'
 import type { CleanupStack } from './cleanup.ts'
 import type { OpenedStore } from './store.ts'
 
@@ -8,11 +10,11 @@ export async function watchFormerDevices(store: OpenedStore, closing: CleanupSta
   // Recovery needs a stopped node, so no former device appears later.
   if (!(await hasFormerDevices(store.reader))) return
   const idle = new Set(store.opened.map(({ id }) => id))
-  let queue = Promise.resolve()
+  const exclusive = createLock()
   let closed = false
   const check = (account: number): void => {
     if (closed || !idle.delete(account)) return
-    queue = queue.then(async () => {
+    void exclusive(async () => {
       idle.add(account)
       try {
         await keepFormerChanges(store, store.accountAt(account), store.keysOf(account).sealer)
@@ -24,9 +26,9 @@ export async function watchFormerDevices(store: OpenedStore, closing: CleanupSta
   }
   closing.push(() => {
     closed = true
-    return queue
+    return exclusive.idle()
   })
   store.onCommit(check)
   for (const { id } of store.opened) check(id)
-  await queue
+  await exclusive(() => {})
 }

@@ -2,11 +2,13 @@
  * Replaces this node's device key. If the root key is available, it authorizes a new key when the chain forks or the device
  * lacks the `grant` capability. Otherwise another node must authorize the new key, as it does for a revoked device.
  */
+
 import type { Did } from '../contract/ids.ts'
 import { type AccountDeps, rootKeyOf } from '../features/identity/accounts.ts'
 import type { OpenAccount } from '../features/identity/keyring.ts'
 import { type RenewedDevice, renewByGrant, renewDevice } from '../features/identity/renew-device.ts'
 import { isForked } from '../log/forks.ts'
+import { createLock } from '../util/lock.ts'
 import type { CleanupStack } from './cleanup.ts'
 import type { Devices } from './devices.ts'
 import type { Nodes } from './nodes.ts'
@@ -42,7 +44,7 @@ export function createRenewal(
   const { reader, writer, keychain, keyring, keysOf, clock, random, logger } = store
   /** Peers whose unproven fork report was accepted. One report each, so a peer cannot force endless key changes. */
   const believed = new Set<Did>()
-  let turn: Promise<void> = Promise.resolve()
+  const exclusive = createLock()
   const stopping = new AbortController()
 
   async function renew(id: number, told: Did | undefined): Promise<void> {
@@ -77,27 +79,18 @@ export function createRenewal(
     await authorization.refresh(account)
     await nodes.following.restart(account)
   }
-  /** Runs operations one at a time. */
-  function inTurn<T>(run: () => Promise<T>): Promise<T> {
-    const done = turn.then(run)
-    turn = done.then(
-      () => {},
-      () => {},
-    )
-    return done
-  }
   const later = (id: number, told?: Did): void => {
-    inTurn(() => renew(id, told)).catch(store.failed('replacing the device key'))
+    exclusive(() => renew(id, told)).catch(store.failed('replacing the device key'))
   }
   closing.push(() => {
     stopping.abort()
-    return turn
+    return exclusive.idle()
   })
   store.onFork((account) => later(account))
   store.onOpen?.((account) => later(account))
   nodes.onForked((account, by) => later(account, by))
   nodes.onReauthorized((id, authorized) =>
-    inTurn(async () => {
+    exclusive(async () => {
       const renewed = await renewByGrant(partsFor(id), store.accountAt(id), keysOf(id).sealer, authorized)
       await goOn(renewed)
       return renewed.account
@@ -108,5 +101,5 @@ export function createRenewal(
   }
   // A crash may have interrupted an earlier renewal.
   begin()
-  return { renew: (id) => inTurn(() => renew(id, undefined)), begin }
+  return { renew: (id) => exclusive(() => renew(id, undefined)), begin }
 }

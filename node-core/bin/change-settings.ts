@@ -1,21 +1,21 @@
 /** Writes settings to config.json in the data directory. They take effect at the node's next start. */
+
 import { makeFolder, replaceFile } from '../adapters/durable-file.ts'
 import { readSettings, type Settings, settings, settingsFile, validateSetting } from '../config.ts'
 import { VivimError } from '../contract/errors.ts'
+import { createLock } from '../util/lock.ts'
 
 type Changes = Readonly<Partial<Record<keyof Settings, unknown>>>
 
 /** Changes run one at a time, so that none overwrites another. */
-let pending: Promise<unknown> = Promise.resolve()
+const exclusive = createLock()
 
 /**
  * Applies `changes` atomically. Other settings are not validated, so an invalid one can still be fixed. An undefined value
  * resets a setting to its default. Error: `bad-request`, naming the setting and the expected value.
  */
 export function changeSettings(dataDirectory: string, changes: Changes): Promise<void> {
-  const done = pending.then(() => writeChanges(dataDirectory, changes))
-  pending = done.catch(() => {})
-  return done
+  return exclusive(() => writeChanges(dataDirectory, changes))
 }
 
 async function writeChanges(dataDirectory: string, changes: Changes): Promise<void> {

@@ -1,8 +1,10 @@
 /** One WebSocket connection, whatever its protocol: ordered input, bounded output and liveness. */
+
 import type { Duplex } from 'node:stream'
 import type { RawData, WebSocket } from 'ws'
 import { VivimError } from '../contract/errors.ts'
 import { liveCloseBase, liveMessageBytes } from '../contract/live.ts'
+import { createLock } from '../util/lock.ts'
 import type { After } from './events.ts'
 
 /** Send buffer limit in bytes: two maximum-size messages. */
@@ -19,7 +21,7 @@ export function openConnection(socket: WebSocket, raw: Pick<Duplex, 'cork' | 'un
   const gone = new AbortController()
   const frameType = { binary }
   let waiting = 0
-  let turn = Promise.resolve()
+  const exclusive = createLock()
   let alive = true
   let corked = false
 
@@ -89,11 +91,9 @@ export function openConnection(socket: WebSocket, raw: Pick<Duplex, 'cork' | 'un
         alive = true
         if (isBinary !== binary) return end(new VivimError('bad-request'))
         if (waiting++ === 0) socket.pause()
-        turn = turn
-          .then(() => (gone.signal.aborted ? undefined : handle(bytesOf(data))))
-          .finally(() => {
-            if (--waiting === 0) socket.resume()
-          })
+        void exclusive(() => (gone.signal.aborted ? undefined : handle(bytesOf(data)))).finally(() => {
+          if (--waiting === 0) socket.resume()
+        })
       })
     },
     onClose: (listener: () => void): void => void socket.once('close', listener),

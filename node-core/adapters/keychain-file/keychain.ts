@@ -3,6 +3,7 @@
  * Invariant: the file is replaced atomically. It is created by the first `set`, so opening never replaces a lost keychain
  * with an empty one.
  */
+
 import type { KeyObject } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -11,6 +12,7 @@ import { VivimError } from '../../contract/errors.ts'
 import { type Kdf, type KdfCost, newKdf, openFile, parseSealedFile, passphraseKey, sealFile } from '../../crypto/passphrase.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Keychain } from '../../ports/keychain.ts'
+import { createLock } from '../../util/lock.ts'
 import { isMissing, makeFolder, replaceFile } from '../durable-file.ts'
 
 const LIMIT = 2048
@@ -58,7 +60,7 @@ export class FileKeychain implements Keychain {
   #text: string | undefined
   #state: Unlocked
   /** Serializes writes. */
-  #last: Promise<void> = Promise.resolve()
+  readonly #exclusive = createLock()
 
   constructor({ path, random, text, ...state }: { path: string; random: RandomBytes; text: string | undefined } & Unlocked) {
     this.#path = path
@@ -68,7 +70,7 @@ export class FileKeychain implements Keychain {
   }
 
   async get(entry: string): Promise<Uint8Array | undefined> {
-    await this.#last
+    await this.#exclusive.idle()
     const secret = this.#state.entries.get(entry)
     return secret && Uint8Array.from(secret)
   }
@@ -76,14 +78,14 @@ export class FileKeychain implements Keychain {
   set(entry: string, secret: Uint8Array): Promise<void> {
     // Buffer.slice would not copy.
     const kept = Uint8Array.from(secret)
-    return this.#inTurn(async () => {
+    return this.#exclusive(async () => {
       if (kept.length > LIMIT) throw new VivimError('too-large', 'A keychain entry holds at most 2 KiB.')
       await this.#write({ ...this.#state, entries: new Map([...this.#state.entries, [entry, kept]]) })
     })
   }
 
   delete(entry: string): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#exclusive(async () => {
       if (!this.#state.entries.has(entry)) return
       await this.#write({ ...this.#state, entries: new Map([...this.#state.entries].filter(([name]) => name !== entry)) })
     })
@@ -91,13 +93,13 @@ export class FileKeychain implements Keychain {
 
   /** Lists entry names. */
   async entries(): Promise<string[]> {
-    await this.#last
+    await this.#exclusive.idle()
     return [...this.#state.entries.keys()]
   }
 
   /** Verifies and then zeroes `passphrase`. Error: `keychain-wrong-passphrase`. */
   checkPassphrase(passphrase: Uint8Array): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#exclusive(async () => {
       try {
         if (this.#text !== undefined) await unlock(this.#text, passphrase)
       } finally {
@@ -111,7 +113,7 @@ export class FileKeychain implements Keychain {
    * Errors: `keychain-wrong-passphrase` if `current` is wrong, `bad-request` if `next` is empty.
    */
   changePassphrase(current: Uint8Array, next: Uint8Array, cost?: KdfCost): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#exclusive(async () => {
       try {
         if (next.length === 0) throw new VivimError('bad-request', 'The new passphrase is empty.')
         const kdf = newKdf(this.#random, cost)
@@ -138,12 +140,6 @@ export class FileKeychain implements Keychain {
     await replaceFile(this.#path, Buffer.from(text))
     this.#text = text
     this.#state = state
-  }
-
-  #inTurn(work: () => Promise<void>): Promise<void> {
-    const turn = this.#last.then(work)
-    this.#last = turn.catch(() => undefined)
-    return turn
   }
 }
 

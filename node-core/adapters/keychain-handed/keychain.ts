@@ -3,8 +3,10 @@
  * Invariants: `set` and `delete` update the cache and resolve only after the app confirms. A cache miss always queries the
  * app.
  */
+
 import { VivimError } from '../../contract/errors.ts'
 import type { Keychain } from '../../ports/keychain.ts'
+import { createLock } from '../../util/lock.ts'
 
 const LIMIT = 2048
 
@@ -30,7 +32,7 @@ export class DelegatedKeychain implements Keychain {
   readonly #holder: KeychainHolder
   readonly #held: Map<string, Uint8Array>
   /** Serializes operations so that the cache matches the keychain. */
-  #last: Promise<unknown> = Promise.resolve()
+  readonly #exclusive = createLock()
 
   constructor(name: string, holder: KeychainHolder, held: ReadonlyMap<string, Uint8Array>) {
     this.name = name
@@ -39,7 +41,7 @@ export class DelegatedKeychain implements Keychain {
   }
 
   get(entry: string): Promise<Uint8Array | undefined> {
-    return this.#inTurn(async () => {
+    return this.#exclusive(async () => {
       const held = this.#held.get(entry) ?? (await this.#holder.get(entry))
       if (held) this.#held.set(entry, held)
       return held && Uint8Array.from(held)
@@ -48,7 +50,7 @@ export class DelegatedKeychain implements Keychain {
 
   set(entry: string, secret: Uint8Array): Promise<void> {
     const kept = Uint8Array.from(secret)
-    return this.#inTurn(async () => {
+    return this.#exclusive(async () => {
       if (kept.length > LIMIT) throw new VivimError('too-large', 'A keychain entry holds at most 2 KiB.')
       await this.#holder.set(entry, Uint8Array.from(kept))
       this.#held.get(entry)?.fill(0)
@@ -57,7 +59,7 @@ export class DelegatedKeychain implements Keychain {
   }
 
   delete(entry: string): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#exclusive(async () => {
       await this.#holder.delete(entry)
       this.#held.get(entry)?.fill(0)
       this.#held.delete(entry)
@@ -68,11 +70,5 @@ export class DelegatedKeychain implements Keychain {
   forget(): void {
     for (const secret of this.#held.values()) secret.fill(0)
     this.#held.clear()
-  }
-
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const turn = this.#last.then(work)
-    this.#last = turn.catch(() => undefined)
-    return turn
   }
 }

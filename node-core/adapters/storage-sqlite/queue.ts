@@ -1,23 +1,21 @@
 /** FIFO queue that serializes access to the write connection. */
+
 import { VivimError } from '../../contract/errors.ts'
+import { createLock } from '../../util/lock.ts'
 
 export class Queue {
-  #tail: Promise<unknown> = Promise.resolve()
+  readonly #lock = createLock()
   #closed = false
 
   /** Runs `work` after all earlier tasks have settled. Error: `unavailable` once closed. */
   run<T>(work: () => Promise<T> | T): Promise<T> {
     if (this.#closed) return Promise.reject(new VivimError('unavailable'))
-    const turn = this.#tail.then(work)
-    this.#tail = turn.then(nothing, nothing)
-    return turn
+    return this.#lock(work)
   }
 
   /** Rejects new tasks and waits for queued ones. */
   async close(): Promise<void> {
     this.#closed = true
-    await this.#tail
+    await this.#lock.idle()
   }
 }
-
-const nothing = () => {}

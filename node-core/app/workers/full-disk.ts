@@ -1,7 +1,9 @@
 /** The writer's policy on a full disk: refuse new content, and spend the reserve on deletions and bookkeeping. */
+
 import { fillReserve, isDiskFull, releaseReserve } from '../../adapters/storage-sqlite/reserve.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Writer } from '../../features/writer.ts'
+import { createLock } from '../../util/lock.ts'
 
 const REFILL_INTERVAL_MS = 30_000
 /** Event types that remove content, end an import or manage devices. */
@@ -9,19 +11,14 @@ const essential = /^(account|device)\.|[.-](deleted|erased|undone|completed)$/
 
 export async function withDiskReserve(writer: Writer, directory: string): Promise<Writer> {
   // Refills and retries run one at a time, so that a refill cannot take the space released for a retry.
-  let queue: Promise<unknown> = Promise.resolve()
-  const enqueue = <T>(work: () => Promise<T>): Promise<T> => {
-    const done = queue.then(work)
-    queue = done.catch(() => undefined)
-    return done
-  }
-  const refill = (): Promise<void> => enqueue(() => fillReserve(directory))
+  const exclusive = createLock()
+  const refill = (): Promise<void> => exclusive(() => fillReserve(directory))
 
   /** `write` must be atomic, since it may run twice. */
   const usingReserve = <T>(write: () => Promise<T>): Promise<T> =>
     write().catch((error: unknown) => {
       if (!isVivimError(error, 'storage-full')) throw error
-      return enqueue(() => releaseReserve(directory).then(write))
+      return exclusive(() => releaseReserve(directory).then(write))
     })
   const unlessFull = <T>(write: () => Promise<T>): Promise<T> =>
     isDiskFull(directory) ? Promise.reject(new VivimError('storage-full')) : write()

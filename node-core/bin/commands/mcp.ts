@@ -1,6 +1,8 @@
 /** `vivim mcp`: an MCP server on standard input and output. */
+
 import { finished } from 'node:stream/promises'
 import type { Access } from '../../contract/api/tokens.ts'
+import { createLock } from '../../util/lock.ts'
 import { command } from '../cli/arguments.ts'
 import { accessOptions } from './tokens.ts'
 
@@ -15,10 +17,10 @@ export const mcpCommand = command({
       import('@modelcontextprotocol/sdk/server/stdio.js'),
     ])
     const scopes: Access['scopes'] = values.write ? ['read', 'write'] : ['read']
-    let previous: Promise<unknown> = Promise.resolve()
+    const exclusive = createLock()
     // One connection per call, one call at a time: an idle assistant must not hold the store's lock against the app.
-    const server = createMcpServer(config().version, scopes, (tool, input) => {
-      const result = previous.then(async () => {
+    const server = createMcpServer(config().version, scopes, (tool, input) =>
+      exclusive(async () => {
         await using node = await connect()
         const name: string = server.server.getClientVersion()?.name.trim().slice(0, 200) || 'vivim mcp'
         return await node.call(
@@ -26,13 +28,11 @@ export const mcpCommand = command({
           { name, scopes, tags: [...values.tag], projects: [...values.project], tool, input },
           signal,
         )
-      })
-      previous = result.catch(() => undefined)
-      return result
-    })
+      }),
+    )
     await server.connect(new StdioServerTransport())
     await Promise.allSettled([finished(process.stdin, { signal, writable: false })])
-    await previous
+    await exclusive.idle()
     await server.close()
     return 0
   },

@@ -1,7 +1,9 @@
 /** A keychain wrapper whose backend can change while the node runs. */
+
 import { FileKeychain } from '../../adapters/keychain-file/keychain.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { KeyBackend, Keychain, MovableKeychain } from '../../ports/keychain.ts'
+import { createLock } from '../../util/lock.ts'
 import { type MoveOptions, moveToFile, moveToOs, removeCopies } from './move.ts'
 
 export interface StoreKeychainDeps extends MoveOptions {
@@ -15,7 +17,7 @@ export class StoreKeychain implements MovableKeychain {
   #current: Keychain
   readonly #parts: StoreKeychainDeps
   /** Serializes operations so that no read or write overlaps a move. */
-  #last: Promise<unknown> = Promise.resolve()
+  readonly #exclusive = createLock()
 
   constructor(current: Keychain, parts: StoreKeychainDeps) {
     this.#current = current
@@ -29,24 +31,24 @@ export class StoreKeychain implements MovableKeychain {
     return this.#current instanceof FileKeychain ? 'file' : 'os'
   }
   get(entry: string): Promise<Uint8Array | undefined> {
-    return this.#inTurn(() => this.#current.get(entry))
+    return this.#exclusive(() => this.#current.get(entry))
   }
   set(entry: string, secret: Uint8Array): Promise<void> {
     const kept = Uint8Array.from(secret)
-    return this.#inTurn(() => this.#current.set(entry, kept))
+    return this.#exclusive(() => this.#current.set(entry, kept))
   }
   delete(entry: string): Promise<void> {
-    return this.#inTurn(() => this.#current.delete(entry))
+    return this.#exclusive(() => this.#current.delete(entry))
   }
   changePassphrase(current: Uint8Array, next: Uint8Array): Promise<void> {
-    return this.#inTurn(async () => await this.#file().changePassphrase(current, next))
+    return this.#exclusive(async () => await this.#file().changePassphrase(current, next))
   }
   checkPassphrase(passphrase: Uint8Array): Promise<void> {
-    return this.#inTurn(async () => await this.#file().checkPassphrase(passphrase))
+    return this.#exclusive(async () => await this.#file().checkPassphrase(passphrase))
   }
 
   moveTo(place: KeyBackend, entries: readonly string[], passphrase: Uint8Array): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#exclusive(async () => {
       try {
         if (place === this.place) throw new VivimError('already-there', `The keys are already stored there: ${this.name}.`)
         if (place === 'os') {
@@ -63,7 +65,7 @@ export class StoreKeychain implements MovableKeychain {
 
   /** If the backend is a key file, deletes copies that an interrupted move left in the OS keychain. */
   dropCopies(names: readonly string[]): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#exclusive(async () => {
       if (!(this.#current instanceof FileKeychain) || names.length === 0) return
       await removeCopies(await this.#parts.openOs(), this.#current, names)
     })
@@ -72,11 +74,5 @@ export class StoreKeychain implements MovableKeychain {
   #file(): FileKeychain {
     if (this.#current instanceof FileKeychain) return this.#current
     throw new VivimError('keychain-unavailable', `The keys are stored in ${this.name}, which does not use a VIVIM passphrase.`)
-  }
-
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const turn = this.#last.then(work)
-    this.#last = turn.catch(() => undefined)
-    return turn
   }
 }

@@ -1,4 +1,5 @@
 /** Handlers for `contract/api/backups.ts`, and scheduled backups. */
+
 import { stat } from 'node:fs/promises'
 import type { backups } from '../../contract/api/backups.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -7,6 +8,7 @@ import type { Handlers } from '../../contract/method.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { WorkPolicy } from '../../ports/work-policy.ts'
+import { createLock } from '../../util/lock.ts'
 import { accountBackupBytes } from './account-create.ts'
 import { type BackupDeps, type BackupResult, backupBytes, createBackup } from './create.ts'
 import { backUpInto, checkFolder } from './folder.ts'
@@ -43,10 +45,10 @@ export async function createBackups({
   const { dataDirectory } = config
   const whole = { ...parts, dataDirectory, product: config.version }
   // Backups run one at a time, since they share the disk and the snapshot file.
-  let turn: Promise<unknown> = Promise.resolve()
+  const exclusive = createLock()
   const inTurn = (work: () => Promise<BackupResult>): Promise<BackupResult> => {
-    const own = turn.then(work)
-    turn = own.then(
+    const own = exclusive(work)
+    own.then(
       () => operations?.succeeded('backup'),
       (error: unknown) => operations?.failed('backup', error),
     )

@@ -1,10 +1,11 @@
 /** One collection of cached values. The oldest are evicted when it exceeds its limits, which are per account. */
+
 import { deserialize, serialize } from 'node:v8'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Statement, Value } from '../../ports/storage.ts'
+import { createLocks } from '../../util/lock.ts'
 import type { FeatureContext } from '../feature.ts'
-import { createLocks } from './locks.ts'
 
 interface Limits {
   items: number

@@ -2,4 +2,3 @@
 
 export { hourlyBudget } from './budget.ts'
 export { createCache } from './cache.ts'
-export { createLocks } from './locks.ts'

@@ -1,8 +1,9 @@
 /** The state of calls and the recent signals of each account, in the presence store. */
+
 import { type CallKind, RING_MS, type Signal, type SignalEvent } from '../../contract/api/calls.ts'
 import type { Json } from '../../contract/content.ts'
 import type { Did } from '../../contract/ids.ts'
-import { createLocks } from '../cache/index.ts'
+import { createLocks } from '../../util/lock.ts'
 import type { EventSource } from '../event-queue.ts'
 import type { FeatureContext } from '../feature.ts'
 

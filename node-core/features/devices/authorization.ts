@@ -2,6 +2,7 @@
  * Current device permissions, kept in memory so every request sees a revocation immediately.
  * Invariant: after `refresh` resolves, a device without a valid grant has no sessions.
  */
+
 import type { Grant, Capability as Granted } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Capability } from '../../contract/method.ts'
@@ -10,6 +11,7 @@ import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
+import { createLocks } from '../../util/lock.ts'
 import { type DeviceListing, listDevices } from './listing.ts'
 
 export interface DeviceAuthorizationDeps {
@@ -61,7 +63,7 @@ const selectNewest = 'SELECT max(position) AS position FROM authority WHERE acco
 export function createDeviceAuthorization(parts: DeviceAuthorizationDeps): DeviceAuthorization {
   const { reader, keysOf, clock, after, onGone, onChange, onError } = parts
   const known = new Map<Did, CachedListing>()
-  const turns = new Map<Did, Promise<void>>()
+  const exclusive = createLocks()
   let closed = false
 
   const holds = (account: Did, device: Did) => {
@@ -93,11 +95,7 @@ export function createDeviceAuthorization(parts: DeviceAuthorizationDeps): Devic
     if (known.get(account) !== entry || closed || next === Number.POSITIVE_INFINITY) return
     entry.timer = after(Math.min(next - now, MAX_TIMER_MS), () => void sweep(account).catch(onError))
   }
-  const refresh = (account: { id: number; did: Did }): Promise<void> => {
-    const turn = (turns.get(account.did) ?? Promise.resolve()).catch(() => {}).then(() => read(account))
-    turns.set(account.did, turn)
-    return turn
-  }
+  const refresh = (account: { id: number; did: Did }): Promise<void> => exclusive(account.did, () => read(account))
   return {
     capabilitiesOf: (account, device) => holds(account, device)?.grant.capabilities.flatMap((one) => apiCapabilities[one] ?? []),
     grantOf: (account, device) => holds(account, device)?.grant,
@@ -120,10 +118,9 @@ export function createDeviceAuthorization(parts: DeviceAuthorizationDeps): Devic
       if (!closed) refresh(account).catch(onError)
     },
     async forget(account) {
-      await turns.get(account)?.catch(() => {})
+      await exclusive(account, () => {})
       known.get(account)?.timer?.()
       known.delete(account)
-      turns.delete(account)
     },
     close() {
       closed = true

@@ -1,9 +1,10 @@
 /** Assembles the feed feature. */
+
 import type { feed } from '../../contract/api/feed.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
-import { createLocks } from '../cache/index.ts'
+import { createLock, createLocks } from '../../util/lock.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 import { unreachable } from '../people/index.ts'
 import type { FeedDeps, FeedServices } from './deps.ts'
@@ -43,7 +44,7 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
   const views = createViews(deps)
   const stopping = new AbortController()
   const pulls = new Map<string, Promise<void>>()
-  let sweeping = Promise.resolve()
+  const sweeping = createLock()
   let cancelSweep: (() => void) | undefined
 
   async function sweep(): Promise<void> {
@@ -57,7 +58,7 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
   function sweepNow(): void {
     cancelSweep?.()
     cancelSweep = undefined
-    sweeping = sweeping.then(sweep).catch(context.failed('removing old posts'))
+    sweeping(sweep).catch(context.failed('removing old posts'))
   }
   function scheduleSweep(): void {
     cancelSweep ??= context.after(SWEEP_INTERVAL_MS, sweepNow)
@@ -138,7 +139,7 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
     start: sweepNow,
     async stop() {
       stopping.abort()
-      await Promise.all([sweeping, ...pulls.values()])
+      await Promise.all([sweeping.idle(), ...pulls.values()])
       cancelSweep?.()
     },
     handlers: {

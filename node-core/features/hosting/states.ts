@@ -3,10 +3,12 @@
  * sessions or deletes it, and repeats that after a crash.
  * Invariant: once `change` returns, no process of the cluster answers from the earlier state.
  */
+
 import { LRUCache } from 'lru-cache'
 import type { HostedAccount } from '../../contract/api/hosting.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { createLock } from '../../util/lock.ts'
 import type { FeatureContext } from '../feature.ts'
 
 export interface AccountState {
@@ -27,7 +29,7 @@ const RETRY_MS = 60_000
 
 export function createStates({ reader, writer, host, clock, after, failed }: FeatureContext, { clustered, signOut }: StateDeps) {
   const cache = new LRUCache<Did, { read: number; value: Promise<AccountState> }>({ max: 10_000 })
-  let applying: Promise<unknown> = Promise.resolve()
+  const exclusive = createLock()
   let cancelTimer: (() => void) | undefined
   let stopped = false
 
@@ -60,13 +62,11 @@ export function createStates({ reader, writer, host, clock, after, failed }: Fea
     cache.delete(did)
   }
   function applyPending(): Promise<void> {
-    const run = applying.then(async () => {
+    return exclusive(async () => {
       const sql = 'SELECT did, state FROM hosted_account WHERE pending = 1 LIMIT 100'
       for (const row of await reader.all<Parameters<typeof apply>[0]>(sql))
         if (!stopped) await apply(row).catch(failed('suspending or deleting an account'))
     })
-    applying = run.catch(() => undefined)
-    return run
   }
   async function poll(): Promise<void> {
     await applyPending().catch((error: unknown) => {
@@ -98,7 +98,7 @@ export function createStates({ reader, writer, host, clock, after, failed }: Fea
     async stop(): Promise<void> {
       stopped = true
       cancelTimer?.()
-      await applying
+      await exclusive.idle()
     },
   }
 }

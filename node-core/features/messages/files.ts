@@ -2,6 +2,7 @@
  * Attachments. The recipient's node fetches a file from its sender in pieces, each encrypted under a key that only the MLS
  * message carries. Captured pieces are therefore as safe as the captured message.
  */
+
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { chatLimits } from '../../contract/api/chats.ts'
@@ -10,7 +11,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import type { Download, UploadBody } from '../../contract/method.ts'
 import { NONCE_BYTES, openBox, sealBox } from '../../contract/share-package.ts'
-import { createLocks } from '../cache/index.ts'
+import { createLocks } from '../../util/lock.ts'
 import { stripImage } from '../files/index.ts'
 import { chatRecords, fetchRecords, memberOf, messageRecords, type StoredMessage } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'

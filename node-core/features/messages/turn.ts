@@ -1,8 +1,9 @@
 /** A turn is one locked unit of work on a chat. It collects changes, and stores them only if the work succeeds. */
+
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { MessageKind } from '../../network/delivery/index.ts'
-import { createLocks } from '../cache/index.ts'
+import { createLocks } from '../../util/lock.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { dueRecords, type Holder, holderRecords, isLive, type StoredChat, type StoredMessage } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'

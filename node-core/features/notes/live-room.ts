@@ -2,10 +2,12 @@
  * An open note: the shared document and each client's unsaved edits. Edits are broadcast immediately and saved as one event
  * after a debounce. Edits from the user's other nodes are saved there and reach this log through sync.
  */
+
 import * as Y from 'yjs'
 import { VivimError } from '../../contract/errors.ts'
 import { splitTextUpdate } from '../../text/split.ts'
 import { textName } from '../../text/update.ts'
+import { createLock, type Lock } from '../../util/lock.ts'
 import { encodeBase64Url, lengthDelta, updateMessages, withDependencies } from './live-updates.ts'
 import { createMessageQueue, type RoomMessage } from './message-queue.ts'
 
@@ -47,7 +49,7 @@ interface Writer {
   came: number
   saved: number
   cancelTimer: (() => void)[]
-  saving: Promise<void>
+  readonly saving: Lock
 }
 
 export function openRoom({ state, save, after, onError }: RoomDeps) {
@@ -94,27 +96,24 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
   /** Saves a writer's pending updates after any save in progress. On failure, keeps them and rejects. */
   function settle(writer: Writer): Promise<void> {
     calm(writer)
-    writer.saving = writer.saving
-      .catch(() => {})
-      .then(async () => {
-        const { pending, came } = writer
-        if (pending.length > 0) {
-          writer.pending = []
-          try {
-            const written = pending.length === 1 ? (pending[0] as Uint8Array) : Y.mergeUpdates(pending)
-            const whole = withDependencies(written, logged, docOf())
-            await save(splitTextUpdate(whole))
-            logged = Y.mergeUpdates([logged, whole])
-          } catch (error) {
-            writer.pending = [...pending, ...writer.pending]
-            throw error
-          }
+    return writer.saving(async () => {
+      const { pending, came } = writer
+      if (pending.length > 0) {
+        writer.pending = []
+        try {
+          const written = pending.length === 1 ? (pending[0] as Uint8Array) : Y.mergeUpdates(pending)
+          const whole = withDependencies(written, logged, docOf())
+          await save(splitTextUpdate(whole))
+          logged = Y.mergeUpdates([logged, whole])
+        } catch (error) {
+          writer.pending = [...pending, ...writer.pending]
+          throw error
         }
-        if (came === writer.saved) return
-        writer.saved = came
-        writer.letters.put({ event: 'saved', data: { count: came } })
-      })
-    return writer.saving
+      }
+      if (came === writer.saved) return
+      writer.saved = came
+      writer.letters.put({ event: 'saved', data: { count: came } })
+    })
   }
   function settleLater(writer: Writer): void {
     const later = () =>
@@ -144,7 +143,7 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
         came: 0,
         saved: 0,
         cancelTimer: [],
-        saving: Promise.resolve(),
+        saving: createLock(),
       }
       const whole = stateOf()
       for (const letter of updateMessages(vector ? Y.diffUpdate(whole, vector) : whole)) letters.put(letter)

@@ -1,8 +1,10 @@
 /** Stores notifications in the cache, so that strangers cannot grow the log, and streams refresh hints. */
+
 import { hash } from 'node:crypto'
 import { type notifications, type RefreshTopic, refreshTopic } from '../../contract/api/notifications.ts'
 import type { Did } from '../../contract/ids.ts'
-import { createCache, createLocks } from '../cache/index.ts'
+import { createLocks } from '../../util/lock.ts'
+import { createCache } from '../cache/index.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 import type { Notice, Notifications, Senders } from './types.ts'
 

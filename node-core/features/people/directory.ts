@@ -1,8 +1,10 @@
 /** Other people's profiles: look-up, caching and background refresh. */
+
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
-import { createCache, createLocks, hourlyBudget } from '../cache/index.ts'
+import { createLocks } from '../../util/lock.ts'
+import { createCache, hourlyBudget } from '../cache/index.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { keptProfiles, ownProfile, SELF } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'

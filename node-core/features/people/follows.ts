@@ -1,9 +1,11 @@
 /** The follow protocol. Only an accepted follow is stored as a follower; a request waits in the request queue. */
+
 import { z } from 'zod'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Incoming, isDid, type MessageKind } from '../../network/delivery/index.ts'
-import { createCache, createLocks, hourlyBudget } from '../cache/index.ts'
+import { createLocks } from '../../util/lock.ts'
+import { createCache, hourlyBudget } from '../cache/index.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { blocked, followers, following, muted } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'

@@ -1,11 +1,13 @@
 /** Avatars and remote attachments. The node fetches them on first view, so a reader's browser never contacts their host. */
+
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Download } from '../../contract/method.ts'
 import { isDid } from '../../network/delivery/index.ts'
-import { createCache, createLocks, hourlyBudget } from '../cache/index.ts'
+import { createLocks } from '../../util/lock.ts'
+import { createCache, hourlyBudget } from '../cache/index.ts'
 import { stripImage } from '../files/index.ts'
 import { ownProfile, SELF } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'

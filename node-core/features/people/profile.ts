@@ -1,11 +1,12 @@
 /** The account's own profile. */
+
 import { Readable } from 'node:stream'
 import { MAX_AVATAR_BYTES, type Profile, type people } from '../../contract/api/people.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { isDid } from '../../network/delivery/index.ts'
-import { createLocks } from '../cache/index.ts'
+import { createLocks } from '../../util/lock.ts'
 import { stripImage } from '../files/index.ts'
 import type { RecordReader } from '../records/index.ts'
 import { followers, following, ownProfile, SELF } from './collections.ts'

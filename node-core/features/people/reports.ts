@@ -1,10 +1,12 @@
 /** Reports of abuse. They are stored for the node's operator, who holds its first account. */
+
 import { hash } from 'node:crypto'
 import type { people, Report } from '../../contract/api/people.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import { createCache, createLocks } from '../cache/index.ts'
+import { createLocks } from '../../util/lock.ts'
+import { createCache } from '../cache/index.ts'
 import type { PeopleDeps } from './deps.ts'
 import type { Directory } from './directory.ts'
 import { reportMessage } from './messages.ts'

@@ -1,10 +1,12 @@
 /** The bounded queue in which strangers' follows and content wait for the user. A full queue refuses; it never evicts. */
+
 import { hash } from 'node:crypto'
 import type { people } from '../../contract/api/people.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import { createCache, createLocks } from '../cache/index.ts'
+import { createLocks } from '../../util/lock.ts'
+import { createCache } from '../cache/index.ts'
 import { trusted } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
 import type { Directory } from './directory.ts'

@@ -2,6 +2,7 @@
  * Clients drive presence: each heartbeat extends it, and the node passes it on to the chosen circles. The audience and
  * invisible mode are records. Everything else is in the presence store, and expires.
  */
+
 import { z } from 'zod'
 import {
   type ChosenStatus,
@@ -14,7 +15,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Input } from '../../contract/method.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
-import { createLocks } from '../cache/index.ts'
+import { createLocks } from '../../util/lock.ts'
 import type { Circles, Roster } from '../circles/index.ts'
 import { type EventSource, queueEvents } from '../event-queue.ts'
 import type { Feature, FeatureContext } from '../feature.ts'

@@ -1,4 +1,5 @@
 /** Consent: a stakeholder's requests and answers, and the author's record of them. */
+
 import type { ConsentRequest, shares as methods } from '../../contract/api/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -6,7 +7,7 @@ import type { Handlers } from '../../contract/method.ts'
 import { textOf } from '../../contract/post.ts'
 import { withoutFileUrls } from '../../contract/share-package.ts'
 import { isDid } from '../../network/delivery/index.ts'
-import { createLocks } from '../cache/index.ts'
+import { createLocks } from '../../util/lock.ts'
 import { type Offers, pageThrough } from '../circles/index.ts'
 import { clip } from './content/excerpt.ts'
 import type { SharingContext } from './deps.ts'

@@ -1,4 +1,5 @@
 /** Stores, fetches and opens packages. A fetched package is an unreferenced blob, which is swept after a day unless it is kept. */
+
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { LRUCache } from 'lru-cache'
@@ -8,7 +9,7 @@ import type { BlobId, Did } from '../../contract/ids.ts'
 import type { Download } from '../../contract/method.ts'
 import { type PackageRef, postLimits, type StoredPost } from '../../contract/post.ts'
 import { NONCE_BYTES, openPackage, type SharePackage, sealPackage } from '../../contract/share-package.ts'
-import { createLocks } from '../cache/index.ts'
+import { createLocks } from '../../util/lock.ts'
 import type { SharingContext } from './deps.ts'
 import { postPiece, postTicket } from './messages.ts'
 

@@ -2,8 +2,9 @@
  * Acts on changed shares. Only the home node does, after merging: a wider policy from an offline device sends nothing that a
  * concurrent stricter one forbids.
  */
+
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import { createLocks } from '../cache/index.ts'
+import { createLocks } from '../../util/lock.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { type Access, loadAccess, postOf, reviewersOf, stateOf, termsOf } from './access.ts'
 import type { SharingContext } from './deps.ts'

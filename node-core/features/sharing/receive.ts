@@ -1,10 +1,12 @@
 /** Checks and decrypts other people's posts, and hands them to the post store. */
+
 import type { z } from 'zod'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { PackageRef, StoredPost } from '../../contract/post.ts'
 import { openBox, parseJson, withoutFileUrls } from '../../contract/share-package.ts'
 import { isDid } from '../../network/delivery/index.ts'
+import { createLock } from '../../util/lock.ts'
 import { mayShareTo } from './access.ts'
 import type { SharingContext } from './deps.ts'
 import { groupPurpose, postDelete, postDirect, postGroup, postIdOf, postPublish, postUpdate, wirePost } from './messages.ts'
@@ -32,7 +34,7 @@ interface Receiver extends Pick<Sharing, 'keepPackage' | 'releasePackage'> {
 
 export function receivePosts(context: SharingContext, open: OpenPackage, signal: AbortSignal): Receiver {
   const { delivery, circles } = context
-  let prefetching = Promise.resolve()
+  const prefetching = createLock()
   let waiting = 0
 
   /** Keeps `ref`, or else the package kept before, but only if the stored post still names it. */
@@ -67,7 +69,7 @@ export function receivePosts(context: SharingContext, open: OpenPackage, signal:
     const ref = post.package
     if (ref && needsPackage(post) && waiting < MAX_PREFETCHES) {
       waiting++
-      prefetching = prefetching.then(() => keep(account, post, ref)).finally(() => waiting--)
+      void prefetching(() => keep(account, post, ref)).finally(() => waiting--)
     }
   }
 
@@ -98,6 +100,6 @@ export function receivePosts(context: SharingContext, open: OpenPackage, signal:
   return {
     keepPackage,
     releasePackage: (account, id) => context.records(account).update((batch) => batch.delete(keptPackages, id)),
-    downloadsDone: () => prefetching,
+    downloadsDone: prefetching.idle,
   }
 }

@@ -3,6 +3,7 @@
  * Event sync never waits for this.
  * Invariant: completed data matches its digest. Pieces of a large file are kept, so transfers resume.
  */
+
 import {
   FILL_LIMITS,
   type FilePiece,
@@ -22,6 +23,7 @@ import type { Blobs } from '../../ports/blobs.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
+import { createLocks } from '../../util/lock.ts'
 
 export interface FillDeps {
   reader: Reader
@@ -65,13 +67,8 @@ const START: FillCursor = { part: 0, blob: new Uint8Array(0) }
 
 export function createBackfiller(parts: FillDeps): Backfiller {
   const { reader, keysOf, blobs, files, writer } = parts
-  const turns = new Map<number, Promise<unknown>>()
   /** Serializes writes per account, since two peers may send the same data. */
-  const inTurn = <T>(account: number, work: () => Promise<T>): Promise<T> => {
-    const turn = (turns.get(account) ?? Promise.resolve()).catch(() => {}).then(work)
-    turns.set(account, turn)
-    return turn
-  }
+  const exclusive = createLocks()
 
   /** Lists the next missing files, and marks any that already exist as received. */
   async function lackingFiles(
@@ -190,7 +187,7 @@ export function createBackfiller(parts: FillDeps): Backfiller {
       return given
     },
     take: (account, { parts: chunks, blobs: pieces }) =>
-      inTurn(account.id, async () => {
+      exclusive(account.id, async () => {
         let taken = chunks.length > 0 ? await writer.refill(account.id, chunks) : 0
         for (const piece of pieces) if (await takePiece(account, piece)) taken++
         return taken

@@ -8,6 +8,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { ChainId, Did } from '../../contract/ids.ts'
 import { API_TOKEN_SESSION } from '../../contract/method.ts'
 import type { ChannelHandler, LiveChannel, LiveLink } from '../../ports/live.ts'
+import { createLock } from '../../util/lock.ts'
 import { isTooLarge, readSyncUpdate, type SubscriberState, type SyncUpdateDeps, watchUpdates } from './notifications.ts'
 
 export interface SyncChannelDeps extends SyncUpdateDeps {
@@ -33,12 +34,7 @@ function openSyncHandler(parts: SyncChannelDeps, link: LiveLink): ChannelHandler
   /** Undefined until the client has caught up. */
   let given: SubscriberState | undefined
   let pushing = false
-  let turn: Promise<unknown> = Promise.resolve()
-  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
-    const mine = turn.then(work)
-    turn = mine.catch(() => {})
-    return mine
-  }
+  const exclusive = createLock()
 
   /** Pushes one page of new events and returns whether more remain. */
   async function pushPage(): Promise<{ more: boolean } | undefined> {
@@ -54,7 +50,7 @@ function openSyncHandler(parts: SyncChannelDeps, link: LiveLink): ChannelHandler
       const pages = watchUpdates(
         (ends) => changed(id, ends),
         signal,
-        () => inTurn(pushPage),
+        () => exclusive(pushPage),
       )
       // Wait for slow clients. The heartbeat disconnects unresponsive ones.
       for await (const _ of pages) await link.drained()
@@ -67,7 +63,7 @@ function openSyncHandler(parts: SyncChannelDeps, link: LiveLink): ChannelHandler
     async receive(payload, message) {
       const parsed = sync['sync.exchange'].input.safeParse(payload)
       if (!parsed.success) throw new VivimError('bad-request')
-      await inTurn(async () => {
+      await exclusive(async () => {
         const request = parsed.data
         const answer = await exchange(request, link)
         if (isTooLarge(answer)) throw new VivimError('too-large', 'Use POST /api/v1/sync instead.')

@@ -2,17 +2,19 @@
  * The cards that an account knows. Every card goes to an evictable table. Cards of people whom the account writes to are
  * also saved in its log, so that they sync, and so that strangers cannot grow the log.
  */
+
 import { setImmediate } from 'node:timers/promises'
 import { z } from 'zod'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import { defineCollection } from '../../features/records/index.ts'
+import { createLocks } from '../../util/lock.ts'
 import { type Card, compareCards, parseCard, revokes, rootCount } from './card.ts'
 import { anyBytes, fromCbor, toCbor, toText } from './encoding.ts'
 import type { Identities } from './identities.ts'
 import { type ActorId, isDid } from './message.ts'
-import { keyedLock, type Tasks } from './tasks.ts'
+import type { Tasks } from './tasks.ts'
 import type { Contact } from './types.ts'
 
 const MAX_REVOCATIONS = 64
@@ -45,7 +47,7 @@ export function createContacts(
   grew: (account: Did, rows: number) => void,
 ) {
   const { reader, writer, clock } = context
-  const locked = keyedLock()
+  const locked = createLocks()
   const unsaved = new Map<Did, Set<Did>>()
 
   function rowOf(account: Did, who: Did) {

@@ -1,9 +1,11 @@
 /** The one inbox. A message is acknowledged, and remembered as seen, only after its handlers have returned. */
+
 import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
 import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { FeatureContext } from '../../features/feature.ts'
+import { createLocks } from '../../util/lock.ts'
 import type { Contacts } from './contacts.ts'
 import { CLOCK_SKEW_MS, encodeBody, fromCbor, parseObject, sha256, toText } from './encoding.ts'
 import { MAX_ENVELOPE_BYTES, MAX_REQUEST_BYTES, type Payload, type Reply, sealReply, verifyEnvelope } from './envelope.ts'
@@ -11,7 +13,6 @@ import type { Gate } from './gate.ts'
 import type { Identities } from './identities.ts'
 import { type Incoming, isDid, type MessageKind } from './message.ts'
 import type { DeliveryMetrics } from './metrics.ts'
-import { keyedLock } from './tasks.ts'
 import type { Delivery } from './types.ts'
 
 const MAX_IN_FLIGHT = 512
@@ -45,7 +46,7 @@ export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
   const handlers = new Map<string, ((message: Incoming<unknown>) => void | Promise<void>)[]>()
   const responders = new Map<string, (request: Incoming<unknown>) => Promise<Uint8Array>>()
   const answered = new LRUCache<string, true>({ maxSize: 50_000, sizeCalculation: () => 1 })
-  const locked = keyedLock()
+  const locked = createLocks()
   let inFlight = 0
 
   /** A handler's trouble is logged here, and must not look like a network failure to the sender. */

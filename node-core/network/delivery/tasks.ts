@@ -58,17 +58,3 @@ export function createTasks({ after, clock, failed }: Pick<FeatureContext, 'afte
     },
   }
 }
-
-/** Returns a function that runs work with the same key one at a time. */
-export function keyedLock(): <T>(key: string, work: () => Promise<T>) => Promise<T> {
-  const tails = new Map<string, Promise<unknown>>()
-  return async (key, work) => {
-    const result = tails.get(key)?.then(work, work) ?? work()
-    tails.set(key, result)
-    try {
-      return await result
-    } finally {
-      if (tails.get(key) === result) tails.delete(key)
-    }
-  }
-}

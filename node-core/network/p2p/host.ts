@@ -1,10 +1,12 @@
 /** Owns the peer's lifetime. A change of settings replaces the peer, so protocols attach through `use`. */
+
 import type { NetworkStatus } from '../../contract/api/network.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import type { Peer, PeerOptions, StartPeer } from '../../ports/p2p.ts'
+import { createLock } from '../../util/lock.ts'
 import { bootstrapPeers, modeOf, type PeerSettings, peerOptionsOf } from './settings.ts'
 import { repeat } from './task.ts'
 
@@ -39,7 +41,7 @@ export function createPeerHost({ instance, failed, startPeer, options, settings:
   let serving = false
   let peer: Peer | undefined
   let failure: unknown
-  let transition: Promise<void> = Promise.resolve()
+  const exclusive = createLock()
   const isWanted = (): boolean => serving && modeOf(settings) !== 'off'
 
   async function stopPeer(): Promise<void> {
@@ -63,10 +65,7 @@ export function createPeerHost({ instance, failed, startPeer, options, settings:
       await stopPeer()
     }
   }
-  function apply(): Promise<void> {
-    transition = transition.then(replacePeer)
-    return transition
-  }
+  const apply = (): Promise<void> => exclusive(replacePeer)
 
   return {
     id: peerIdOf(instance.did),
@@ -74,9 +73,9 @@ export function createPeerHost({ instance, failed, startPeer, options, settings:
     state: () => (peer ? 'running' : failure ? 'failed' : isWanted() ? 'starting' : 'off'),
     failure: () => failure,
     current: () => peer,
-    settled: () => transition.then(() => peer),
+    settled: () => exclusive(() => peer),
     async peer() {
-      await transition
+      await exclusive(() => {})
       if (!peer) throw new VivimError(isWanted() ? 'peer-unreachable' : 'network-off', undefined, { cause: failure })
       return peer
     },
@@ -84,7 +83,7 @@ export function createPeerHost({ instance, failed, startPeer, options, settings:
     start() {
       serving = true
       // Loading libp2p blocks the event loop, so the node first gets a moment to report that it is ready.
-      if (isWanted()) transition = transition.then(() => new Promise((resolve) => setTimeout(resolve, 100)))
+      if (isWanted()) void exclusive(() => new Promise((resolve) => setTimeout(resolve, 100)))
       return apply()
     },
     reconfigure(changes) {

@@ -1,8 +1,10 @@
 /** Handlers for `contract/api/tunnel.ts`. Stores the user's choice, and gives the tunnel's address to delivery. */
+
 import type { tunnel as methods, TunnelStatus } from '../../contract/api/tunnel.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type TunnelChoice, type TunnelSettings, traitsOf, tunnelFault } from '../../contract/tunnel.ts'
 import type { Feature, FeatureContext } from '../../features/feature.ts'
+import { createLock } from '../../util/lock.ts'
 import type { Delivery } from '../delivery/index.ts'
 import { activeRelays, type PeerHost } from '../p2p/index.ts'
 import { NEEDS_RELAY } from './relay-provider.ts'
@@ -26,18 +28,13 @@ export function createTunnel({ config, clock, failed }: FeatureContext, deps: Tu
   let url: string | undefined
   let supervisor: Supervisor | undefined
   let serving = false
-  let changes: Promise<unknown> = Promise.resolve()
+  const exclusive = createLock()
 
   const federates = (): boolean =>
     settings?.on === true && (settings.federate ?? (!traitsOf(settings).temporary && config.publicUrl === undefined))
   const faultOf = (choice: TunnelChoice): string | undefined =>
     config.torOnly && choice.provider !== 'tor' ? 'In Tor-only mode, only the tor provider may be used.' : tunnelFault(choice)
 
-  function inOrder(change: () => Promise<void>): Promise<void> {
-    const done = changes.then(change)
-    changes = done.catch(() => {})
-    return done
-  }
   function setUrl(next: string | undefined): void {
     url = next
     delivery.setPublicUrl(federates() ? url : undefined)
@@ -47,7 +44,7 @@ export function createTunnel({ config, clock, failed }: FeatureContext, deps: Tu
     setUrl(address)
     const current = settings
     if (!current || current.address === address || traitsOf(current).temporary) return
-    inOrder(async () => {
+    exclusive(async () => {
       if (settings !== current) return
       settings = { ...current, address }
       await deps.save(settings)
@@ -96,14 +93,14 @@ export function createTunnel({ config, clock, failed }: FeatureContext, deps: Tu
         const needsRelay = choice.provider === 'relay' && activeRelays(deps.host.settings()).length === 0
         const fault = faultOf(choice) ?? (needsRelay ? NEEDS_RELAY : undefined)
         if (fault) throw new VivimError('bad-request', fault)
-        await inOrder(() => {
+        await exclusive(() => {
           const isSame = (['provider', 'target', 'url'] as const).every((key) => settings?.[key] === choice[key])
           return apply({ ...choice, on: true, address: isSame ? settings?.address : undefined })
         })
         return status()
       },
       async 'tunnel.down'() {
-        await inOrder(async () => settings && (await apply({ ...choiceOf(settings), on: false })))
+        await exclusive(async () => settings && (await apply({ ...choiceOf(settings), on: false })))
         return status()
       },
       async 'tunnel.check'() {
@@ -117,7 +114,7 @@ export function createTunnel({ config, clock, failed }: FeatureContext, deps: Tu
     },
     stop() {
       serving = false
-      return inOrder(disconnect)
+      return exclusive(disconnect)
     },
   }
 }

@@ -1,0 +1,38 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { expect, it } from 'vitest'
+import { createLock, createLocks } from './lock.ts'
+
+it('runs work in order, continues after a failure and then becomes idle', async () => {
+  const lock = createLock()
+  const steps: string[] = []
+  const failing = lock(async () => {
+    steps.push('first starts')
+    await new Promise(setImmediate)
+    steps.push('first fails')
+    throw new Error('failed')
+  }).catch(String)
+  void lock(() => steps.push('second'))
+  expect(steps).toEqual([])
+  await lock.idle()
+  expect(steps).toEqual(['first starts', 'first fails', 'second'])
+  expect(await failing).toBe('Error: failed')
+})
+
+it('runs waiting work in the async context of its caller', async () => {
+  const lock = createLock()
+  const storage = new AsyncLocalStorage()
+  const seen = ['a', 'b'].map((name) => storage.run(name, () => lock(() => storage.getStore())))
+  expect(await Promise.all(seen)).toEqual(['a', 'b'])
+})
+
+it('makes work wait only for work with the same key', async () => {
+  const locked = createLocks()
+  const held = Promise.withResolvers<void>()
+  const steps: string[] = []
+  void locked('a', () => held.promise)
+  const waiting = locked('a', () => steps.push('a'))
+  await locked('b', () => steps.push('b'))
+  held.resolve()
+  await waiting
+  expect(steps).toEqual(['b', 'a'])
+})
