@@ -26,6 +26,7 @@ export function createFeatureContext(
     host,
     ...{ config, logger, metrics, clock, random, after, failed, accountOf, keysOf, reader, onCommit },
     writer: { append: (...call) => writer.append(...call), execute: grouped((statements) => writer.execute(statements)) },
+    scheduler: store.scheduler,
     instance: devices.nodeKey,
     blobs: meteredBlobs(content.blobs, store),
     pubsub,

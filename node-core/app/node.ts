@@ -71,6 +71,8 @@ export interface VivimNode extends AsyncDisposable {
   syncNow(): void
   /** Flushes pending edits to the log. Call before the machine sleeps. */
   settle(): Promise<void>
+  /** Resolves when no background task is running or due. */
+  idle(): Promise<void>
   /** Names of all keychain entries the store may have created. */
   keychainEntries(): Promise<string[]>
   close(): Promise<void>
@@ -225,6 +227,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       setWorkPolicy: workPolicy.set,
       syncNow: workPolicy.requestPoll,
       settle: () => liveNotes.settle(),
+      idle: store.scheduler.idle,
       async keychainEntries() {
         const rows = await reader.all<{ device: Did }>('SELECT device FROM account ORDER BY id')
         return keychainEntries(rows.map(({ device }) => device))

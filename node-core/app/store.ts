@@ -12,6 +12,7 @@ import { createWorkPolicy } from '../features/admin/work-policy.ts'
 import type { CommitListener } from '../features/feature.ts'
 import { type AccountDeps, createAccount, openAccounts } from '../features/identity/accounts.ts'
 import { createKeyring, isAccountClosed, type OpenAccount } from '../features/identity/keyring.ts'
+import { createScheduler } from '../features/scheduler.ts'
 import type { Logger } from '../http/problems.ts'
 import { createWakeups, type Tail } from '../log/tail.ts'
 import type { Keychain } from '../ports/keychain.ts'
@@ -77,6 +78,8 @@ export async function openStore(config: Config, { logger, onStart, ...given }: S
   if ((await writer.facts()).unclean) integrity = { state: 'checking', checked: null, problems: [] }
   cluster = await prepared?.connect({ writer, clock, random, after, closing, onError: failed('renewing leases') })
   const reader: Reader = cluster?.reader ?? (await openLocalReader(config.dataDirectory, closing))
+  const scheduler = createScheduler({ clock, after, failed })
+  closing.push(scheduler.stop)
   const keychain = cluster?.keychain ?? given.keychain
   if (!keychain) throw new VivimError('keychain-unavailable')
 
@@ -121,6 +124,7 @@ export async function openStore(config: Config, { logger, onStart, ...given }: S
     operations: createOperations(clock),
     accountAt: (id: number): OpenAccount => keyring.get(id),
     wakeups,
+    scheduler,
     workPolicy: createWorkPolicy(),
     tailOf: (account: number): Tail => ({ reader, account, sealer: keysOf(account).sealer, wakeups }),
     /** Calls `listener` with the local account ID after each commit. */

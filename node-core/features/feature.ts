@@ -1,4 +1,5 @@
 /** The interface between a feature and the node. `app/features.ts` lists the features. */
+
 import type { KeyObject } from 'node:crypto'
 import type { FastifyPluginAsync } from 'fastify'
 import type { Registry } from 'prom-client'
@@ -15,6 +16,7 @@ import type { KeysOf } from '../ports/sealer.ts'
 import type { Reader } from '../ports/storage.ts'
 import type { AccountHost, OpenAccount } from './identity/index.ts'
 import type { Records } from './records/index.ts'
+import type { Scheduler } from './scheduler.ts'
 import type { Writer } from './writer.ts'
 
 /** `contentOnly`: the commit only added library content, so records and devices are unchanged, and nothing was deleted. */
@@ -28,6 +30,8 @@ export interface FeatureContext {
   readonly random: RandomBytes
   /** Runs `run` later, without keeping the process alive. Returns a function that cancels it. */
   after(milliseconds: number, run: () => void): () => void
+  /** Runs background work. Take a `scope` of it. */
+  readonly scheduler: Scheduler
   /** Returns a handler that logs an error of background work. */
   failed(task: string): (error: unknown) => void
   /** The node's own key. */

@@ -1,0 +1,115 @@
+import { setImmediate } from 'node:timers/promises'
+import { expect, it, vi } from 'vitest'
+import { fakeClock, timers } from '../../tests/kit/clock.ts'
+import { createScheduler } from './scheduler.ts'
+
+function setup() {
+  const clock = fakeClock()
+  const { after, advance } = timers()
+  const logged: string[] = []
+  const scheduler = createScheduler({ clock, after, failed: (name) => () => void logged.push(name) })
+  /** Moves time on in steps of 100 ms. */
+  async function pass(milliseconds: number) {
+    await setImmediate()
+    for (let passed = 0; passed < milliseconds; passed += 100) {
+      clock.advance(100)
+      advance(100)
+      await setImmediate()
+    }
+  }
+  const times: number[] = []
+  const record = async () => void times.push(clock.monotonic())
+  return { scheduler, logged, pass, times, record }
+}
+
+it('runs a key once more, and not in parallel, when it is requested during a run', async () => {
+  const { scheduler, pass } = setup()
+  const gate = Promise.withResolvers<void>()
+  const work = vi.fn(() => gate.promise)
+  for (let n = 0; n < 3; n++) {
+    scheduler.run('a', work)
+    await pass(0)
+  }
+  expect(work).toHaveBeenCalledTimes(1)
+  gate.resolve()
+  await scheduler.idle()
+  expect(work).toHaveBeenCalledTimes(2)
+})
+
+it('runs a key at the earliest of its scheduled times', async () => {
+  const { scheduler, pass, times, record } = setup()
+  for (const delay of [500, 200, 800]) scheduler.later('a', delay, record)
+  await pass(1000)
+  expect(times).toEqual([200])
+})
+
+it('logs a failing task under the name of its scope, and retries it with back-off until it succeeds', async () => {
+  const { scheduler, logged, pass, times, record } = setup()
+  scheduler.scope('sending').run('a', async () => {
+    await record()
+    if (times.length < 4) throw new Error('offline')
+  })
+  await pass(20_000)
+  expect(times).toEqual([0, 1000, 3000, 7000])
+  expect(logged).toEqual(['sending', 'sending', 'sending'])
+})
+
+it('repeats work, and keeps the gap before a requested run', async () => {
+  const { scheduler, pass, times, record } = setup()
+  const request = scheduler.repeat('a', { everyMs: 1000, firstMs: 500, gapMs: 300 }, record)
+  await pass(600)
+  request()
+  request()
+  await pass(2000)
+  expect(times).toEqual([500, 800, 1500, 2500])
+})
+
+it('becomes idle after batched work and the work that it starts in other scopes, without waiting for timers', async () => {
+  const { scheduler, times, record } = setup()
+  const [first, second] = [scheduler.scope('first'), scheduler.scope('second')]
+  first.later('timer', 100, record)
+  first.soon('a', 250, async () => second.soon('a', 250, () => setImmediate().then(record)))
+  await scheduler.idle()
+  expect(times).toEqual([0])
+})
+
+it('does not run or retry a cancelled key', async () => {
+  const { scheduler, pass, times, record } = setup()
+  scheduler.later('a', 100, record)
+  scheduler.cancel('a')
+  scheduler.run('b', async () => {
+    await record()
+    scheduler.cancel('b')
+    throw new Error('closed')
+  })
+  await pass(2000)
+  expect(times).toEqual([0])
+})
+
+it('stops only the scope whose signal aborts', async () => {
+  const { scheduler, pass, times, record } = setup()
+  const ending = new AbortController()
+  scheduler.scope('ending', ending.signal).later('a', 100, record)
+  scheduler.later('a', 200, record)
+  ending.abort()
+  await pass(300)
+  expect(times).toEqual([200])
+})
+
+it('waits for the running tasks of its scopes when it stops, and then logs and starts nothing', async () => {
+  const { scheduler, logged, pass, times, record } = setup()
+  const scope = scheduler.scope('closing')
+  const gate = Promise.withResolvers<void>()
+  scope.run('a', () => gate.promise)
+  scope.soon('b', 100, record)
+  await pass(0)
+  const stopped = vi.fn()
+  void scheduler.stop().then(stopped)
+  scope.run('c', record)
+  await pass(200)
+  expect(stopped).not.toHaveBeenCalled()
+  gate.reject(new Error('aborted'))
+  await pass(2000)
+  expect(stopped).toHaveBeenCalled()
+  expect([times, logged]).toEqual([[], []])
+})
