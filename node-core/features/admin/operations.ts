@@ -1,7 +1,9 @@
 /** Counts finished operations and logs failed ones. Only the operation's kind and an error code are recorded. */
+
 import { Counter } from 'prom-client'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Clock } from '../../ports/clock.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
 
 export type Operation = 'import' | 'backup' | 'sign-in' | 'sync'
 export type FailureLog = (fields: object, message: string) => void
@@ -26,19 +28,14 @@ export function createOperations(clock: Clock): Operations {
     labelNames: ['operation', 'result'],
     registers: [],
   })
-  const logged = new Map<Operation, { minute: number; lines: number }>()
+  const mayLog = createRateLimiter(clock, LINES_PER_MINUTE, 60_000)
   let log: FailureLog | undefined
 
   const succeeded = (operation: Operation): void => counter.inc({ operation, result: 'ok' })
   function failed(operation: Operation, error: unknown): void {
     const code = isVivimError(error) ? error.code : 'internal'
     counter.inc({ operation, result: code })
-    if (code === 'cancelled') return
-    const minute = Math.floor(clock.monotonic() / 60_000)
-    const before = logged.get(operation)
-    const lines = before?.minute === minute ? before.lines + 1 : 1
-    logged.set(operation, { minute, lines })
-    if (lines <= LINES_PER_MINUTE) log?.({ operation, code }, `${operation} failed`)
+    if (code !== 'cancelled' && mayLog(operation)) log?.({ operation, code }, `${operation} failed`)
   }
   return {
     counter,

@@ -1,4 +1,3 @@
 /** Bounded, encrypted storage for data that other people send. It is local to the node and never enters the log. */
 
-export { hourlyBudget } from './budget.ts'
 export { createCache } from './cache.ts'

@@ -1,10 +1,11 @@
 /** Relays signals between an account's devices and the other person's node, and decides who may ring. */
+
 import { callSettings, type calls, type EndReason, type IceServer, type SignalEvent } from '../../contract/api/calls.ts'
 import type { PresenceEvent } from '../../contract/api/presence.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
-import { hourlyBudget } from '../cache/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Circles } from '../circles/index.ts'
 import { queueEvents } from '../event-queue.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
@@ -48,8 +49,8 @@ export function createCalls(context: FeatureContext, deps: CallsDeps): Feature<t
   const { clock, random, records } = context
   const { delivery, people, circles, notifications } = deps
   const store = createCallStore(context)
-  const mayOffer = hourlyBudget(clock, OFFERS_PER_HOUR)
-  const maySendIce = hourlyBudget(clock, ICE_SIGNALS_PER_CALL)
+  const mayOffer = createRateLimiter(clock, OFFERS_PER_HOUR)
+  const maySendIce = createRateLimiter(clock, ICE_SIGNALS_PER_CALL)
   const settingsOf = async (account: Did) => (await records(account).get(settings, 'self')) ?? { enabled: true, relayOnly: false }
   const timeout = (): AbortSignal => AbortSignal.timeout(TIMEOUT_MS)
 
@@ -88,7 +89,7 @@ export function createCalls(context: FeatureContext, deps: CallsDeps): Feature<t
     if (!isDid(from) || !(await mayRing(account, from))) throw refused()
     if ((kind === 'file') !== (file !== null)) throw new VivimError('bad-request')
     const ringing = (await store.list(account)).filter(({ peer, stage }) => peer === from && stage === 'ringing')
-    if (ringing.length >= MAX_RINGING_PER_PERSON || !mayOffer(`${account} ${from}`)) throw new VivimError('too-many-requests')
+    if (ringing.length >= MAX_RINGING_PER_PERSON || !mayOffer(account, from)) throw new VivimError('too-many-requests')
     const fingerprints = await verifyFingerprints(delivery, account, from, { id, type: 'offer', sdp, proof })
     const call = { id, peer: from, kind, outgoing: false }
     if (!(await store.advance(account, call, 'ringing'))) throw new VivimError('already-there')
@@ -109,7 +110,7 @@ export function createCalls(context: FeatureContext, deps: CallsDeps): Feature<t
   delivery.answer(iceRequest, async ({ account, from, body: { id, ice } }) => {
     const call = await requireCall(account, id, from)
     if (call.stage === 'ended') throw new VivimError('conflict', 'The call has ended.')
-    if (!maySendIce(`${account} ${id}`)) throw new VivimError('too-many-requests')
+    if (!maySendIce(account, id)) throw new VivimError('too-many-requests')
     await store.emit(account, call, { ice })
     return null
   })
@@ -128,7 +129,7 @@ export function createCalls(context: FeatureContext, deps: CallsDeps): Feature<t
         if (await people.isBlocked(account, peer)) throw new VivimError('forbidden', 'Unblock this person first.')
         if (!(await delivery.isHome(account))) throw new VivimError('not-home', 'Call from a device that uses your home node.')
         const proof = await signFingerprints(delivery, account, peer, { id, type: 'offer', sdp })
-        if (!mayOffer(`${account} to ${peer}`)) throw new VivimError('too-many-requests')
+        if (!mayOffer(account, `to ${peer}`)) throw new VivimError('too-many-requests')
         const call = { id, peer, kind, outgoing: true }
         if (!(await store.advance(account, call, 'ringing'))) throw new VivimError('already-there')
         await orFail(account, call, delivery.request(account, peer, offerRequest, { id, kind, file, sdp, proof }, timeout()))

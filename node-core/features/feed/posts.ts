@@ -1,10 +1,12 @@
 /** Decides which posts enter the feed, and removes revoked and expired ones. */
+
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Action } from '../../contract/policy.ts'
 import { type StoredPost, storedPost } from '../../contract/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
-import { createCache, hourlyBudget } from '../cache/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { createCache } from '../cache/index.ts'
 import { unreachable } from '../people/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { type PostRef, reshareMessage } from './messages.ts'
@@ -23,7 +25,7 @@ export function createPosts(deps: FeedDeps) {
     time: () => clock.now(),
     limits: () => ({ items: 50_000, bytes: Infinity }),
   })
-  const mayMention = hourlyBudget(clock, STRANGER_MENTIONS_PER_HOUR)
+  const mayMention = createRateLimiter(clock, STRANGER_MENTIONS_PER_HOUR)
   const waiting = people.defineRequest({
     name: 'share',
     schema: storedPost,

@@ -1,9 +1,10 @@
 /** Likes and reshares. */
+
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/post.ts'
 import { type Incoming, isDid } from '../../network/delivery/index.ts'
-import { hourlyBudget } from '../cache/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { FeedDeps } from './deps.ts'
 import { likeMessage, type PostRef, reshareMessage } from './messages.ts'
 import type { Posts } from './posts.ts'
@@ -19,7 +20,7 @@ type Reaction = Incoming<{ post: PostRef; active: boolean; card?: Uint8Array | u
 
 export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) {
   const { clock, records, delivery, people, notifications, timeline, responses, withPost } = deps
-  const mayReact = hourlyBudget(clock, REACTIONS_PER_SENDER_AND_HOUR)
+  const mayReact = createRateLimiter(clock, REACTIONS_PER_SENDER_AND_HOUR)
 
   /** A private audience is small, so it gets new counts at once. Public readers get them when they open the thread. */
   async function announce(account: Did, post: StoredPost): Promise<void> {
@@ -60,7 +61,7 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
       if (before && isDid(from) && before.revision > time) return
       const takesBack = !active && before?.kind === kind
       if (!takesBack && !(await deps.sharing.authorize(account, post.id, from, actionOf[kind])).allowed) return
-      if (!mayReact(`${account} ${from}`)) throw new VivimError('too-many-requests')
+      if (!mayReact(account, from)) throw new VivimError('too-many-requests')
       await responses.put(account, post, { id, kind: active ? kind : 'removed', post: refOf(post), author: from, revision: time })
       await notifications[active ? 'notify' : 'retract'](account, { kind, from, subject: post.id, text: summaryOf(post) })
       await announce(account, post)
@@ -69,7 +70,7 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
   /** Adds or removes a post that a followed person reshared. */
   async function show({ account, from, time, body: { post: ref, active, card } }: Reaction): Promise<void> {
     const wanted = active && (await people.isSubscribed(account, from))
-    if (wanted && !mayReact(`${account} ${from}`)) throw new VivimError('too-many-requests')
+    if (wanted && !mayReact(account, from)) throw new VivimError('too-many-requests')
     const fetched = wanted && !(await timeline.get(account, ref.id)) ? await posts.obtain(account, ref, card) : undefined
     await withPost(account, ref.id, async () => {
       const before = await timeline.get(account, ref.id)

@@ -1,10 +1,11 @@
 /** Writes, receives and deletes replies. */
+
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/post.ts'
 import { mentionsIn } from '../../contract/post-text.ts'
 import { isDid } from '../../network/delivery/index.ts'
-import { hourlyBudget } from '../cache/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { unreachable } from '../people/index.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { postIdOf } from '../sharing/index.ts'
@@ -19,7 +20,7 @@ const REPLIES_PER_SENDER_AND_HOUR = 200
 
 export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
   const { clock, random, delivery, people, timeline, responses, withPost } = deps
-  const mayReply = hourlyBudget(clock, REPLIES_PER_SENDER_AND_HOUR)
+  const mayReply = createRateLimiter(clock, REPLIES_PER_SENDER_AND_HOUR)
 
   /** A private reply goes to one person: the post's author, or the writer of a private Fediverse reply. */
   async function recipients(account: Did, { post, parent, mentions = [], public: isPublic }: ReplyBody): Promise<string[]> {
@@ -77,7 +78,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
   delivery.on(replyMessage, async ({ account, from, time, body: { proof, card, ...body } }) => {
     const reply = isDid(from) ? proof && (await threads.verified(account, proof)) : replyOf(from, time, body)
     if (reply?.author !== from) throw new VivimError('proof-invalid', 'The reply is not signed by its sender.')
-    if (!mayReply(`${account} ${from}`)) throw new VivimError('too-many-requests')
+    if (!mayReply(account, from)) throw new VivimError('too-many-requests')
     const { id } = reply.post
     const known = (await posts.find(account, id))?.post
     if ((known ?? reply.post).author === account) await posts.authorize(account, id, from, 'comment')
@@ -98,7 +99,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
       if (!post) return
       if (!(await responses.get(account, reply.id))) {
         const mayComment = (await deps.sharing.authorize(account, postId, reply.author, 'comment')).allowed
-        if (!mayComment || !mayReply(`${account} ${reply.author}`)) return
+        if (!mayComment || !mayReply(account, reply.author)) return
       }
       await threads.remove(account, post, reply, reply.author)
     })

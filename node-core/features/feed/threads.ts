@@ -2,11 +2,12 @@
  * Keeps a thread the same for its whole audience. The post's author relays each signed reply, and a reader who opens the
  * thread asks the author for any that are missing. Repliers never learn who else is in the audience.
  */
+
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
-import { hourlyBudget } from '../cache/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { postIdOf } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
@@ -48,7 +49,7 @@ const isShareable = (post: StoredPost, { author, body }: StoredReply): boolean =
 
 export function createThreads(deps: FeedDeps, posts: Posts) {
   const { clock, delivery, people, notifications, sharing, responses, withPost } = deps
-  const mayRelay = hourlyBudget(clock, PUBLIC_RELAYS_PER_HOUR)
+  const mayRelay = createRateLimiter(clock, PUBLIC_RELAYS_PER_HOUR)
 
   /** Queues a change for the audience, if the post is the account's own. */
   async function relay(

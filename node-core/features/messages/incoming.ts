@@ -1,10 +1,11 @@
 /** Handles other members' messages. A refused message changes no keys, so it cannot break the chat. */
+
 import { chatLimits } from '../../contract/api/chats.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { parseJson, withoutFileUrls } from '../../contract/share-package.ts'
 import { type Incoming, isDid, type MessageKind } from '../../network/delivery/index.ts'
-import { hourlyBudget } from '../cache/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { chatRecords, isGroup, isLive, memberOf, type StoredChat } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { fitsRequest, type History } from './history.ts'
@@ -34,10 +35,10 @@ type FromDid<Body> = Incoming<Body> & { from: Did }
 
 export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, advance, schedule }: IncomingDeps): void {
   const { delivery, people, records, clock } = deps
-  const mayControl = hourlyBudget(clock, CONTROL_MESSAGES_PER_HOUR)
-  const mayRequest = hourlyBudget(clock, REQUEST_CONTROL_MESSAGES_PER_HOUR)
+  const mayControl = createRateLimiter(clock, CONTROL_MESSAGES_PER_HOUR)
+  const mayRequest = createRateLimiter(clock, REQUEST_CONTROL_MESSAGES_PER_HOUR)
   function spend({ account, chat }: Turn, from: Did): void {
-    if (!mayControl(`${account} ${from} ${chat.id}`) || (chat.state === 'request' && !mayRequest(account)))
+    if (!mayControl(account, `${from} ${chat.id}`) || (chat.state === 'request' && !mayRequest(account)))
       throw new VivimError('too-many-requests')
   }
 
@@ -258,7 +259,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
       await takeTurn(account, body.chat, (turn) => takeData(turn, from, body), directFor(message))
     } catch (error) {
       // The group is newer than the backup that this node was restored from. Its owner answers with an invitation.
-      if (isVivimError(error, 'not-found') && (await people.isTrusted(account, from)) && mayControl(`${account} ${from}`)) {
+      if (isVivimError(error, 'not-found') && (await people.isTrusted(account, from)) && mayControl(account, from)) {
         const lost = { chat: body.chat, after: 0, at: { era: 0, epoch: 0 } }
         await records(account).update((batch) => delivery.send(batch, account, wire.resendMessage, lost, [from]))
       }

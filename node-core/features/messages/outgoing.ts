@@ -1,7 +1,8 @@
 /** Encrypts the account's messages for the members who have keys, and keeps the rest until they do. */
+
 import { chatLimits } from '../../contract/api/chats.ts'
 import type { Did } from '../../contract/ids.ts'
-import { hourlyBudget } from '../cache/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
 import {
   isGroup,
   isLive,
@@ -34,7 +35,7 @@ export function createAdvance(
   schedule: (account: Did, chat: string, at: number) => void,
 ): Advance {
   const { records, clock, people } = deps
-  const mayRequest = hourlyBudget(clock, RESEND_REQUESTS_PER_HOUR)
+  const mayRequest = createRateLimiter(clock, RESEND_REQUESTS_PER_HOUR)
 
   function requestMissed(turn: Turn): void {
     const { account, chat, session } = turn
@@ -45,7 +46,7 @@ export function createAdvance(
       // No member can be ahead of the owner.
       if (!reached && chat.owner !== account) {
         if (missed.noticed + RETRY_MS >= clock.now()) schedule(account, chat.id, missed.noticed + RETRY_MS + 1)
-      } else if (memberOf(chat, who) && !mayRequest(chat.state === 'request' ? account : `${account} ${chat.id} ${who}`))
+      } else if (memberOf(chat, who) && !mayRequest(account, chat.state === 'request' ? '' : `${chat.id} ${who}`))
         schedule(account, chat.id, clock.now() + RETRY_MS)
       else {
         if (memberOf(chat, who)) turn.send(resendMessage, { chat: chat.id, after: missed.after, at }, [who])

@@ -4,7 +4,8 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
-import { createCache, hourlyBudget } from '../cache/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { createCache } from '../cache/index.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { keptProfiles, ownProfile, SELF } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
@@ -35,8 +36,8 @@ export function createDirectory(deps: PeopleDeps) {
     limits: () => ({ items: 20_000, bytes: 32 * 1024 * 1024 }),
   })
   const exclusive = createLocks()
-  const mayRefresh = hourlyBudget(clock, 4)
-  const mayLog = hourlyBudget(clock, 300)
+  const mayRefresh = createRateLimiter(clock, 4)
+  const mayLog = createRateLimiter(clock, 300)
   const refreshing = new Map<string, Promise<void>>()
   const stopping = new AbortController()
   let started = false
@@ -83,7 +84,7 @@ export function createDirectory(deps: PeopleDeps) {
   /** Refreshes run in a few lanes after a random delay, so that a flood of new names causes no burst of requests. */
   function refreshLater(account: Did, id: string): void {
     const key = `${account} ${id}`
-    if (!started || refreshing.has(key) || refreshing.size >= MAX_WAITING_REFRESHES || !mayRefresh(key)) return
+    if (!started || refreshing.has(key) || refreshing.size >= MAX_WAITING_REFRESHES || !mayRefresh(account, id)) return
     const [delay = 0, lane = 0] = deps.random(2)
     const done = exclusive(`lane ${lane % REFRESH_LANES}`, async () => {
       if (started) await new Promise<void>((resolve) => deps.after(delay, resolve))

@@ -5,7 +5,8 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Incoming, isDid, type MessageKind } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
-import { createCache, hourlyBudget } from '../cache/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { createCache } from '../cache/index.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { blocked, followers, following, muted } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
@@ -23,7 +24,7 @@ export type Follows = ReturnType<typeof createFollows>
 export function createFollows(deps: PeopleDeps, directory: Directory, requests: Requests) {
   const { records, clock, delivery, notifications } = deps
   const listeners: ((account: Did, id: string) => Promise<void>)[] = []
-  const mayAccept = hourlyBudget(clock, followLimits.perHour)
+  const mayAccept = createRateLimiter(clock, followLimits.perHour)
   const exclusive = createLocks()
   const latest = createCache<number>(deps, {
     name: 'people.follow-time',

@@ -7,7 +7,8 @@ import type { Did } from '../../contract/ids.ts'
 import type { Download } from '../../contract/method.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
-import { createCache, hourlyBudget } from '../cache/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { createCache } from '../cache/index.ts'
 import { stripImage } from '../files/index.ts'
 import { ownProfile, SELF } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
@@ -32,14 +33,14 @@ export function createMedia(deps: PeopleDeps, directory: Directory) {
     limits: () => ({ items: 5000, bytes: 128 * 1024 * 1024, age: 14 * 86_400_000 }),
   })
   const exclusive = createLocks()
-  const mayTry = hourlyBudget(clock, 5)
+  const mayTry = createRateLimiter(clock, 5)
   let downloads = 0
 
   const cached = (account: Did, key: string, load: (signal: AbortSignal) => Promise<Uint8Array>): Promise<Media> =>
     exclusive(`${account} ${key}`, async () => {
       const found = await files.get(account, key)
       if (found) return found
-      if (downloads >= MAX_DOWNLOADS || !mayTry(`${account} ${key}`)) throw new VivimError('too-many-requests')
+      if (downloads >= MAX_DOWNLOADS || !mayTry(account, key)) throw new VivimError('too-many-requests')
       downloads++
       const bytes = await load(AbortSignal.timeout(TIMEOUT_MS)).finally(() => downloads--)
       // The bytes decide the type, so a remote host cannot have HTML or SVG served from this origin.

@@ -1,8 +1,9 @@
 /** Decides whether a message may pass: the opt-in, domain rules, per-host rates and the features' filters. */
-import { LRUCache } from 'lru-cache'
+
 import { VivimError } from '../../contract/errors.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import { isLoopbackHost } from '../../ports/web.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Card } from './card.ts'
 import type { Discovery } from './discovery.ts'
 import type { Domains } from './domains.ts'
@@ -23,7 +24,7 @@ const hostsOf = (peer: Card | ActorId): string[] =>
   (typeof peer === 'string' ? [peer] : peer.urls).map((url) => URL.parse(url)?.hostname ?? '')
 
 export function createGate(
-  { config, records }: FeatureContext,
+  { clock, config, records }: FeatureContext,
   {
     domains,
     discovery,
@@ -31,7 +32,7 @@ export function createGate(
     enabled,
   }: { domains: Domains; discovery: Discovery; filters: readonly Filter[]; enabled(): boolean },
 ): Gate {
-  const counts = new LRUCache<string, number>({ max: 10_000, ttl: MINUTE, noUpdateTTL: true })
+  const mayReceive = createRateLimiter(clock, config.rateLimit, MINUTE)
   return {
     async checkHost(peer) {
       if (!enabled()) throw new VivimError('network-off')
@@ -46,9 +47,7 @@ export function createGate(
       if (config.allowLoopbackPeers && hosts.some(isLoopbackHost)) return
       // A card's host is only a claim, which must not use up that host's allowance.
       const key = typeof peer === 'string' ? hosts.join() : peer.account
-      const count = (counts.get(key) ?? 0) + 1
-      counts.set(key, count)
-      if (count > config.rateLimit) throw new VivimError('too-many-requests')
+      if (!mayReceive(key)) throw new VivimError('too-many-requests')
     },
     async filter(traffic) {
       await records(traffic.account).assertIndexed()

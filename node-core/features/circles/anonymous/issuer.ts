@@ -1,9 +1,10 @@
 /** The owner's side of anonymous posts: it issues credentials, verifies proofs and passes posts on to the members. */
+
 import { setImmediate } from 'node:timers/promises'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { type Credential, issueCredential, issuerKeyOf, verifyMembership } from '../../../crypto/bbs.ts'
-import { hourlyBudget } from '../../cache/index.ts'
+import { createRateLimiter } from '../../../util/rate-limiter.ts'
 import type { FeatureContext } from '../../feature.ts'
 import type { RecordBatch } from '../../records/index.ts'
 import { activeMembers, type StoredCircle } from '../rules.ts'
@@ -31,7 +32,7 @@ const takesPosts = (circle: StoredCircle | undefined, owner: Did): circle is Sto
   circle?.owner === owner && circle.settings.anonymous && hasCurrentKey(circle)
 
 export function createIssuer(context: FeatureContext, { delivery }: CirclesDeps): Issuer {
-  const mayVerify = hourlyBudget(context.clock, POSTS_PER_HOUR)
+  const mayVerify = createRateLimiter(context.clock, POSTS_PER_HOUR)
 
   async function issueSome(circle: StoredCircle): Promise<boolean> {
     const { id, owner, nonce, epoch } = circle
@@ -81,7 +82,7 @@ export function createIssuer(context: FeatureContext, { delivery }: CirclesDeps)
       const issuer = await records.get(issuers, id)
       // Until all credentials are out, the author would be one of the first few members.
       if (issuer?.epoch !== circle.epoch.id || issuer.issued < possibleAuthors(circle).length) throw new VivimError('unavailable')
-      if (!mayVerify(id)) throw new VivimError('too-many-requests')
+      if (!mayVerify(owner, id)) throw new VivimError('too-many-requests')
       if (!(await verifyMembership(issuer.publicKey, scopeOf(id, issuer.epoch), subjectOf(post), proof)))
         throw new VivimError('proof-invalid')
       await records.update(async (batch) => {

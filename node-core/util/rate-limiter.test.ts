@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest'
+import { createRateLimiter } from './rate-limiter.ts'
+
+const stopped = { now: () => 0 }
+
+it.each([1000, -1000])('limits each key until the clock has moved by the window (%i ms)', (moved) => {
+  let now = 0
+  const allow = createRateLimiter({ now: () => now }, 2, 1000)
+  expect([allow('a', 'x'), allow('a', 'x'), allow('a', 'x'), allow('a', 'y')]).toEqual([true, true, false, true])
+  now = 999
+  expect(allow('a', 'x')).toBe(false)
+  now = moved
+  expect(allow('a', 'x')).toBe(true)
+})
+
+it('refuses new keys only to the account that has used 10,000 of them', () => {
+  const allow = createRateLimiter(stopped, 5)
+  for (let image = 0; image < 10_000; image++) allow('busy', `image ${image}`)
+  expect(allow('busy', 'new image')).toBe(false)
+  expect(allow('busy', 'image 0')).toBe(true)
+  expect(allow('quiet', 'new image')).toBe(true)
+})
+
+it('forgets the oldest owner instead of refusing a new one when it is full', () => {
+  const allow = createRateLimiter(stopped, 1)
+  for (let owner = 0; owner < 10_000; owner++) allow(`${owner}`)
+  expect([allow('0'), allow('new'), allow('1'), allow('0')]).toEqual([false, true, false, true])
+})
