@@ -6,7 +6,7 @@ import { MemoryKeychain } from '../node-core/adapters/keychain-memory/keychain.t
 import { createKeychainProxy } from './keys/keychain-proxy.ts'
 import { openEntryNames } from './keys/names.ts'
 import { createComputerSettings } from './lifetime/settings.ts'
-import { renameSync, writeSmallFile } from './small-file.ts'
+import { renameSync, replaceFileSync, writeSmallFile } from './small-file.ts'
 import { defaultWindowState, readWindows, writeWindows } from './windows/window-state.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'vivim-small-file-'))
@@ -24,6 +24,14 @@ it('writes a file whole, for its owner alone, and says where it could not', () =
   expect(writeSmallFile(nowhere, 'three')).toBe(false)
   mkdirSync(join(folder, 'taken'))
   expect(writeSmallFile(join(folder, 'taken'), 'four')).toBe(false)
+})
+
+it('throws and keeps the old content when the new content cannot be written', () => {
+  const path = join(folder, 'kept.json')
+  replaceFileSync(path, 'old')
+  mkdirSync(`${path}.new`)
+  expect(() => replaceFileSync(path, 'new')).toThrow()
+  expect(readFileSync(path, 'utf8')).toBe('old')
 })
 
 it('goes on where windows and choices cannot be written down', () => {

@@ -1,11 +1,16 @@
 /** Writes the app's state files. */
 import { renameSync as renameOnce, writeFileSync } from 'node:fs'
 
-/** Writes a file atomically. Returns false on failure instead of throwing, so use it only for non-critical state. */
+/** Replaces a file atomically, with mode 0600. */
+export function replaceFileSync(path: string, text: string): void {
+  writeFileSync(`${path}.new`, text, { mode: 0o600 })
+  renameSync(`${path}.new`, path)
+}
+
+/** Like `replaceFileSync`, but returns false on failure, so use it only for non-critical state. */
 export function writeSmallFile(path: string, text: string): boolean {
   try {
-    writeFileSync(`${path}.new`, text, { mode: 0o600 })
-    renameSync(`${path}.new`, path)
+    replaceFileSync(path, text)
     return true
   } catch {
     return false

@@ -1,8 +1,8 @@
 /** The global quick-capture shortcut. It is off until the user chooses one. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { z } from 'zod'
 import { accelerator, type CaptureShortcut } from '../../node-core/contract/shell-capture.ts'
-import { renameSync } from '../small-file.ts'
+import { replaceFileSync } from '../small-file.ts'
 
 const settingsSchema = z.object({ keys: accelerator.nullable() })
 
@@ -45,8 +45,7 @@ export function createShortcut({ file, system, wayland, pressed }: ShortcutDeps)
       if (works && keys !== null) system.unregister(keys)
       keys = next
       take()
-      writeFileSync(`${file}.new`, JSON.stringify({ keys }))
-      renameSync(`${file}.new`, file)
+      replaceFileSync(file, JSON.stringify({ keys }))
       return state()
     },
   }

@@ -1,7 +1,7 @@
 /** Persists the auto-lock settings. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { type LockSettings, lockSettings } from '../../node-core/contract/shell-keys.ts'
-import { renameSync } from '../small-file.ts'
+import { replaceFileSync } from '../small-file.ts'
 
 /** Locking with the screen is on by default, since unlocking the screen also unlocks the windows. */
 const defaultSettings: LockSettings = { idleMinutes: 0, withSystem: true }
@@ -18,8 +18,7 @@ export function openLockSettings(path: string): LockSettingsStore {
       return current
     },
     change(next) {
-      writeFileSync(`${path}.new`, JSON.stringify(next))
-      renameSync(`${path}.new`, path)
+      replaceFileSync(path, JSON.stringify(next))
       current = next
     },
   }

@@ -1,8 +1,8 @@
 /** Local crash reports, never uploaded. Each has the time, process, exit code and stack frames, but no user data. */
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { type CrashReport, crashReport } from '../../node-core/contract/computer.ts'
-import { renameSync } from '../small-file.ts'
+import { replaceFileSync } from '../small-file.ts'
 import { scrub } from './scrub.ts'
 
 /** Number of most recent reports to keep. */
@@ -39,8 +39,7 @@ export function createCrashReports(folder: string, about: Pick<CrashReport, 'ver
         const used = names()
         const taken = used.filter((name) => name.startsWith(`${crash.at}-`)).length
         const path = join(folder, `${crash.at}-${taken}.json`)
-        writeFileSync(`${path}.new`, `${JSON.stringify(report, undefined, 2)}\n`, { mode: 0o600 })
-        renameSync(`${path}.new`, path)
+        replaceFileSync(path, `${JSON.stringify(report, undefined, 2)}\n`)
         for (const name of names().slice(maxReports)) rmSync(join(folder, name), { force: true })
       } catch {
         // Failing to save a report must not disrupt the app.

@@ -1,7 +1,7 @@
 /** Persists the notification settings. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { shellMethods } from '../../node-core/contract/shell.ts'
-import { renameSync } from '../small-file.ts'
+import { replaceFileSync } from '../small-file.ts'
 
 const shape = shellMethods['notifications.set'].input
 export type NoticeSettings = ReturnType<typeof shape.parse>
@@ -27,8 +27,7 @@ export function createNoticeSettings(file: string): NoticeSettingsStore {
     },
     set(next) {
       current = next
-      writeFileSync(`${file}.new`, JSON.stringify(next))
-      renameSync(`${file}.new`, file)
+      replaceFileSync(file, JSON.stringify(next))
     },
   }
 }

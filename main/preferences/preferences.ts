@@ -1,9 +1,9 @@
 /** Persists UI preferences to a file, because the renderer's own storage is in memory only. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { z } from 'zod'
 import { shellMethods } from '../../node-core/contract/shell.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
-import { renameSync } from '../small-file.ts'
+import { replaceFileSync } from '../small-file.ts'
 
 const chosen = z.object({ language: z.string() })
 const text = shellMethods['preferences.save'].input
@@ -37,8 +37,7 @@ export function createPreferences(path: string, tell: (kept: string) => void): P
       'preferences.save': (changed) => {
         // Merge the changed keys, so that changes from other windows are not overwritten.
         const kept = text.parse(JSON.stringify({ ...JSON.parse(load() ?? '{}'), ...JSON.parse(changed) }))
-        writeFileSync(`${path}.new`, kept)
-        renameSync(`${path}.new`, path)
+        replaceFileSync(path, kept)
         tell(kept)
         const next = languageOf(kept)
         if (next === language) return
