@@ -1,4 +1,5 @@
 /** Handlers for `doctor`: verify the store, rebuild projections and fix timestamps. */
+
 import type { store } from '../../contract/api/store.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Callers, Handlers } from '../../contract/method.ts'
@@ -8,6 +9,7 @@ import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
+import { createAsyncQueue } from '../../util/async-queue.ts'
 import { knownBlobs } from '../files/index.ts'
 import type { OpenAccount } from '../identity/index.ts'
 import type { Writer } from '../writer.ts'
@@ -119,27 +121,10 @@ async function* withProgress<T, E>(
   work: (tell: (done: number) => void) => Promise<T>,
   said: (done: number) => E,
 ): AsyncGenerator<E, T> {
-  let told: number | undefined
-  let wake = (): void => {}
-  const result = work((done) => {
-    told = done
-    wake()
-  })
-  const ended = result.then(
-    () => true,
-    () => true,
-  )
-  for (;;) {
-    const pendingUpdate = new Promise<boolean>((resolve) => {
-      wake = () => resolve(false)
-    })
-    if (told !== undefined) {
-      const done = told
-      told = undefined
-      yield said(done)
-    } else if (await Promise.race([pendingUpdate, ended])) break
-  }
-  if (told !== undefined) yield said(told)
+  const latest = createAsyncQueue<number>(1, 'drop-oldest')
+  const result = work(latest.put)
+  result.then(latest.end, latest.end)
+  for await (const done of latest.read()) yield said(done)
   return await result
 }
 

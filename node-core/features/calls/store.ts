@@ -3,8 +3,8 @@
 import { type CallKind, RING_MS, type Signal, type SignalEvent } from '../../contract/api/calls.ts'
 import type { Json } from '../../contract/content.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { EventSource } from '../../util/async-queue.ts'
 import { createLocks } from '../../util/lock.ts'
-import type { EventSource } from '../event-queue.ts'
 import type { FeatureContext } from '../feature.ts'
 
 /** A call only moves forward. The store's counter makes each step happen once, whichever device or process tries. */

@@ -61,13 +61,18 @@ export function createStaging(directory: string, sealing: StagingSeal, newName: 
     remove,
     spool: {
       async create() {
-        const queue = createQueue()
-        const done = put(queue.read())
+        const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>()
+        const writer = writable.getWriter()
+        // `done` reports any failure.
+        const end = (): void => void writer.close().catch(() => {})
+        const done = put(readable)
         done.catch(() => {})
         return {
-          write: (piece) => queue.write(piece, done),
+          async write(piece) {
+            await Promise.race([writer.write(Uint8Array.from(piece)).catch(() => done), done])
+          },
           async finish() {
-            queue.end()
+            end()
             const { name } = await done
             const access = await sealing.open(name, pathOf(name))
             return {
@@ -80,7 +85,7 @@ export function createStaging(directory: string, sealing: StagingSeal, newName: 
             }
           },
           async discard() {
-            queue.end()
+            end()
             await done.then(
               ({ name }) => remove(name),
               () => {},
@@ -96,40 +101,4 @@ export function createStaging(directory: string, sealing: StagingSeal, newName: 
 export async function sweep(directory: string, known: ReadonlySet<string>): Promise<void> {
   const names = await readdir(directory).catch(() => [])
   for (const name of names) if (!known.has(name)) await rm(join(directory, name), { force: true })
-}
-
-/** A single-slot queue between a writer and a reader. */
-function createQueue() {
-  let piece: Uint8Array | undefined
-  let ended = false
-  let wake = (): void => {}
-  let taken = (): void => {}
-  return {
-    async write(next: Uint8Array, failed: Promise<unknown>): Promise<void> {
-      const done = new Promise<void>((resolve) => {
-        taken = resolve
-      })
-      piece = Uint8Array.from(next)
-      wake()
-      await Promise.race([done, failed])
-    },
-    end(): void {
-      ended = true
-      wake()
-    },
-    async *read(): AsyncGenerator<Uint8Array> {
-      for (;;) {
-        if (piece) {
-          const next = piece
-          piece = undefined
-          yield next
-          taken()
-        } else if (ended) return
-        else
-          await new Promise<void>((resolve) => {
-            wake = resolve
-          })
-      }
-    },
-  }
 }

@@ -1,7 +1,9 @@
 /** Typing indicators, notifications and the event stream. Typing is never stored or queued. */
+
 import type { chats } from '../../contract/api/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Output } from '../../contract/method.ts'
+import { createAsyncQueue } from '../../util/async-queue.ts'
 import { unreachable } from '../people/index.ts'
 import { chatRecords, memberOf, othersIn, type StoredChat, type StoredMessage, unreadRecords } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
@@ -80,22 +82,10 @@ export function createLive(deps: MessagesDeps, stopping: AbortSignal) {
       if (chat.state === 'request') notifications.refresh(account, 'messages')
     },
     async *stream(account: Did, signal: AbortSignal): AsyncGenerator<ChatEvent> {
-      const events: ChatEvent[] = [{ event: 'ready', data: {} }]
-      let wake = (): void => {}
-      signal.addEventListener('abort', () => wake(), { once: true })
-      const listener = (event: unknown): void => {
-        if (events.push(event as ChatEvent) > MAX_BUFFERED_EVENTS) events.shift()
-        wake()
-      }
-      await pubsub.subscribe(`messages/${account}`, listener, signal)
-      while (!signal.aborted) {
-        const event = events.shift()
-        if (event) yield event
-        else
-          await new Promise<void>((resolve) => {
-            wake = resolve
-          })
-      }
+      const events = createAsyncQueue<ChatEvent>(MAX_BUFFERED_EVENTS, 'drop-oldest')
+      events.put({ event: 'ready', data: {} })
+      await pubsub.subscribe(`messages/${account}`, (event) => events.put(event as ChatEvent), signal)
+      yield* events.read(signal)
     },
   }
 }

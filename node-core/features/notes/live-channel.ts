@@ -5,8 +5,8 @@ import type { NoteId } from '../../contract/ids.ts'
 import type { ChannelHandler, LiveChannel, LiveLink } from '../../ports/live.ts'
 import { applyChange, type LiveNotes } from './live-notes.ts'
 import type { Room } from './live-room.ts'
+import type { RoomMessage } from './live-updates.ts'
 import { parseStateVector } from './live-updates.ts'
-import type { RoomMessage } from './message-queue.ts'
 
 /** Maximum open notes per connection. */
 const MAX_OPEN_NOTES = 32

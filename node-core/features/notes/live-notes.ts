@@ -1,4 +1,5 @@
 /** Manages one room per open note, created for the first client and closed after the last leaves. */
+
 import * as Y from 'yjs'
 import type { liveNotes } from '../../contract/api/live-notes.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -8,10 +9,11 @@ import type { Change } from '../../log/append.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
+import type { AsyncQueue } from '../../util/async-queue.ts'
 import type { AccountRef } from '../library/index.ts'
 import { noteName } from '../library/index.ts'
 import { openRoom, type Room, type RoomDeps } from './live-room.ts'
-import type { MessageQueue } from './message-queue.ts'
+import type { RoomMessage } from './live-updates.ts'
 import { noteReads } from './reads.ts'
 
 export interface LiveNoteDeps extends Pick<RoomDeps, 'after' | 'onError'> {
@@ -34,7 +36,7 @@ export interface LiveNotes {
     caller: Caller,
     note: NoteId,
     vector?: Uint8Array,
-  ): Promise<{ peer: string; room: Room; letters: MessageQueue; leave(): void }>
+  ): Promise<{ peer: string; room: Room; letters: AsyncQueue<RoomMessage>; leave(): void }>
   /** Reports notes that local clients open and close. Returns an unsubscribe function. */
   watch(account: number, watcher: Watcher): () => void
   /** Signals that an account's log has new events. */
@@ -98,7 +100,7 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
     throw new VivimError('conflict', 'The note is not open. Subscribe to it first.')
   }
   /** Joins a note's room, opening it if needed. Errors: `not-found`, `unavailable`. */
-  async function enter(account: AccountRef, note: NoteId, join: (room: Room) => MessageQueue) {
+  async function enter(account: AccountRef, note: NoteId, join: (room: Room) => AsyncQueue<RoomMessage>) {
     const key = keyOf(account, note)
     for (;;) {
       let opening = rooms.get(key)

@@ -7,9 +7,11 @@ import * as Y from 'yjs'
 import { VivimError } from '../../contract/errors.ts'
 import { splitTextUpdate } from '../../text/split.ts'
 import { textName } from '../../text/update.ts'
+import { type AsyncQueue, createAsyncQueue } from '../../util/async-queue.ts'
 import { createLock, type Lock } from '../../util/lock.ts'
-import { encodeBase64Url, lengthDelta, updateMessages, withDependencies } from './live-updates.ts'
-import { createMessageQueue, type RoomMessage } from './message-queue.ts'
+import { encodeBase64Url, lengthDelta, type RoomMessage, updateMessages, withDependencies } from './live-updates.ts'
+
+const MAX_QUEUED_MESSAGES = 2000
 
 /** In milliseconds: the save debounce (`rest`), the maximum save delay (`work`) and the retry delay (`again`). */
 export const saveDelays = { rest: 2000, work: 10_000, again: 10_000 } as const
@@ -40,7 +42,7 @@ export interface RoomDeps {
 }
 interface Writer {
   readonly side: Side
-  readonly letters: ReturnType<typeof createMessageQueue>
+  readonly letters: AsyncQueue<RoomMessage>
   /** A local client's own cursor, or the cursors of a remote node's clients. */
   readonly seen: Map<string, NotePresence>
   /** Unsaved updates, in order. */
@@ -134,7 +136,8 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
      * display name.
      */
     join(peer: string, side: Side, name: string | null, vector?: Uint8Array) {
-      const letters = createMessageQueue()
+      // A client that falls further behind must rejoin.
+      const letters = createAsyncQueue<RoomMessage>(MAX_QUEUED_MESSAGES, 'end')
       const writer: Writer = {
         side,
         letters,

@@ -1,9 +1,12 @@
 /** Validates and encodes Yjs updates for live notes. */
 import * as Y from 'yjs'
+import type { liveNotes } from '../../contract/api/live-notes.ts'
 import { VivimError } from '../../contract/errors.ts'
+import type { Output } from '../../contract/method.ts'
 import { splitTextUpdate } from '../../text/split.ts'
 import { readUpdate, type TextUpdate, updateLimits } from '../../text/update.ts'
-import type { RoomMessage } from './message-queue.ts'
+
+export type RoomMessage = Output<(typeof liveNotes)['notes.follow']>
 
 /** Updates up to this many bytes cannot exceed any limit and need no splitting. */
 const UNSPLIT_BYTES = 1000

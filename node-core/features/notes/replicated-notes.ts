@@ -6,8 +6,8 @@ import type { NoteId } from '../../contract/ids.ts'
 import type { ReplicationChannel, ReplicationHandler, ReplicationLink } from '../../ports/live.ts'
 import type { LiveNotes } from './live-notes.ts'
 import type { Room, RoomDeps } from './live-room.ts'
+import type { RoomMessage } from './live-updates.ts'
 import { encodeBase64Url, parseStateVector } from './live-updates.ts'
-import type { RoomMessage } from './message-queue.ts'
 
 /** Exponential backoff, in milliseconds, for resubscribing after the other node rejects a subscription or message. */
 export const retryDelays = { first: 250, most: 30_000 } as const

@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest'
+import { createAsyncQueue } from './async-queue.ts'
+
+async function overflowed(overflow: 'end' | 'drop-oldest' | 'fail') {
+  const queue = createAsyncQueue<number>(2, overflow)
+  for (const value of [0, 1, 2, 3]) queue.put(value)
+  queue.end()
+  const values: number[] = []
+  for await (const value of queue.read()) values.push(value)
+  return values
+}
+
+it('ends, drops the oldest value or fails on overflow, as chosen', async () => {
+  expect(await overflowed('end')).toEqual([0, 1, 2])
+  expect(await overflowed('drop-oldest')).toEqual([2, 3])
+  await expect(overflowed('fail')).rejects.toMatchObject({ code: 'connection-behind' })
+})
+
+it('wakes a waiting reader for a value and for an abort', async () => {
+  const queue = createAsyncQueue<number>(2, 'end')
+  const stop = new AbortController()
+  const reader = queue.read(stop.signal)
+  const first = reader.next()
+  queue.put(1)
+  expect((await first).value).toBe(1)
+  const second = reader.next()
+  stop.abort()
+  expect((await second).done).toBe(true)
+})
+
+it('delivers waiting and later values to a callback until the queue ends', () => {
+  const queue = createAsyncQueue<string>(2, 'end')
+  const seen: string[] = []
+  queue.put('waiting')
+  queue.deliver(
+    (value) => seen.push(value),
+    () => seen.push('over'),
+  )
+  queue.put('later')
+  queue.end()
+  queue.put('too late')
+  expect(seen).toEqual(['waiting', 'later', 'over'])
+})
