@@ -10,7 +10,16 @@ const layers = {
   'ports': ['contract'],
   'crypto': ['contract', 'ports'],
   'log': ['contract', 'ports', 'crypto', 'util'],
-  'adapters': ['ports', 'contract/ids', 'contract/errors', 'contract/content', 'contract/tunnel', 'crypto', 'util'],
+  'adapters': [
+    'ports',
+    'contract/backoff',
+    'contract/ids',
+    'contract/errors',
+    'contract/content',
+    'contract/tunnel',
+    'crypto',
+    'util',
+  ],
   'http': ['contract', 'dispatch', 'ports', 'util'],
 }
 

@@ -1,7 +1,8 @@
 /** Restart policy for the node: exponential backoff with a crash limit. */
+import { backoff } from '../../node-core/contract/backoff.ts'
 
 /** Initial and maximum restart delay in milliseconds. The delay doubles each time. */
-const pauses = { first: 500, longest: 30_000 } as const
+const pauses = { first: 500, most: 30_000 } as const
 /** Give up after `ends` crashes in `within` milliseconds. */
 export const crashLimit = { ends: 5, within: 3 * 60_000 } as const
 
@@ -18,17 +19,15 @@ export interface RestartPolicy {
   readonly ends: number
 }
 
-const pauseAfter = (times: number): number => Math.min(pauses.first * 2 ** (times - 1), pauses.longest)
-
 export function createRestartPolicy(): RestartPolicy {
   let failures = 0
   let ends: number[] = []
   return {
     ended(now) {
       ends = [...ends.filter((at) => now - at < crashLimit.within), now]
-      return ends.length >= crashLimit.ends ? undefined : pauseAfter(ends.length)
+      return ends.length >= crashLimit.ends ? undefined : backoff(pauses, ends.length)
     },
-    failed: () => pauseAfter(++failures),
+    failed: () => backoff(pauses, ++failures),
     ready() {
       failures = 0
     },

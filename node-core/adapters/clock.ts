@@ -20,3 +20,9 @@ export const systemRandom: RandomBytes = (length) => {
   next += length
   return bytes
 }
+
+/** Runs `run` later, without keeping the process alive. Returns a function that cancels it. */
+export function after(milliseconds: number, run: () => void): () => void {
+  const timer = setTimeout(run, milliseconds).unref()
+  return () => clearTimeout(timer)
+}

@@ -86,7 +86,8 @@ export async function createContent(store: OpenedStore, closing: CleanupStack) {
   })
   const maintenance = createMaintenance({
     ...{ reader, writer, keysOf, blobs, clock, countSeals },
-    ...{ after: store.after, onError: store.failed('maintenance') },
+    scheduler: store.scheduler,
+    onError: store.failed('maintenance'),
     workPolicy: store.workPolicy,
     importing: () => keyring.accounts.some((account) => jobs.counts(account).running > 0),
   })

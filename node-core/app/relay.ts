@@ -1,7 +1,8 @@
 /** The relay role: on its own without an account, or added to a node's peer. */
+
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { systemClock, systemRandom } from '../adapters/clock.ts'
+import { after, systemClock, systemRandom } from '../adapters/clock.ts'
 import { isMissing, replaceFile } from '../adapters/durable-file.ts'
 import { openSqliteStorage } from '../adapters/storage-sqlite/storage.ts'
 import { listenForIngress } from '../adapters/tunnel/ingress.ts'
@@ -9,6 +10,7 @@ import type { Config } from '../config.ts'
 import { VivimError } from '../contract/errors.ts'
 import { didOf, privateKeyOf } from '../crypto/ed25519.ts'
 import type { FeatureContext } from '../features/feature.ts'
+import { createScheduler } from '../features/scheduler.ts'
 import { listenForProbes } from '../http/probes.ts'
 import type { Logger } from '../http/problems.ts'
 import { cardRules } from '../network/p2p/delivery-link.ts'
@@ -22,7 +24,7 @@ import { serveTurn } from '../network/turn/index.ts'
 import type { Peer } from '../ports/p2p.ts'
 import { type CleanupStack, createCleanupStack } from './cleanup.ts'
 
-type RoleContext = Pick<FeatureContext, 'config' | 'clock' | 'failed'>
+type RoleContext = Pick<FeatureContext, 'config' | 'clock' | 'failed' | 'scheduler'>
 
 export interface RunningRelay extends AsyncDisposable {
   readonly peerId: string
@@ -34,10 +36,17 @@ export interface RunningRelay extends AsyncDisposable {
 const relayDirectory = (config: Config): string => join(config.dataDirectory, 'relay')
 
 /** The peer host of a node or a relay. libp2p is loaded when it first starts. */
-export function createHost({ config, clock, failed, instance }: RoleContext & Pick<FeatureContext, 'instance'>): PeerHost {
+export function createHost({
+  config,
+  clock,
+  failed,
+  scheduler,
+  instance,
+}: RoleContext & Pick<FeatureContext, 'instance'>): PeerHost {
   const host: PeerHost = createPeerHost({
     instance,
     failed,
+    scheduler,
     settings: config,
     startPeer: async (options) => (await import('../adapters/libp2p/peer.ts')).startPeer(options),
     options: {
@@ -88,7 +97,8 @@ async function openRelayKey(config: Config): Promise<FeatureContext['instance']>
 /** Errors: `cannot-listen`, `store-locked`, `keychain-corrupt`, `network-off`. */
 export async function startRelay(config: Config, logger: Logger): Promise<RunningRelay> {
   const failed = (task: string) => (error: unknown) => logger.error({ err: error }, task)
-  const context = { config, failed, clock: systemClock }
+  const scheduler = createScheduler({ clock: systemClock, after, failed })
+  const context = { config, failed, scheduler, clock: systemClock }
   const closing = createCleanupStack(failed('closing'))
   try {
     const attach = await openRelayServices(context, closing)

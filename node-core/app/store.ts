@@ -1,6 +1,6 @@
 /** Opens the store: the writer thread, the reader, the account keys and commit notifications. */
 
-import { systemClock, systemRandom } from '../adapters/clock.ts'
+import { after, systemClock, systemRandom } from '../adapters/clock.ts'
 import { openSqliteReader } from '../adapters/storage-sqlite/reader.ts'
 import type { Config } from '../config.ts'
 import { VivimError } from '../contract/errors.ts'
@@ -172,11 +172,4 @@ async function openLocalReader(directory: string, closing: CleanupStack): Promis
   const reader = await openSqliteReader({ directory })
   closing.push(() => reader[Symbol.asyncDispose]())
   return reader
-}
-
-const after = (milliseconds: number, run: () => void): (() => void) => {
-  const timer = setTimeout(run, milliseconds).unref()
-  return () => {
-    clearTimeout(timer)
-  }
 }

@@ -32,7 +32,7 @@ export function createNodeTunnel(
 ): NodeTunnel {
   const { config, clock, random, instance } = context
   const directory = join(config.dataDirectory, 'tunnel')
-  const relay = relayProvider(host)
+  const relay = relayProvider(host, context.scheduler)
   let accept: Accept = (socket) => socket.destroy()
 
   const providers: Record<TunnelProviderName, () => Promise<TunnelProvider>> = {

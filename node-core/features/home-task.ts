@@ -4,7 +4,6 @@ import type { FeatureContext, FeatureHooks } from './feature.ts'
 
 /** Spaces out the runs during a stream of commits, such as an import. */
 const COMMIT_DELAY = 250
-const RETRY_DELAY = 10_000
 /** Timers stand still while the computer sleeps, so a long wait is checked against the clock. */
 const MAX_DELAY = 60_000
 
@@ -16,39 +15,21 @@ interface HomeTask {
 }
 
 export function createHomeTask(context: FeatureContext, { name, isHome, run }: HomeTask): FeatureHooks {
-  const timers = new Map<Did, { at: number; cancel(): void }>()
-  const running = new Map<Did, Promise<void>>()
+  const tasks = context.scheduler.scope(name)
   let started = false
-
-  function schedule(account: Did, delay: number): void {
-    const at = context.clock.monotonic() + delay
-    const timer = timers.get(account)
-    if (!started || (timer && timer.at <= at)) return
-    timer?.cancel()
-    const cancel = context.after(delay, () => {
-      timers.delete(account)
-      if (running.has(account)) schedule(account, COMMIT_DELAY)
-      else
-        running.set(
-          account,
-          runOnce(account).finally(() => running.delete(account)),
-        )
-    })
-    timers.set(account, { at, cancel })
-  }
+  const isOpenHome = async (account: Did): Promise<boolean> =>
+    context.accounts().some(({ did }) => did === account) && (await isHome(account))
 
   async function runOnce(account: Did): Promise<void> {
-    try {
-      const next = (await isHome(account)) ? await run(account) : Infinity
-      if (next < Infinity) schedule(account, Math.min(MAX_DELAY, Math.max(0, next - context.clock.now())))
-    } catch (error) {
-      context.failed(name)(error)
-      schedule(account, RETRY_DELAY)
-    }
+    const next = (await isOpenHome(account)) ? await run(account) : Infinity
+    if (next < Infinity)
+      tasks.later(account, Math.min(MAX_DELAY, Math.max(0, next - context.clock.now())), () => runOnce(account))
   }
-
   function wake({ did }: { did: Did }): void {
-    if (started) isHome(did).then((home) => home && schedule(did, COMMIT_DELAY), context.failed(name))
+    if (!started) return
+    tasks.run(`wake ${did}`, async () => {
+      if (await isOpenHome(did)) tasks.soon(did, COMMIT_DELAY, () => runOnce(did))
+    })
   }
 
   context.onCommit((id) => {
@@ -58,17 +39,13 @@ export function createHomeTask(context: FeatureContext, { name, isHome, run }: H
   return {
     openAccount: wake,
     closeAccount({ did }) {
-      timers.get(did)?.cancel()
-      timers.delete(did)
+      tasks.cancel(`wake ${did}`)
+      tasks.cancel(did)
     },
     start() {
       started = true
       context.accounts().forEach(wake)
     },
-    async stop() {
-      started = false
-      for (const { cancel } of timers.values()) cancel()
-      await Promise.all(running.values())
-    },
+    stop: tasks.stop,
   }
 }

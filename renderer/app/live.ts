@@ -1,7 +1,9 @@
 /** Invalidates queries when the node reports changes. */
+
 import type { QueryClient } from '@tanstack/react-query'
 import { z } from 'zod'
 import { store } from '../../node-core/contract/api/store.ts'
+import { backoff } from '../../node-core/contract/backoff.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Client } from '../client.ts'
 import type { TabGroup } from './tabs.ts'
@@ -16,8 +18,7 @@ const invalidatedKeys: Readonly<Record<string, readonly string[]>> = {
 }
 /** Throttle in milliseconds. An import emits many events per second. */
 const throttleMs = 1000
-const initialBackoffMs = 500
-const maxBackoffMs = 15_000
+const retryDelays = { first: 500, most: 15_000 }
 
 export interface Live {
   /** Whether the node is responding. */
@@ -76,7 +77,7 @@ export function subscribeToChanges(client: Client, queries: QueryClient, pages: 
   }
   const follow = async () => {
     leads = true
-    let pause = initialBackoffMs
+    let failures = 0
     while (!signal.aborted) {
       let open = false
       try {
@@ -85,7 +86,7 @@ export function subscribeToChanges(client: Client, queries: QueryClient, pages: 
           open = true
           if (!reachable) changed([])
           answers(true)
-          pause = initialBackoffMs
+          failures = 0
         }
         for await (const event of client.listen(store['events.stream'], from, signal, opened)) {
           last = event.id
@@ -99,10 +100,9 @@ export function subscribeToChanges(client: Client, queries: QueryClient, pages: 
       }
       await new Promise<void>((resolve) => {
         wake = resolve
-        setTimeout(resolve, pause)
+        setTimeout(resolve, backoff(retryDelays, ++failures))
         signal.addEventListener('abort', () => resolve(), { once: true })
       })
-      pause = Math.min(pause * 2, maxBackoffMs)
     }
   }
   pages.hear((message) => {

@@ -2,6 +2,7 @@
  * Schedules sync attempts one at a time, at the earliest requested moment. A request during an attempt starts another right
  * after it.
  */
+import { backoff } from '../../node-core/contract/backoff.ts'
 
 export interface SyncScheduler {
   /** Tries immediately and resets the backoff. */
@@ -14,8 +15,7 @@ export interface SyncScheduler {
 }
 
 /** In milliseconds. */
-const initialBackoffMs = 2000
-const maxBackoffMs = 30_000
+const retryDelays = { first: 2000, most: 30_000 }
 const debounceMs = 1000
 
 /** `attempt` resolves to whether it finished and never rejects. Its signal aborts when another attempt is due. */
@@ -23,7 +23,7 @@ export function createSyncScheduler(attempt: (asked: AbortSignal) => Promise<boo
   const timers = new Set<ReturnType<typeof setTimeout>>()
   let settling: ReturnType<typeof setTimeout> | undefined
   let running: AbortController | undefined
-  let pause = initialBackoffMs
+  let failures = 0
   let closed = false
 
   const clear = () => {
@@ -44,8 +44,8 @@ export function createSyncScheduler(attempt: (asked: AbortSignal) => Promise<boo
       done = await attempt(asked.signal)
     } while (asked.signal.aborted && !closed)
     running = undefined
-    if (!done) within(pause)
-    pause = done ? initialBackoffMs : Math.min(pause * 2, maxBackoffMs)
+    failures = done ? 0 : failures + 1
+    if (!done) within(backoff(retryDelays, failures))
   }
   const whenQuiet = () => {
     clearTimeout(settling)
@@ -54,10 +54,10 @@ export function createSyncScheduler(attempt: (asked: AbortSignal) => Promise<boo
   }
   return {
     now() {
-      pause = initialBackoffMs
+      failures = 0
       within(0)
     },
-    soon: () => within(pause),
+    soon: () => within(backoff(retryDelays, failures + 1)),
     whenQuiet,
     close() {
       closed = true

@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from 'react'
 import { imports } from '../../node-core/contract/api/imports.ts'
+import { backoff } from '../../node-core/contract/backoff.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { ImportId } from '../../node-core/contract/ids.ts'
 import type { Output } from '../../node-core/contract/method.ts'
@@ -10,8 +11,7 @@ import { useImportsChanged } from './imports.ts'
 type Event = Output<(typeof imports)['imports.events']>
 export type ImportProgress = Extract<Event, { event: 'progress' }>['data']
 
-const firstPause = 500
-const longestPause = 10_000
+const retryDelays = { first: 500, most: 10_000 }
 
 /** Streams import progress while `followed`. Undefined until the first event. */
 export function useImportProgress(id: ImportId, followed: boolean): ImportProgress | undefined {
@@ -34,26 +34,25 @@ async function follow(
   signal: AbortSignal,
   tell: (progress: ImportProgress) => void,
 ): Promise<boolean> {
-  let pause = firstPause
+  let failures = 0
   while (!signal.aborted) {
     try {
       for await (const { event, data } of client.listen(imports['imports.events'], { import: id }, signal)) {
         if (event === 'done') return true
-        pause = firstPause
+        failures = 0
         tell(data)
       }
     } catch (error) {
       if (signal.aborted || !isVivimError(error, 'unavailable')) return false
     }
     await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, pause)
+      const timer = setTimeout(resolve, backoff(retryDelays, ++failures))
       const wake = () => {
         clearTimeout(timer)
         resolve()
       }
       signal.addEventListener('abort', wake, { once: true })
     })
-    pause = Math.min(pause * 2, longestPause)
   }
   return false
 }

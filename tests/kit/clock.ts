@@ -1,5 +1,7 @@
 /** Time and chance that a test owns. */
+
 import { createHash } from 'node:crypto'
+import { createScheduler } from '../../node-core/features/scheduler.ts'
 import type { Clock, RandomBytes } from '../../node-core/ports/clock.ts'
 
 export interface FakeClock extends Clock {
@@ -46,4 +48,16 @@ export function timers() {
       for (const one of [...waiting].sort((a, b) => a.at - b.at)) if (one.at <= now && waiting.delete(one)) one.run()
     },
   }
+}
+
+/** A scheduler whose timers run when the test says so. */
+export function testScheduler(clock = fakeClock()) {
+  const time = timers()
+  const errors: unknown[] = []
+  const scheduler = createScheduler({ clock, after: time.after, failed: () => (error) => void errors.push(error) })
+  function advance(milliseconds: number): void {
+    clock.advance(milliseconds)
+    time.advance(milliseconds)
+  }
+  return { scheduler, errors, advance }
 }

@@ -1,5 +1,7 @@
 /** A Redis connection that reconnects by itself and never makes a caller wait long. */
+
 import { createClient } from '@redis/client'
+import { backoff } from '../../contract/backoff.ts'
 
 const TIMEOUT_MS = 2000
 const MAX_QUEUED_COMMANDS = 10_000
@@ -9,7 +11,7 @@ const newClient = (url: string) =>
     url,
     disableOfflineQueue: true,
     commandsQueueMaxLength: MAX_QUEUED_COMMANDS,
-    socket: { connectTimeout: TIMEOUT_MS, reconnectStrategy: (attempts) => Math.min(50 * 2 ** attempts, 1000) },
+    socket: { connectTimeout: TIMEOUT_MS, reconnectStrategy: (attempts) => backoff({ first: 50, most: 1000 }, attempts + 1) },
   })
 
 export interface Connection {

@@ -1,5 +1,6 @@
+import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
-import { fakeClock } from '../../../tests/kit/clock.ts'
+import { fakeClock, testScheduler } from '../../../tests/kit/clock.ts'
 import { testStore } from '../../../tests/kit/store.ts'
 import { MemoryBlobs } from '../../adapters/blobs-memory/blobs.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -36,7 +37,7 @@ async function opened() {
   ])
   const errors: unknown[] = []
   const begin = async (parts: Partial<MaintenanceDeps> = {}, mergeSearch = async () => false): Promise<void> => {
-    const swept = Promise.withResolvers<void>()
+    const { scheduler = testScheduler().scheduler } = parts
     const { reader, writer, keyring } = store
     const maintenance = createMaintenance({
       reader,
@@ -46,7 +47,7 @@ async function opened() {
       importing: () => false,
       workPolicy: createWorkPolicy(),
       countSeals: async () => {},
-      after: () => () => {},
+      scheduler,
       onError: (error) => void errors.push(error),
       ...parts,
       writer: {
@@ -54,15 +55,11 @@ async function opened() {
         mergeSearch,
         append: writer.append,
         shrink: async () => {},
-        async write(queries) {
-          await writer.write(queries)
-          // the last thing that a sweep does
-          if (queries.some(({ sql }) => sql.includes('SET files'))) swept.resolve()
-        },
+        write: (queries) => writer.write(queries),
       },
     })
     maintenance.watch(store.account)
-    if (parts.importing === undefined) await swept.promise
+    await scheduler.idle()
     await maintenance.close()
     expect(errors).toEqual([])
   }
@@ -144,15 +141,11 @@ describe('notes', () => {
     clock.advance(10 * DAY)
     const workPolicy = createWorkPolicy()
     workPolicy.set({ level: 'saving', sync: true })
-    const ticks: (() => void)[] = []
-    const after = (milliseconds: number, run: () => void) => {
-      if (milliseconds === 60_000) ticks.push(run)
-      return () => {}
-    }
-    const done = begin({ workPolicy, after })
-    expect(ticks.length).toBeGreaterThan(0)
+    const { scheduler, advance } = testScheduler()
+    const done = begin({ workPolicy, scheduler })
+    await setImmediate()
     workPolicy.set({ level: 'normal', sync: true })
-    for (const tick of [...ticks]) tick()
+    advance(60_000)
     await done
     expect((await store.events()).at(-1)).toBe('library.note-compacted')
   })

@@ -2,6 +2,7 @@
  * Background maintenance: merges the search index, erases deleted data and counts key usage. Work runs in short steps on the
  * writer.
  */
+
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Blobs } from '../../ports/blobs.ts'
@@ -9,9 +10,11 @@ import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import type { WorkPolicy } from '../../ports/work-policy.ts'
+import { createLocks } from '../../util/lock.ts'
 import { blobsInUse, orphanedBlobs } from '../files/index.ts'
 import { erasableImports, leftoverTombstones } from '../library/index.ts'
 import { compactNotes, eraseLateNoteWrites } from '../notes/index.ts'
+import type { Scheduler } from '../scheduler.ts'
 import type { Writer } from '../writer.ts'
 import { createEraser } from './eraser.ts'
 
@@ -26,14 +29,13 @@ export interface MaintenanceDeps {
   importing(): boolean
   /** Records encryption counts and rotates data keys before they reach their limit. */
   countSeals(): Promise<void>
-  /** Schedules `run` and returns a cancel function. */
-  after(milliseconds: number, run: () => void): () => void
+  scheduler: Scheduler
   onError(error: unknown, what: string): void
 }
 export interface Maintenance {
   /** Starts maintenance for an account. */
   watch(account: { id: number; did: Did }): void
-  /** Stops maintenance for an account. Waits for its running erasure and merge step. */
+  /** Stops maintenance for an account. Waits for its running steps. */
   unwatch(account: number): Promise<void>
   /** Runs work that was deferred until an import ended. */
   imported(account: { id: number; did: Did }): void
@@ -43,11 +45,10 @@ export interface Maintenance {
 }
 
 interface Watched {
-  ending: AbortController
-  erase(): Promise<void>
-  /** The latest pass of the eraser, and whether it has yet to start. */
-  pass: Promise<void>
-  queued: boolean
+  /** Each key is the task's name in the log. */
+  tasks: Scheduler
+  eraseDeleted(): void
+  removeFiles(): void
 }
 
 const MERGE_DELAY_MS = 1500
@@ -63,62 +64,34 @@ const NOTE_IDLE_MS = 60_000
 const RECENT_NOTES_MS = 2 * DAY
 
 export function createMaintenance(parts: MaintenanceDeps): Maintenance {
-  const { reader, writer, keysOf, blobs, clock, workPolicy, after, onError } = parts
-  const stopping = new AbortController()
-  const running = new Set<Promise<void>>()
-  const waiting = new Map<number, () => void>()
-  const merging = new Map<number, Promise<void>>()
+  const { reader, writer, keysOf, blobs, clock, workPolicy } = parts
+  const onError = (error: unknown, what: string): void => {
+    if (!isVivimError(error, 'cancelled')) parts.onError(error, what)
+  }
+  const scheduler = parts.scheduler.scope(onError)
+  const exclusive = createLocks()
   const watched = new Map<number, Watched>()
-  const isStopped = (account: number): boolean => stopping.signal.aborted || !watched.has(account)
+  const isStopped = (account: number): boolean => scheduler.signal.aborted || !watched.has(account)
 
-  /** Runs a background task that `close` waits for. */
-  function background(what: string, work: () => Promise<void>): Promise<void> {
-    const done = work()
-      .catch((error: unknown) => {
-        if (!stopping.signal.aborted && !isVivimError(error, 'cancelled')) onError(error, what)
-      })
-      .finally(() => {
-        running.delete(done)
-      })
-    running.add(done)
-    return done
-  }
   /** Runs one merge at a time per account. */
-  function merge(account: number, purge: boolean): Promise<void> {
-    const before = merging.get(account) ?? Promise.resolve()
-    const next = before.then(() =>
-      background('merging the search index', async () => {
-        let conflicts = 0
-        // A rebuild may clear the index during a merge, which is then planned again.
-        const again = (error: unknown): true => {
-          if (isVivimError(error, 'conflict') && ++conflicts <= MAX_MERGE_CONFLICTS) return true
-          throw error
-        }
-        while (!isStopped(account) && (await writer.mergeSearch(account, purge).catch(again)));
-      }),
-    )
-    merging.set(account, next)
-    return next
-  }
+  const merge = (account: number, purge: boolean): Promise<void> =>
+    exclusive(account, async () => {
+      let conflicts = 0
+      // A rebuild may clear the index during a merge, which is then planned again.
+      const again = (error: unknown): true => {
+        if (isVivimError(error, 'conflict') && ++conflicts <= MAX_MERGE_CONFLICTS) return true
+        throw error
+      }
+      while (!isStopped(account) && (await writer.mergeSearch(account, purge).catch(again)));
+    })
   /** Replaces search documents that an older version wrote, then drops the old ones from disk. */
-  async function reindex(account: number): Promise<void> {
+  async function reindex(account: number, signal: AbortSignal): Promise<void> {
     let steps = 0
     while (!isStopped(account) && (await writer.reindexSearch(account))) {
       if (++steps % REINDEX_STEPS_PER_MERGE === 0) await merge(account, false)
-      await workPolicy.when('maintenance', stopping.signal)
+      await workPolicy.when('maintenance', signal)
     }
     if (steps > 0) await merge(account, true)
-  }
-  function every(milliseconds: number, work: () => void, signal = stopping.signal): void {
-    let cancel: () => void
-    const schedule = (): void => {
-      cancel = after(milliseconds, () => {
-        work()
-        if (!signal.aborted) schedule()
-      })
-    }
-    schedule()
-    signal.addEventListener('abort', () => cancel(), { once: true })
   }
 
   /** Deletes unreferenced blobs. Skipped during imports, whose new blobs are not referenced yet. */
@@ -150,18 +123,6 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     ])
   }
 
-  /** Accounts with a sweep waiting for the work policy to allow it. */
-  const sweeping = new Set<number>()
-  function sweepLater(account: { id: number; did: Did }): void {
-    if (sweeping.has(account.id)) return
-    sweeping.add(account.id)
-    void background('sweeping files', async () => {
-      await workPolicy.when('maintenance', stopping.signal)
-      sweeping.delete(account.id)
-      if (!isStopped(account.id)) await sweep(account)
-    })
-  }
-
   const eraserOf = (account: { id: number; did: Did }): (() => Promise<void>) =>
     createEraser(account.id, {
       reader,
@@ -175,17 +136,6 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
         if (isStopped(account.id)) throw new VivimError('cancelled')
       },
     })
-  function queueErasure(account: number): void {
-    const state = watched.get(account)
-    if (!state || state.queued) return
-    state.queued = true
-    const before = state.pass
-    state.pass = background('erasing deleted data', async () => {
-      await before
-      state.queued = false
-      if (!isStopped(account)) await state.erase()
-    })
-  }
 
   /** Erases changes that another device made to an already deleted conversation. Keeps new notes. */
   async function eraseLeft(account: { id: number }): Promise<void> {
@@ -206,64 +156,47 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     }
   }
 
-  /** Accounts whose note compaction was deferred. Their next run scans all notes. */
-  const behind = new Set<number>()
-  const notes = (account: { id: number }, since: number) => {
-    if (!workPolicy.allows('maintenance')) return void behind.add(account.id)
-    const from = behind.delete(account.id) ? 0 : since
-    return void background('compacting notes', async () => {
-      const within = { reader, keysOf, append: writer.append }
-      await compactNotes(within, account.id, from, clock.now() - NOTE_IDLE_MS)
-      await eraseLateNoteWrites(within, account.id)
-    })
-  }
-
-  every(TICK, () => void background('counting key usage', parts.countSeals))
+  scheduler.repeat('counting key usage', { everyMs: TICK, firstMs: TICK }, parts.countSeals)
   return {
     watch(account) {
-      const ending = new AbortController()
-      const { signal } = ending
-      watched.set(account.id, { ending, erase: eraserOf(account), pass: Promise.resolve(), queued: false })
-      queueErasure(account.id)
-      void background('erasing undone imports', () => erase(account))
-      void merge(account.id, false)
-      void background('updating the search index', () => reindex(account.id))
-      notes(account, 0)
-      every(TICK, () => notes(account, clock.now() - RECENT_NOTES_MS), signal)
-      every(DAY, () => void background('erasing undone imports', () => erase(account)), signal)
-      every(TICK, () => void background('removing files', () => removeOrphans(account)), signal)
-      sweepLater(account)
-      every(DAY, () => sweepLater(account), signal)
+      const tasks = scheduler.scope(onError)
+      const eraser = eraserOf(account)
+      const eraseDeleted = (): void => tasks.run('erasing deleted data', eraser)
+      eraseDeleted()
+      tasks.repeat('erasing undone imports', { everyMs: DAY }, () => erase(account))
+      tasks.run('merging the search index', () => merge(account.id, false))
+      tasks.run('updating the search index', () => reindex(account.id, tasks.signal))
+      /** At startup and after a deferred run, all notes are scanned. */
+      let isBehind = true
+      tasks.repeat('compacting notes', { everyMs: TICK }, async () => {
+        const from = isBehind ? 0 : clock.now() - RECENT_NOTES_MS
+        isBehind = !workPolicy.allows('maintenance')
+        if (isBehind) return
+        const within = { reader, keysOf, append: writer.append }
+        await compactNotes(within, account.id, from, clock.now() - NOTE_IDLE_MS)
+        await eraseLateNoteWrites(within, account.id)
+      })
+      tasks.repeat('sweeping files', { everyMs: DAY }, async () => {
+        await workPolicy.when('maintenance', tasks.signal)
+        await sweep(account)
+      })
+      const removeFiles = tasks.repeat('removing files', { everyMs: TICK, firstMs: TICK }, () => removeOrphans(account))
+      watched.set(account.id, { tasks, eraseDeleted, removeFiles })
     },
     async unwatch(account) {
-      const steps = [watched.get(account)?.pass, merging.get(account)]
-      watched.get(account)?.ending.abort()
-      waiting.get(account)?.()
-      for (const state of [watched, waiting, behind]) state.delete(account)
-      await Promise.all(steps)
-      merging.delete(account)
+      const state = watched.get(account)
+      watched.delete(account)
+      await state?.tasks.stop()
     },
-    imported(account) {
-      void background('removing files', () => removeOrphans(account))
-    },
+    imported: (account) => watched.get(account.id)?.removeFiles(),
     touched(account, contentOnly) {
-      if (!contentOnly) queueErasure(account)
-      if (isStopped(account) || waiting.has(account)) return
-      waiting.set(
-        account,
-        after(parts.importing() ? IMPORT_MERGE_DELAY_MS : MERGE_DELAY_MS, () => {
-          waiting.delete(account)
-          if (stopping.signal.aborted) return
-          void merge(account, false)
-          queueErasure(account)
-        }),
-      )
+      const state = watched.get(account)
+      if (!contentOnly) state?.eraseDeleted()
+      state?.tasks.soon('merging the search index', parts.importing() ? IMPORT_MERGE_DELAY_MS : MERGE_DELAY_MS, () => {
+        state.eraseDeleted()
+        return merge(account, false)
+      })
     },
-    async close() {
-      stopping.abort()
-      for (const { ending } of watched.values()) ending.abort()
-      for (const cancel of waiting.values()) cancel()
-      await Promise.all([...running, ...merging.values()])
-    },
+    close: scheduler.stop,
   }
 }

@@ -7,6 +7,7 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { chatLimits } from '../../contract/api/chats.ts'
 import { inertTypes } from '../../contract/api/store.ts'
+import { backoff } from '../../contract/backoff.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import type { Download, UploadBody } from '../../contract/method.ts'
@@ -18,8 +19,7 @@ import type { MessagesDeps } from './deps.ts'
 import { PIECE_BYTES, pieceRequest } from './wire.ts'
 
 export const OPAQUE = 'application/octet-stream'
-const FIRST_RETRY_MS = 2000
-const MAX_RETRY_MS = 30 * 60_000
+const RETRY_DELAYS = { first: 2000, most: 30 * 60_000 }
 const GIVE_UP_MS = 30 * 86_400_000
 const FETCHES_PER_RUN = 200
 
@@ -29,7 +29,7 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
   const { records, blobs, delivery, clock, random } = deps
   const exclusive = createLocks()
   /** By account and sender. */
-  const backoffs = new Map<string, { until: number; delay: number }>()
+  const backoffs = new Map<string, { until: number; failures: number }>()
   const purposeOf = (message: string, index: number, piece: number): string => `chat-file/${message}/${index}/${piece}`
 
   delivery.answer(pieceRequest, async ({ account, from, body: { chat: id, message: key, index, piece } }) => {
@@ -81,8 +81,8 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
   async function prefetch(account: Did, id: string): Promise<number> {
     const message = await records(account).get(messageRecords, id)
     const sender = `${account} ${message?.from}`
-    const backoff = backoffs.get(sender)
-    if (backoff && backoff.until > clock.now()) return backoff.until
+    const { until = 0, failures = 0 } = backoffs.get(sender) ?? {}
+    if (until > clock.now()) return until
     try {
       for (const index of message?.files.keys() ?? []) await fetchFile(account, id, index)
       backoffs.delete(sender)
@@ -90,9 +90,9 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
       if (stopping.aborted) return Infinity
       if (!isVivimError(error)) throw error
       if (error.retryable && message && message.time > clock.now() - GIVE_UP_MS) {
-        const delay = Math.min(backoff ? backoff.delay * 2 : FIRST_RETRY_MS, MAX_RETRY_MS)
-        backoffs.set(sender, { until: clock.now() + delay, delay })
-        return clock.now() + delay
+        const next = clock.now() + backoff(RETRY_DELAYS, failures + 1)
+        backoffs.set(sender, { until: next, failures: failures + 1 })
+        return next
       }
     }
     // After a final error, opening the file tries again and shows the error.

@@ -1,7 +1,9 @@
 /** Relays live note edits and cursors between this node and the nodes it replicates. */
+
 import { z } from 'zod'
 import { noteId } from '../../contract/api/fields.ts'
 import { liveNotes, type noteMessage } from '../../contract/api/live-notes.ts'
+import { backoff } from '../../contract/backoff.ts'
 import type { NoteId } from '../../contract/ids.ts'
 import type { ReplicationChannel, ReplicationHandler, ReplicationLink } from '../../ports/live.ts'
 import type { LiveNotes } from './live-notes.ts'
@@ -25,7 +27,7 @@ interface Subscription {
   readonly peer: string
   /** Request id on this note's messages, echoed in rejections. Undefined while unsubscribed. */
   id: number | undefined
-  pause: number
+  failures: number
   cancelTimer(): void
 }
 
@@ -49,8 +51,7 @@ function openEndpoint(notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after'],
   }
   const followAgain = (note: NoteId, one: Subscription): void => {
     part(note, one)
-    one.cancelTimer = after(one.pause, () => follow(note, one))
-    one.pause = Math.min(2 * one.pause, retryDelays.most)
+    one.cancelTimer = after(backoff(retryDelays, ++one.failures), () => follow(note, one))
   }
   /** Forwards a local room event to the other node. */
   const tell = (note: NoteId, { id }: Subscription, { event, data }: RoomMessage): void => {
@@ -80,7 +81,7 @@ function openEndpoint(notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after'],
   const stop = notes.watch(link.account, {
     opened(note, room, peer) {
       if (followed.has(note)) return
-      const one: Subscription = { room, peer, id: undefined, pause: retryDelays.first, cancelTimer() {} }
+      const one: Subscription = { room, peer, id: undefined, failures: 0, cancelTimer() {} }
       followed.set(note, one)
       follow(note, one)
     },

@@ -2,7 +2,9 @@
  * Two-way sync with another node of the same account. Each exchange carries vector clocks, so sync is resumable and
  * idempotent.
  */
+
 import type { ClockReport, SignedEvent, SyncPosition, SyncResponse, VectorClock } from '../../contract/api/sync.ts'
+import { backoff } from '../../contract/backoff.ts'
 import { type ErrorCode, isVivimError } from '../../contract/errors.ts'
 import type { ChainId, EventId } from '../../contract/ids.ts'
 import type { EventOrigin, Outcome } from '../../log/accept.ts'
@@ -254,7 +256,7 @@ export async function runSyncLoop(
       if (signal.aborted) return
       if (!isVivimError(error, 'unavailable')) Object.assign(state, unknownPeer())
       onError?.(error)
-      const delay = Math.min(syncDelays.most, syncDelays.first * 2 ** failures++)
+      const delay = backoff(syncDelays, ++failures)
       // Add jitter, so nodes that lost the same peer do not all reconnect at once.
       await wait(delay * (0.5 + chance() / 2), signal)
     } finally {

@@ -9,12 +9,12 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import { defineCollection } from '../../features/records/index.ts'
+import type { Scheduler } from '../../features/scheduler.ts'
 import { createLocks } from '../../util/lock.ts'
 import { type Card, compareCards, parseCard, revokes, rootCount } from './card.ts'
 import { anyBytes, fromCbor, toCbor, toText } from './encoding.ts'
 import type { Identities } from './identities.ts'
 import { type ActorId, isDid } from './message.ts'
-import type { Tasks } from './tasks.ts'
 import type { Contact } from './types.ts'
 
 const MAX_REVOCATIONS = 64
@@ -43,7 +43,7 @@ export type Contacts = ReturnType<typeof createContacts>
 export function createContacts(
   context: FeatureContext,
   identities: Identities,
-  tasks: Tasks,
+  tasks: Scheduler,
   grew: (account: Did, rows: number) => void,
 ) {
   const { reader, writer, clock } = context

@@ -22,7 +22,6 @@ import { createOutbox } from './outbox.ts'
 import { deliveryRoutes } from './routes.ts'
 import { createSender } from './sender.ts'
 import { queueStatus } from './status.ts'
-import { createTasks } from './tasks.ts'
 import type { Addresses, Bridge, Delivery, Filter, NetworkMode, Resolver } from './types.ts'
 
 export interface DeliveryDeps {
@@ -79,7 +78,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
   const grew = (account: Did, rows: number): void => maintenance.grew(account, rows)
   const heardFrom = (account: Did, who: Did): Promise<void> => outbox.queue.retryRecipient(account, who)
 
-  const tasks = createTasks(context)
+  const tasks = context.scheduler.scope('delivering messages')
   const stopping = tasks.signal
   const metrics = createDeliveryMetrics(context)
   const domains = await createDomains(context)
@@ -100,11 +99,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
   inbox.on(cardChanged, () => {})
 
   /** Another process of the cluster may have changed the domain rules. */
-  async function pollDomains(): Promise<void> {
-    await domains.load()
-    tasks.later('domains', DOMAINS_POLL_MS, pollDomains)
-  }
-  if (config.databaseUrl !== undefined) tasks.later('domains', DOMAINS_POLL_MS, pollDomains)
+  if (config.databaseUrl !== undefined) tasks.repeat('domains', { everyMs: DOMAINS_POLL_MS }, domains.load)
 
   function addressesChanged(): void {
     for (const { did } of context.accounts()) maintenance.review(did)

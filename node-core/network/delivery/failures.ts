@@ -1,4 +1,5 @@
 /** Classifies the errors of other nodes, and decides when to try again. */
+import { backoff } from '../../contract/backoff.ts'
 import { errorOf, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { HttpResponse } from '../../ports/web.ts'
 import { HOUR, parseObject } from './encoding.ts'
@@ -42,8 +43,8 @@ export function responseError(response: HttpResponse): VivimError {
 }
 
 /** Doubles from one second to an hour, plus up to a quarter by `jitter` (0 to 255). */
-export const backoff = (failures: number, jitter: number, error: unknown): number =>
+export const retryDelay = (failures: number, jitter: number, error: unknown): number =>
   Math.max(
-    Math.round(Math.min(1000 * 2 ** (failures - 1), HOUR) * (1 + jitter / 1024)),
+    Math.round(backoff({ first: 1000, most: HOUR }, failures) * (1 + jitter / 1024)),
     error instanceof Throttled ? error.wait : 0,
   )

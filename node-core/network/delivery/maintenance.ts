@@ -2,13 +2,13 @@
 import { z } from 'zod'
 import type { Did } from '../../contract/ids.ts'
 import type { FeatureContext } from '../../features/feature.ts'
+import type { Scheduler } from '../../features/scheduler.ts'
 import type { Contacts } from './contacts.ts'
 import { HOUR } from './encoding.ts'
 import type { Identities } from './identities.ts'
 import { defineMessage } from './message.ts'
 import type { Outbox } from './outbox.ts'
 import { sweepStatements } from './tables.ts'
-import type { Tasks } from './tasks.ts'
 import type { Contact } from './types.ts'
 
 /** Has no content: the news is the card that every envelope carries. */
@@ -30,7 +30,7 @@ export interface Maintenance {
 
 export function createMaintenance(
   context: FeatureContext,
-  { identities, contacts, outbox, tasks }: { identities: Identities; contacts: Contacts; outbox: Outbox; tasks: Tasks },
+  { identities, contacts, outbox, tasks }: { identities: Identities; contacts: Contacts; outbox: Outbox; tasks: Scheduler },
 ): Maintenance {
   const listeners: ((card: Contact) => void)[] = []
   const published = new Map<Did, Contact>()

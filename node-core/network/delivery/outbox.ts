@@ -9,13 +9,13 @@ import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import { defineCollection, type RecordBatch } from '../../features/records/index.ts'
+import type { Scheduler } from '../../features/scheduler.ts'
 import type { Contacts } from './contacts.ts'
 import { anyBytes, CLOCK_SKEW_MS, encodeBody, toText } from './encoding.ts'
 import type { Identities } from './identities.ts'
 import { type ActorId, isDid } from './message.ts'
 import { createQueue, type Queue, type QueueRow, type Target } from './queue.ts'
 import type { Sender } from './sender.ts'
-import type { Tasks } from './tasks.ts'
 import type { Delivery } from './types.ts'
 
 const MAX_MESSAGE_BYTES = 200 * 1024
@@ -46,7 +46,7 @@ interface OutboxDeps {
   identities: Identities
   contacts: Contacts
   sender: Sender
-  tasks: Tasks
+  tasks: Scheduler
   grew(account: Did, rows: number): void
 }
 export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'undelivered'> {
@@ -102,7 +102,7 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
 
   function progressed(account: Did, key: string): void {
     progress.get(account)?.dirty.add(key)
-    tasks.later(`checkpoint ${account}`, CHECKPOINT_MS, () => checkpoint(account))
+    tasks.soon(`checkpoint ${account}`, CHECKPOINT_MS, () => checkpoint(account))
   }
 
   function found(account: Did, key: string): void {
@@ -199,7 +199,7 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
     invalidate: () => cache.clear(),
     async review(account, isHome) {
       const state = progress.get(account)
-      if (isHome && state) return tasks.later(`scan ${account}`, CHECKPOINT_MS, () => scan(account, state))
+      if (isHome && state) return tasks.soon(`scan ${account}`, CHECKPOINT_MS, () => scan(account, state))
       if (isHome) {
         const started: Progress = { known: new Set(), fresh: new Set(), dirty: new Set() }
         progress.set(account, started)

@@ -6,19 +6,18 @@ import type { FeatureContext } from '../../features/feature.ts'
 import { DAY, HOUR } from './encoding.ts'
 import { createQueue } from './queue.ts'
 import { sweepStatements } from './tables.ts'
-import type { Tasks } from './tasks.ts'
 
 /** A queue whose time and background work the test controls. Recipients are `name@host`; those starting with "dead" fail. */
 function manualQueue({ reader, writer, keys, account, random }: TestStore) {
   let now = fakeClock().now()
-  const waiting: (() => Promise<void>)[] = []
-  const timers = new Map<string, () => Promise<void>>()
+  const waiting: (() => Promise<unknown>)[] = []
+  const timers = new Map<string, () => Promise<unknown>>()
   const tried: string[] = []
-  const tasks: Tasks = {
+  const tasks: Parameters<typeof createQueue>[1]['tasks'] = {
     signal: new AbortController().signal,
     run: (key, work) => void (key === 'queue' ? timers.set(key, work) : waiting.push(work)),
     later: (key, _delay, work) => void timers.set(key, work),
-    async stop() {},
+    soon: (key, _delay, work) => void timers.set(key, work),
   }
   const context = {
     reader,

@@ -7,12 +7,12 @@ import { z } from 'zod'
 import { isVivimError, toProblem } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { FeatureContext } from '../../features/feature.ts'
+import type { Scheduler } from '../../features/scheduler.ts'
 import type { Statement, Value } from '../../ports/storage.ts'
 import { fromCbor, MINUTE, toCbor, toText } from './encoding.ts'
-import { backoff, isFinal } from './failures.ts'
+import { isFinal, retryDelay } from './failures.ts'
 import type { ActorId } from './message.ts'
 import { GIVE_UP_MS } from './tables.ts'
-import type { Tasks } from './tasks.ts'
 
 const MAX_LANES = 128
 const RECIPIENTS_PER_LANE = 4
@@ -34,7 +34,7 @@ export interface QueueRow {
   error: string | null
 }
 interface QueueDeps {
-  tasks: Tasks
+  tasks: Pick<Scheduler, 'signal' | 'run' | 'later' | 'soon'>
   /** Returns false if the message is no longer this node's to send. */
   attempt(account: Did, message: string, to: ActorId): Promise<boolean>
   /** Called when rows of a message have finished or were deferred. */
@@ -65,7 +65,7 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
       'storage-corrupt',
     )
   const wake = (delay = 0): void => {
-    if (started) tasks.later('queue', delay, startLanes)
+    if (started) tasks.soon('queue', delay, startLanes)
   }
 
   async function startLanes(): Promise<void> {
@@ -89,7 +89,7 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
       [now],
     )
     // Timers stand still while the machine sleeps, so long waits are taken in steps.
-    if (next?.due) wake(Math.min(next.due - now, MINUTE))
+    if (next?.due) tasks.later('queue', Math.min(next.due - now, MINUTE), startLanes)
   }
 
   /** Sends a host's next rows. Returns false if none was due. */
@@ -144,7 +144,7 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
     if (!isVivimError(cause)) context.failed('delivering a message')(cause)
     const error = toProblem(cause).code
     const now = clock.now()
-    const after = (failures: number): number => now + backoff(failures, context.random(1)[0] ?? 0, cause)
+    const after = (failures: number): number => now + retryDelay(failures, context.random(1)[0] ?? 0, cause)
     const postpone = (column: 'host' | 'recipient', until: number, failures: number): Statement => ({
       sql: `UPDATE delivery_queue SET due = CASE WHEN created >= ? THEN CAST(? AS BIGINT) END, error = ?
         WHERE ${pendingOf(column)} AND due < ? RETURNING message`,

@@ -10,7 +10,7 @@ import { blobIdOf } from '../../crypto/blob-id.ts'
 import type { Peer, PeerTarget } from '../../ports/p2p.ts'
 import { errorFrame, frame, readBytes, readFrame, readReply, STALL_MS } from './frames.ts'
 import { handleLimited, setDeadline } from './rpc.ts'
-import { within } from './task.ts'
+import { within } from './within.ts'
 
 const PROTOCOL = '/vivim/blob/1.0.0'
 const HEADER_BYTES = 512

@@ -8,7 +8,7 @@ import type { Delivery } from '../delivery/index.ts'
 import { fetchBlob, serveBlobs } from './blob-stream.ts'
 import { targetOfContact } from './delivery-link.ts'
 import type { PeerHost } from './host.ts'
-import { within } from './task.ts'
+import { within } from './within.ts'
 
 export interface BlobTransfer {
   /**

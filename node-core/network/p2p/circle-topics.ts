@@ -8,7 +8,6 @@ import type { FeatureContext } from '../../features/feature.ts'
 import type { Peer } from '../../ports/p2p.ts'
 import { type Delivery, verifyCard } from '../delivery/index.ts'
 import type { PeerHost } from './host.ts'
-import { repeat } from './task.ts'
 import { joinTopic, type Topic, topicName } from './topic.ts'
 
 interface Membership {
@@ -19,7 +18,7 @@ interface Membership {
 const REFRESH_MS = 600_000
 
 export function linkCircleTopics(
-  { clock, random, failed, onCommit }: FeatureContext,
+  { clock, random, scheduler, onCommit }: FeatureContext,
   host: PeerHost,
   delivery: Delivery,
   circles: Circles,
@@ -42,9 +41,10 @@ export function linkCircleTopics(
     const topics = new Map<string, Topic>()
     const unannounced = new Set<string>()
     const learning = new Set<string>()
-    const schedule = { everyMs: REFRESH_MS, gapMs: 2000, onError: failed('circle gossip') }
+    const tasks = scheduler.scope('circle gossip', peer.stopped)
+    const schedule = { everyMs: REFRESH_MS, gapMs: 2000 }
 
-    const flush = repeat(peer, schedule, async () => {
+    const flush = tasks.repeat('announce', schedule, async () => {
       const names = [...unannounced]
       unannounced.clear()
       for (const name of names)
@@ -71,7 +71,7 @@ export function linkCircleTopics(
           .finally(() => learning.delete(pair))
       }
     }
-    const refresh = repeat(peer, schedule, async () => {
+    const refresh = tasks.repeat('refresh', schedule, async () => {
       memberships = await readMemberships()
       for (const [name, topic] of topics) {
         if (memberships.has(name)) continue

@@ -10,7 +10,7 @@ import { type Contact, compareCards, type Delivery, verifyCard } from '../delive
 import type { PeerHost } from './host.ts'
 import { bytes, callRpc, defineRpc, ENVELOPE_FRAME_BYTES, serveRpc } from './rpc.ts'
 import { activeRelays } from './settings.ts'
-import { repeat, within } from './task.ts'
+import { within } from './within.ts'
 
 const deliver = defineRpc('deliver', bytes, bytes.nullable(), ENVELOPE_FRAME_BYTES)
 
@@ -52,7 +52,7 @@ export function shortAddresses(host: PeerHost): string[] {
   return [...discovered, ...perHost].slice(0, MAX_CARD_ADDRESSES).sort()
 }
 
-export function linkDelivery({ failed }: FeatureContext, host: PeerHost, delivery: Delivery): void {
+export function linkDelivery({ scheduler }: FeatureContext, host: PeerHost, delivery: Delivery): void {
   const cards = new Map<Did, Contact>()
   const offline = new LRUCache<string, true>({ max: 1024, ttl: OFFLINE_MS })
   let onCard = (): void => {}
@@ -86,17 +86,14 @@ export function linkDelivery({ failed }: FeatureContext, host: PeerHost, deliver
 
   host.use(async (peer) => {
     await serveRpc(peer, deliver, async (envelope) => (await delivery.receive(envelope)) ?? null)
-    const publish = repeat(
-      peer,
-      { everyMs: REPUBLISH_MS, gapMs: 1000, onError: failed('publishing contact cards') },
-      async () => {
-        for (const account of cards.keys())
-          if (await delivery.isHome(account))
-            await peer.dht.put(account, (await delivery.card(account)).bytes, within(peer, DHT_TIMEOUT_MS))
-      },
-    )
+    const tasks = scheduler.scope('announcing this node to peers', peer.stopped)
+    const publish = tasks.repeat('publish', { everyMs: REPUBLISH_MS, gapMs: 1000 }, async () => {
+      for (const account of cards.keys())
+        if (await delivery.isHome(account))
+          await peer.dht.put(account, (await delivery.card(account)).bytes, within(peer, DHT_TIMEOUT_MS))
+    })
     // A node without a relay can be reached only over connections that it opened.
-    const reconnect = repeat(peer, { everyMs: RECONNECT_MS, onError: failed('connecting to contacts') }, async () => {
+    const reconnect = tasks.repeat('reconnect', { everyMs: RECONNECT_MS }, async () => {
       const contacts = (await Promise.all([...cards.keys()].map((account) => delivery.contacts(account)))).flat()
       const targets = contacts.map(targetOfContact).filter(({ addresses }) => addresses?.length)
       await Promise.allSettled(targets.slice(0, MAX_CONTACTS_DIALLED).map((target) => peer.connect(target)))
@@ -113,7 +110,7 @@ export function linkDelivery({ failed }: FeatureContext, host: PeerHost, deliver
     // libp2p reports no change of network interfaces, so the addresses are also polled.
     let announced: string | undefined
     peer.onAddresses(
-      repeat(peer, { everyMs: 30_000 }, async () => {
+      tasks.repeat('addresses', { everyMs: 30_000 }, async () => {
         const current = shortAddresses(host).join()
         if (current === announced) return
         announced = current

@@ -8,7 +8,6 @@ import type { FeatureContext } from '../../features/feature.ts'
 import type { Peer, PeerOptions, StartPeer } from '../../ports/p2p.ts'
 import { createLock } from '../../util/lock.ts'
 import { bootstrapPeers, modeOf, type PeerSettings, peerOptionsOf } from './settings.ts'
-import { repeat } from './task.ts'
 
 export interface PeerHost {
   readonly id: string
@@ -29,13 +28,13 @@ export interface PeerHost {
   stop(): Promise<void>
 }
 
-interface HostDeps extends Pick<FeatureContext, 'instance' | 'failed'> {
+interface HostDeps extends Pick<FeatureContext, 'instance' | 'failed' | 'scheduler'> {
   readonly settings: PeerSettings
   readonly startPeer: StartPeer
   readonly options: Pick<PeerOptions, 'records' | 'relayFor' | 'stunServers'>
 }
 
-export function createPeerHost({ instance, failed, startPeer, options, settings: initial }: HostDeps): PeerHost {
+export function createPeerHost({ instance, failed, scheduler, startPeer, options, settings: initial }: HostDeps): PeerHost {
   const attachments: Parameters<PeerHost['use']>[0][] = []
   let settings = initial
   let serving = false
@@ -57,8 +56,10 @@ export function createPeerHost({ instance, failed, startPeer, options, settings:
       const started = await startPeer({ ...peerOptionsOf(settings, instance.did), ...options, key: instance.privateKey })
       peer = started
       for (const attach of attachments) await attach(started)
+      // An unreachable bootstrap peer is common, so it is not logged.
+      const tasks = scheduler.scope(() => {}, started.stopped)
       for (const address of bootstrapPeers(settings))
-        repeat(started, { everyMs: 60_000 }, () => started.connect(targetOf(address)))
+        tasks.repeat(address, { everyMs: 60_000 }, () => started.connect(targetOf(address)))
     } catch (error) {
       failure = error
       failed('starting the peer')(error)

@@ -1,5 +1,7 @@
 /** A node's use of relays: reservations, its own mailboxes, other people's mailboxes and directories. */
+
 import type { RelayStatus } from '../../contract/api/network.ts'
+import { backoff } from '../../contract/backoff.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
@@ -7,22 +9,22 @@ import { peerIdOf } from '../../crypto/peer-id.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import type { Peer, PeerTarget } from '../../ports/p2p.ts'
 import type { Contact, Delivery } from '../delivery/index.ts'
-import { activeRelays, callRpc, type PeerHost, repeat, serveRpc } from '../p2p/index.ts'
+import { activeRelays, callRpc, type PeerHost, serveRpc } from '../p2p/index.ts'
 import { openMail, sealMail } from './mail-cipher.ts'
 import { collect, deposit, lookUp, MAX_LISTED_CARDS, notify, register } from './protocol.ts'
 
 const CHECK_MS = 60_000
-const MAX_PAUSE_MS = 6 * 3_600_000
+const REFUSAL_DELAYS = { first: CHECK_MS / 2, most: 6 * 3_600_000 }
 
 export function createRelayClient(
-  { instance, clock }: FeatureContext,
+  { instance, clock, scheduler }: FeatureContext,
   host: PeerHost,
   delivery: Delivery,
 ): { status(): RelayStatus[] } {
   const cards = new Map<Did, Uint8Array>()
   const links = new Map<string, { status: RelayStatus; check(): void }>()
   /** Anyone can fill a mailbox with messages that are refused. They are skipped for a growing time, to save bandwidth. */
-  const refusals = new Map<string, { after: number; pause: number; until: number }>()
+  const refusals = new Map<string, { after: number; count: number; until: number }>()
 
   /** `done`: handled, or it never can be. `refused`: may be accepted later, for example once a clock is right. */
   async function receive(message: Uint8Array): Promise<'done' | 'refused' | 'failed'> {
@@ -56,8 +58,8 @@ export function createRelayClient(
     if (outcomes.has('failed')) throw new VivimError('unavailable')
     if (isPaused) paused.after = after
     else if (outcomes.has('refused')) {
-      const pause = Math.min(paused ? 2 * paused.pause : CHECK_MS / 2, MAX_PAUSE_MS)
-      refusals.set(relay.id, { after, pause, until: clock.monotonic() + pause })
+      const count = (paused?.count ?? 0) + 1
+      refusals.set(relay.id, { after, count, until: clock.monotonic() + backoff(REFUSAL_DELAYS, count) })
     } else refusals.delete(relay.id)
   }
 
@@ -124,9 +126,11 @@ export function createRelayClient(
       checkPeer(from)
       return null
     })
+    // The status shows a relay's failure, so it is not logged.
+    const tasks = scheduler.scope(() => {}, peer.stopped)
     for (const address of activeRelays(host.settings())) {
       const status: RelayStatus = { address, state: 'connecting', mailbox: false }
-      links.set(address, { status, check: repeat(peer, { everyMs: CHECK_MS }, () => checkRelay(peer, status)) })
+      links.set(address, { status, check: tasks.repeat(address, { everyMs: CHECK_MS }, () => checkRelay(peer, status)) })
     }
   })
 

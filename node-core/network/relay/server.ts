@@ -4,17 +4,17 @@ import { peerIdOf } from '../../crypto/peer-id.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import type { Peer } from '../../ports/p2p.ts'
 import { verifyCard } from '../delivery/index.ts'
-import { callRpc, repeat, serveRpc } from '../p2p/index.ts'
+import { callRpc, serveRpc } from '../p2p/index.ts'
 import { collect, deposit, lookUp, notify, register, relayInfo } from './protocol.ts'
 import type { RelayStore } from './store.ts'
 
-type RelayContext = Pick<FeatureContext, 'config' | 'clock' | 'failed'>
+type RelayContext = Pick<FeatureContext, 'config' | 'clock' | 'scheduler'>
 
 /** Members may hold a reservation and a mailbox. Anyone may reach a member. */
 export const isMember = ({ relayAllow }: RelayContext['config'], peer: string): boolean =>
   relayAllow.length === 0 || relayAllow.includes(peer)
 
-export async function serveRelay(peer: Peer, store: RelayStore, { config, clock, failed }: RelayContext): Promise<void> {
+export async function serveRelay(peer: Peer, store: RelayStore, { config, clock, scheduler }: RelayContext): Promise<void> {
   await serveRpc(peer, relayInfo, () => ({ stunPort: config.stunPort ?? null }))
   await serveRpc(peer, register, async ({ cards }, from) => {
     if (!isMember(config, from)) throw new VivimError('forbidden')
@@ -33,5 +33,5 @@ export async function serveRelay(peer: Peer, store: RelayStore, { config, clock,
   })
   await serveRpc(peer, collect, ({ after, done }, from) => store.collect(from, after, done))
   await serveRpc(peer, lookUp, async (account) => (config.relayDirectory ? ((await store.lookUp(account)) ?? null) : null))
-  repeat(peer, { everyMs: 3_600_000, onError: failed('expiring mailboxes') }, store.sweep)
+  scheduler.scope('expiring mailboxes', peer.stopped).repeat('sweep', { everyMs: 3_600_000 }, store.sweep)
 }

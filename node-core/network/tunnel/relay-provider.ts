@@ -1,10 +1,12 @@
 /** A tunnel through a VIVIM relay. Visitors' TLS connections arrive on peer streams, still encrypted. */
+
 import { addAbortListener } from 'node:events'
 import { isVivimError } from '../../contract/errors.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
+import type { Scheduler } from '../../features/scheduler.ts'
 import type { Peer, PeerTarget } from '../../ports/p2p.ts'
 import { type TunnelAttempt, TunnelError, type TunnelProvider } from '../../ports/tunnel.ts'
-import { activeRelays, callRpc, type PeerHost, readFrame, repeat, within } from '../p2p/index.ts'
+import { activeRelays, callRpc, type PeerHost, readFrame, within } from '../p2p/index.ts'
 import { claimIngress, INGRESS_PROTOCOL, ingressHeader, MAX_INGRESS_STREAMS } from '../relay/index.ts'
 
 /** Also keeps the NAT's mapping open, and finds a connection that died during sleep. */
@@ -26,7 +28,7 @@ async function claim(peer: Peer, relay: PeerTarget, signal: AbortSignal): Promis
   }
 }
 
-export function relayProvider(host: PeerHost): TunnelProvider {
+export function relayProvider(host: PeerHost, scheduler: Scheduler): TunnelProvider {
   let active: { relay: string; endpoint: TunnelAttempt['endpoint']; recheck(): void } | undefined
 
   host.use((peer) => {
@@ -68,7 +70,8 @@ export function relayProvider(host: PeerHost): TunnelProvider {
     const { relay, url } = await choose(peer, attempt)
     const lost = new AbortController()
     const stopped = AbortSignal.any([attempt.signal, peer.stopped, lost.signal])
-    const recheck = repeat({ stopped }, { everyMs: CLAIM_EVERY_MS, onError: (error) => lost.abort(error) }, async () => {
+    const tasks = scheduler.scope((error) => lost.abort(error), stopped)
+    const recheck = tasks.repeat('claim', { everyMs: CLAIM_EVERY_MS }, async () => {
       if ((await claim(peer, relay, stopped)) !== url) throw new TunnelError('connection', 'The relay changed the address.')
     })
     active = { relay: relay.id, endpoint: attempt.endpoint, recheck }

@@ -1,6 +1,8 @@
 /** Keeps one tunnel open: reconnects, renews its certificate and checks that its address leads here. */
+
 import { setTimeout as delay } from 'node:timers/promises'
 import type { TunnelStatus } from '../../contract/api/tunnel.ts'
+import { backoff } from '../../contract/backoff.ts'
 import { type TunnelSettings, traitsOf } from '../../contract/tunnel.ts'
 import type { Clock } from '../../ports/clock.ts'
 import { type TunnelEndpoint, TunnelError, type TunnelProvider } from '../../ports/tunnel.ts'
@@ -47,7 +49,7 @@ export function superviseTunnel(initial: TunnelSettings, deps: SupervisorDeps): 
   /** Runs while the provider is connected. A new name can take a while to resolve, so a failed check is repeated. */
   async function maintain(endpoint: TunnelEndpoint, url: string, signal: AbortSignal): Promise<void> {
     problem = undefined
-    for (let round = 0; !signal.aborted; round++) {
+    for (let round = 1; !signal.aborted; round++) {
       const { usable, error } = await endpoint.certify(new URL(url).hostname)
       if (signal.aborted) return
       problem = error
@@ -58,7 +60,7 @@ export function superviseTunnel(initial: TunnelSettings, deps: SupervisorDeps): 
         deps.onAddress(url)
       }
       if (reachability !== 'reachable') await check()
-      await pause(Math.min(1000 * 2 ** round, MAINTENANCE_MS), signal)
+      await pause(backoff({ first: 1000, most: MAINTENANCE_MS }, round), signal)
     }
   }
 
@@ -87,7 +89,7 @@ export function superviseTunnel(initial: TunnelSettings, deps: SupervisorDeps): 
         const started = deps.clock.now()
         await attempt(provider, endpoint)
         if (deps.clock.now() - started > MAX_RETRY_MS) failures = 0
-        await pause(Math.min(1000 * 2 ** failures, MAX_RETRY_MS), stopping.signal)
+        await pause(backoff({ first: 1000, most: MAX_RETRY_MS }, failures + 1), stopping.signal)
       }
     } finally {
       endpoint.close()

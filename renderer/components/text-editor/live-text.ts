@@ -1,6 +1,8 @@
 /** A note as a collaborative Yjs document. Local edits are sent immediately. */
+
 import * as Y from 'yjs'
 import { liveNotes, OFFLINE_PEER } from '../../../node-core/contract/api/live-notes.ts'
+import { backoff } from '../../../node-core/contract/backoff.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { NoteId } from '../../../node-core/contract/ids.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
@@ -32,7 +34,7 @@ export interface LiveText {
 }
 
 const FROM_NODE = 'node'
-const backoffMs = { first: 500, longest: 15_000 }
+const retryDelays = { first: 500, most: 15_000 }
 /** Byte length of an empty Yjs update. */
 const EMPTY = 2
 /** Limits save retries caused by reconnects. */
@@ -152,14 +154,14 @@ export async function openLiveText(
 
   const opened = Promise.withResolvers<void>()
   const follow = async (): Promise<void> => {
-    for (let pause = backoffMs.first; !stopping.signal.aborted; pause = Math.min(pause * 2, backoffMs.longest)) {
+    for (let failures = 1; !stopping.signal.aborted; failures++) {
       stream = new AbortController()
       const signal = AbortSignal.any([stream.signal, stopping.signal])
       try {
         for await (const letter of listen(liveNotes['notes.follow'], { note }, signal)) {
           read(letter)
           if (letter.event !== 'opened') continue
-          if (peer !== undefined) pause = backoffMs.first
+          if (peer !== undefined) failures = 1
           opened.resolve()
         }
       } catch (error) {
@@ -177,7 +179,7 @@ export async function openLiveText(
       become('away')
       await new Promise<void>((resolve) => {
         wake = resolve
-        setTimeout(resolve, pause)
+        setTimeout(resolve, backoff(retryDelays, failures))
         network.addEventListener('online', () => resolve(), { once: true, signal: stopping.signal })
         stopping.signal.addEventListener('abort', () => resolve(), { once: true })
       })
