@@ -8,7 +8,7 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { Pool } from 'undici'
-import { htmlToMarkdown } from '../../node-core/network/federation/markup/from-html.ts'
+import { remoteHtmlToMarkdown } from '../../node-core/network/federation/markup/from-html.ts'
 import { type Json, PUBLIC, STREAMS, signedHeaders, startFediverse } from '../kit/fediverse.ts'
 import { runFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
@@ -84,7 +84,7 @@ for (const piece of [
   `<blockquote>${'_ '.repeat(4000)}`,
 ]) {
   const html = piece.repeat(250_000 / piece.length)
-  hostileHtmlMs = Math.max(hostileHtmlMs, (await timed(() => htmlToMarkdown(html))).milliseconds)
+  hostileHtmlMs = Math.max(hostileHtmlMs, (await timed(() => remoteHtmlToMarkdown(html))).milliseconds)
 }
 
 Object.assign(process.env, { VIVIM_ALLOW_LOOPBACK_PEERS: 'true' })

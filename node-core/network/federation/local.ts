@@ -1,13 +1,14 @@
 /** This node's accounts and posts, as the public sees them. */
+
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { PostUnit, StoredPost } from '../../contract/post.ts'
 import type { PostRef, ReplyBody } from '../../features/feed/index.ts'
 import type { OwnProfile } from '../../features/people/index.ts'
 import { postIdOf } from '../../features/sharing/index.ts'
+import { fenceFor } from '../../text/html-to-markdown.ts'
 import { isDid } from '../delivery/index.ts'
 import type { BridgeDeps } from './deps.ts'
-import { fenceFor } from './markup/from-html.ts'
 import { originsOf } from './moves.ts'
 import type { PostView, ProfileView, TurnView } from './pages/view.ts'
 import { actorUrl, type ObjectKind, objectUrl, parseUrl } from './urls.ts'

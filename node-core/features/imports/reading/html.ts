@@ -11,8 +11,6 @@ import { elementLimit } from './limits.ts'
 import { assertText } from './lines.ts'
 import { onlyUtf8 } from './utf8.ts'
 
-export { htmlToText } from './html-text.ts'
-
 /** Maximum tag length in characters. Only malicious input or a data URL exceeds it. */
 const tagLimit = 4 * 1024 * 1024
 

@@ -5,7 +5,7 @@ import type { Did } from '../../../contract/ids.ts'
 import type { PostAttachment, StoredPost } from '../../../contract/post.ts'
 import { postIdOf } from '../../../features/sharing/index.ts'
 import type { BridgeDeps } from '../deps.ts'
-import { htmlToMarkdown, htmlToText, MAX_HTML_LENGTH } from '../markup/from-html.ts'
+import { htmlToText, MAX_HTML_LENGTH, remoteHtmlToMarkdown } from '../markup/from-html.ts'
 import { excerpt, markup } from '../markup/html.ts'
 import { type Document, documentsOf, hasType, idOf, idsOf, isPublic, sameOrigin, textOf, timeOf } from '../vocabulary.ts'
 
@@ -41,7 +41,7 @@ export function readPost(object: Document, author: string, now: number): Omit<St
     content: {
       ...(title && { title }),
       ...(warning && { warning }),
-      comment: excerpt(htmlToMarkdown(htmlOf(object)), MAX_TEXT_LENGTH),
+      comment: excerpt(remoteHtmlToMarkdown(htmlOf(object)), MAX_TEXT_LENGTH),
       units: [],
       attachments: documentsOf(object['attachment']).slice(0, MAX_ATTACHMENTS).flatMap(attachmentOf),
     },

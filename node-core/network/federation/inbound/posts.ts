@@ -13,7 +13,7 @@ import {
 import { postDelete, postIdOf, postPublish, postUpdate } from '../../../features/sharing/index.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { homeAccounts, ownersOf } from '../local.ts'
-import { htmlToMarkdown } from '../markup/from-html.ts'
+import { remoteHtmlToMarkdown } from '../markup/from-html.ts'
 import { excerpt, markup } from '../markup/html.ts'
 import { actorUrl, parseUrl } from '../urls.ts'
 import { type Document, documentsOf, hasType, idOf, idsOf, isPublic, sameOrigin, textOf } from '../vocabulary.ts'
@@ -82,7 +82,7 @@ async function acceptedFollowers({ deps: { people }, actor }: Received, open: bo
 
 /** Replies have no attachments, so their files become links. */
 function replyText({ comment, attachments }: PostContent): string {
-  const links = attachments.map(({ url, alt, name }) => htmlToMarkdown(markup`<a href="${url}">${alt ?? name}</a>`.text))
+  const links = attachments.map(({ url, alt, name }) => remoteHtmlToMarkdown(markup`<a href="${url}">${alt ?? name}</a>`.text))
   return excerpt([comment, ...links].filter(Boolean).join('\n\n'), MAX_REPLY_LENGTH)
 }
 

@@ -5,7 +5,7 @@ import { fromMarkdown } from 'mdast-util-from-markdown'
 import { toString as textOf } from 'mdast-util-to-string'
 import { describe, expect, it } from 'vitest'
 import { sized, testSeed } from '../../../../tests/kit/soak.ts'
-import { htmlToMarkdown } from './from-html.ts'
+import { remoteHtmlToMarkdown } from './from-html.ts'
 import { markup } from './html.ts'
 import { markdownToHtml, namesIn, renderComment, withoutTables } from './to-html.ts'
 
@@ -13,7 +13,7 @@ const runs = { seed: testSeed, numRuns: sized(400, 20_000) }
 const soup = fc
   .array(
     fc.constantFrom(
-      ...'<p> </p> <br> <b> </b> <code> </code> <pre> </pre> <ul> <li> <h1> <blockquote> </a> <script> </script> &lt;i&gt;'.split(
+      ...'<p> </p> <br> <b> </b> <code> </code> <pre> </pre> <ul> </ul> <ol> <li> </li> <h1> <blockquote> </a> <script> </script> &lt;i&gt;'.split(
         ' ',
       ),
       ...'! [ ] ( ) ` ``` \\ * _ # - 1. > = &amp; " x #tag @a@b.example ](javascript:x) ![x](https://a.example)'.split(' '),
@@ -30,13 +30,14 @@ describe('remote HTML', () => {
     ['<a href="https://a.example/@b">@<span>b</span></a>', '[@b](https://a.example/@b)'],
     ['<pre><code class="language-js">a &lt; b<br>```</code></pre>', '````js\na < b\n```\n````'],
     ['<blockquote><ol><li>a<ul><li>b</li></ul></li> <li>c</li></ol></blockquote>', '> 1. a\n> \n>    - b\n> 2. c'],
+    ['[a<code>]:b</code>', '&#91;a`]:b`'],
     ['<script>x</script><style>y</style><a href="javascript:x">snake_case</a> #tag', 'snake_case #tag'],
-  ])('converts %s', (html, markdown) => expect(htmlToMarkdown(html)).toBe(markdown))
+  ])('converts %s', (html, markdown) => expect(remoteHtmlToMarkdown(html)).toBe(markdown))
 
   it('never yields HTML, images or other links than HTTP', () => {
     fc.assert(
       fc.property(soup, (html) => {
-        for (const node of descendants(fromMarkdown(htmlToMarkdown(html)))) {
+        for (const node of descendants(fromMarkdown(remoteHtmlToMarkdown(html)))) {
           expect(['html', 'image', 'definition']).not.toContain(node.type)
           if (node.type === 'link') expect(node.url).toMatch(/^https:/)
         }
@@ -48,7 +49,7 @@ describe('remote HTML', () => {
   it('keeps text as text', () => {
     fc.assert(
       fc.property(soup, (text) => {
-        expect(textOf(fromMarkdown(htmlToMarkdown(markup`<p>${text}</p>`.text)))).toBe(text.replace(/\s+/g, ' ').trim())
+        expect(textOf(fromMarkdown(remoteHtmlToMarkdown(markup`<p>${text}</p>`.text)))).toBe(text.replace(/\s+/g, ' ').trim())
       }),
       runs,
     )
@@ -57,7 +58,7 @@ describe('remote HTML', () => {
   it.each(['<blockquote>x', '<ul><li>x', '<b></i>', '<a a="', '&amp;', '<code>`', '*'])(
     'stops reading a flood of %s',
     (piece) => {
-      const markdown = htmlToMarkdown(`${piece.repeat(200_000)}END`)
+      const markdown = remoteHtmlToMarkdown(`${piece.repeat(200_000)}END`)
       expect(markdown).not.toContain('END')
       expect(markdown.length).toBeLessThanOrEqual(200_000)
     },

@@ -5,7 +5,7 @@
 
 import type { Attachment, Conversation, JsonObject, Message } from '../../../../contract/content.ts'
 import { titleFromText } from '../../../../contract/title.ts'
-import { htmlToText } from '../../reading/html.ts'
+import { htmlToMarkdown } from '../../../../text/html-to-markdown.ts'
 import { baseName, dirName, headText } from '../detect.ts'
 import type { ExportFile, ExportSource, Format, FormatContext } from '../format.ts'
 import { shapeOf } from '../heads.ts'
@@ -151,7 +151,7 @@ async function readThread(
     if (activity.answers.length === 0 && activity.pictures.length === 0 && !activity.canvas) continue
     const answer = append(messageIds(activity).answer, 'assistant', activity)
     for (const [index, html] of activity.answers.entries()) {
-      const text = htmlToText(html)
+      const text = htmlToMarkdown(html)
       if (text === '') continue
       const citations: readonly JsonObject[] = index === 0 ? activity.sources : []
       answer.parts.push(citations.length > 0 ? { type: 'text', text, citations } : { type: 'text', text })

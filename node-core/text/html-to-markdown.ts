@@ -9,8 +9,8 @@ import { MarkedText } from './html-marks.ts'
 import { MarkdownBlocks } from './markdown-blocks.ts'
 
 /** Markdown of `html`. Never throws; unclosed and stray tags are read as browsers more or less do. */
-export function htmlToText(html: string): string {
-  const page = new MarkdownConverter(html)
+export function htmlToMarkdown(html: string): string {
+  const page = new MarkdownConverter({ html })
   const tokenizer = new Tokenizer({}, page)
   tokenizer.write(html)
   tokenizer.end()
@@ -58,10 +58,12 @@ const emphasis: Record<string, string> = { b: '**', strong: '**', i: '*', em: '*
 /** Unifies equivalent tags, so that `<b><strong>` is bolded once. */
 const markTag = (tag: string): string => emphasis[tag] ?? tag
 
-class MarkdownConverter implements TokenizerCallbacks {
+/** Takes either tokenizer events for `html`, or calls of `open`, `write` and `close`. Text is written as Markdown, unescaped. */
+export class MarkdownConverter implements TokenizerCallbacks {
   readonly #html: string
-  readonly #text = new MarkedText()
-  readonly #blocks = new MarkdownBlocks()
+  readonly #strict: boolean
+  readonly #text: MarkedText
+  readonly #blocks: MarkdownBlocks
   #tag = ''
   #attributes = new Map<string, string>()
   #name = ''
@@ -74,8 +76,12 @@ class MarkdownConverter implements TokenizerCallbacks {
   #heading = 0
   #table: { rows: string[][]; depth: number; cell: boolean } | undefined
 
-  constructor(html: string) {
+  /** With `strict`, text cannot begin a block, and neighbouring pieces cannot join into other syntax. */
+  constructor({ html = '', strict = false }) {
     this.#html = html
+    this.#strict = strict
+    this.#text = new MarkedText(strict)
+    this.#blocks = new MarkdownBlocks(strict)
   }
 
   finish(): string {
@@ -107,7 +113,14 @@ class MarkdownConverter implements TokenizerCallbacks {
   }
 
   onopentagend(): void {
-    const tag = this.#tag
+    this.open(this.#tag, this.#attributes)
+  }
+  onclosetag(start: number, end: number): void {
+    this.close(this.#html.slice(start, end).toLowerCase())
+  }
+
+  open(tag: string, attributes = new Map<string, string>()): void {
+    this.#attributes = attributes
     if (this.#dropDepth > 0) {
       if (tag === this.#drop) this.#dropDepth++
     } else if (dropped.has(tag)) {
@@ -119,8 +132,7 @@ class MarkdownConverter implements TokenizerCallbacks {
     } else this.#open(tag)
   }
 
-  onclosetag(start: number, end: number): void {
-    const tag = this.#html.slice(start, end).toLowerCase()
+  close(tag: string): void {
     if (this.#dropDepth > 0) {
       if (tag === this.#drop) this.#dropDepth--
     } else if (this.#code) {
@@ -129,23 +141,23 @@ class MarkdownConverter implements TokenizerCallbacks {
   }
 
   ontext(start: number, end: number): void {
-    this.#write(this.#html.slice(start, end))
+    this.write(this.#html.slice(start, end))
   }
   ontextentity(point: number, end: number): void {
     const char = String.fromCodePoint(point)
     // Escape text that Markdown would parse as a tag.
     const tagLike = char === '<' && !this.#code && /[a-z/!?&]/i.test(this.#html[end] ?? '')
-    this.#write(tagLike ? '\\<' : char)
+    this.write(tagLike ? '\\<' : char)
   }
   oncomment(): void {}
   oncdata(start: number, end: number): void {
-    this.#write(this.#html.slice(start, end))
+    this.write(this.#html.slice(start, end))
   }
   ondeclaration(): void {}
   onprocessinginstruction(): void {}
   onend(): void {}
 
-  #write(text: string): void {
+  write(text: string): void {
     if (this.#dropDepth > 0) return
     if (this.#code) this.#code.pieces.push(text)
     else this.#text.text(text)
@@ -197,7 +209,8 @@ class MarkdownConverter implements TokenizerCallbacks {
   }
 
   #endBlock(): void {
-    const text = this.#text.take()
+    let text = this.#text.take()
+    if (this.#strict && this.#heading === 0) text = escapeBlockStarts(text)
     if (text) this.#blocks.add(this.#heading > 0 ? `${'#'.repeat(this.#heading)} ${text.replace(/\s*\n\s*/g, ' ')}` : text)
     this.#heading = 0
   }
@@ -208,10 +221,10 @@ class MarkdownConverter implements TokenizerCallbacks {
     this.#code = undefined
     const text = pieces.join('').replace(/\r\n?/g, '\n')
     if (tag === 'pre' && !this.#table) {
-      const fence = '`'.repeat(Math.max(3, longestRun(text) + 1))
+      const fence = fenceFor(text, 3)
       this.#blocks.add(`${fence}${language}\n${text.replace(/^\n/, '').replace(/\n$/, '')}\n${fence}`)
     } else if (text !== '') {
-      const ticks = '`'.repeat(longestRun(text) + 1)
+      const ticks = fenceFor(text, 1)
       const pad = text.startsWith('`') || text.endsWith('`') ? ' ' : ''
       this.#text.exact(ticks + pad + (this.#table ? text.replace(/\n/g, ' ') : text) + pad + ticks)
     }
@@ -278,11 +291,22 @@ class MarkdownConverter implements TokenizerCallbacks {
 
 const headingLevel = (tag: string): number => (/^h[1-6]$/.test(tag) ? Number(tag[1]) : 0)
 
-const longestRun = (text: string): number => {
-  let longest = 0
-  for (const run of text.matchAll(/`+/g)) longest = Math.max(longest, run[0].length)
-  return longest
-}
+/** A `]:` inside inline code could make a paragraph that starts with `[` a link definition. */
+const escapeBlockStarts = (paragraph: string): string =>
+  paragraph
+    .split('\n')
+    .map(escapeLineStart)
+    .join('\n')
+    .replace(/^\[(?=(?:\\.|[^\\[\]])*\]:)/s, '&#91;')
+
+const escapeLineStart = (line: string): string =>
+  line
+    .trim()
+    .replace(/^(?:[>+=-]|#(?=#{0,5}(?: |$)))/, '\\$&')
+    .replace(/^(\d{1,9})([.)](?: |$))/, '$1\\$2')
+
+export const fenceFor = (text: string, least: number): string =>
+  '`'.repeat((text.match(/`+/g) ?? []).reduce((longest, run) => Math.max(longest, run.length + 1), least))
 
 /** Returns the URL escaped for a Markdown link, or undefined if its scheme is not allowed. */
 function safeUrl(address: string | undefined): string | undefined {

@@ -16,6 +16,11 @@ export class MarkedText {
   #space = ''
   #wanted: Mark[] = []
   #opened: Mark[] = []
+  readonly #strict: boolean
+
+  constructor(strict: boolean) {
+    this.#strict = strict
+  }
 
   begin(mark: Mark): void {
     if (this.#wanted.length < deepest && !this.#wanted.some((open) => open.tag === mark.tag)) this.#wanted.push(mark)
@@ -49,14 +54,14 @@ export class MarkedText {
 
   /** Appends text verbatim. */
   exact(text: string): void {
-    if (this.#pieces.length > 0) this.#pieces.push(this.#space)
+    if (this.#pieces.length > 0 && this.#space !== '') this.#pieces.push(this.#space)
     this.#space = ''
     for (const mark of this.#wanted) {
       if (this.#opened.includes(mark)) continue
-      this.#pieces.push(mark.open)
+      this.#append(mark.open)
       this.#opened.push(mark)
     }
-    this.#pieces.push(text)
+    this.#append(text)
   }
 
   lineBreak(): void {
@@ -70,6 +75,14 @@ export class MarkedText {
     this.#pieces = []
     this.#space = ''
     return text
+  }
+
+  /** In strict mode, neighbours must not join into an image or a longer code fence. */
+  #append(piece: string): void {
+    const last = this.#pieces.at(-1) ?? ''
+    const seam = this.#strict && `${last.at(-1)}${piece[0]}`
+    if (seam === '![') this.#pieces.splice(-1, 1, `${last.slice(0, -1)}&#33;`)
+    this.#pieces.push(seam === '``' ? ` ${piece}` : piece)
   }
 
   #close(from: number): void {

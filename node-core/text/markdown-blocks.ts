@@ -8,7 +8,7 @@ interface Container {
   marker: string
   /** Marker width, used to indent continuation lines. */
   width: number
-  /** Whether it has an item already. */
+  /** Whether it has an item or quoted block already. */
   began: boolean
 }
 
@@ -20,6 +20,12 @@ export class MarkdownBlocks {
   #containers: Container[] = []
   /** The outermost list containing the previous block. */
   #lastList: Container | undefined
+  readonly #strict: boolean
+
+  /** With `strict`, a quote continues across its blocks, and a blank line precedes every list. */
+  constructor(strict: boolean) {
+    this.#strict = strict
+  }
 
   open(tag: Container['tag'], start: number): void {
     if (this.#containers.length < deepest) this.#containers.push({ tag, next: start, marker: '', width: 0, began: false })
@@ -45,22 +51,26 @@ export class MarkdownBlocks {
   add(block: string): void {
     let first = ''
     let rest = ''
+    let blank = ''
     let begins = false
     const list = this.#containers.find((container) => container.tag !== 'blockquote')
     for (const container of this.#containers) {
       if (container.tag === 'blockquote') {
         first += '> '
         rest += '> '
+        if (this.#strict && container.began) blank = rest
+        container.began = true
         continue
       }
       // Items need no blank line between them, except that Markdown reads a new list not starting at 1 as continuation text.
-      begins ||= container.marker !== '' && (container.tag === 'ul' || container.began || container.marker === '1. ')
+      const interrupts = !this.#strict && (container.tag === 'ul' || container.marker === '1. ')
+      begins ||= container.marker !== '' && (container.began || interrupts)
       container.began ||= container.marker !== ''
       first += container.marker || ' '.repeat(container.width)
       rest += ' '.repeat(container.width)
       container.marker = ''
     }
-    if (this.#blocks.length > 0) this.#blocks.push(begins && list === this.#lastList ? '\n' : '\n\n')
+    if (this.#blocks.length > 0) this.#blocks.push(begins && list === this.#lastList ? '\n' : `\n${blank}\n`)
     this.#lastList = list
     this.#blocks.push(first, rest === '' ? block : block.replaceAll('\n', `\n${rest}`))
   }

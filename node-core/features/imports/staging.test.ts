@@ -1,0 +1,29 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, it } from 'vitest'
+import { createStaging, type StagingSeal } from './staging.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'vivim-staging-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+const spoolOf = (name: string, seal: StagingSeal['seal']) =>
+  createStaging(folder, { seal, open: async () => ({ size: 0 }) as never }, () => name).spool.create()
+
+it('spools pieces in order, even if the caller reuses its buffer', async () => {
+  const spool = await spoolOf('whole', (_name, bytes) => bytes)
+  const buffer = new Uint8Array(2)
+  for (const value of [1, 2, 3]) await spool.write(buffer.fill(value))
+  await spool.finish()
+  expect([...readFileSync(join(folder, 'whole'))]).toEqual([1, 1, 2, 2, 3, 3])
+})
+
+it('rejects a write with the original error when spooling fails', async () => {
+  const spool = await spoolOf('failed', async function* (_name, bytes) {
+    for await (const piece of bytes) {
+      yield piece
+      throw new Error('disk failed')
+    }
+  })
+  await expect(spool.write(Uint8Array.of(1)).then(() => spool.write(Uint8Array.of(2)))).rejects.toThrow('disk failed')
+  await spool.discard()
+})
