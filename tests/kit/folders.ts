@@ -1,5 +1,5 @@
 /** Watched folders over a test store, in a time that a test owns. */
-import { lstat } from 'node:fs/promises'
+import { setImmediate } from 'node:timers/promises'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { createWorkPolicy } from '../../node-core/features/admin/work-policy.ts'
 import type { StartImport } from '../../node-core/features/imports/job.ts'
@@ -15,6 +15,8 @@ export interface FolderKitOptions {
   /** Before an import of these paths begins; true: it fails, by a name that leads out of the folder. */
   start?(paths: readonly string[]): boolean
   gate?(run: StartImport): Promise<void>
+  /** True while `gate` holds an import back, so that time may pass although it has not finished. */
+  held?(): boolean
 }
 
 /** A session of Claude Code with one question, which is its title, and the answer. */
@@ -70,12 +72,15 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
     onError: (error) => void errors.push(error),
   })
 
-  /** Lets what is under way go on as far as it can without time: the disk answers in turn. */
-  const breathe = async (): Promise<void> => {
-    for (let n = 0; n < 50; n++) {
-      await lstat('.')
-      await new Promise<void>((resolve) => setImmediate(resolve))
-    }
+  function busy(): boolean {
+    const { running, waiting } = jobs.counts(store.account)
+    const onDisk = process.getActiveResourcesInfo().some((name) => /^(FSReq|CloseReq|FileHandleCloseReq)/.test(name))
+    return onDisk || (running + waiting > 0 && !options.held?.())
+  }
+  /** Waits until scans, format detection and imports have finished, so that fake time never overtakes the real disk. */
+  async function settle(): Promise<void> {
+    // Between two requests, the code may yield to the event loop once.
+    for (let quiet = 0; quiet < 3; quiet = busy() ? 0 : quiet + 1) await setImmediate()
   }
   /** Moves time on to the next timer. */
   async function step(): Promise<void> {
@@ -86,7 +91,7 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
       clock.advance(Math.max(0, next.at - clock.monotonic()))
       next.run()
     }
-    await breathe()
+    await settle()
   }
   async function until(met: () => boolean): Promise<void> {
     for (let n = 0; n < 1000 && !met(); n++) await step()
@@ -101,7 +106,7 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
     /** Lets so many milliseconds pass. */
     async run(milliseconds: number) {
       const end = clock.monotonic() + milliseconds
-      await breathe()
+      await settle()
       while ([...timers].some(({ at }) => at <= end)) await step()
       clock.advance(Math.max(0, end - clock.monotonic()))
     },

@@ -296,6 +296,7 @@ describe('watched folders', () => {
     const order: string[] = []
     const held: (() => void)[] = []
     const { watching, jobs, idle, until } = kit({
+      held: () => held.length > 0,
       gate: (run) => {
         order.push('paths' in run.input ? 'watched' : 'own')
         return order.length > 1 ? Promise.resolve() : new Promise<void>((resolve) => void held.push(resolve))
@@ -312,7 +313,7 @@ describe('watched folders', () => {
         yield Buffer.from(chatgpt('My own'))
       })(),
     )
-    held[0]?.()
+    held.pop()?.()
     await idle()
     expect(order).toEqual(['watched', 'own', 'watched'])
     expect(await titles()).toEqual(['My own', 'Warp the loom'])
