@@ -23,6 +23,8 @@ jobs:
     steps:
       - run: git config --global core.autocrlf false
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The tests build the last release from history.
       - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}

@@ -12,6 +12,8 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The tests build the last release from history.
       - uses: actions/setup-node@v5
         with:
           node-version: 24

@@ -9,9 +9,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { compileCache } from './compile-cache.ts'
-import { writeQuickKeychain } from './quick-keychain.ts'
+import { PASSPHRASE, writeQuickKeychain } from './quick-keychain.ts'
 
-const program = join(import.meta.dirname, '../../out/node/vivim.js')
+const currentProgram = join(import.meta.dirname, '../../out/node/vivim.js')
 const linkPattern = /http:\/\/127\.0\.0\.1:\d+\/#link=[A-Za-z0-9_-]{43}/
 /** After so long a command that should have ended is killed, in milliseconds. */
 const patience = 300_000
@@ -70,16 +70,21 @@ export interface MachineOptions {
   readonly place?: (line: readonly string[]) => string[]
   /** True where its data folder is not there before the first command: nor the keychain that opens quickly. */
   readonly bare?: boolean
+  /** The `vivim.js` of another build. */
+  readonly program?: string
 }
 
 /** A machine on which no node has run yet. Disposing of it ends what runs there and removes it. */
-export async function newMachine({ place = (line) => [...line], bare = false }: MachineOptions = {}): Promise<Machine> {
+export async function newMachine({
+  place = (line) => [...line],
+  bare = false,
+  program = currentProgram,
+}: MachineOptions = {}): Promise<Machine> {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-machine-'))
   const data = join(folder, 'data')
   const passphraseFile = join(folder, 'passphrase')
-  const passphrase = 'correct horse battery staple\n'
-  await writeFile(passphraseFile, passphrase, { mode: 0o600 })
-  if (!bare) await writeQuickKeychain(data, passphrase)
+  await writeFile(passphraseFile, PASSPHRASE, { mode: 0o600 })
+  if (!bare) await writeQuickKeychain(data, PASSPHRASE)
   const home = join(folder, 'home')
   const runtime = join(folder, 'run')
   const temporary = join(folder, 'tmp')

@@ -10,6 +10,7 @@ import { desktopMissing } from './desktop.ts'
 import { kuboProgram } from './internet.ts'
 import { networkMissing } from './network.ts'
 import { findProgram } from './programs.ts'
+import { releaseMissing } from './released-node.ts'
 import { terminalMissing } from './terminal.ts'
 import { screenMissing } from './windowed.ts'
 
@@ -36,6 +37,7 @@ const requirements = {
   'snac': async () => (has('snac') ? undefined : 'no snac2 server on this machine'),
   'nat': async () => (has('nft') && has('turnserver') ? undefined : 'no nftables or coturn on this machine'),
   'kubo': async () => (has(kuboProgram) ? undefined : 'no kubo on this machine'),
+  'release': async () => releaseMissing(),
   'terminal': async () => terminalMissing(),
   'posix': async () => (process.platform === 'win32' ? 'tests POSIX permissions and signals' : undefined),
 } as const satisfies Record<string, () => Promise<string | undefined>>
@@ -52,6 +54,8 @@ export async function requires(context: TestContext, requirement: Requirement): 
   if (missing === undefined) return
   // Network namespaces need root, which no installation can provide.
   if (requirement === 'network' && process.getuid?.() !== 0) return leaveOut(context, missing)
+  // No package can add history to a shallow clone or a source archive.
+  if (requirement === 'release') return leaveOut(context, missing)
   skipOrFail(context, missing)
 }
 

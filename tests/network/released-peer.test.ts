@@ -1,0 +1,82 @@
+/** A node of the last release and a current node, as two processes, on each transport. */
+import { randomBytes } from 'node:crypto'
+import { expect, it } from 'vitest'
+import { LOOPBACK } from '../kit/bare-peer.ts'
+import { type ProcessNode, processNode } from '../kit/process-node.ts'
+import { newMachine } from '../kit/product.ts'
+import { releasedNode } from '../kit/released-node.ts'
+import { requires } from '../kit/requires.ts'
+
+const transports = { https: ['--allow-loopback-peers'], libp2p: ['--p2p-listen', LOOPBACK] }
+
+const feedOf = async ({ call }: ProcessNode) => (await call('feed.list', {})).items.map(({ id }) => id)
+const messagesOf = async ({ call }: ProcessNode) => (await call('chats.messages', {})).items
+
+async function shareInCircle(owner: ProcessNode, member: ProcessNode) {
+  const { id: circle } = await owner.call('circles.create', { name: `Circle of ${owner.did.slice(-6)}` })
+  await owner.call('circles.invite', { circle, who: member.did })
+  const state = async () => (await member.call('circles.list', {})).items.find(({ id }) => id === circle)?.state
+  await expect.poll(state).toBe('invited')
+  await member.call('circles.accept', { circle })
+  await expect.poll(state).toBe('active')
+
+  for (const [author, reader] of [
+    [owner, member],
+    [member, owner],
+  ] as const) {
+    // Longer than a post's excerpt, so the reader needs the package.
+    const text = `Tides ${'rise and fall '.repeat(4000)}twice a day`
+    const { id: conversation } = await author.call('library.capture', { text })
+    const { id } = await author.call('shares.create', { items: [conversation], policy: { circles: [circle] } })
+    await expect.poll(() => feedOf(reader)).toContain(id)
+    expect(JSON.stringify(await reader.call('posts.open', { post: id })).includes(text)).toBe(true)
+
+    await reader.call('feed.reply', { id, text: 'Well put' })
+    await reader.call('feed.like', { id })
+    await expect
+      .poll(() => author.call('feed.thread', { id }))
+      .toMatchObject({ post: { likes: 1 }, replies: [{ text: 'Well put' }] })
+
+    await author.call('shares.revoke', { share: id })
+    await expect.poll(() => feedOf(reader)).not.toContain(id)
+  }
+}
+
+async function chatInGroup(owner: ProcessNode, member: ProcessNode) {
+  const { id: chat } = await owner.call('chats.create', { name: 'Plans', members: [member.did] })
+  for (const [sender, reader] of [
+    [owner, member],
+    [member, owner],
+  ] as const) {
+    const file = randomBytes(600_000)
+    const { blob } = await sender.upload('chats.upload', {}, file)
+    const { id } = await sender.call('chats.send', { chat, text: 'Hello', files: [{ blob, name: 'noise.bin' }] })
+    await expect.poll(() => messagesOf(reader)).toContainEqual(expect.objectContaining({ id, text: 'Hello' }))
+    expect((await reader.download('chats.file', { chat, message: id, index: 0 })).equals(file)).toBe(true)
+  }
+}
+
+it.for(Object.entries(transports))('follows, shares, replies, revokes and chats over %s', async ([, flags], context) => {
+  await requires(context, 'release')
+  await using old = await releasedNode('old', flags)
+  await using current = await processNode(await newMachine(), 'current', flags)
+
+  // The release must be able to read the invite that it is given.
+  await old.call('people.follow', { who: await current.invite() })
+  await current.call('people.follow', { who: await old.invite() })
+  const pairs = [
+    [old, current],
+    [current, old],
+  ] as const
+  for (const [one, other] of pairs) {
+    await expect
+      .poll(() => one.call('people.get', { person: other.did }))
+      .toMatchObject({ following: 'accepted', follower: 'accepted' })
+  }
+  for (const [one, other] of pairs) {
+    await shareInCircle(one, other)
+    await chatInGroup(one, other)
+  }
+  for (const node of [old, current])
+    await expect.poll(() => node.call('delivery.status', {})).toMatchObject({ pending: 0, failed: 0 })
+})
