@@ -1,23 +1,47 @@
 /**
- * Writes the compatibility fixtures of a release. Run it once, in a built checkout of that release:
- * `node tests/compat/make-fixtures.child.ts tests/compat/VERSION`. The account is a throwaway one.
+ * Writes the compatibility fixtures of a release, from a built checkout of it. The accounts are throwaway ones.
+ * Usage: `node tests/compat/make-fixtures.child.ts CHECKOUT tests/compat/VERSION`
  */
-
 import { execFileSync } from 'node:child_process'
-import { once } from 'node:events'
-import { mkdir, writeFile } from 'node:fs/promises'
-import { get } from 'node:http'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { text } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
+import { decode } from '@ipld/dag-cbor'
+import type { ZodType } from 'zod'
+import { cardInInvite } from '../../node-core/network/delivery/card.ts'
+import { toCbor } from '../../node-core/network/delivery/encoding.ts'
+import { type ProcessNode, processNode } from '../kit/process-node.ts'
 import { newMachine } from '../kit/product.ts'
-import { socketOf } from '../kit/socket-of.ts'
 import { zipOf } from '../kit/zip.ts'
-import { snapshot } from './snapshot.ts'
+import { constructedSamples, delivered, fillStores, image, sendOtherKinds } from './scenario.ts'
+import { snapshot, socialSnapshot } from './snapshot.ts'
+import { type WireSamples, wireKinds } from './wire-kinds.ts'
 
-const target = resolve(process.argv[2] ?? '.')
-await mkdir(target, { recursive: true })
-await using machine = await newMachine()
+const [checkout, target] = process.argv.slice(2).map((path) => resolve(path))
+if (!checkout || !target) throw new Error('Usage: make-fixtures.child.ts CHECKOUT FOLDER')
+// Fails if the folder exists: a release's fixtures are never replaced.
+await mkdir(target)
+const save = (name: string, content: string | Uint8Array): Promise<void> => writeFile(join(target, name), content)
+const saveCompressed = (name: string, value: unknown): Promise<void> => save(name, gzipSync(JSON.stringify(value)))
+
+const program = join(checkout, 'out/node/vivim.js')
+async function recordingNode(handle: string): Promise<ProcessNode> {
+  const recorder = join(import.meta.dirname, 'record-wire.child.ts')
+  const machine = await newMachine({ program, place: ([node = '', ...rest]) => [node, '--import', recorder, ...rest] })
+  await machine.done(['config', 'set', 'deviceName', 'Fixture'])
+  return processNode(machine, handle)
+}
+async function recorded({ machine }: ProcessNode): Promise<{ part: string; type: string; bytes: string }[]> {
+  const lines = await readFile(join(machine.folder, 'wire.jsonl'), 'utf8')
+  return lines
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line))
+}
+
+await using ada = await recordingNode('ada')
+await using bo = await recordingNode('bo')
+const { machine } = ada
 const json = async (...args: string[]) => (await machine.done([...args, '--json'])).json()
 
 const message = (id: string, parent: string | null, role: string, ...parts: unknown[]) => ({
@@ -37,23 +61,75 @@ await writeFile(
     'conversations.json': JSON.stringify([
       { id: 'bread', title: 'Flat bread', create_time: 1_750_000_000, current_node: 'b', mapping },
     ]),
-    'file-abc123-loaf.png': 'the bytes of a photo',
+    'file-abc123-loaf.png': image,
   }),
 )
 
-await machine.done(['config', 'set', 'deviceName', 'Fixture'])
-const node = await machine.serve()
 await json('import', input)
 const [{ id }] = (await json('list')).items
 await json('tag', id, 'baking')
 await json('note', id, 'Try a colder kitchen.')
 await json('capture', 'Grüße aus 東京', '--title', 'Greeting', '--tag', 'travel')
 await json('delete', (await json('capture', 'Deleted text')).id, '--yes')
+const made = await fillStores(ada, bo, id)
+
+const download = async (path: string): Promise<Uint8Array> => {
+  const response = await fetch(ada.origin + path)
+  if (!response.ok) throw new Error(`${path}: ${response.status}`)
+  return response.bytes()
+}
+await save('share-package.bin', await download(`/s/${made.linkPost}/package`))
+await save('openapi.json.gz', gzipSync(await download('/api/v1/openapi.json')))
+await save('invite.txt', `${await ada.invite()}\n`)
+await save('phrase.txt', `${(await ada.call('account.phrase', {})).phrase}\n`)
+await save('content.json', `${JSON.stringify(await snapshot(machine), null, 2)}\n`)
+
+// Ada's store keeps one message that Bo has not received.
+const boShows = await socialSnapshot(bo)
+await bo.stop()
+const queued = await ada.call('shares.create', { comment: 'Queued before the upgrade', policy: { people: [bo.did] } })
+const adaShows = await socialSnapshot(ada)
 await json('backup', join(target, 'backup.vivim'))
 await json('export', join(target, 'export.zip'))
-const [response] = await once(get({ socketPath: socketOf(machine), path: '/api/v1/account/phrase' }), 'response')
-await writeFile(join(target, 'phrase.txt'), `${JSON.parse(await text(response)).phrase}\n`)
-await writeFile(join(target, 'content.json'), JSON.stringify(await snapshot(machine), null, 2))
-await writeFile(join(target, 'openapi.json.gz'), gzipSync(await (await fetch(`${node.origin}/api/v1/openapi.json`)).text()))
-await node.stop()
-execFileSync('tar', ['-czf', join(target, 'store.tar.gz'), '-C', machine.data, '.'])
+await ada.stop()
+for (const [name, node] of Object.entries({ 'store.tar.gz': ada, 'friend-store.tar.gz': bo })) {
+  // The reserve is 4 MiB of random bytes, which a node writes again when it starts.
+  execFileSync('tar', ['-czf', join(target, name), '--numeric-owner', '--exclude=./reserve', '-C', node.machine.data, '.'])
+}
+const time = Date.now()
+
+// Neither store has seen anything from here on.
+await bo.start()
+await ada.start()
+await delivered([ada, bo], ada.call('delivery.retry', {}))
+const enveloped = await delivered([ada, bo], ada.call('shares.create', { comment: 'In transit', policy: { people: [bo.did] } }))
+const envelope = (await recorded(ada)).findLast(({ part, type }) => part === 'envelope' && type === 'post.direct')
+if (!envelope) throw new Error('No envelope was recorded.')
+await save('envelope.json.gz', gzipSync(Buffer.from(envelope.bytes, 'base64')))
+await saveCompressed('social.json.gz', {
+  ...made,
+  time,
+  queuedPost: queued.id,
+  envelopePost: enveloped.id,
+  ada: { did: ada.did, origin: ada.origin, shows: adaShows },
+  bo: { did: bo.did, origin: bo.origin, shows: boShows },
+})
+
+await sendOtherKinds(ada, bo, made)
+// The longest sample of each kind has the most optional fields.
+const all = [...(await recorded(ada)), ...(await recorded(bo))].sort((a, b) => b.bytes.length - a.bytes.length)
+const find = (type: string, part: string): string | undefined => all.find((one) => one.type === type && one.part === part)?.bytes
+const constructed = constructedSamples(made, cardInInvite(await ada.invite()).bytes, (type) =>
+  decode(Buffer.from(find(type, 'body') ?? '', 'base64')),
+)
+function sample(type: string, part: 'body' | 'reply', schema: ZodType): string {
+  const sent = find(type, part)
+  if (sent) return sent
+  console.log(`Constructed: the ${part} of ${type}`)
+  return Buffer.from(toCbor(schema.parse(constructed[type]?.[part]))).toString('base64')
+}
+const samples: WireSamples = {}
+for (const [type, { schema, reply }] of await wireKinds(checkout)) {
+  samples[type] = { body: sample(type, 'body', schema), ...(reply && { reply: sample(type, 'reply', reply) }) }
+}
+await saveCompressed('wire.json.gz', samples)

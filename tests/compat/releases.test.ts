@@ -30,7 +30,8 @@ describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)
 
   const released = gunzipSync(readFileSync(fixture('openapi.json.gz'))).toString()
   it('keeps its routes and fields', () => {
-    expect(breakingChanges(JSON.parse(released), JSON.parse(JSON.stringify(openApi(api, release))))).toEqual([])
+    const before = JSON.parse(released)
+    expect(breakingChanges(before, JSON.parse(JSON.stringify(openApi(api, before.info.version))))).toEqual([])
   })
   it.each([
     ['a moved route', '"/api/v1/snippets"', '"/api/v1/clips"'],

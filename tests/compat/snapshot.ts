@@ -1,4 +1,5 @@
 /** Reads an account's content through the CLI, in a form that every later version must reproduce. */
+import type { NodeClient } from '../../node-core/bin/client/client.ts'
 import type { Machine } from '../kit/product.ts'
 
 export async function snapshot(machine: Machine) {
@@ -15,4 +16,20 @@ function textsIn(value: unknown): string[] {
   return Object.entries(value).flatMap(([key, item]) =>
     ['text', 'blob'].includes(key) && typeof item === 'string' ? item : textsIn(item),
   )
+}
+
+/** Reads an account's social data through the API. Later versions may add fields. */
+export async function socialSnapshot({ call }: Pick<NodeClient, 'call'>) {
+  const posts = (await call('feed.list', {})).items
+  const circles = (await call('circles.list', {})).items
+  return {
+    profile: await call('profile.get', {}),
+    following: (await call('people.list', { relation: 'following' })).items,
+    followers: (await call('people.list', { relation: 'followers' })).items,
+    circles: await Promise.all(circles.map(({ id }) => call('circles.get', { circle: id }))),
+    shares: (await call('shares.list', {})).items,
+    threads: await Promise.all(posts.map(({ id }) => call('feed.thread', { id }))),
+    chats: (await call('chats.list', {})).items,
+    messages: (await call('chats.messages', {})).items,
+  }
 }

@@ -22,6 +22,8 @@ export interface SocialOptions {
   outbound?: OutboundAdapters
   /** Fills the data directory before the first start. */
   prepare?(data: string, keychain: Keychain): Promise<unknown>
+  /** Opens a keychain in the prepared data directory, to use instead of the one in memory. */
+  keychain?(data: string): Promise<Keychain>
   /** Runs at every start, before the node listens. */
   setup?(node: VivimNode): void
 }
@@ -31,9 +33,9 @@ const loopbackOnly: Dialer = (target, signal) =>
   target.addresses.every(isLoopbackHost) ? directDialer(target, signal) : Promise.reject(new Error('tests dial only loopback'))
 const offline: OutboundAdapters = { dial: loopbackOnly, names: { addressesOf: async () => [] }, txt: async () => [] }
 
-export async function socialNode({ handle, settings, outbound, prepare, setup }: SocialOptions = {}) {
+export async function socialNode({ handle, settings, outbound, prepare, keychain: openKeychain, setup }: SocialOptions = {}) {
   const data = await mkdtemp(join(tmpdir(), 'vivim-social-'))
-  const keychain = new MemoryKeychain()
+  let keychain: Keychain = new MemoryKeychain()
   /** Everything that the node logged as an error. */
   const errors: object[] = []
   const logger = { info() {}, error: (facts: object, message: string) => void errors.push({ message, ...facts }) }
@@ -59,6 +61,7 @@ export async function socialNode({ handle, settings, outbound, prepare, setup }:
   }
 
   await prepare?.(data, keychain)
+  if (openKeychain) keychain = await openKeychain(data)
   let node = await open()
   const did = node.accounts[0] as Did
   const { host } = new URL(url)

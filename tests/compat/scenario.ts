@@ -1,0 +1,125 @@
+/** What Ada and Bo do while a release's fixtures are recorded. */
+import { setTimeout } from 'node:timers/promises'
+import type { ProcessNode } from '../kit/process-node.ts'
+
+/** A PNG of one pixel, without metadata. */
+export const image = Buffer.from(
+  'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==',
+  'base64',
+)
+
+/** Waits for an action, then until neither node has anything left to deliver. */
+export async function delivered<T>(nodes: ProcessNode[], action: Promise<T>): Promise<T> {
+  const result = await action
+  const deadline = performance.now() + 60_000
+  for (let quiet = 0; quiet < 5; await setTimeout(50)) {
+    const all = await Promise.all(nodes.map(({ call }) => call('delivery.status', {})))
+    quiet = all.every(({ pending }) => pending === 0) ? quiet + 1 : 0
+    if (performance.now() > deadline) throw new Error(`Still undelivered: ${JSON.stringify(all)}`)
+  }
+  return result
+}
+
+/** Makes the data that the recorded stores hold. `conversation` is Ada's, and has the image. */
+export async function fillStores(ada: ProcessNode, bo: ProcessNode, conversation: string) {
+  const done = <T>(action: Promise<T>): Promise<T> => delivered([ada, bo], action)
+  await ada.upload('profile.set-avatar', {}, image)
+  await done(bo.call('people.follow', { who: await ada.invite() }))
+  await done(ada.call('people.follow', { who: await bo.invite() }))
+  const { id: circle } = await ada.call('circles.create', { name: 'Bakers' })
+  await done(ada.call('circles.invite', { circle, who: bo.did }))
+  await done(bo.call('circles.accept', { circle }))
+
+  const items = [conversation]
+  const inCircle = await done(ada.call('shares.create', { items, comment: 'For the circle', policy: { circles: [circle] } }))
+  await done(ada.call('shares.create', { items, comment: 'For Bo', policy: { people: [bo.did] } }))
+  const forAll = await done(ada.call('shares.create', { items, comment: 'For everyone', policy: { public: true } }))
+  const byLink = await done(ada.call('shares.create', { items, comment: 'For the link', policy: { link: true } }))
+  await done(bo.call('shares.create', { comment: 'From Bo', policy: { circles: [circle] } }))
+  await done(bo.call('feed.reply', { id: inCircle.id, text: 'Mine too' }))
+  await done(bo.call('feed.like', { id: inCircle.id }))
+  await bo.download('posts.file', { post: inCircle.id, index: 0 })
+
+  const { id: chat } = await done(ada.call('chats.open', { who: bo.did }))
+  await done(ada.call('chats.send', { chat, text: 'Hello Bo' }))
+  await done(bo.call('chats.send', { chat, text: 'Hello Ada' }))
+  return { circle, chat, circlePost: inCircle.id, publicPost: forAll.id, linkPost: byLink.id, link: byLink.link ?? '' }
+}
+export type Made = Awaited<ReturnType<typeof fillStores>>
+
+/** Makes the nodes send the other kinds of message that two users can cause. */
+export async function sendOtherKinds(ada: ProcessNode, bo: ProcessNode, { circle, chat, publicPost }: Made): Promise<void> {
+  const done = <T>(action: Promise<T>): Promise<T> => delivered([ada, bo], action)
+  await done(ada.call('profile.set', { name: 'Ada' }))
+  await bo.download('people.avatar', { person: ada.did })
+  await done(bo.call('feed.reshare', { id: publicPost }))
+  const reply = await done(bo.call('feed.reply', { id: publicPost, text: 'Soon deleted' }))
+  await done(bo.call('feed.delete-reply', { id: reply.id }))
+  await done(ada.call('shares.edit', { share: publicPost, comment: 'Edited' }))
+  await done(ada.call('shares.revoke', { share: publicPost }))
+  const limited = await done(ada.call('shares.create', { comment: 'Once', policy: { people: [bo.did], maxViews: 1 } }))
+  await bo.call('posts.open', { post: limited.id })
+  const joint = await done(ada.call('shares.create', { comment: 'Ours', stakeholders: [bo.did], policy: { public: true } }))
+  await done(bo.call('consents.answer', { share: joint.id, answer: 'granted' }))
+  await done(ada.call('shares.revoke', { share: joint.id }))
+
+  const { blob } = await ada.upload('chats.upload', {}, image)
+  const sent = await done(ada.call('chats.send', { chat, files: [{ blob, name: 'loaf.png' }] }))
+  await bo.download('chats.file', { chat, message: sent.id, index: 0 })
+  await done(ada.call('chats.typing', { chat }))
+  const group = await done(ada.call('chats.create', { name: 'Plans', members: [bo.did] }))
+  await done(bo.call('chats.leave', { chat: group.id }))
+
+  for (const { call } of [ada, bo]) await done(call('presence.set', { circles: [circle] }))
+  const sdp = `v=0\r\nm=audio 9 UDP/TLS/RTP/SAVPF 111\r\na=fingerprint:sha-256 ${Array(32).fill('AA').join(':')}\r\n`
+  const { id } = await ada.call('calls.offer', { peer: bo.did, sdp })
+  await bo.call('calls.answer', { id, sdp })
+  await ada.call('calls.ice', { id, ice: [{ candidate: 'candidate:1 1 udp 1 127.0.0.1 9 typ host' }] })
+  await ada.call('calls.end', { id })
+
+  await done(bo.call('reports.create', { who: ada.did, comment: 'A test', forward: true }))
+  await done(ada.call('circles.remove', { circle, who: bo.did }))
+  await done(ada.call('people.remove-follower', { who: bo.did }))
+  await done(ada.call('people.unfollow', { who: bo.did }))
+}
+
+/**
+ * Bodies and replies that two nodes do not exchange in the steps above: signed statements, and messages that need a third
+ * account, a relay, a Fediverse server, a large file or lost data. `sent` looks up a recorded body.
+ */
+export function constructedSamples(
+  { circle, chat, circlePost }: Made,
+  card: Uint8Array,
+  sent: (type: string) => Record<string, unknown>,
+): Record<string, { body: unknown; reply?: unknown }> {
+  const bytes = (length: number): Uint8Array => new Uint8Array(length).fill(7)
+  const { nonce } = sent('circle.invite')
+  const { epoch } = sent('post.group')
+  const { terms, package: ref } = sent('consent.ask')
+  const { blob } = ref as { blob: string }
+  const actor = 'https://social.example/users/ada'
+  return {
+    'calls.fingerprints': {
+      body: {
+        id: chat,
+        to: (sent('feed.like')['post'] as { author: string }).author,
+        type: 'offer',
+        fingerprints: ['sha-256 AA'],
+      },
+    },
+    'chats.leaf': { body: { chat, key: bytes(32) } },
+    'chats.resend': { body: { chat, after: 0, at: sent('chats.data')['at'] } },
+    'circle.anonymous-post': { body: { nonce, id: circle, time: 1_750_000_000_000, text: 'From a member' } },
+    'circle.cards': { body: { nonce, cards: [card] } },
+    'circle.credential': { body: { nonce, epoch, number: 1, publicKey: bytes(96), signature: bytes(80) } },
+    'circle.refresh': { body: { circle } },
+    'consent.statement': { body: { share: circlePost, terms, answer: 'granted' } },
+    'delivery.card': { body: {} },
+    'federation.moved': { body: { from: 'https://old.example' } },
+    'feed.reply-statement': { body: sent('feed.reply') },
+    'people.block': { body: { active: true } },
+    'people.move': { body: { target: actor } },
+    'post.fetch': { body: { id: circlePost }, reply: sent('post.publish') },
+    'post.ticket': { body: { id: circlePost, blob }, reply: 'ticket' },
+  }
+}
