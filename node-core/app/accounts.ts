@@ -6,7 +6,7 @@
 
 import { isVivimError, VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
-import { capabilities } from '../contract/method.ts'
+import { createLocks } from '../util/lock.ts'
 import type { FeatureHooks } from '../features/feature.ts'
 import { type AccountRow, createAccount, findAccount, openAccount } from '../features/identity/accounts.ts'
 import { keychainEntryName } from '../features/identity/bundle.ts'
@@ -14,25 +14,19 @@ import type { AccountHost } from '../features/identity/host.ts'
 import type { OpenAccount } from '../features/identity/keyring.ts'
 import { chunksOfAccount } from '../log/chunk-place.ts'
 import { HeldElsewhere } from '../ports/cluster.ts'
-import type { Query } from '../ports/storage.ts'
-import { createLocks } from '../util/lock.ts'
-import type { Content } from './content.ts'
-import type { Devices } from './devices.ts'
-import { migrations } from './migrations.ts'
-import type { Nodes } from './nodes.ts'
+import type { Migration, Query } from '../ports/storage.ts'
+import type { AccountFiles } from './account-files.ts'
 import type { OpenedStore } from './store.ts'
 
+/** The features are created after this host, so `hooks`, `createLink` and `remote` are usable only from then on. */
 export interface AccountsDeps {
   store: OpenedStore
-  content: Content
-  nodes: Nodes
-  devices: Devices
-  /** Flushes pending note edits. */
-  settle(): Promise<void>
-  /** Available once all features are created. */
-  hooks(): readonly FeatureHooks[]
+  files: AccountFiles
+  hooks: readonly FeatureHooks[]
+  createLink(did: Did): string
+  /** Runs a task in another process of the cluster. */
+  remote(address: string, name: string, did: Did, input: unknown): Promise<unknown> | undefined
 }
-type RemoteTask = (address: string, name: string, did: Did, input: unknown) => Promise<unknown>
 export interface Accounts extends AccountHost {
   /** Starts the background work of an account that the store opened at startup. */
   start(account: OpenAccount): Promise<void>
@@ -42,17 +36,14 @@ export interface Accounts extends AccountHost {
   closeAll(): Promise<void>
   /** Runs a task that another process sent. */
   runTask(name: string, did: Did, input: unknown): Promise<unknown>
-  /** Sets the way to run a task in another process. */
-  setRemote(call: RemoteTask): void
 }
 
-export function createAccounts({ store, content, nodes, devices, settle, hooks }: AccountsDeps): Accounts {
+export function createAccounts({ store, files, hooks, createLink, remote }: AccountsDeps): Accounts {
   const { keyring, reader, writer, cluster } = store
   const locked = createLocks()
   const served = new Set<Did>()
   const running = new Set<Promise<unknown>>()
   const tasks = new Map<string, (account: OpenAccount, input: never) => Promise<unknown>>()
-  let remote: RemoteTask | undefined
 
   function exclusive<T>(did: Did, work: () => Promise<T>): Promise<T> {
     const done = locked(did, work).finally(() => running.delete(done))
@@ -73,18 +64,14 @@ export function createAccounts({ store, content, nodes, devices, settle, hooks }
   }
 
   async function start(account: OpenAccount): Promise<void> {
-    await content.startAccount(account)
-    await nodes.following.start(account)
-    for (const feature of hooks()) await feature.openAccount?.(account)
+    for (const feature of hooks) await feature.openAccount?.(account)
     served.add(account.did)
   }
 
   async function admit(account: OpenAccount): Promise<OpenAccount> {
     keyring.open(account)
     try {
-      await content.refreshAccount(account)
-      await devices.sessions.load(account.did)
-      await devices.authorization.refresh(account)
+      for (const feature of hooks) await feature.prepareAccount?.(account)
       await start(account)
       store.announceOpen(account.id)
       return account
@@ -98,14 +85,9 @@ export function createAccounts({ store, content, nodes, devices, settle, hooks }
   async function stop(account: OpenAccount): Promise<void> {
     served.delete(account.did)
     const steps = [
-      settle,
-      () => devices.sessions.unload(account.did),
-      ...hooks()
-        .map((feature) => () => feature.closeAccount?.(account))
-        .reverse(),
-      () => nodes.closeAccount(account.id),
-      () => content.stopAccount(account),
-      () => devices.authorization.forget(account.did),
+      ...hooks.map((feature) => () => feature.flush?.()),
+      ...hooks.map((feature) => () => feature.disconnectAccount?.(account)),
+      ...hooks.map((feature) => () => feature.closeAccount?.(account)).reverse(),
       () => store.closeAccount(account),
     ]
     for (const step of steps) await Promise.resolve().then(step).catch(store.failed('closing an account'))
@@ -155,8 +137,8 @@ export function createAccounts({ store, content, nodes, devices, settle, hooks }
     const own = await reader.all<{ did: Did }>('SELECT DISTINCT did FROM former_device WHERE account = ?', [account.id])
     await stop(account)
     // Files go first: only the account's keys can name them, so they could not be found once the rows are gone.
-    await content.deleteFiles(account)
-    await writer.write(removalQueries(account.id))
+    await files.deleteAll(account)
+    await writer.write(removalQueries(store.migrations, account.id))
     for (const device of [account.device, ...own.map((row) => row.did)]) await store.keychain.delete(keychainEntryName(device))
     await release(account.id)
     await writer.shrink()
@@ -185,7 +167,7 @@ export function createAccounts({ store, content, nodes, devices, settle, hooks }
     },
     async link(did) {
       const { id } = keyring.get(did)
-      const { link } = devices.sessions.createLink(did, capabilities)
+      const link = createLink(did)
       await cluster?.aliases.rememberSecret(id, link)
       return link
     },
@@ -196,20 +178,17 @@ export function createAccounts({ store, content, nodes, devices, settle, hooks }
         try {
           account = await ensureOpen(did)
         } catch (error) {
-          if (!(error instanceof HeldElsewhere && error.address && remote)) throw error
+          if (!(error instanceof HeldElsewhere && error.address)) throw error
           return (await remote(error.address, name, did, input)) as Output
         }
         return await run(account, input)
       }
     },
-    setRemote(call) {
-      remote = call
-    },
   }
 }
 
 /** Deletes from every table that has an `account` column, in reverse order of creation because of foreign keys. */
-function removalQueries(account: number): Query[] {
+function removalQueries(migrations: readonly Migration[], account: number): Query[] {
   const schema = migrations.map((step) => ('sql' in step ? step.sql.replaceAll(/--.*/g, '') : '')).join('\n')
   const tables = [...schema.matchAll(/CREATE TABLE (\w+) ([^;]*)/g)]
     .filter(([, name, columns = '']) => name !== 'chunk' && /[(,]\s*account INTEGER\b/.test(columns))

@@ -8,13 +8,15 @@ import { introduction } from '../features/devices/introduction.ts'
 import { pairingHandlers } from '../features/devices/pairing-handlers.ts'
 import { createPairings } from '../features/devices/pairings.ts'
 import { rootKeyOf } from '../features/identity/accounts.ts'
+import type { OpenAccount } from '../features/identity/keyring.ts'
 import { createSessionStore, createSessions, sessionHandlers } from '../features/sessions/index.ts'
-import { openNodeKey } from '../features/sessions/node-key.ts'
+import type { NodeKey } from '../features/sessions/tokens.ts'
 import type { CleanupStack } from './cleanup.ts'
-import type { Content } from './content.ts'
-import type { Nodes } from './nodes.ts'
-import { reachableAddresses } from './reachable-addresses.ts'
+import { watchFormerDevices } from './former-devices.ts'
+import type { LibraryFeature } from './library.ts'
+import { type NodeUrls, reachableAddresses } from './reachable-addresses.ts'
 import type { OpenedStore } from './store.ts'
+import type { Sync } from './sync.ts'
 import { openTls } from './tls.ts'
 
 /** Interval for removing expired sessions, in milliseconds. */
@@ -22,15 +24,16 @@ const SESSION_SWEEP_MS = 30_000
 
 export type Devices = Awaited<ReturnType<typeof createDevices>>
 
-/** @param address returns the node's URL, or null before it is listening */
-export async function createDevices(
-  store: OpenedStore,
-  { remake }: Content,
-  { acknowledged, following, stalled }: Nodes,
-  address: () => string | null,
-  closing: CleanupStack,
-  tunnelUrl: () => string | undefined,
-) {
+interface DevicesDeps {
+  library: Pick<LibraryFeature, 'remake'>
+  sync: Pick<Sync, 'acknowledged' | 'following' | 'stalled'>
+  urls: NodeUrls
+  nodeKey: NodeKey
+  closing: CleanupStack
+}
+
+export async function createDevices(store: OpenedStore, { library, sync, urls, nodeKey, closing }: DevicesDeps) {
+  const { acknowledged, following, stalled } = sync
   const { config, keychain, reader, keysOf, accountOf, random, clock, after, append, accept } = store
   const authorization = createDeviceAuthorization({
     ...{ reader, keysOf, clock, after },
@@ -38,13 +41,14 @@ export async function createDevices(
       await sessions.endDevice(account, device)
       await following.leave(accountOf(account), device)
     },
-    onChange: ({ id }) => remake(id),
+    onChange: ({ id }) => library.remake(id),
     onError: store.failed('devices'),
   })
   closing.push(() => authorization.close())
   store.onCommit((account, contentOnly) => {
     if (!contentOnly && store.keyring.has(account)) authorization.touched(store.accountAt(account))
   })
+  store.onClose(({ did }) => authorization.forget(did))
   const owner = store.first.device
   const tls = await openTls(config, {
     ...{ keychain, owner, clock, random, after },
@@ -52,7 +56,6 @@ export async function createDevices(
     onError: store.failed('certificate'),
   })
   closing.push(() => tls?.close())
-  const nodeKey = await openNodeKey(keychain, owner, random)
   const sessions = await createSessions({
     ...{ clock, random, nodeKey },
     devices: { ...authorization, introduce: introduction({ reader, keysOf, accountOf, accept, refresh: authorization.refresh }) },
@@ -70,6 +73,7 @@ export async function createDevices(
   let cancelTimer = sweep()
   closing.push(() => cancelTimer())
   for (const account of store.opened) await authorization.refresh(account)
+  await watchFormerDevices(store, closing)
 
   const grantDeps: GrantDeps = {
     ...{ reader, keysOf, clock, authorization, accountOf, append },
@@ -82,7 +86,7 @@ export async function createDevices(
     ...(store.cluster && { published: publishedTable(store) }),
     urls: () => (config.publicUrl === undefined ? [] : [config.publicUrl]),
   })
-  const reached = () => reachableAddresses(config, address(), tls, tunnelUrl())
+  const reached = () => reachableAddresses(config, urls.local(), tls, urls.tunnel())
   const instance = nodeKey.did
   const handlers = {
     ...sessionHandlers({ sessions, instance, hostOf: accountOf }),
@@ -93,5 +97,19 @@ export async function createDevices(
     }),
     ...records.handlers,
   }
-  return { instance, nodeKey, authorization, sessions, tls, reached, recordOf: records.recordOf, handlers }
+  return {
+    instance,
+    nodeKey,
+    authorization,
+    sessions,
+    tls,
+    reached,
+    recordOf: records.recordOf,
+    handlers,
+    async prepareAccount(account: OpenAccount): Promise<void> {
+      await sessions.load(account.did)
+      await authorization.refresh(account)
+    },
+    disconnectAccount: ({ did }: OpenAccount) => sessions.unload(did),
+  }
 }

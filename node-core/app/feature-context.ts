@@ -1,22 +1,16 @@
 /** Builds the context that every feature receives. */
-import type { Registry } from 'prom-client'
 import type { Did } from '../contract/ids.ts'
 import type { FeatureContext } from '../features/feature.ts'
 import { meteredBlobs } from '../features/hosting/metered-blobs.ts'
-import type { AccountHost } from '../features/identity/host.ts'
 import { createRecords, type Records } from '../features/records/records.ts'
-import type { Content } from './content.ts'
-import type { Devices } from './devices.ts'
+import type { Blobs } from '../ports/blobs.ts'
 import type { SharedState } from './shared-state.ts'
 import type { OpenedStore } from './store.ts'
 import { grouped } from './workers/execute.ts'
 
 export function createFeatureContext(
   store: OpenedStore,
-  content: Content,
-  devices: Devices,
-  metrics: Registry,
-  host: AccountHost,
+  { blobs, instance, metrics, host }: Pick<FeatureContext, 'instance' | 'metrics' | 'host'> & { blobs: Blobs },
   { pubsub, presence }: SharedState,
 ): FeatureContext {
   const { config, logger, clock, random, after, failed, accountOf, keysOf, reader, writer, onCommit, append } = store
@@ -27,8 +21,8 @@ export function createFeatureContext(
     ...{ config, logger, metrics, clock, random, after, failed, accountOf, keysOf, reader, onCommit },
     writer: { append: (...call) => writer.append(...call), execute: grouped((statements) => writer.execute(statements)) },
     scheduler: store.scheduler,
-    instance: devices.nodeKey,
-    blobs: meteredBlobs(content.blobs, store),
+    instance,
+    blobs: meteredBlobs(blobs, store),
     pubsub,
     presence,
     accounts: () => store.keyring.accounts,

@@ -1,104 +1,204 @@
-/** The list of features, each created after the ones it depends on. */
-import { VivimError } from '../contract/errors.ts'
+/** Every feature of the node, each after the ones it uses. CONTRIBUTING.md explains how to add one. */
+import type { Proxies } from '../adapters/web/proxies.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Dispatch } from '../dispatch.ts'
-import { createAssistant } from '../features/assistant/assistant.ts'
-import { createBackups } from '../features/backup/handlers.ts'
-import { createCircles } from '../features/circles/circles.ts'
-import { socialExport } from '../features/export/social.ts'
-import type { FeatureContext, FeatureHooks } from '../features/feature.ts'
-import { createFeed } from '../features/feed/index.ts'
-import { createHosting } from '../features/hosting/hosting.ts'
-import { createMessages } from '../features/messages/index.ts'
-import { createNotifications } from '../features/notifications/index.ts'
-import { createPeople } from '../features/people/index.ts'
-import { createSharing } from '../features/sharing/sharing.ts'
-import { createTokens } from '../features/tokens/tokens.ts'
-import { createDelivery } from '../network/delivery/delivery.ts'
-import { createFederation } from '../network/federation/index.ts'
-import { linkCircleTopics } from '../network/p2p/circle-topics.ts'
-import { createForwarder } from '../network/relay/forward.ts'
+import type { FeatureHooks } from '../features/feature.ts'
+import type { NodeKey } from '../features/sessions/tokens.ts'
+import type { Blobs } from '../ports/blobs.ts'
+import type { Accounts } from './accounts.ts'
 import type { CleanupStack } from './cleanup.ts'
-import type { Content } from './content.ts'
-import type { Devices } from './devices.ts'
-import { internalApi } from './internal-api.ts'
-import type { Nodes } from './nodes.ts'
+import { featureList } from './feature-list.ts'
 import type { Outbound } from './outbound.ts'
-import { createP2p } from './p2p.ts'
-import { createRealtime } from './realtime.ts'
+import type { NodeUrls } from './reachable-addresses.ts'
 import type { OpenedStore } from './store.ts'
-import { createNodeTunnel } from './tunnel.ts'
 
 /** The parts of the node that exist before any feature. */
 export interface Core {
-  store: OpenedStore
-  content: Content
-  nodes: Nodes
-  devices: Devices
-  outbound: Outbound
-  /** Available once all features are created. */
+  readonly store: OpenedStore
+  /** Unlike the context's blobs, these are not counted against a quota. */
+  readonly blobs: Blobs
+  readonly nodeKey: NodeKey
+  readonly accounts: Accounts
+  readonly outbound: Outbound
+  readonly proxies: Proxies
+  readonly urls: NodeUrls
+  readonly closing: CleanupStack
+  readonly hooks: FeatureHooks[]
+  /** Usable once all features are created. */
   dispatch(): Dispatch
 }
 
-export async function createFeatures(context: FeatureContext, core: Core, closing: CleanupStack) {
-  const hooks: FeatureHooks[] = []
-  const add = <F extends FeatureHooks & object>(feature: F): F => {
-    hooks.push(feature)
-    closing.push(async () => await feature.stop?.())
-    return feature
-  }
-
-  const clustered = context.config.databaseUrl !== undefined
-  const backups = await createBackups({ ...core.store, clustered, blobs: context.blobs, onError: context.failed('backing up') })
-  add({ stop: () => backups.close() })
-  const delivery = add(await createDelivery(context, core.outbound))
-  async function signOut(account: Did): Promise<void> {
-    tokens.interrupt(account)
-    await core.devices.sessions.endAccount(account)
-  }
-  const hosting = add(await createHosting(context, { clustered, signOut, publicUrl: delivery.publicUrl }))
-  delivery.addFilter(async ({ account }) => {
-    // A retryable error, so that messages in both directions wait for the end of a suspension.
-    if (account !== hosting.operator && (await hosting.stateOf(account)).state === 'suspended')
-      throw new VivimError('peer-failed')
-    return true
+export const features = featureList<Core>()
+  .add('library', {
+    hosted: ['conversations', 'messages', 'units', 'facets', 'library', 'tags', 'search', 'blobs', 'events'],
+    create: async (_, { store, blobs }) => (await import('./library.ts')).createLibraryFeature(store, blobs),
   })
-  const p2p = add(createP2p(context, { delivery, owner: core.store.first.did }))
-  const tunnel = add(createNodeTunnel(context, { delivery, host: p2p.host, outbound: core.outbound }))
-  const notifications = add(createNotifications(context))
-  const people = add(createPeople(context, { delivery, notifications }))
-  const forwarder = createForwarder(context, p2p.host, tunnel.torRoute)
-  const circles = add(createCircles(context, { delivery, people, notifications, forwarder }))
-  linkCircleTopics(context, p2p.host, delivery, circles)
-  const sharing = add(
-    createSharing(context, { delivery, people, notifications, circles, transfer: p2p.transfer, library: core.content.handlers }),
-  )
-  const messages = add(createMessages(context, { delivery, people, notifications, preview: sharing.handlers['shares.preview'] }))
-  const feed = add(createFeed(context, { delivery, notifications, people, sharing, library: core.content.library }))
-  const realtime = add(createRealtime(context, { delivery, people, circles, notifications, messages, feed, host: p2p.host }))
-  // A suspended account has no public pages and is not federated.
-  const isPublicHome = async (did: Did): Promise<boolean> => (await delivery.isHome(did)) && (await hosting.isActive(did))
-  add(createFederation(context, { delivery: { ...delivery, isHome: isPublicHome }, people, circles, sharing, feed }))
-  const tokens = add(createTokens(context, hosting.isActive))
-  const assistant = add(createAssistant(context, { tokens, apiOf: (account) => internalApi(core.dispatch(), account) }))
+  .add('imports', {
+    hosted: ['upload', 'upload-files', 'list', 'get', 'report', 'cancel', 'resume', 'undo', 'events'].map(
+      (verb) => `imports.${verb}`,
+    ),
+    create: async (_, { store, blobs, library }) => (await import('./imports.ts')).createImports(store, { blobs, library }),
+  })
+  .add('peer', {
+    create: async (context) => ({ host: (await import('./relay.ts')).createHost(context) }),
+  })
+  .add('sync', {
+    hosted: ['sync', 'nodes.list', 'nodes.sync', 'nodes.remove'],
+    create: async (_, { store, blobs, library, peer, proxies }) =>
+      (await import('./sync.ts')).createSync(store, { blobs, library, host: peer.host, proxies }),
+  })
+  .add('devices', {
+    hosted: ['auth', 'sessions', 'links', 'devices', 'pairings'],
+    create: async (_, { store, library, sync, urls, nodeKey, closing }) =>
+      (await import('./devices.ts')).createDevices(store, { library, sync, urls, nodeKey, closing }),
+  })
+  .add('notes', {
+    hosted: ['notes'],
+    create: async (_, { store, library, sync, devices }) =>
+      (await import('./notes.ts')).createNotes(store, { library, sync, devices }),
+  })
+  .add('cluster', {
+    async create({ metrics }, { store, imports, sync, devices, accounts, closing }) {
+      const deps = { store, imports, sync, devices, host: accounts, metrics }
+      return { member: store.cluster && (await import('./cluster/cluster.ts')).createCluster(store.cluster, deps, closing) }
+    },
+  })
+  .add('backups', {
+    hosted: ['backups.get'],
+    async create({ blobs, failed }, { store }) {
+      const { createBackups } = await import('../features/backup/handlers.ts')
+      const clustered = store.cluster !== undefined
+      const { handlers, close } = await createBackups({ ...store, clustered, blobs, onError: failed('backing up') })
+      return { handlers, stop: close }
+    },
+  })
+  .add('delivery', {
+    hosted: ['delivery.invite', 'delivery.status', 'delivery.retry', 'delivery.set-home'],
+    create: async (context, { cluster, outbound }) =>
+      (await import('../network/delivery/delivery.ts')).createDelivery(context, cluster.member?.outbound(outbound) ?? outbound),
+  })
+  .add('hosting', {
+    hosted: ['hosting.role', 'hosting.leave'],
+    create: async (context, { delivery, devices }) =>
+      (await import('../features/hosting/hosting.ts')).createHosting(context, { delivery, sessions: devices.sessions }),
+  })
+  .add('p2p', {
+    hosted: ['network.status', 'network.peers'],
+    create: async (context, { delivery, peer }) => (await import('./p2p.ts')).createP2p(context, { delivery, host: peer.host }),
+  })
+  .add('tunnel', {
+    create: async (context, { delivery, peer, outbound }) =>
+      (await import('./tunnel.ts')).createNodeTunnel(context, { delivery, host: peer.host, outbound }),
+  })
+  .add('fediverse', {
+    create: async (context, { delivery }) => (await import('../network/federation/index.ts')).createFediverse(context, delivery),
+  })
+  .add('profiles', {
+    create: async (context, { delivery, fediverse }) =>
+      (await import('../features/people/profiles.ts')).createProfiles(context, { delivery, fediverse }),
+  })
+  .add('notifications', {
+    hosted: ['notifications'],
+    create: async (context, { profiles }) =>
+      (await import('../features/notifications/notifications.ts')).createNotifications(context, profiles),
+  })
+  .add('people', {
+    hosted: ['profile', 'people', 'requests', 'reports'],
+    create: async (context, { delivery, notifications, profiles }) =>
+      (await import('../features/people/people.ts')).createPeople(context, { delivery, notifications, profiles }),
+  })
+  .add('circles', {
+    hosted: ['circles', 'anonymous-posts'],
+    async create(context, { delivery, people, notifications, peer: { host }, tunnel }) {
+      const forwarder = (await import('../network/relay/forward.ts')).createForwarder(context, host, tunnel.torRoute)
+      const { createCircles } = await import('../features/circles/circles.ts')
+      return createCircles(context, { delivery, people, notifications, forwarder, host })
+    },
+  })
+  .add('timeline', {
+    create: async (context, { people }) => ({
+      posts: (await import('../features/feed/timeline.ts')).createTimeline(context, people.keep),
+    }),
+  })
+  .add('sharing', {
+    hosted: ['shares', 'posts', 'consents'],
+    async create(context, { delivery, people, notifications, circles, p2p: { transfer }, library, notes, timeline: { posts } }) {
+      const { createSharing } = await import('../features/sharing/sharing.ts')
+      const reads = { ...library.handlers, ...notes.handlers }
+      return createSharing(context, { delivery, people, notifications, circles, transfer, posts, library: reads })
+    },
+  })
+  .add('messages', {
+    hosted: ['chats', 'safety-numbers'],
+    async create(context, { delivery, people, notifications, sharing }) {
+      const { createMessages } = await import('../features/messages/messages.ts')
+      return createMessages(context, { delivery, people, notifications, preview: sharing.handlers['shares.preview'] })
+    },
+  })
+  .add('feed', {
+    hosted: ['feed', 'retention.get'],
+    async create(context, { delivery, notifications, people, sharing, fediverse, timeline: { posts: timeline }, library }) {
+      const { createFeed } = await import('../features/feed/feed.ts')
+      return createFeed(context, { delivery, notifications, people, sharing, fediverse, timeline, library: library.library })
+    },
+  })
+  .add('presence', {
+    hosted: ['presence'],
+    create: async (context, { delivery, people, circles }) =>
+      (await import('../features/presence/presence.ts')).createPresence(context, { delivery, people, circles }),
+  })
+  .add('calls', {
+    hosted: ['calls'],
+    async create(context, { delivery, people, circles, notifications, presence, messages: { hasChatWith }, peer }) {
+      const { createCalls } = await import('../features/calls/calls.ts')
+      const { findIceServers } = await import('../network/turn/index.ts')
+      const iceServers = (account: Did) => findIceServers(context, peer.host, account)
+      return createCalls(context, { delivery, people, circles, notifications, presence, hasChatWith, iceServers })
+    },
+  })
+  .add('activities', {
+    hosted: ['activities'],
+    create: async (context, { feed, people }) =>
+      (await import('../features/activities/activities.ts')).createActivities(context, { feed, people }),
+  })
+  .add('federation', {
+    async create(context, { delivery, hosting, fediverse, people, circles, sharing, feed }) {
+      const { createFederation } = await import('../network/federation/index.ts')
+      return createFederation(context, { delivery, hosting, fediverse, people, circles, sharing, feed })
+    },
+  })
+  .add('tokens', {
+    hosted: ['tokens'],
+    create: async (context, { hosting, devices }) =>
+      (await import('../features/tokens/tokens.ts')).createTokens(context, { hosting, devices }),
+  })
+  .add('assistant', {
+    hosted: ['assistant.activity'],
+    async create(context, { tokens, dispatch }) {
+      const { createAssistant } = await import('../features/assistant/assistant.ts')
+      const { internalApi } = await import('./internal-api.ts')
+      return createAssistant(context, { tokens, apiOf: (account) => internalApi(dispatch(), account) })
+    },
+  })
+  .add('export', {
+    hosted: ['export'],
+    async create({ accountOf, clock }, { library: { library }, blobs, people, circles, sharing, feed, hooks }) {
+      const { exportHandlers } = await import('../features/export/export.ts')
+      const { socialExport } = await import('../features/export/social.ts')
+      const social = socialExport({ ...people.handlers, ...circles.handlers, ...sharing.handlers }, feed)
+      const exporters = () => [social, ...hooks.flatMap(({ exporter }) => exporter ?? [])]
+      return { handlers: exportHandlers({ library, accountOf, blobs, clock, exporters }) }
+    },
+  })
+  .add('status', {
+    hosted: ['status.get', 'account.get', 'storage.get'],
+    create: async (context, { store, blobs, imports, sync, urls }) =>
+      (await import('./status.ts')).createStatus(context, { store, blobs, imports, sync, urls }),
+  })
+  // Last, because it starts replication, which may need the peer.
+  .add('renewal', {
+    create: async (_, { store, sync, devices }) => (await import('./renewal.ts')).createRenewalFeature(store, sync, devices),
+  })
 
-  const handlers = {
-    ...circles.handlers,
-    ...sharing.handlers,
-    ...messages.handlers,
-    ...tokens.handlers,
-    ...hosting.handlers,
-    ...assistant.handlers,
-    ...backups.handlers,
-    ...feed.handlers,
-    ...realtime.handlers,
-    ...people.handlers,
-    ...notifications.handlers,
-    ...delivery.handlers,
-    ...p2p.handlers,
-    ...tunnel.handlers,
-  }
-  core.content.exporters.push(socialExport(handlers, feed))
-  core.content.exporters.push(messages.exporter)
-  return { hooks, handlers, hosting, tokens, p2p, tunnel, delivery }
-}
+/** The resources and methods that a hosted user may call. */
+export const hostedAccess: ReadonlySet<string> = new Set(features.declarations.flatMap(({ hosted = [] }) => hosted))

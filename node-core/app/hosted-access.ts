@@ -12,7 +12,12 @@ import type { OpenedStore } from './store.ts'
 
 type Call = Parameters<Dispatch['call']>
 
-export function restrictHostedUsers(dispatch: Dispatch, hosting: Hosting, store: OpenedStore): Dispatch {
+export function restrictHostedUsers(
+  dispatch: Dispatch,
+  hosting: Hosting,
+  store: OpenedStore,
+  hosted: ReadonlySet<string>,
+): Dispatch {
   /** Bytes of the uploads in progress, by account. */
   const uploading = new Map<Did, number>()
 
@@ -52,7 +57,8 @@ export function restrictHostedUsers(dispatch: Dispatch, hosting: Hosting, store:
     const state = await hosting.stateOf(account)
     if (state.state !== 'active') throw new VivimError('account-suspended')
     const method = dispatch.methods[name]
-    if (method && !userMayCall(name, method, state)) throw new VivimError('forbidden', 'Only the node’s operator can do this.')
+    if (method && !userMayCall(hosted, name, method, state))
+      throw new VivimError('forbidden', 'Only the node’s operator can do this.')
     if (body && name.startsWith('imports.')) return await uploadWithinQuota(account, body, ...call)
     const answer = await dispatch.call(...call)
     return name === 'status.get' ? withoutNodeDetails(answer as Status) : answer

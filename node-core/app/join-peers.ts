@@ -25,7 +25,7 @@ export function joinPeers(link: string, settings: ProxySettings = { torOnly: fal
     return started
   }
   return {
-    ...syncPeers(() => ({ peer, current: () => undefined }), createProxies(settings)),
+    ...syncPeers({ peer, current: () => undefined }, createProxies(settings)),
     [Symbol.asyncDispose]: async () => (await started)?.stop(),
   }
 }

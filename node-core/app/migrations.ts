@@ -1,4 +1,7 @@
-/** The store schema. Never edit or renumber a released migration: add a new one at the end. */
+/**
+ * The store schema. Never edit or renumber a released migration. A feature declares new tables in `features.ts`, under the next
+ * version. At a release, that version's SQL moves to the list here, which fixes its order.
+ */
 
 import { cacheMigration } from '../features/cache/tables.ts'
 import { hostingMigration } from '../features/hosting/tables.ts'
@@ -21,8 +24,9 @@ import { logMigration } from '../log/tables.ts'
 import { deliveryMigration } from '../network/delivery/tables.ts'
 import { federationMigration } from '../network/federation/tables.ts'
 import type { Migration } from '../ports/storage.ts'
+import { features } from './features.ts'
 
-const tables = [
+const firstTables = [
   logMigration,
   libraryMigration,
   searchMigration,
@@ -49,7 +53,15 @@ const networkTables = [
   federationMigration,
 ]
 
+const declared = Map.groupBy(
+  features.declarations.flatMap(({ tables = {} }) => Object.entries(tables)),
+  ([version]) => Number(version),
+)
+
 export const migrations: readonly Migration[] = [
-  { version: 16, name: 'tables', sql: tables.join('\n') },
+  { version: 16, name: 'tables', sql: firstTables.join('\n') },
   { version: 17, name: 'network', sql: networkTables.join('\n') },
+  ...[...declared]
+    .sort(([a], [b]) => a - b)
+    .map(([version, parts]) => ({ version, name: 'feature tables', sql: parts.map(([, sql]) => sql).join('\n') })),
 ]

@@ -5,9 +5,9 @@ import { VivimError } from '../contract/errors.ts'
 import type { Dispatch } from '../dispatch.ts'
 import type { Operation, Operations } from '../features/admin/operations.ts'
 import { readPlan } from '../features/backup/plan.ts'
-import type { Content } from './content.ts'
-import type { Nodes } from './nodes.ts'
+import type { Imports } from './imports.ts'
 import type { OpenedStore } from './store.ts'
+import type { Sync } from './sync.ts'
 
 const trackedMethods: ReadonlyMap<string, Operation> = new Map([
   ['auth.link', 'sign-in'],
@@ -35,7 +35,12 @@ export function assertWritable(dataDirectory: string): true {
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
 
-export function registerMetrics(registry: Registry, store: OpenedStore, { jobs }: Content, { following }: Nodes): void {
+export function registerMetrics(
+  registry: Registry,
+  store: OpenedStore,
+  { jobs }: Pick<Imports, 'jobs'>,
+  { following }: Pick<Sync, 'following'>,
+): void {
   const { config, keyring, reader, writer } = store
   const gauge = (name: string, help: string, read: () => number | Promise<number>): Gauge =>
     new Gauge({

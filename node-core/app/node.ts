@@ -5,43 +5,32 @@
 
 import { createProxies } from '../adapters/web/proxies.ts'
 import type { Config } from '../config.ts'
-import { type Api, api } from '../contract/api/index.ts'
-import { browserProtocol } from '../contract/framed-http.ts'
+import { api } from '../contract/api/index.ts'
 import type { Did } from '../contract/ids.ts'
-import { capabilities, type Handlers } from '../contract/method.ts'
+import { capabilities } from '../contract/method.ts'
 import { signFor } from '../crypto/signing.ts'
 import { createDispatch, type Dispatch } from '../dispatch.ts'
-import { statusHandlers } from '../features/admin/status.ts'
-import { rootHandlers } from '../features/devices/root-handlers.ts'
-import type { FeatureContext } from '../features/feature.ts'
-import { stagedBytes, sweepStaged } from '../features/imports/staged.ts'
-import { noteChannel } from '../features/notes/live-channel.ts'
-import { createLiveNotes } from '../features/notes/live-notes.ts'
-import { replicatedNotes } from '../features/notes/replicated-notes.ts'
-import { isLoopbackAddress } from '../http/hosts.ts'
+import type { FeatureContext, FeatureHooks } from '../features/feature.ts'
+import { sweepStaged } from '../features/imports/staged.ts'
+import { openNodeKey } from '../features/sessions/node-key.ts'
 import { publishLocalAddress, withdrawLocalAddress } from '../http/local.ts'
 import { createMetrics } from '../http/metrics.ts'
 import { createHttp } from '../http/server.ts'
 import type { Delivery } from '../network/delivery/index.ts'
-import { handleLimited } from '../network/p2p/rpc.ts'
 import type { WorkPolicyState } from '../ports/work-policy.ts'
+import { openAccountFiles } from './account-files.ts'
 import { type Accounts, createAccounts } from './accounts.ts'
 import { bearerTokens } from './bearer-tokens.ts'
 import { createCleanupStack } from './cleanup.ts'
-import { commandOptions } from './command-options.ts'
-import { createContent } from './content.ts'
-import { createDevices } from './devices.ts'
 import { createFeatureContext } from './feature-context.ts'
-import { createFeatures } from './features.ts'
+import { type Core, features, hostedAccess } from './features.ts'
 import { stagingDirectory } from './files.ts'
-import { watchFormerDevices } from './former-devices.ts'
 import { restrictHostedUsers } from './hosted-access.ts'
 import { keychainEntries } from './keychain-entries.ts'
-import { assertWritable, registerMetrics, trackCalls } from './monitoring.ts'
-import { createNodes } from './nodes.ts'
+import { migrations } from './migrations.ts'
+import { assertWritable, trackCalls } from './monitoring.ts'
 import { createOutbound, type OutboundAdapters } from './outbound.ts'
-import { serveSync } from './peer-sync.ts'
-import { createRenewal } from './renewal.ts'
+import type { NodeUrls } from './reachable-addresses.ts'
 import { openSharedState } from './shared-state.ts'
 import { openStore, type StoreOptions } from './store.ts'
 
@@ -91,116 +80,80 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     return closing.close()
   }
   try {
-    const store = await openStore(config, options, closing)
-    const { reader, writer, keyring, keysOf, accountOf, append, random, clock, after, workPolicy, opened, first } = store
-    const content = await createContent(store, closing)
-    const proxies = createProxies(config)
-    const tunnelUrl = (): string | undefined => features.tunnel.url()
-    const nodes = createNodes(store, content, closing, proxies)
-    const devices = await createDevices(store, content, nodes, () => address, closing, tunnelUrl)
-    const renewal = createRenewal(store, nodes, devices, closing)
-    await watchFormerDevices(store, closing)
-    const { sessions, authorization, instance, tls } = devices
-    const { jobs, watching } = content
-
-    const liveNotes = createLiveNotes({
-      ...{ reader, keysOf, accountOf, append, random, after },
-      nameOf: ({ account, session }) => sessions.list(account).find(({ id }) => id === session)?.name ?? null,
-      onError: store.failed('writing a note'),
-    })
-    closing.push(() => liveNotes.close())
-    store.onCommit((account) => liveNotes.touched(account))
-    nodes.speak(replicatedNotes(liveNotes, after))
-    const metrics = createMetrics()
-    registerMetrics(metrics.registry, store, content, nodes)
+    const store = await openStore(config, migrations, options, closing)
+    const { reader, keyring, keysOf, random, clock, workPolicy, opened, first } = store
+    const files = await openAccountFiles(store)
+    const { blobs } = files
+    const hooks: FeatureHooks[] = []
     const host: Accounts = createAccounts({
       store,
-      content,
-      nodes,
-      devices,
-      settle: liveNotes.settle,
-      hooks: () => features.hooks,
+      files,
+      hooks,
+      createLink: (did) => sessions.createLink(did, capabilities).link,
+      remote: (...task) => cluster?.callTask(...task),
     })
-    const cluster =
-      store.cluster &&
-      (await import('./cluster/cluster.ts')).createCluster(
-        store.cluster,
-        { store, content, nodes, devices, host, metrics },
-        closing,
-      )
+    const metrics = createMetrics()
+    const nodeKey = await openNodeKey(store.keychain, first.device, random)
     const shared = await openSharedState(store, closing)
-    const context = createFeatureContext(store, content, devices, metrics.registry, host, shared)
-    const direct = createOutbound(config, proxies, () => address, options.outbound)
-    const outbound = cluster?.outbound(direct) ?? direct
-    const features = await createFeatures(
-      context,
-      { store, content, nodes, devices, outbound, dispatch: () => dispatch },
+    const context = createFeatureContext(store, { blobs, host, instance: nodeKey, metrics: metrics.registry }, shared)
+    const urls: NodeUrls = { local: () => address, tunnel: () => services.tunnel.url() }
+    const proxies = createProxies(config)
+    const outbound = createOutbound(config, proxies, urls.local, options.outbound)
+    const core: Core = {
+      store,
+      blobs,
+      nodeKey,
+      accounts: host,
+      outbound,
+      proxies,
+      urls,
       closing,
-    )
-
-    const staging = stagingDirectory(config.dataDirectory)
-    const handlers: Handlers<Api> = {
-      ...content.handlers,
-      ...nodes.handlers,
-      ...devices.handlers,
-      ...liveNotes.handlers,
-      ...features.handlers,
-      async 'sessions.end-all'(input, call) {
-        await features.tokens.revokeAll(call.account)
-        return await devices.handlers['sessions.end-all'](input, call)
-      },
-      ...rootHandlers({ ...{ keysOf, accountOf, authorization, renew: renewal.renew }, accountDeps: store.accountDeps }),
-      ...statusHandlers({
-        ...{ reader, writer, keysOf, clock, jobs, host, instance, isOpen: keyring.has },
-        ...{ keychain: store.keychain, blobs: content.blobs, missing: store.missing, accountDeps: store.accountDeps },
-        ...{ find: accountOf, started: store.started, integrity: store.integrity, version: config.version },
-        address: () => address,
-        get reach() {
-          return isLoopback(config.host) && config.names.length === 0 && !config.publicUrl && !tunnelUrl() ? 'machine' : 'network'
-        },
-        nodes: nodes.following.list,
-        commandOptions: (did) => commandOptions(config, keyring.accounts.length + store.missing.length > 1 ? did : undefined),
-        clockTrouble: nodes.clocks.troubleOf,
-        stagingBytes: (account) => stagedBytes(reader, staging, account),
-      }),
+      hooks,
+      dispatch: () => dispatch,
     }
+    const { services, handlers } = await features.create(context, core)
+    const { devices, delivery, hosting, tokens } = services
+    const { sessions, tls } = devices
+    const cluster = services.cluster.member
+
     const dispatch: Dispatch = trackCalls(
-      restrictHostedUsers(cluster?.dispatch(handlers) ?? createDispatch(api, handlers), features.hosting, store),
+      restrictHostedUsers(cluster?.dispatch(handlers) ?? createDispatch(api, handlers), hosting, store, hostedAccess),
       store.operations,
     )
     const accounts = (): Did[] => keyring.accounts.map((account) => account.did)
     const http = await createHttp({
-      sessions: bearerTokens(sessions, features.tokens),
-      ...{ dispatch, instance, accounts, clock, logger },
-      config: { ...config, tunnelUrl, ...(page ? { page } : {}) },
+      sessions: bearerTokens(sessions, tokens),
+      dispatch,
+      accounts,
+      clock,
+      logger,
+      instance: nodeKey.did,
+      config: { ...config, tunnelUrl: urls.tunnel, ...(page ? { page } : {}) },
       ...(tls ? { tls } : {}),
       ...(cluster && { router: cluster.router }),
       rateCounters: shared.rateCounters,
       recordOf: devices.recordOf,
       // Request keys live in one process's memory, so a cluster cannot offer them.
-      ...(!cluster && { signRequestKey: (key) => signFor('request-key', key, context.instance.privateKey) }),
-      rootOf: authorization.rootOf,
-      publicUrl: features.delivery.publicUrl,
-      describeInstance: features.delivery.describeInstance,
+      ...(!cluster && { signRequestKey: (key) => signFor('request-key', key, nodeKey.privateKey) }),
+      rootOf: devices.authorization.rootOf,
+      publicUrl: delivery.publicUrl,
+      describeInstance: delivery.describeInstance,
       ready: () => ready && assertWritable(config.dataDirectory),
       assertUnlocked: store.assertUnlocked,
-      live: [noteChannel(liveNotes), nodes.channel, ...features.hooks.flatMap(({ channels }) => channels ?? [])],
-      routes: features.hooks.flatMap(({ routes }) => routes ?? []),
+      live: hooks.flatMap(({ channels }) => channels ?? []),
+      routes: hooks.flatMap(({ routes }) => routes ?? []),
       metrics,
     })
     closing.push(() => http.close())
-    nodes.setPeerHost(features.p2p.host)
-    serveSync(features.p2p.host, http.acceptPeer)
-    features.tunnel.serveWith(http.acceptTunnel)
-    features.p2p.host.use((peer) => handleLimited(peer, browserProtocol, http.acceptBrowser))
 
+    const staging = stagingDirectory(config.dataDirectory)
     await (cluster ? cluster.sweepStaged(staging) : sweepStaged(reader, staging, opened, keysOf))
     for (const account of opened) await host.start(account)
     ready = true
     return {
       dispatch,
       context,
-      delivery: features.delivery,
+      delivery,
       get accounts() {
         return accounts()
       },
@@ -211,11 +164,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         const local = await publishLocalAddress(config, random)
         closing.push(() => withdrawLocalAddress(config))
         await http.listenLocal(local)
-        await cluster?.listen(features.delivery)
-        renewal.begin()
-        watching.begin()
-        for (const feature of features.hooks) await feature.start?.()
-        nodes.following.begin()
+        await cluster?.listen(delivery)
+        for (const feature of hooks) await feature.start?.(http)
         return { url, local }
       },
       get addresses() {
@@ -226,7 +176,9 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         cluster ? await cluster.signInUrl(url, account) : url + sessions.createLink(account, capabilities).link,
       setWorkPolicy: workPolicy.set,
       syncNow: workPolicy.requestPoll,
-      settle: () => liveNotes.settle(),
+      async settle() {
+        for (const feature of hooks) await feature.flush?.()
+      },
       idle: store.scheduler.idle,
       async keychainEntries() {
         const rows = await reader.all<{ device: Did }>('SELECT device FROM account ORDER BY id')
@@ -240,5 +192,3 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     throw error
   }
 }
-
-const isLoopback = (host: string): boolean => host === 'localhost' || isLoopbackAddress(host)

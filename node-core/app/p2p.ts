@@ -1,41 +1,40 @@
 /** Wires the libp2p peer into a node. */
 import { changeSettings } from '../bin/change-settings.ts'
 import type { network } from '../contract/api/network.ts'
-import type { Did } from '../contract/ids.ts'
+import { browserProtocol } from '../contract/framed-http.ts'
 import type { Feature, FeatureContext } from '../features/feature.ts'
 import type { Delivery } from '../network/delivery/index.ts'
 import { type BlobTransfer, createBlobTransfer } from '../network/p2p/blob-transfer.ts'
 import { linkDelivery } from '../network/p2p/delivery-link.ts'
 import { networkHandlers } from '../network/p2p/handlers.ts'
 import type { PeerHost } from '../network/p2p/host.ts'
+import { handleLimited } from '../network/p2p/rpc.ts'
 import { modeOf } from '../network/p2p/settings.ts'
 import { createRelayClient } from '../network/relay/client.ts'
 import { createCleanupStack } from './cleanup.ts'
-import { createHost, openRelayServices } from './relay.ts'
+import { openRelayServices } from './relay.ts'
 
 export interface P2p extends Feature<typeof network> {
-  readonly host: PeerHost
   readonly transfer: BlobTransfer
 }
 
-export function createP2p(context: FeatureContext, { delivery, owner }: { delivery: Delivery; owner: Did }): P2p {
+export function createP2p(context: FeatureContext, { delivery, host }: { delivery: Delivery; host: PeerHost }): P2p {
   const { config } = context
   const closing = createCleanupStack(context.failed('closing the relay'))
-  const host = createHost(context)
   if (modeOf(config) === 'manual' && delivery.mode() === 'off') delivery.setMode('lan')
   linkDelivery(context, host, delivery)
   const relays = createRelayClient(context, host, delivery)
   return {
-    host,
     transfer: createBlobTransfer(context, host, delivery),
     handlers: networkHandlers({
       host,
       delivery,
-      owner,
+      owner: context.host.first,
       relays: relays.status,
       saveSettings: (changes) => changeSettings(config.dataDirectory, changes),
     }),
-    async start() {
+    async start({ acceptBrowser }) {
+      host.use((peer) => handleLimited(peer, browserProtocol, acceptBrowser))
       if (config.roles.includes('relay')) host.use(await openRelayServices(context, closing))
       void host.start()
     },

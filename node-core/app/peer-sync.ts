@@ -22,8 +22,8 @@ export function serveSync(host: Pick<PeerHost, 'use'>, accept: (socket: Duplex) 
   )
 }
 
-export function syncPeers(host: () => Pick<PeerHost, 'peer' | 'current'> | undefined, proxies: Proxies): Peers {
-  const peer = () => (proxies.torOnly ? undefined : host()?.peer()) ?? Promise.reject(new VivimError('network-off'))
+export function syncPeers(host: Pick<PeerHost, 'peer' | 'current'>, proxies: Proxies): Peers {
+  const peer = () => (proxies.torOnly ? Promise.reject(new VivimError('network-off')) : host.peer())
   function overHttp(url: string, authority: Uint8Array | undefined): PeerAddress {
     const { protocol, hostname } = new URL(url)
     const dial = proxies.dialerFor(hostname)
@@ -37,9 +37,7 @@ export function syncPeers(host: () => Pick<PeerHost, 'peer' | 'current'> | undef
       const target = parsePeerUrl(url)
       if (target) return overStreams(target)
       const direct = overHttp(url, authority)
-      return instance
-        ? withFallback(direct, overStreams({ id: peerIdOf(instance) }), () => host()?.current() !== undefined)
-        : direct
+      return instance ? withFallback(direct, overStreams({ id: peerIdOf(instance) }), () => host.current() !== undefined) : direct
     },
     async authorityAt(url, signal) {
       const target = parsePeerUrl(url)

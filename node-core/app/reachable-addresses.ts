@@ -42,3 +42,10 @@ const isReachable = (name: string, host: string): boolean =>
   isIP(name)
     ? !isLoopbackAddress(name) && (isEveryAddress(host) || name === host)
     : name !== 'localhost' && !name.startsWith('*.')
+
+/** The node's URLs that are known only while it runs. */
+export interface NodeUrls {
+  /** Null before the node is listening. */
+  local(): string | null
+  tunnel(): string | undefined
+}

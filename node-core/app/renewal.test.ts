@@ -9,7 +9,6 @@ import { phraseOf, rootKeyOf, saveRootKey } from '../features/identity/accounts.
 import { createKeyring } from '../features/identity/keyring.ts'
 import { phraseKeys } from '../features/identity/roots.ts'
 import { readAuthorityEvents } from '../log/stored-authority.ts'
-import { createCleanupStack } from './cleanup.ts'
 import { createRenewal } from './renewal.ts'
 
 const [one, other] = [7, 8].map((n) => didOf(privateKeyOf(new Uint8Array(32).fill(n)))) as [Did, Did]
@@ -47,7 +46,6 @@ beforeEach(async () => {
       following: { restart: async ({ device }) => void restarted.push(device), hearAll: async () => isServing },
     },
     { authorization: { refresh: async () => {}, grantOf: () => grant } },
-    createCleanupStack(() => {}),
   ))
   told = async (by) => {
     for (const listener of say) listener(account.id, by)

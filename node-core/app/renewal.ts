@@ -3,16 +3,18 @@
  * lacks the `grant` capability. Otherwise another node must authorize the new key, as it does for a revoked device.
  */
 
+import type { roots } from '../contract/api/roots.ts'
 import type { Did } from '../contract/ids.ts'
+import { rootHandlers } from '../features/devices/root-handlers.ts'
+import type { Feature } from '../features/feature.ts'
 import { type AccountDeps, rootKeyOf } from '../features/identity/accounts.ts'
 import type { OpenAccount } from '../features/identity/keyring.ts'
 import { type RenewedDevice, renewByGrant, renewDevice } from '../features/identity/renew-device.ts'
 import { isForked } from '../log/forks.ts'
 import { createLock } from '../util/lock.ts'
-import type { CleanupStack } from './cleanup.ts'
 import type { Devices } from './devices.ts'
-import type { Nodes } from './nodes.ts'
 import type { OpenedStore } from './store.ts'
+import type { Sync } from './sync.ts'
 
 /** Keychain entries named after the first account's device: the node key and the local CA. */
 const nodeEntryKinds = ['node', 'tls'] as const
@@ -24,22 +26,22 @@ export type RenewedStore = Pick<OpenedStore, 'keychain' | 'keyring' | 'keysOf' |
     writer: AccountDeps['writer']
     logger: Pick<OpenedStore['logger'], 'info'>
   }
-export interface RenewedNodes extends Pick<Nodes, 'onForked' | 'onReauthorized'> {
-  following: Pick<Nodes['following'], 'restart' | 'hearAll'>
+export interface RenewedNodes extends Pick<Sync, 'onForked' | 'onReauthorized'> {
+  following: Pick<Sync['following'], 'restart' | 'hearAll'>
 }
 
 export interface Renewal {
   /** Replaces the device key if needed and the root key is available. Throws keychain and storage errors. */
   renew(account: number): Promise<void>
-  /** Checks every account. Call once replication has started. */
+  /** Checks every account. Call when replication starts. */
   begin(): void
+  stop(): Promise<void>
 }
 
 export function createRenewal(
   store: RenewedStore,
   nodes: RenewedNodes,
   { authorization }: { authorization: Pick<Devices['authorization'], 'refresh' | 'grantOf'> },
-  closing: CleanupStack,
 ): Renewal {
   const { reader, writer, keychain, keyring, keysOf, clock, random, logger } = store
   /** Peers whose unproven fork report was accepted. One report each, so a peer cannot force endless key changes. */
@@ -58,7 +60,7 @@ export function createRenewal(
     } else if (!forked && !(await isWanting(account))) return
     const ends = told === undefined && !forked
     const renewed = await renewDevice(partsFor(id), account, keysOf(id).sealer, { ends })
-    if (renewed) await goOn(renewed)
+    if (renewed) await adopt(renewed)
   }
   /** Whether this device lacks the `grant` capability and holds a root key that can give it. */
   async function isWanting(account: OpenAccount): Promise<boolean> {
@@ -73,7 +75,7 @@ export function createRenewal(
     const alongside = store.first.id === id ? nodeEntryKinds : []
     return { reader, writer, keychain, clock, random, alongside }
   }
-  async function goOn({ account }: RenewedDevice): Promise<void> {
+  async function adopt({ account }: RenewedDevice): Promise<void> {
     keyring.open(account)
     logger.info({ account: account.id }, 'this node’s device has a new key')
     await authorization.refresh(account)
@@ -82,17 +84,13 @@ export function createRenewal(
   const later = (id: number, told?: Did): void => {
     exclusive(() => renew(id, told)).catch(store.failed('replacing the device key'))
   }
-  closing.push(() => {
-    stopping.abort()
-    return exclusive.idle()
-  })
   store.onFork((account) => later(account))
   store.onOpen?.((account) => later(account))
   nodes.onForked((account, by) => later(account, by))
   nodes.onReauthorized((id, authorized) =>
     exclusive(async () => {
       const renewed = await renewByGrant(partsFor(id), store.accountAt(id), keysOf(id).sealer, authorized)
-      await goOn(renewed)
+      await adopt(renewed)
       return renewed.account
     }),
   )
@@ -101,5 +99,30 @@ export function createRenewal(
   }
   // A crash may have interrupted an earlier renewal.
   begin()
-  return { renew: (id) => exclusive(() => renew(id, undefined)), begin }
+  return {
+    renew: (id) => exclusive(() => renew(id, undefined)),
+    begin,
+    stop() {
+      stopping.abort()
+      return exclusive.idle()
+    },
+  }
+}
+
+/** Adds the methods that replace the root key, and starts replication. */
+export function createRenewalFeature(
+  store: OpenedStore,
+  sync: Sync,
+  devices: Pick<Devices, 'authorization'>,
+): Feature<typeof roots> {
+  const { keysOf, accountOf, accountDeps } = store
+  const { renew, begin, stop } = createRenewal(store, sync, devices)
+  return {
+    handlers: rootHandlers({ keysOf, accountOf, accountDeps, renew, authorization: devices.authorization }),
+    start() {
+      begin()
+      sync.following.begin()
+    },
+    stop,
+  }
 }

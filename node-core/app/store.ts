@@ -16,7 +16,7 @@ import { createScheduler } from '../features/scheduler.ts'
 import type { Logger } from '../http/problems.ts'
 import { createWakeups, type Tail } from '../log/tail.ts'
 import type { Keychain } from '../ports/keychain.ts'
-import type { Reader } from '../ports/storage.ts'
+import type { Migration, Reader } from '../ports/storage.ts'
 import type { CleanupStack } from './cleanup.ts'
 import type { ClusterStore } from './cluster/store.ts'
 import { remoteTransactor } from './remote-store.ts'
@@ -40,7 +40,12 @@ const random = systemRandom
  * Opens the store, or creates it with a first account, and rebuilds outdated projections.
  * Errors: `keys-missing`, storage and keychain errors.
  */
-export async function openStore(config: Config, { logger, onStart, ...given }: StoreOptions, closing: CleanupStack) {
+export async function openStore(
+  config: Config,
+  migrations: readonly Migration[],
+  { logger, onStart, ...given }: StoreOptions,
+  closing: CleanupStack,
+) {
   const started = clock.now()
   const wakeups = createWakeups()
   const listeners: CommitListener[] = []
@@ -70,7 +75,10 @@ export async function openStore(config: Config, { logger, onStart, ...given }: S
     else if (news.news === 'uncertain') cluster?.membership.startOver()
     else integrity = integrityOf(integrity, news, clock.now())
   }
-  const { writer, closed } = await startWriter(config.dataDirectory, onNews, undefined, prepared?.shared)
+  const { writer, closed } = await startWriter(
+    { dataDirectory: config.dataDirectory, shared: prepared?.shared, migrations },
+    onNews,
+  )
   closing.push(async () => {
     await writer.close().catch(() => {})
     await closed
@@ -116,6 +124,7 @@ export async function openStore(config: Config, { logger, onStart, ...given }: S
     ...{ config, logger, keychain, clock, random, after, started },
     ...{ writer, append, accept, write, reader, transactor: remoteTransactor(reader, writer) },
     ...{ keyring, keysOf, accountDeps, opened, missing, first, cluster },
+    migrations,
     assertUnlocked,
     accountOf(did: Did): OpenAccount {
       assertUnlocked(did)

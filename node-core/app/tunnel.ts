@@ -1,27 +1,22 @@
 /** Wires the tunnel into a node. Providers are loaded when a tunnel first starts. */
-import type { Socket } from 'node:net'
 import { join } from 'node:path'
 import type { OrderCertificate } from '../adapters/tunnel/certificates.ts'
 import { changeSettings } from '../bin/change-settings.ts'
 import type { TunnelStatus } from '../contract/api/tunnel.ts'
 import { isVivimError } from '../contract/errors.ts'
 import { type TunnelProviderName, type TunnelSettings, traitsOf } from '../contract/tunnel.ts'
-import type { FeatureContext } from '../features/feature.ts'
+import type { FeatureContext, Listeners } from '../features/feature.ts'
 import type { Delivery } from '../network/delivery/index.ts'
 import type { PeerHost } from '../network/p2p/index.ts'
 import type { TorRoute } from '../network/tunnel/index.ts'
 import { relayProvider } from '../network/tunnel/relay-provider.ts'
 import { createTorRoute } from '../network/tunnel/tor-route.ts'
 import { createTunnel, type Tunnel } from '../network/tunnel/tunnel.ts'
-import type { TunnelEndpoint, TunnelProvider, TunnelSource } from '../ports/tunnel.ts'
+import type { TunnelEndpoint, TunnelProvider } from '../ports/tunnel.ts'
 import type { Outbound } from './outbound.ts'
-
-type Accept = (socket: Socket, source: TunnelSource) => void
 
 export interface NodeTunnel extends Tunnel {
   readonly torRoute: TorRoute
-  /** Sets the HTTP listener for tunnelled connections. */
-  serveWith(accept: Accept): void
 }
 
 const order: OrderCertificate = async (request) => (await import('../adapters/tunnel/acme.ts')).orderCertificate(request)
@@ -33,7 +28,7 @@ export function createNodeTunnel(
   const { config, clock, random, instance } = context
   const directory = join(config.dataDirectory, 'tunnel')
   const relay = relayProvider(host, context.scheduler)
-  let accept: Accept = (socket) => socket.destroy()
+  let accept: Listeners['acceptTunnel'] = (socket) => socket.destroy()
 
   const providers: Record<TunnelProviderName, () => Promise<TunnelProvider>> = {
     relay: async () => relay,
@@ -74,16 +69,20 @@ export function createNodeTunnel(
     hasTor: outbound.proxies.hasTor,
     isolatedClient: () => outbound.isolatedClient(Buffer.from(random(16)).toString('hex')),
   })
+  const tunnel = createTunnel(context, {
+    delivery,
+    host,
+    probe,
+    load: async (settings) => ({ provider: await providers[settings.provider](), endpoint: await endpointFor(settings) }),
+    save: (settings) => changeSettings(config.dataDirectory, { tunnel: settings }),
+  })
   return {
-    ...createTunnel(context, {
-      ...{ delivery, host, probe },
-      load: async (settings) => ({ provider: await providers[settings.provider](), endpoint: await endpointFor(settings) }),
-      save: (tunnel) => changeSettings(config.dataDirectory, { tunnel }),
-    }),
+    ...tunnel,
     torRoute,
     routes: torRoute.routes,
-    serveWith(given) {
-      accept = given
+    start(listeners) {
+      accept = listeners.acceptTunnel
+      return tunnel.start?.(listeners)
     },
   }
 }

@@ -1,6 +1,8 @@
 /** The interface between a feature and the node. `app/features.ts` lists the features. */
 
 import type { KeyObject } from 'node:crypto'
+import type { Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
 import type { FastifyPluginAsync } from 'fastify'
 import type { Registry } from 'prom-client'
 import type { Config } from '../config.ts'
@@ -14,6 +16,8 @@ import type { PresenceStore } from '../ports/presence.ts'
 import type { PubSub } from '../ports/pubsub.ts'
 import type { KeysOf } from '../ports/sealer.ts'
 import type { Reader } from '../ports/storage.ts'
+import type { TunnelSource } from '../ports/tunnel.ts'
+import type { Exporter } from './export/exporter.ts'
 import type { AccountHost, OpenAccount } from './identity/index.ts'
 import type { Records } from './records/index.ts'
 import type { Scheduler } from './scheduler.ts'
@@ -54,20 +58,37 @@ export interface FeatureContext {
   onCommit(listener: CommitListener): void
 }
 
+/** Hands connections that did not arrive at the node's own port to its HTTP server. */
+export interface Listeners {
+  acceptPeer(socket: Duplex): void
+  acceptTunnel(socket: Socket, source: TunnelSource): void
+  acceptBrowser(stream: Duplex, peer: string): void
+}
+
 export interface FeatureHooks {
   /** Routes outside the contract, in their own Fastify scope. They are rate limited, and get no authentication. */
   readonly routes?: FastifyPluginAsync
   /** WebSocket message types. */
   readonly channels?: readonly LiveChannel[]
+  /** Adds files to an account's export. */
+  readonly exporter?: Exporter
+  /** Background tasks. The node calls their hooks as it does the feature's. */
+  readonly tasks?: readonly FeatureHooks[]
+  /** Loads the state of an account that opens while the node runs, before any feature's `openAccount`. */
+  prepareAccount?(account: OpenAccount): void | Promise<void>
   /** Called for each account at startup, and for each account that is opened later. */
   openAccount?(account: OpenAccount): void | Promise<void>
+  /** Writes pending edits to the log, before an account closes or the computer sleeps. */
+  flush?(): Promise<void>
+  /** Ends an account's sessions and streams, before any feature's `closeAccount`. */
+  disconnectAccount?(account: OpenAccount): void | Promise<void>
   /**
    * Called when an account closes while the node runs, with its keys still available. Drop everything that is kept in memory
    * for it: another process may change the account before it opens here again. Writes may fail.
    */
   closeAccount?(account: OpenAccount): void | Promise<void>
   /** Called once the node is listening. Not called when a CLI command opens the store without serving it. */
-  start?(): void | Promise<void>
+  start?(listeners: Listeners): void | Promise<void>
   /** Called at shutdown in reverse order, whether or not `start` was. */
   stop?(): void | Promise<void>
 }

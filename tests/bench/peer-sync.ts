@@ -18,7 +18,7 @@ const folder = await runFolder('peer-sync')
 try {
   await using source = await startSource(join(folder, 'source'), size, seed)
   await using own = await barePeer()
-  const peers = syncPeers(() => ({ peer: async () => own, current: () => own }), createProxies({ torOnly: false }))
+  const peers = syncPeers({ peer: async () => own, current: () => own }, createProxies({ torOnly: false }))
   let stores = 0
   const run = (url: string) => async () => {
     await using node = await openSyncing(source, join(folder, `node-${stores++}`))

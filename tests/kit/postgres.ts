@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import pg from 'pg'
 import { afterAll, beforeEach } from 'vitest'
 import { openClusterStorage } from '../../node-core/app/cluster/storage.ts'
+import { migrations } from '../../node-core/app/migrations.ts'
 import { postgresPrograms, startPostgres } from '../../resources/cluster/postgres.ts'
 import { requiresPrograms } from './requires.ts'
 
@@ -46,7 +47,7 @@ export function postgresForTests({ withReplica = false } = {}) {
   }
   const template = lazy(async () => {
     const url = await createDatabase()
-    const storage = await openClusterStorage(tmpdir(), { url, holder: 'template', leaseMs: 60_000 }, () => {})
+    const storage = await openClusterStorage(tmpdir(), { url, holder: 'template', leaseMs: 60_000 }, migrations, () => {})
     await storage[Symbol.asyncDispose]()
     return new URL(url).pathname.slice(1)
   })

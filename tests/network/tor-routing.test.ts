@@ -80,7 +80,7 @@ it('in Tor-only mode passes names to the proxy, for delivery and for device sync
   await expect(web.get('https://192.168.1.1/')).rejects.toMatchObject({ code: 'forbidden' })
   expect(web.direct).not.toHaveBeenCalled()
 
-  const peers = syncPeers(() => undefined, createProxies(settings))
+  const peers = syncPeers({ peer: () => Promise.reject(new Error('no peer')), current: () => undefined }, createProxies(settings))
   expect(await peers.at(`http://${ONION}`).post('/api/v1/auth/challenge', '{}', signal)).toHaveProperty('status')
   expect(await peers.at(node.url.replace('127.0.0.1', 'localhost')).post('/', '{}', signal)).toHaveProperty('status')
   expect(tor.requests.map(({ host }) => host)).toEqual([ONION, 'social.test', ONION, 'localhost'])

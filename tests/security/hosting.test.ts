@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
+import { hostedAccess } from '../../node-core/app/features.ts'
 import { api } from '../../node-core/contract/api/index.ts'
 import { capabilities, type Method, type SessionId } from '../../node-core/contract/method.ts'
 import { newPhrase } from '../../node-core/crypto/phrase.ts'
@@ -92,13 +93,15 @@ describe('a hosted user', () => {
   })
 
   it('can call no method that takes a path, and no method that is not listed', () => {
-    const allowed = Object.entries<Method>(api).filter(([name, method]) => userMayCall(name, method, { invited: true }))
+    const allowed = Object.entries<Method>(api).filter(([name, method]) =>
+      userMayCall(hostedAccess, name, method, { invited: true }),
+    )
     const withPath = allowed.filter(([, { input }]) => Object.keys(input.shape).some((field) => /^(paths?|folder)$/.test(field)))
     expect(withPath).toEqual([])
     const added = api['network.configure']
     for (const name of ['printers.add', 'network.reset', 'account.reset'])
-      expect(userMayCall(name, added, { invited: false }), name).toBe(false)
-    expect(userMayCall('feed.reset', { ...added, scope: 'node' }, { invited: false })).toBe(false)
+      expect(userMayCall(hostedAccess, name, added, { invited: false }), name).toBe(false)
+    expect(userMayCall(hostedAccess, 'feed.reset', { ...added, scope: 'node' }, { invited: false })).toBe(false)
   })
 
   it('learns no server path and nothing about other accounts', async () => {

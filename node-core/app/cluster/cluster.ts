@@ -15,21 +15,21 @@ import type { Delivery } from '../../network/delivery/index.ts'
 import type { HttpRequest } from '../../ports/web.ts'
 import type { Accounts } from '../accounts.ts'
 import type { CleanupStack } from '../cleanup.ts'
-import type { Content } from '../content.ts'
 import type { Devices } from '../devices.ts'
-import type { Nodes } from '../nodes.ts'
+import type { Imports } from '../imports.ts'
 import type { OpenedStore } from '../store.ts'
+import type { Sync } from '../sync.ts'
 import { createAddressing } from './addressing.ts'
 import { createResidency } from './residency.ts'
 import type { ClusterStore } from './store.ts'
 
 interface ClusterDeps {
   store: OpenedStore
-  content: Content
-  nodes: Nodes
-  devices: Devices
+  imports: Pick<Imports, 'jobs'>
+  sync: Pick<Sync, 'following'>
+  devices: Pick<Devices, 'nodeKey'>
   host: Accounts
-  metrics: { registry: Registry }
+  metrics: Registry
 }
 
 /** The requests that one account makes to another. They stay inside the cluster, and are not rate limited. */
@@ -41,8 +41,7 @@ const NO_NODE_BACKUPS = 'Back up a cluster with PostgreSQL’s own tools, or one
 const refuse = (reason: string) => () => Promise.reject(new VivimError('bad-request', reason))
 
 export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing: CleanupStack) {
-  const { store, content, nodes, devices, host } = deps
-  const metrics = deps.metrics.registry
+  const { store, imports, sync, devices, host, metrics } = deps
   const { config } = store
   const { aliases, replica } = cluster
   const link = createLink(cluster.linkKey, store.logger)
@@ -50,12 +49,11 @@ export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing:
   const residency = createResidency({
     ...{ store, cluster, host, metrics, onProcesses: link.keepOnly },
     async hasWork(account) {
-      const { running, waiting } = content.jobs.counts(account)
-      return running + waiting > 0 || (await nodes.following.list(account.id)).length > 0
+      const { running, waiting } = imports.jobs.counts(account)
+      return running + waiting > 0 || (await sync.following.list(account.id)).length > 0
     },
   })
   metrics.registerMetric(cluster.replicaReads)
-  host.setRemote(link.callTask)
   const methods: Method[] = Object.values(api)
   const routesOf = (which: (method: Method) => boolean): Set<string> =>
     new Set(
@@ -116,6 +114,7 @@ export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing:
 
   return {
     router,
+    callTask: link.callTask,
     signInUrl: (origin: string, account: Did): Promise<string | undefined> =>
       linkFor(account, null).then(
         (link) => (config.publicUrl ?? origin) + link,
@@ -154,7 +153,7 @@ export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing:
         }
       },
     }),
-    async listen(delivery: Delivery): Promise<void> {
+    async listen(delivery: Pick<Delivery, 'addResolver'>): Promise<void> {
       // Accounts that met while one process held both never exchanged their cards.
       delivery.addResolver(async (who, signal) => {
         if (config.publicUrl === undefined) return undefined

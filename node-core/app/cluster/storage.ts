@@ -1,8 +1,8 @@
 /** The writer thread's storage in a cluster. */
 import { openPostgresStorage, type PostgresStorage } from '../../adapters/storage-postgres/storage.ts'
 import { chunkKeyOf } from '../../log/chunk-place.ts'
+import type { Migration } from '../../ports/storage.ts'
 import type { SharedStore } from '../database.ts'
-import { migrations } from '../migrations.ts'
 import { aliasTable } from './aliases.ts'
 
 /** A busy writer must not lose its transaction to a short lease. */
@@ -24,6 +24,7 @@ CREATE TABLE IF NOT EXISTS published_account (account BIGINT PRIMARY KEY REFEREN
 export const openClusterStorage = (
   directory: string,
   { url, holder, leaseMs }: Omit<SharedStore, 'blobs'>,
+  migrations: readonly Migration[],
   onUncertainCommit: () => void,
 ): Promise<PostgresStorage> =>
   openPostgresStorage({

@@ -5,7 +5,6 @@ import { importReason } from '../../contract/import-reasons.ts'
 import type { OpenAccount } from '../../features/identity/keyring.ts'
 import type { RunningImport, StartImport } from '../../features/imports/job.ts'
 import type { Recognised } from '../../features/imports/watching/auto-import.ts'
-import type { SharedStore } from '../database.ts'
 import { threadEntry } from './entry.ts'
 import type { ImporterData, ImporterNotification, ImporterThread } from './importer.ts'
 import type { RecogniserData, RecogniserThread } from './recogniser.ts'
@@ -28,13 +27,12 @@ export interface WriterHandle {
 
 /** Starts the writer thread and resolves once the store is open. Throws storage errors. */
 export async function startWriter(
-  dataDirectory: string,
+  data: WriterData,
   onNews: (news: WriterNotification) => void,
   entry = threadEntry('writer'),
-  shared?: SharedStore,
 ): Promise<WriterHandle> {
   const worker = new Worker(entry, {
-    workerData: { dataDirectory, shared } satisfies WriterData,
+    workerData: data,
     name: 'writer',
     resourceLimits: { maxYoungGenerationSizeMb: WRITER_YOUNG },
   })
@@ -60,7 +58,7 @@ export async function startWriter(
 
 /** Runs one import in a thread of its own. */
 export function startImporter(
-  { dataDirectory, shared }: WriterData,
+  { dataDirectory, shared }: Pick<WriterData, 'dataDirectory' | 'shared'>,
   account: OpenAccount,
   writer: WriterThread,
   run: StartImport,

@@ -6,10 +6,9 @@ import type { Did } from '../../contract/ids.ts'
 import type { OpenAccount } from '../../features/identity/keyring.ts'
 import type { Writer } from '../../features/writer.ts'
 import type { Projection } from '../../log/projection.ts'
-import type { Storage } from '../../ports/storage.ts'
+import type { Migration, Storage } from '../../ports/storage.ts'
 import type { SharedStore } from '../database.ts'
 import { openBlobs, readWholeBlob } from '../files.ts'
-import { migrations } from '../migrations.ts'
 import { withDiskReserve } from './full-disk.ts'
 import { expose } from './rpc.ts'
 import { createWriter } from './writer-core.ts'
@@ -19,6 +18,8 @@ export interface WriterData {
   dataDirectory: string
   /** Set in a cluster. */
   shared: SharedStore | undefined
+  /** SQL only, because functions cannot be sent to a thread. */
+  migrations: readonly Migration[]
 }
 /** Notifications sent to the main thread. */
 export type WriterNotification =
@@ -28,7 +29,7 @@ export type WriterNotification =
   | { news: 'rebuild'; projection: string; position: number }
   | { news: 'integrity'; stage: 'quick' | 'full'; damages: string[] }
 
-const { dataDirectory, shared } = workerData as WriterData
+const { dataDirectory, shared, migrations } = workerData as WriterData
 const port = parentPort as MessagePort
 const notify = (news: WriterNotification): void => {
   port.postMessage(news)
@@ -40,7 +41,7 @@ async function openStorage(): Promise<{ storage: Storage; projections: Projectio
   if (shared) {
     const { openClusterStorage } = await import('../cluster/storage.ts')
     const { aliasProjection } = await import('../cluster/aliases.ts')
-    const storage = await openClusterStorage(dataDirectory, shared, () => notify({ news: 'uncertain' }))
+    const storage = await openClusterStorage(dataDirectory, shared, migrations, () => notify({ news: 'uncertain' }))
     resume = () => storage.resume()
     return { storage, projections: [aliasProjection] }
   }

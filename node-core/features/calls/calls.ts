@@ -37,8 +37,6 @@ interface CallsDeps {
   /** True for a direct chat that the account started or accepted. */
   hasChatWith(account: Did, peer: Did): Promise<boolean>
   iceServers(account: Did): Promise<IceServer[]>
-  /** False while the node must not use WebRTC, which would reveal the user's IP address. */
-  allowed(): boolean
 }
 
 /** Blocks, strangers and disabled calls get the same answer. */
@@ -48,6 +46,8 @@ const noticeOf = ({ id, peer }: Omit<Call, 'stage'>) => ({ kind: 'call' as const
 export function createCalls(context: FeatureContext, deps: CallsDeps): Feature<typeof calls> {
   const { clock, random, records } = context
   const { delivery, people, circles, notifications } = deps
+  /** WebRTC would reveal the user's IP address. */
+  const allowed = !context.config.torOnly
   const store = createCallStore(context)
   const mayOffer = createRateLimiter(clock, OFFERS_PER_HOUR)
   const maySendIce = createRateLimiter(clock, ICE_SIGNALS_PER_CALL)
@@ -55,10 +55,10 @@ export function createCalls(context: FeatureContext, deps: CallsDeps): Feature<t
   const timeout = (): AbortSignal => AbortSignal.timeout(TIMEOUT_MS)
 
   function assertAllowed(): void {
-    if (!deps.allowed()) throw new VivimError('forbidden', 'Calls and direct transfers are off while the node uses only Tor.')
+    if (!allowed) throw new VivimError('forbidden', 'Calls and direct transfers are off while the node uses only Tor.')
   }
   async function mayRing(account: Did, from: Did): Promise<boolean> {
-    if (!deps.allowed() || from === account || !(await settingsOf(account)).enabled) return false
+    if (!allowed || from === account || !(await settingsOf(account)).enabled) return false
     if ((await people.isTrusted(account, from)) || (await deps.hasChatWith(account, from))) return true
     return (await circles.rosters(account)).some(({ members }) => members.has(from))
   }
@@ -175,7 +175,7 @@ export function createCalls(context: FeatureContext, deps: CallsDeps): Feature<t
           iceTransportPolicy: (await settingsOf(account)).relayOnly ? 'relay' : 'all',
         }
       },
-      'calls.settings': async (_, { account }) => ({ ...(await settingsOf(account)), available: deps.allowed() }),
+      'calls.settings': async (_, { account }) => ({ ...(await settingsOf(account)), available: allowed }),
       'calls.configure': (change, { account }) =>
         records(account).update(async (batch) => {
           const current = (await batch.get(settings, 'self')) ?? (await settingsOf(account))

@@ -3,6 +3,7 @@ import type { anonymousPosts } from '../../contract/api/anonymous-posts.ts'
 import type { circles as methods } from '../../contract/api/circles.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { PeerHost } from '../../network/p2p/index.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 import { createHomeTask } from '../home-task.ts'
 import { anonymousHandlers, receiveAnonymous } from './anonymous/author.ts'
@@ -22,6 +23,7 @@ import {
   joinedCircle,
   joinedCircles,
 } from './store.ts'
+import { linkCircleTopics } from './topics.ts'
 import type { Circles, Roster } from './types.ts'
 
 const rosterOf = (circle: StoredCircle): Roster => ({
@@ -35,7 +37,7 @@ const rosterOf = (circle: StoredCircle): Roster => ({
 
 export function createCircles(
   context: FeatureContext,
-  deps: CirclesDeps,
+  { host, ...deps }: CirclesDeps & { host: PeerHost },
 ): Circles & Feature<typeof methods & typeof anonymousPosts> {
   const { delivery, people } = deps
   const listeners: ((account: Did) => Promise<unknown>)[] = []
@@ -55,15 +57,17 @@ export function createCircles(
     return circle.settings.visibility !== 'secret' || can(findMember(circle, viewer), 'view') ? circle : undefined
   }
 
-  return {
-    ...createHomeTask(context, {
-      name: 'rotating circle keys and credentials',
-      isHome: (account) => delivery.isHome(account),
-      async run(account) {
-        const nextRotation = await owner.rotateDue(account)
-        return (await issuer.issueDue(account)) ? context.clock.now() : nextRotation
-      },
-    }),
+  const feature: ReturnType<typeof createCircles> = {
+    tasks: [
+      createHomeTask(context, {
+        name: 'rotating circle keys and credentials',
+        isHome: (account) => delivery.isHome(account),
+        async run(account) {
+          const nextRotation = await owner.rotateDue(account)
+          return (await issuer.issueDue(account)) ? context.clock.now() : nextRotation
+        },
+      }),
+    ],
     handlers: { ...circleHandlers(context, { ...deps, owner, offers, changed }), ...anonymousHandlers(context, deps, issuer) },
     onChange: (listener) => void listeners.push(listener),
     async roster(account, id) {
@@ -92,4 +96,6 @@ export function createCircles(
       })
     },
   }
+  linkCircleTopics(context, host, delivery, feature)
+  return feature
 }

@@ -7,14 +7,13 @@ import type { Clock } from '../../ports/clock.ts'
 import type { AccountRef, Library, VisibleConversation } from '../library/index.ts'
 import { foldedTag, matchingIdsQuery, rowColumns, type StoredRow, states, summaryOf, tagsOf } from '../library/index.ts'
 import { type ArchiveEntry, archiveOf } from './archive.ts'
+import type { Exporter } from './exporter.ts'
 import { exportFiles } from './files.ts'
 import { dateOf } from './names.ts'
 
 /** Adds a feature's files to a complete export. */
-export type Exporter = (account: Did, now: number, signal: AbortSignal) => AsyncIterable<ArchiveEntry>
-
 export interface ExportHandlerDeps {
-  exporters?: readonly Exporter[]
+  exporters?(): readonly Exporter[]
   library: Library
   accountOf(did: Did): AccountRef
   blobs: Blobs
@@ -29,7 +28,7 @@ export function exportHandlers({
   accountOf,
   blobs,
   clock,
-  exporters = [],
+  exporters = () => [],
 }: ExportHandlerDeps): Pick<Handlers<typeof store>, 'export.get'> {
   return {
     async 'export.get'({ conversation, ...filters }, { account: did }) {
@@ -44,7 +43,7 @@ export function exportHandlers({
         mediaType: 'application/zip',
         filename: `vivim-export-${dateOf(now) ?? now}.zip`,
         open(_, signal) {
-          const others = withNotes ? exporters.map((exporter) => exporter(did, now, signal)) : []
+          const others = withNotes ? exporters().map((exporter) => exporter(did, now, signal)) : []
           return archiveOf(exportFiles({ library, blobs, account, chosen, withNotes, now, others }), signal)
         },
       }

@@ -1,3 +1,5 @@
+import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/post.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { Library } from '../library/index.ts'
@@ -13,9 +15,10 @@ export interface FeedServices {
   people: People
   sharing: Sharing
   library: Library
+  timeline: Timeline
+  fediverse: { post(account: Did, url: string): Promise<StoredPost> }
 }
 export interface FeedDeps extends FeatureContext, FeedServices {
-  timeline: Timeline
   responses: Responses
   /** Runs changes to one post and its responses one at a time. Not reentrant. */
   withPost<T>(account: string, post: string, task: () => Promise<T>): Promise<T>

@@ -16,7 +16,7 @@ import { createResponses, isReply, type ReactionKind } from './responses.ts'
 import { refOf } from './rules.ts'
 import { savePost } from './save.ts'
 import { createThreads } from './threads.ts'
-import { createTimeline, lists } from './timeline.ts'
+import { lists } from './timeline.ts'
 import type { Feed } from './types.ts'
 import { createViews } from './views.ts'
 
@@ -26,14 +26,12 @@ const PULL_WAIT_MS = 1000
 const MAX_PULLS = 50
 
 export function createFeed(context: FeatureContext, services: FeedServices): Feed & Feature<typeof feed> {
-  const { people, sharing, delivery } = services
+  const { people, sharing, delivery, timeline } = services
   const exclusive = createLocks()
-  const timeline = createTimeline(context, people.keep)
   const responses = createResponses(context, people)
   const deps: FeedDeps = {
     ...context,
     ...services,
-    timeline,
     responses,
     withPost: (account, post, task) => exclusive(`${account} ${post}`, task),
   }
@@ -77,19 +75,15 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
     await new Promise<void>((resolve) => void pulled.then(resolve).then(context.after(PULL_WAIT_MS, resolve)))
   }
 
-  sharing.setMediaFetcher(people.fetchMedia)
-  sharing.setPostStore({
-    get: async (account, id) => (await posts.find(account, id))?.post,
-    put(account, post) {
-      scheduleSweep()
-      return posts.put(account, post)
-    },
-    async remove(account, removal) {
-      // An ActivityPub Delete does not say whether its object was a post or a reply.
-      const reply = await responses.get(account, removal.id)
-      if (reply?.author === removal.author) await replies.withdrawn(account, reply.post.id, reply)
-      await posts.remove(account, removal)
-    },
+  sharing.onPost((account, post) => {
+    scheduleSweep()
+    return posts.put(account, post)
+  })
+  sharing.onWithdrawal(async (account, withdrawal) => {
+    // An ActivityPub Delete does not say whether its object was a post or a reply.
+    const reply = await responses.get(account, withdrawal.id)
+    if (reply?.author === withdrawal.author) await replies.withdrawn(account, reply.post.id, reply)
+    await posts.remove(account, withdrawal)
   })
 
   const itemOf = async (account: Did, id: string) => await views.item(account, await posts.require(account, id, 'view'))
@@ -102,7 +96,6 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
 
   return {
     list: views.list,
-    setPostSource: posts.setSource,
     onPost: (listener) => void posts.listeners.push(listener),
     async item(account, id) {
       const entry = await posts.find(account, id)

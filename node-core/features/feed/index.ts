@@ -1,5 +1,4 @@
 /** The feed: stored posts, replies, likes and reshares. */
 
-export { createFeed } from './feed.ts'
 export { likeMessage, type PostRef, type ReplyBody, replyDeleteMessage, replyMessage, reshareMessage } from './messages.ts'
 export type { Feed } from './types.ts'

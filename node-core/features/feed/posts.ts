@@ -12,7 +12,6 @@ import type { FeedDeps } from './deps.ts'
 import { type PostRef, reshareMessage } from './messages.ts'
 import { isExpired, mentionsHandle, refOf, summaryOf } from './rules.ts'
 import { belongsInLog, lists, type TimelineEntry } from './timeline.ts'
-import type { PostSource } from './types.ts'
 
 const STRANGER_MENTIONS_PER_HOUR = 30
 
@@ -34,15 +33,9 @@ export function createPosts(deps: FeedDeps) {
     },
   })
   const listeners: ((account: Did, id: string) => Promise<void>)[] = []
-  let source: PostSource | undefined
 
   const isStale = async (account: Did, post: StoredPost): Promise<boolean> =>
     post.revision <= ((await removedRevisions.get(account, post.id)) ?? -1)
-
-  async function find(account: Did, id: string): Promise<TimelineEntry | undefined> {
-    const entry = await timeline.get(account, id)
-    return entry && !isExpired(entry.post, clock.now()) ? entry : undefined
-  }
 
   /** The notification that a post deserves, if it is addressed to the account. */
   async function noticeFor(account: Did, { audience, mentions, content, author }: StoredPost) {
@@ -117,7 +110,7 @@ export function createPosts(deps: FeedDeps) {
     })
 
   return {
-    find,
+    find: timeline.findEntry,
     put,
     remove,
     listeners,
@@ -125,7 +118,7 @@ export function createPosts(deps: FeedDeps) {
     reshareAudience,
     /** Errors: `not-found`, and `forbidden` if the author does not permit `action`. */
     async require(account: Did, id: string, action: Action): Promise<TimelineEntry> {
-      const entry = await find(account, id)
+      const entry = await timeline.findEntry(account, id)
       if (!entry || (await people.isBlocked(account, entry.post.author)))
         throw new VivimError('not-found', 'There is no such post.')
       if (action !== 'view' && entry.post.author !== account && !entry.post.permissions[action])
@@ -142,13 +135,14 @@ export function createPosts(deps: FeedDeps) {
       if (author === account || (await people.isHidden(account, author))) return undefined
       if (card) await delivery.learn(account, card)
       // A third party that is offline must not hold up the sender's later messages.
-      const fetching = isDid(author) ? sharing.fetchPost(account, author, id) : url ? source?.(account, url) : undefined
+      const fetching = isDid(author)
+        ? sharing.fetchPost(account, author, id)
+        : url
+          ? deps.fediverse.post(account, url)
+          : undefined
       const post = await fetching?.catch(unreachable)
       if (!post || post.id !== id || post.author !== author || post.audience !== 'public') return undefined
       return (await isStale(account, post)) ? undefined : post
-    },
-    setSource(given: PostSource): void {
-      source = given
     },
     /** Erases expired posts without waiting for their authors, and applies the retention limits. */
     async sweep(account: Did): Promise<void> {

@@ -9,7 +9,7 @@ import { createCache } from '../cache/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { People } from '../people/index.ts'
 import { defineCollection, type RecordBatch } from '../records/index.ts'
-import { mergePages, type PageSource, tagsOf } from './rules.ts'
+import { isExpired, mergePages, type PageSource, tagsOf } from './rules.ts'
 
 const entry = z.object({
   post: storedPost,
@@ -90,12 +90,21 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
       return { items: entries.filter((found) => found !== undefined), next }
     }
 
+  const get = async (account: Did, id: string) => (await records(account).get(posts, id)) ?? (await cache.get(account, id))
+  async function findEntry(account: Did, id: string): Promise<TimelineEntry | undefined> {
+    const found = await get(account, id)
+    return found && !isExpired(found.post, context.clock.now()) ? found : undefined
+  }
+
   return {
+    get,
+    /** Like `get`, without expired posts. */
+    findEntry,
+    find: async (account: Did, id: string) => (await findEntry(account, id))?.post,
     remove,
     logged,
     forgetAuthor: (account: Did, author: string) => cache.deleteGroup(account, lists.person(author)),
     trim: cache.trim,
-    get: async (account: Did, id: string) => (await records(account).get(posts, id)) ?? (await cache.get(account, id)),
     /** `before` is the stored revision, which may be in the other tier. */
     async put(account: Did, added: TimelineEntry, before?: TimelineEntry): Promise<void> {
       const { post, at } = added

@@ -1,10 +1,7 @@
 /** The feed's interface for federation. */
 import type { FeedItem, Reply } from '../../contract/api/feed.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { StoredPost } from '../../contract/post.ts'
 import type { PostRef, ReplyBody } from './messages.ts'
-
-export type PostSource = (account: Did, url: string) => Promise<StoredPost>
 
 export interface Feed {
   /** Finds a stored post or reply by its id or Fediverse object id. For a reply, `parent` is that reply. */
@@ -23,6 +20,4 @@ export interface Feed {
   forget(account: Did, actor: string): Promise<void>
   /** The account's own and private posts, and its responses, as files for an export. */
   exportFiles(account: Did): AsyncIterable<{ path: string; content: string | Uint8Array }>
-  /** Registers the function that fetches a reshared Fediverse post from its origin. */
-  setPostSource(source: PostSource): void
 }

@@ -2,16 +2,23 @@
 import type { HostedAccount, hosting } from '../../contract/api/hosting.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
+import type { Delivery } from '../../network/delivery/index.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 import { createInvites } from './invites.ts'
 import { accountOfPhrase, signUpHandlers } from './sign-up.ts'
-import { type AccountState, createStates, type StateDeps } from './states.ts'
+import { type AccountState, createStates } from './states.ts'
 
 export interface Hosting extends Feature<typeof hosting> {
   readonly operator: Did
   stateOf(account: Did): Promise<AccountState>
   /** False while the account is suspended or being deleted. */
   isActive(account: Did): Promise<boolean>
+  /** Calls `listener` when a suspension or deletion ends an account's access. */
+  onSignOut(listener: (account: Did) => void): void
+}
+interface HostingDeps {
+  delivery: Pick<Delivery, 'publicUrl' | 'addFilter'>
+  sessions: { endAccount(account: Did): Promise<unknown> }
 }
 
 type Row = Omit<HostedAccount, 'role'> & { id: number }
@@ -19,16 +26,25 @@ const selectAccounts = `SELECT a.id, a.did, a.created, nullif(a.quota, 0) AS quo
     a.files + (SELECT coalesce(sum(d.used), 0) FROM device d WHERE d.account = a.id) AS used
   FROM account a LEFT JOIN hosted_account h ON h.did = a.did`
 
-export async function createHosting(
-  context: FeatureContext,
-  deps: StateDeps & { publicUrl(): string | undefined },
-): Promise<Hosting> {
+export async function createHosting(context: FeatureContext, { delivery, sessions }: HostingDeps): Promise<Hosting> {
   const { reader, writer } = context
   const first = await reader.get<{ did: Did }>('SELECT did FROM account ORDER BY id LIMIT 1')
   if (!first) throw new VivimError('internal')
   const operator = first.did
-  const invites = createInvites(context, deps.publicUrl)
-  const states = createStates(context, deps)
+  const invites = createInvites(context, delivery.publicUrl)
+  const signOutListeners: ((account: Did) => void)[] = []
+  const states = createStates(context, {
+    clustered: context.config.databaseUrl !== undefined,
+    async signOut(account) {
+      for (const listener of signOutListeners) listener(account)
+      await sessions.endAccount(account)
+    },
+  })
+  delivery.addFilter(async ({ account }) => {
+    // A retryable error, so that messages in both directions wait for the end of a suspension.
+    if (account !== operator && (await states.get(account)).state === 'suspended') throw new VivimError('peer-failed')
+    return true
+  })
 
   const roleOf = (did: Did): HostedAccount['role'] => (did === operator ? 'operator' : 'user')
   const itemOf = ({ id: _id, ...row }: Row): HostedAccount => ({ ...row, role: roleOf(row.did) })
@@ -47,6 +63,7 @@ export async function createHosting(
     operator,
     stateOf: states.get,
     isActive: async (did) => did === operator || (await states.get(did)).state === 'active',
+    onSignOut: (listener) => void signOutListeners.push(listener),
     start: states.start,
     stop: states.stop,
     handlers: {

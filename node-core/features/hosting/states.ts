@@ -15,7 +15,7 @@ export interface AccountState {
   readonly state: HostedAccount['state']
   readonly invited: boolean
 }
-export interface StateDeps {
+interface StateDeps {
   /** Whether other processes share the database. */
   readonly clustered: boolean
   /** Ends an open account's sessions, links and streams. */

@@ -23,7 +23,6 @@ export function createMessages(
   context: FeatureContext,
   others: Omit<MessagesDeps, keyof FeatureContext>,
 ): Feature<typeof chats> & {
-  exporter: ReturnType<typeof messagesExport>
   hasChatWith(account: Did, peer: Did): Promise<boolean>
 } {
   const deps = { ...context, ...others }
@@ -48,26 +47,14 @@ export function createMessages(
   receiveMessages(deps, { history, keys, takeTurn, advance, schedule })
   // Files have their own task, so that a large download delays no message.
   const fetching = createHomeTask(deps, { name: 'fetching attachments', isHome: deps.delivery.isHome, run: files.prefetchAll })
-  const tasks = [maintenance.task, fetching]
 
   return {
     handlers: chatHandlers(deps, { history, views, files, live, takeTurn, advance, discard: maintenance.discard }),
     exporter: messagesExport(deps, views),
     hasChatWith: async (account, peer) =>
       (await deps.records(account).get(activityRecords, directId(account, peer))) !== undefined,
-    async openAccount(account) {
-      for (const task of tasks) await task.openAccount?.(account)
-    },
-    async closeAccount(account) {
-      maintenance.forget(account.did)
-      for (const task of tasks) await task.closeAccount?.(account)
-    },
-    async start() {
-      for (const task of tasks) await task.start?.()
-    },
-    async stop() {
-      stopping.abort()
-      await Promise.all(tasks.map((task) => task.stop?.()))
-    },
+    // Tasks stop in reverse order, so waits are aborted first.
+    tasks: [maintenance.task, fetching, { stop: () => stopping.abort() }],
+    closeAccount: ({ did }) => maintenance.forget(did),
   }
 }

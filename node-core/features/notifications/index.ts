@@ -1,4 +1,4 @@
 /** Notifications and refresh hints, raised by the other social features. */
 
-export { createNotifications } from './notifications.ts'
+export { publishRefresh } from './refresh.ts'
 export type { Notifications } from './types.ts'

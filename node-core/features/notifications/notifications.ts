@@ -6,6 +6,7 @@ import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createCache } from '../cache/index.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
+import { publishRefresh } from './refresh.ts'
 import type { Notice, Notifications, Senders } from './types.ts'
 
 const MAX_NOTIFICATIONS = 2000
@@ -16,7 +17,7 @@ const COALESCE_MS = 250
 const idOf = ({ kind, from, subject, key }: Notice): string =>
   hash('sha256', JSON.stringify([kind, from, subject, key])).slice(0, 32)
 
-export function createNotifications(context: FeatureContext): Notifications & Feature<typeof notifications> {
+export function createNotifications(context: FeatureContext, senders: Senders): Notifications & Feature<typeof notifications> {
   const { clock, pubsub, reader } = context
   const stored = createCache<Notice & { time: number }>(context, {
     name: 'notifications.item',
@@ -30,12 +31,11 @@ export function createNotifications(context: FeatureContext): Notifications & Fe
     limits: () => ({ items: 1, bytes: Infinity }),
   })
   const exclusive = createLocks()
-  let senders: Senders
 
   const readUntil = async (account: Did): Promise<number> => (await markers.get(account, '')) ?? 0
   const unread = async (account: Did): Promise<number> => await stored.count(account, { after: await readUntil(account) })
   const newest = async (account: Did): Promise<number> => (await stored.list(account, { limit: 1 })).items[0]?.time ?? 0
-  const refresh = (account: Did, topic: RefreshTopic): void => pubsub.publish(`refresh/${account}`, topic)
+  const refresh = (account: Did, topic: RefreshTopic): void => publishRefresh(pubsub, account, topic)
   context.onCommit((id) => {
     const account = context.accounts().find((open) => open.id === id)
     if (account) pubsub.publish(`refresh/${account.did}`, null)
@@ -71,9 +71,6 @@ export function createNotifications(context: FeatureContext): Notifications & Fe
 
   return {
     refresh,
-    setSenders(given) {
-      senders = given
-    },
     notify: (account, notice) =>
       exclusive(account, async () => {
         if (notice.from === account || (await senders.isHidden(account, notice.from))) return

@@ -24,6 +24,4 @@ export interface Notifications {
   retractAll(account: Did, subject: string): Promise<void>
   /** Tells open screens to reload a topic. Changes to records do this by themselves. */
   refresh(account: Did, topic: RefreshTopic): void
-  /** Called once by the people feature, which is created later. */
-  setSenders(senders: Senders): void
 }

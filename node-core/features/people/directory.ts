@@ -2,13 +2,14 @@
 
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { isDid } from '../../network/delivery/index.ts'
+import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { createCache } from '../cache/index.ts'
+import type { FeatureContext } from '../feature.ts'
+import { publishRefresh } from '../notifications/index.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { keptProfiles, ownProfile, SELF } from './collections.ts'
-import type { PeopleDeps } from './deps.ts'
 import { profileMessage, profileRequest } from './messages.ts'
 import { cleanProfile, hostOf, personOf, publicProfile } from './rules.ts'
 import type { KnownProfile, RemoteProfile } from './types.ts'
@@ -25,11 +26,15 @@ interface Seen {
   /** When the profile and its address were last checked at their source. */
   checked: number
 }
-export type Directory = ReturnType<typeof createDirectory>
+export interface DirectoryDeps {
+  delivery: Pick<Delivery, 'on' | 'request' | 'resolve' | 'isHome' | 'publicUrl'>
+  fediverse: { profile(account: Did, actor: string): Promise<RemoteProfile> }
+}
+export type Directory = Omit<ReturnType<typeof createDirectory>, 'start' | 'stop'>
 
-export function createDirectory(deps: PeopleDeps) {
-  const { records, clock, delivery, notifications } = deps
-  const seen = createCache<Seen>(deps, {
+export function createDirectory(context: FeatureContext, { delivery, fediverse }: DirectoryDeps) {
+  const { records, clock, pubsub } = context
+  const seen = createCache<Seen>(context, {
     name: 'people.seen',
     time: ({ stored }) => stored,
     groups: ({ id, profile }) => (profile.host ? [personOf(id, profile).handle.toLowerCase()] : []),
@@ -41,7 +46,6 @@ export function createDirectory(deps: PeopleDeps) {
   const refreshing = new Map<string, Promise<void>>()
   const stopping = new AbortController()
   let started = false
-  let source: ((account: Did, actor: string) => Promise<RemoteProfile>) | undefined
 
   async function stored(account: Did, id: string): Promise<{ profile: KnownProfile | undefined; checked: number }> {
     const cached = await seen.get(account, id)
@@ -62,7 +66,7 @@ export function createDirectory(deps: PeopleDeps) {
       const now = clock.now()
       await seen.put(account, id, { id, profile, stored: now, checked: verified || !isDid(id) ? now : same ? checked : 0 })
       if (fingerprint(before) !== fingerprint(profile))
-        for (const topic of ['people', 'feed', 'notifications', 'circles'] as const) notifications.refresh(account, topic)
+        for (const topic of ['people', 'feed', 'notifications', 'circles'] as const) publishRefresh(pubsub, account, topic)
       const kept = await records(account).get(keptProfiles, id)
       if (kept && fingerprint(kept.profile) !== fingerprint(profile) && (await delivery.isHome(account)) && mayLog(account))
         await records(account).update((batch) => batch.put(keptProfiles, id, { profile }))
@@ -70,7 +74,7 @@ export function createDirectory(deps: PeopleDeps) {
 
   /** `address` is a `name@host` that is already known to lead to `id`. */
   async function download(account: Did, id: string, address?: string): Promise<void> {
-    if (!isDid(id)) return source && (await remember(account, id, await source(account, id), { host: hostOf(id) }))
+    if (!isDid(id)) return await remember(account, id, await fediverse.profile(account, id), { host: hostOf(id) })
     const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(TIMEOUT_MS)])
     const profile = cleanProfile(await delivery.request(account, id, profileRequest, {}, signal))
     // The person claims the address, and its host has to agree.
@@ -85,12 +89,12 @@ export function createDirectory(deps: PeopleDeps) {
   function refreshLater(account: Did, id: string): void {
     const key = `${account} ${id}`
     if (!started || refreshing.has(key) || refreshing.size >= MAX_WAITING_REFRESHES || !mayRefresh(account, id)) return
-    const [delay = 0, lane = 0] = deps.random(2)
+    const [delay = 0, lane = 0] = context.random(2)
     const done = exclusive(`lane ${lane % REFRESH_LANES}`, async () => {
-      if (started) await new Promise<void>((resolve) => deps.after(delay, resolve))
+      if (started) await new Promise<void>((resolve) => context.after(delay, resolve))
       if (started) await download(account, id).catch(unreachable)
     })
-    const report = (error: unknown): void => (started ? deps.failed('refreshing a profile')(error) : undefined)
+    const report = (error: unknown): void => (started ? context.failed('refreshing a profile')(error) : undefined)
     refreshing.set(
       key,
       done.catch(report).finally(() => refreshing.delete(key)),
@@ -143,9 +147,6 @@ export function createDirectory(deps: PeopleDeps) {
     async keep(batch: RecordBatch, account: Did, id: string): Promise<void> {
       if (id !== account && !(await batch.get(keptProfiles, id)))
         batch.put(keptProfiles, id, { profile: await profile(account, id) })
-    },
-    setProfileSource(given: NonNullable<typeof source>): void {
-      source = given
     },
     start(): void {
       started = true

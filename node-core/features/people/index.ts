@@ -11,5 +11,4 @@ export {
   reportMessage,
   unfollowMessage,
 } from './messages.ts'
-export { createPeople } from './people.ts'
 export type { OwnProfile, People, RemoteProfile } from './types.ts'

@@ -1,15 +1,14 @@
 /** Assembles the people feature, and enforces blocks on all delivery traffic. */
-import { LRUCache } from 'lru-cache'
 import type { people } from '../../contract/api/people.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 import type { Collection } from '../records/index.ts'
-import { blocked, followers, following, muted, trusted } from './collections.ts'
+import { blocked, followers, following, trusted } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
-import { createDirectory } from './directory.ts'
 import { createFollows } from './follows.ts'
 import { createMedia } from './media.ts'
 import { createProfile, requireProfile } from './profile.ts'
+import type { Profiles } from './profiles.ts'
 import { relationHandlers } from './relations.ts'
 import { reportHandlers } from './reports.ts'
 import { createRequests } from './requests.ts'
@@ -20,31 +19,17 @@ const passesBlock = /^people\.(unfollow|reject|block|report)$|^(circles?|consent
 
 export function createPeople(
   context: FeatureContext,
-  others: Omit<PeopleDeps, keyof FeatureContext>,
+  { profiles, ...others }: Omit<PeopleDeps, keyof FeatureContext> & { profiles: Profiles },
 ): People & Feature<typeof people> {
   const deps = { ...context, ...others }
-  const { records, delivery, notifications } = deps
+  const { records, delivery } = deps
   const profile = createProfile(deps)
-  const directory = createDirectory(deps)
+  const { directory, has, isHidden } = profiles
   const media = createMedia(deps, directory)
   const requests = createRequests(deps, directory)
   const follows = createFollows(deps, directory, requests)
 
-  // Every received message asks about its sender. An answer holds until the next commit to a log.
-  const answers = new LRUCache<string, { commit: number; found: boolean }>({ max: 2000 })
-  let commits = 0
-  context.onCommit(() => commits++)
-  async function has(account: Did, collection: Collection<unknown>, id: string): Promise<boolean> {
-    const key = `${account} ${collection.name} ${id}`
-    const commit = commits
-    const known = answers.get(key)
-    if (known?.commit === commit) return known.found
-    const found = (await records(account).get(collection, id)) !== undefined
-    answers.set(key, { commit, found })
-    return found
-  }
   const isBlocked = (account: Did, id: string) => has(account, blocked, id)
-  const isHidden = async (account: Did, id: string) => (await has(account, muted, id)) || (await isBlocked(account, id))
   /** A block made on one node wins over a follow that another node stored concurrently. */
   async function unblocked(account: Did, collection: Collection<unknown>, group?: string): Promise<string[]> {
     const excluded = new Set((await records(account).all(blocked)).map(({ key }) => key))
@@ -52,7 +37,6 @@ export function createPeople(
   }
 
   delivery.addFilter(async ({ account, peer, type }) => passesBlock.test(type) || !(await isBlocked(account, peer)))
-  notifications.setSenders({ person: directory.person, isHidden })
 
   return {
     ...profile,

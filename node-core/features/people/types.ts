@@ -58,8 +58,6 @@ export interface People {
   /** Returns a placeholder for an unknown person, and fetches the profile in the background. */
   person(account: Did, id: string): Promise<Person>
   remember(account: Did, id: string, profile: RemoteProfile): Promise<void>
-  /** Registers the source of profiles for actor URLs. */
-  setProfileSource(source: (account: Did, actor: string) => Promise<RemoteProfile>): void
   /** Accepted follows only, here and in the next four methods. */
   followers(account: Did): Promise<string[]>
   following(account: Did): Promise<string[]>

@@ -1,2 +1,2 @@
 /** Presence: who is online, shared with chosen circles. See docs/presence.md. */
-export { createPresence, type PresenceService } from './presence.ts'
+export type { PresenceService } from './presence.ts'

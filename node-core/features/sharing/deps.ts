@@ -5,7 +5,8 @@ import type { FeatureContext } from '../feature.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import type { LibraryReads } from './content/select.ts'
-import type { PostStore } from './types.ts'
+import type { Announcer } from './events.ts'
+import type { StoredPosts } from './types.ts'
 
 export interface SharingDeps {
   delivery: Delivery
@@ -14,9 +15,10 @@ export interface SharingDeps {
   circles: Circles
   transfer: BlobTransfer
   library: LibraryReads
+  posts: StoredPosts
 }
 
 /** Shared by the modules of this feature. */
 export interface SharingContext extends FeatureContext, SharingDeps {
-  posts(): PostStore
+  announce: Announcer
 }

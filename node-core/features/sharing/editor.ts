@@ -31,7 +31,7 @@ const definedFields = (source: ShareSource): ShareSource =>
   Object.fromEntries(Object.entries(source).filter(([, value]) => value !== undefined))
 
 async function quoteOf(context: SharingContext, account: Did, id: string): Promise<PostContent['quote']> {
-  const post = await context.posts().get(account, id)
+  const post = await context.posts.find(account, id)
   if (!post) throw new VivimError('not-found', 'The quoted post is gone.')
   if (post.author !== account && !post.permissions.quote) throw new VivimError('forbidden', 'The author does not allow quoting.')
   return {

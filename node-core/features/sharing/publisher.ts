@@ -65,11 +65,11 @@ async function showInOwnFeed(context: SharingContext, access: Access): Promise<v
   const { id, policy, snapshot } = share
   if (progress.published === undefined) return
   if (!snapshot || stateOf(access) !== 'active')
-    return context.posts().remove(account, { id, author: account, revision: progress.revision })
+    return context.announce.withdrawal(account, { id, author: account, revision: progress.revision })
   const post = postOf(access, snapshot, policy.permissions, true)
   if (policy.circles.length > 0) post.audience = 'circle'
   else if (policy.link && !policy.public && policy.people.length === 0) post.audience = 'link'
-  await context.posts().put(account, { ...post, ...(roster && { circle: { id: roster.id, name: roster.name } }) })
+  await context.announce.post(account, { ...post, ...(roster && { circle: { id: roster.id, name: roster.name } }) })
 }
 
 export function createPublisher(context: SharingContext): Publish {

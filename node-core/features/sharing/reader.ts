@@ -10,10 +10,10 @@ import type { SharingContext } from './deps.ts'
 import { postView } from './messages.ts'
 import { downloadOf, fileOf, needsPackage, type OpenPackage } from './packages.ts'
 import { type ReceivedRequest, shares } from './store.ts'
-import type { FetchMedia, Sharing } from './types.ts'
+import type { Sharing } from './types.ts'
 
 type Openable = Pick<StoredPost, 'id' | 'author' | 'content' | 'truncated' | 'limited' | 'package'>
-interface PostReader extends Pick<Sharing, 'open' | 'setMediaFetcher'> {
+interface PostReader extends Pick<Sharing, 'open'> {
   handlers: Pick<Handlers<typeof methods>, 'posts.open' | 'posts.file'>
 }
 
@@ -22,7 +22,6 @@ export function createPostReader(
   openPackage: OpenPackage,
   requests: Offers<ReceivedRequest>,
 ): PostReader {
-  let fetchMedia: FetchMedia | undefined
   /** The key from a counted view is never stored. It stays in memory just long enough to load the files. */
   const viewing = new LRUCache<string, PackageRef>({ max: 100, ttl: 10 * 60_000 })
 
@@ -34,7 +33,7 @@ export function createPostReader(
     }
     const own = await context.records(account).get(shares, id)
     if (own?.snapshot) return { ...own.snapshot, id, author: account }
-    const post = own ? undefined : await context.posts().get(account, id)
+    const post = own ? undefined : await context.posts.find(account, id)
     if (!post || (post.expires ?? Infinity) <= context.clock.now()) throw new VivimError('not-found')
     return post
   }
@@ -50,9 +49,6 @@ export function createPostReader(
 
   return {
     open,
-    setMediaFetcher(fetcher) {
-      fetchMedia = fetcher
-    },
     handlers: {
       async 'posts.open'({ post: id, review }, { account }) {
         const post = await find(account, id, review)
@@ -61,8 +57,8 @@ export function createPostReader(
       async 'posts.file'({ post: id, index, review }, { account }) {
         const post = await find(account, id, review)
         const remote = post.content.attachments[index]
-        if (remote?.url && fetchMedia) {
-          const { bytes, mime } = await fetchMedia(account, remote.url)
+        if (remote?.url) {
+          const { bytes, mime } = await context.people.fetchMedia(account, remote.url)
           return downloadOf(bytes, mime, remote.name)
         }
         const ref = post.limited ? viewing.get(`${account}/${id}`) : post.package

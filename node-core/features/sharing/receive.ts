@@ -1,5 +1,4 @@
-/** Checks and decrypts other people's posts, and hands them to the post store. */
-
+/** Checks and decrypts other people's posts, and announces them. */
 import type { z } from 'zod'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -41,7 +40,7 @@ export function receivePosts(context: SharingContext, open: OpenPackage, signal:
   const updateKept = (account: Did, id: string, ref?: PackageRef): Promise<void> =>
     context.records(account).update(async (batch) => {
       const kept = await batch.get(keptPackages, id)
-      const current = (await context.posts().get(account, id))?.package?.blob
+      const current = (await context.posts.find(account, id))?.package?.blob
       if (kept === current) return
       if (ref && ref.blob === current) batch.put(keptPackages, id, ref.blob)
       else batch.delete(keptPackages, id)
@@ -59,7 +58,9 @@ export function receivePosts(context: SharingContext, open: OpenPackage, signal:
   }
 
   async function storePrivate(account: Did, post: StoredPost, inline: Uint8Array | undefined): Promise<void> {
-    if (!(await context.posts().put(account, post))) return
+    await context.announce.post(account, post)
+    // The feed may hold the post for approval, or have a newer revision.
+    if (!isDid(post.author) || (await context.posts.find(account, post.id))?.revision !== post.revision) return
     await updateKept(account, post.id)
     if (inline && post.package && needsPackage(post)) await keep(account, post, post.package, inline)
     else keepPackage(account, post)
@@ -74,7 +75,7 @@ export function receivePosts(context: SharingContext, open: OpenPackage, signal:
   }
 
   for (const kind of [postPublish, postUpdate])
-    delivery.on(kind, async ({ account, from, body }) => void (await context.posts().put(account, receivedPost(from, body))))
+    delivery.on(kind, ({ account, from, body }) => context.announce.post(account, receivedPost(from, body)))
   delivery.on(postDirect, ({ account, from, body }) =>
     storePrivate(account, { ...receivedPost(from, body.post), audience: 'direct' }, body.inline),
   )
@@ -94,7 +95,7 @@ export function receivePosts(context: SharingContext, open: OpenPackage, signal:
 
   delivery.on(postDelete, async ({ account, from, body: { key, revision } }) => {
     const id = postIdOf(from, key)
-    await context.posts().remove(account, { id, author: from, revision })
+    await context.announce.withdrawal(account, { id, author: from, revision })
     if (isDid(from)) await updateKept(account, id)
   })
   return {

@@ -9,6 +9,7 @@ import { createHomeTask } from '../home-task.ts'
 import { ignoringViews, loadAccess, viewerOf } from './access.ts'
 import { consentHandlers, receiveAnswers } from './consent.ts'
 import type { SharingContext, SharingDeps } from './deps.ts'
+import { createPostEvents } from './events.ts'
 import { sentTo } from './fan-out.ts'
 import { shareHandlers } from './handlers.ts'
 import { postFetch } from './messages.ts'
@@ -19,19 +20,12 @@ import { receivedPost, receivePosts } from './receive.ts'
 import { decide } from './rules.ts'
 import { answerRequests, linkRoutes, visiblePost } from './serve.ts'
 import { consentRequests, progresses } from './store.ts'
-import type { PostStore, Sharing } from './types.ts'
+import type { Sharing } from './types.ts'
 
 export function createSharing(base: FeatureContext, deps: SharingDeps): Sharing & Feature<typeof methods> {
   const { delivery, circles, people } = deps
-  let postStore: PostStore | undefined
-  const context: SharingContext = {
-    ...base,
-    ...deps,
-    posts() {
-      if (!postStore) throw new VivimError('unavailable')
-      return postStore
-    },
-  }
+  const { announce, ...events } = createPostEvents()
+  const context: SharingContext = { ...base, ...deps, announce }
   const stopping = new AbortController()
   const openPackage = createPackageReader(context, stopping.signal)
   const publish = createPublisher(context)
@@ -52,18 +46,14 @@ export function createSharing(base: FeatureContext, deps: SharingDeps): Sharing 
   })
 
   return {
-    ...task,
+    // Tasks stop in reverse order, so waits are aborted first.
+    tasks: [task, { stop: () => stopping.abort() }],
+    ...events,
     ...reader,
     ...packages,
     handlers: { ...shareHandlers(context, openPackage, publish), ...consentHandlers(context, requests), ...reader.handlers },
     routes: linkRoutes(context),
-    async stop() {
-      stopping.abort()
-      await Promise.all([task.stop?.(), downloadsDone()])
-    },
-    setPostStore(store) {
-      postStore = store
-    },
+    stop: downloadsDone,
     async authorize(account, id, actor, action) {
       const access = await loadAccess(context, account, id)
       return access

@@ -5,24 +5,27 @@ import type { Action, Decision } from '../../contract/policy.ts'
 import type { PostContent, StoredPost } from '../../contract/post.ts'
 import type { ActorId } from '../../network/delivery/index.ts'
 
-/** Stores the account's own and received posts. The feed implements it. Only `get` is called inside a record batch. */
-export interface PostStore {
-  /**
-   * Stores a verified, decrypted post, unless a higher revision was stored or removed before. Returns true if the post is
-   * private and was accepted into the log, in which case sharing keeps its package too.
-   */
-  put(account: Did, post: StoredPost): Promise<boolean>
-  /** Removes revisions up to `revision`. A higher revision may bring the post back. */
-  remove(account: Did, post: { id: string; author: ActorId; revision: number }): Promise<void>
-  get(account: Did, id: string): Promise<StoredPost | undefined>
+/** The account's own and received posts, as the feed has stored them. Safe inside a batch. */
+export interface StoredPosts {
+  /** A post that has not expired. */
+  find(account: Did, id: string): Promise<StoredPost | undefined>
 }
 
-export type FetchMedia = (account: Did, url: string) => Promise<{ bytes: Uint8Array; mime: string }>
+/** Revisions up to `revision` are withdrawn. A higher revision may bring the post back. */
+export interface Withdrawal {
+  id: string
+  author: ActorId
+  revision: number
+}
 
-export interface Sharing {
-  setPostStore(store: PostStore): void
-  /** Sets the function that downloads attachments of Fediverse posts. */
-  setMediaFetcher(fetchMedia: FetchMedia): void
+/** Listeners run outside record batches, at least once, and not in the order of revisions. */
+export interface PostEvents {
+  /** Calls `listener` with each own post, and with each received one once it is verified and decrypted. */
+  onPost(listener: (account: Did, post: StoredPost) => Promise<unknown>): void
+  onWithdrawal(listener: (account: Did, withdrawal: Withdrawal) => Promise<void>): void
+}
+
+export interface Sharing extends PostEvents {
   /** Whether `actor` (undefined: anonymous) may act on one of the account's own shares. Safe inside a batch. */
   authorize(account: Did, id: string, actor: ActorId | undefined, action: Action): Promise<Decision>
   /** The people who were sent an own share and may still view it. Safe inside a batch. */

@@ -1,25 +1,32 @@
 /** Long-lived API tokens. They belong to one node: they are neither synced nor restored from backups. */
 import { hash } from 'node:crypto'
+import type { auth } from '../../contract/api/auth.ts'
 import type { ApiToken, tokens } from '../../contract/api/tokens.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
 import { openCell, sealCell } from '../../log/cells.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 
-export interface Tokens extends Feature<typeof tokens> {
+/** Signing out everywhere revokes the tokens too, so this feature wraps that method. */
+type EndAll = Pick<typeof auth, 'sessions.end-all'>
+
+export interface Tokens extends Feature<typeof tokens & EndAll> {
   /** `revoked` aborts on revocation. Errors: `unauthenticated`, with the reason; `account-suspended`. */
   verify(secret: string): Promise<{ account: Did; token: ApiToken; revoked: AbortSignal }>
   /** Whether a token that was verified is still valid. */
   isValid(id: string): boolean
-  revokeAll(account: Did): Promise<void>
-  /** Ends the streams of an account's tokens without revoking them. */
-  interrupt(account: Did): void
 }
 interface Row {
   id: string
   did: Did
   used: number | null
   sealed: Uint8Array
+}
+
+interface TokensDeps {
+  hosting: { isActive(account: Did): Promise<boolean>; onSignOut(listener: (account: Did) => void): void }
+  devices: { handlers: Handlers<EndAll> }
 }
 
 export const TOKEN_PREFIX = 'vivim_'
@@ -31,7 +38,7 @@ const hashOf = (secret: string): Uint8Array => hash('sha256', secret, 'buffer')
 
 export function createTokens(
   { reader, writer, accountOf, keysOf, clock, random, after, failed }: FeatureContext,
-  isActive: (account: Did) => Promise<boolean>,
+  { hosting, devices }: TokensDeps,
 ): Tokens {
   const inUse = new Map<string, { account: Did; revocation: AbortController; used: number }>()
   const open = ({ id, did, used, sealed }: Row): ApiToken => ({
@@ -49,6 +56,7 @@ export function createTokens(
     if (clock.now() >= expires) endStreams(id)
     else if (inUse.has(id)) after(MINUTE, () => watchExpiry(id, expires))
   }
+  /** Ends the streams of an account's tokens without revoking them. */
   function interrupt(account: Did): void {
     for (const [id, use] of inUse) if (use.account === account) endStreams(id)
   }
@@ -60,11 +68,13 @@ export function createTokens(
     endStreams(id)
   }
 
+  hosting.onSignOut(interrupt)
+
   return {
     async verify(secret) {
       const row = await reader.get<Row>(`${select} WHERE t.hash = ?`, [hashOf(secret)])
       if (!row) throw new VivimError('unauthenticated', 'The API token is unknown or was revoked.')
-      if (!(await isActive(row.did))) throw new VivimError('account-suspended')
+      if (!(await hosting.isActive(row.did))) throw new VivimError('account-suspended')
       const token = open(row)
       const now = clock.now()
       if (token.expires !== null && now >= token.expires) throw new VivimError('unauthenticated', 'The API token has expired.')
@@ -88,13 +98,13 @@ export function createTokens(
       return { account: row.did, token, revoked: use.revocation.signal }
     },
     isValid: (id) => inUse.has(id),
-    async revokeAll(account) {
-      for (const { id } of await list(account)) await revoke(account, id)
-    },
-    interrupt,
     closeAccount: ({ did }) => interrupt(did),
     stop: () => inUse.clear(),
     handlers: {
+      async 'sessions.end-all'(input, call) {
+        for (const { id } of await list(call.account)) await revoke(call.account, id)
+        return await devices.handlers['sessions.end-all'](input, call)
+      },
       async 'tokens.create'(input, { account: did, capabilities }) {
         const scopes = [...new Set(['read' as const, ...input.scopes])]
         if (scopes.some((scope) => !capabilities.includes(scope)))

@@ -44,7 +44,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
   const resolvers: Resolver[] = []
   const directories: Resolver[] = []
   const providers: Parameters<Delivery['addAddresses']>[0][] = [() => ({ urls: [publicUrl() ?? []].flat() })]
-  let activityPub: Bridge | undefined
+  const bridges: Bridge[] = []
   let tunnelUrl: string | undefined
   let mode: NetworkMode = config.network ?? 'off'
 
@@ -74,7 +74,6 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
     for (const directory of directories) card ??= await directory(who, stopping)
     return card
   }
-  const bridge = (): Bridge | undefined => activityPub
   const grew = (account: Did, rows: number): void => maintenance.grew(account, rows)
   const heardFrom = (account: Did, who: Did): Promise<void> => outbox.queue.retryRecipient(account, who)
 
@@ -93,7 +92,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
   const transports = [httpsTransport(http, handshake)]
   const gate = createGate(context, { domains, discovery, filters, enabled })
   const inbox = createInbox(context, { identities, contacts, gate, metrics, grew, heardFrom, stopping })
-  const sender = createSender(context, { identities, contacts, discovery, gate, inbox, metrics, transports, bridge, stopping })
+  const sender = createSender(context, { identities, contacts, discovery, gate, inbox, metrics, transports, bridges, stopping })
   const outbox = createOutbox(context, { identities, contacts, sender, tasks, grew })
   const maintenance = createMaintenance(context, { identities, contacts, outbox, tasks })
   inbox.on(cardChanged, () => {})
@@ -128,9 +127,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
     addResolver: (resolver) => void resolvers.push(resolver),
     addDirectory: (directory) => void directories.push(directory),
     addAddresses: (provider) => void providers.push(provider),
-    setBridge(given) {
-      activityPub = given
-    },
+    addBridge: (bridge) => void bridges.push(bridge),
     mode: () => mode,
     setMode(given) {
       mode = given
@@ -149,7 +146,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
       inbox,
       handshake,
       enabled,
-      bridge,
+      bridges,
       cardOf,
       assertIndexed: () => assertAllIndexed(context.reader, context.accounts()),
     }),

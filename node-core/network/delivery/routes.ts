@@ -15,14 +15,14 @@ interface RouteDeps {
   handshake: Handshake
   enabled(): boolean
   assertIndexed(): Promise<void>
-  bridge(): Bridge | undefined
+  bridges: readonly Bridge[]
   cardOf(account: Did): Promise<Uint8Array | undefined>
 }
 
 const bytesIn = (body: unknown): Buffer => (Buffer.isBuffer(body) ? body : Buffer.alloc(0))
 
 export const deliveryRoutes =
-  ({ inbox, handshake, enabled, bridge, cardOf, assertIndexed }: RouteDeps): FastifyPluginAsync =>
+  ({ inbox, handshake, enabled, bridges, cardOf, assertIndexed }: RouteDeps): FastifyPluginAsync =>
   async (app) => {
     // HTTP signatures cover the exact bytes.
     app.removeAllContentTypeParsers()
@@ -38,7 +38,7 @@ export const deliveryRoutes =
       const body = bytesIn(request.body)
       const json = parseObject(body)
       if (!json) throw new VivimError('bad-request', 'The body must be a JSON object at most 32 levels deep.')
-      const activityPub = isEnvelope(json) ? undefined : bridge()
+      const activityPub = isEnvelope(json) ? undefined : bridges[0]
       if (activityPub) {
         // During a rebuild the bridge would find no recipient, and acknowledge the activity.
         await assertIndexed()

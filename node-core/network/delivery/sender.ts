@@ -24,7 +24,7 @@ interface SenderDeps {
   inbox: Inbox
   metrics: DeliveryMetrics
   transports: readonly Transport[]
-  bridge(): Bridge | undefined
+  bridges: readonly Bridge[]
   stopping: AbortSignal
 }
 export interface Sender extends Pick<Delivery, 'request'> {
@@ -73,7 +73,7 @@ export function createSender({ clock, random }: FeatureContext, deps: SenderDeps
     { id, type, time, body, replyKey }: Payload,
     signal: AbortSignal,
   ): Promise<undefined> {
-    const bridge = deps.bridge()
+    const bridge = deps.bridges.find((one) => one.reaches(to))
     if (!bridge || replyKey) throw new VivimError('bad-request', 'That account is not on a VIVIM node.')
     await gate.checkHost(to)
     await counted('activitypub', bridge.deliver({ account, id, type, time, body: fromCbor(z.unknown(), body) }, to, signal))

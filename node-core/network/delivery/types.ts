@@ -65,7 +65,9 @@ export interface InboxRequest {
   /** The parsed body, at most 32 levels deep. */
   readonly json: Record<string, unknown>
 }
+/** Another protocol, for people who have no DID. */
 export interface Bridge {
+  reaches(to: ActorId): boolean
   /** Sends to one actor URL, or returns at once if the type has no translation. Errors count as in {@link Transport}. */
   deliver(message: Outgoing, to: ActorId, signal: AbortSignal): Promise<void>
   /** Handles a POST to `/inbox` or `/actor/{did}/inbox` that is not a VIVIM envelope. Returning means 202. */
@@ -165,7 +167,8 @@ export interface Network {
   retryNow(instance?: Did): void
   /** The inbox. Resolves once the message is handled, with the encrypted reply if it was a request. Throws `VivimError`. */
   receive(envelope: Uint8Array): Promise<Uint8Array | undefined>
-  setBridge(bridge: Bridge): void
+  /** The first bridge also receives the inbox requests that are not envelopes. */
+  addBridge(bridge: Bridge): void
   /** The inbox for a message that the bridge has verified: filters, validates and handles it. False for a duplicate. */
   accept<Body>(kind: MessageKind<Body>, message: Incoming<Body>): Promise<boolean>
 }

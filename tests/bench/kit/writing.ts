@@ -2,6 +2,7 @@
 import { systemClock, systemRandom } from '../../../node-core/adapters/clock.ts'
 import { MemoryKeychain } from '../../../node-core/adapters/keychain-memory/keychain.ts'
 import { openSqliteReader } from '../../../node-core/adapters/storage-sqlite/reader.ts'
+import { migrations } from '../../../node-core/app/migrations.ts'
 import { startWriter } from '../../../node-core/app/workers/spawn.ts'
 import type { WriterNotification, WriterThread } from '../../../node-core/app/workers/writer.ts'
 import { type AccountDeps, createAccount } from '../../../node-core/features/identity/accounts.ts'
@@ -25,7 +26,7 @@ export async function openWriting(
   made: (parts: AccountDeps) => Promise<OpenAccount> = createAccount,
   onNews: (news: WriterNotification) => void = () => {},
 ): Promise<Writing> {
-  const { writer, closed } = await startWriter(directory, onNews, built)
+  const { writer, closed } = await startWriter({ dataDirectory: directory, shared: undefined, migrations }, onNews, built)
   const reader = await openSqliteReader({ directory })
   const opened = await made({
     reader,

@@ -4,9 +4,9 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { PostAttachment, StoredPost } from '../../../contract/post.ts'
 import { postIdOf } from '../../../features/sharing/index.ts'
-import type { BridgeDeps } from '../deps.ts'
-import { htmlToText, MAX_HTML_LENGTH, remoteHtmlToMarkdown } from '../markup/from-html.ts'
+import type { Clock } from '../../../ports/clock.ts'
 import { excerpt, markup } from '../markup/html.ts'
+import type { Client } from '../remote/client.ts'
 import { type Document, documentsOf, hasType, idOf, idsOf, isPublic, sameOrigin, textOf, timeOf } from '../vocabulary.ts'
 
 export type FetchPost = (account: Did, url: string) => Promise<StoredPost>
@@ -68,7 +68,7 @@ function attachmentOf(file: Document): PostAttachment[] {
 }
 
 /** Fetches a public post from its origin. The result is kept briefly, because each follower of a resharer asks for it. */
-export function createPostFetcher({ client, context: { clock } }: BridgeDeps): FetchPost {
+export function createPostFetcher(client: Client, clock: Clock): FetchPost {
   const recent = new LRUCache<string, StoredPost, Did>({
     max: 100,
     ttl: 10_000,

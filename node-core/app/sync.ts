@@ -5,7 +5,9 @@ import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import { listDevices } from '../features/devices/listing.ts'
 import { repeatRevocations } from '../features/devices/repeat-revocations.ts'
+import type { Listeners } from '../features/feature.ts'
 import { rootKeyOf } from '../features/identity/accounts.ts'
+import type { OpenAccount } from '../features/identity/keyring.ts'
 import { awaitedFiles } from '../features/library/files/awaited-files.ts'
 import { createScopes } from '../features/library/scopes.ts'
 import { createAcknowledged } from '../features/sync/acknowledged.ts'
@@ -20,20 +22,25 @@ import { createStalledDevices } from '../features/sync/stalled-devices.ts'
 import { streamHandlers } from '../features/sync/stream.ts'
 import { readAuthorityEvents } from '../log/stored-authority.ts'
 import type { PeerHost } from '../network/p2p/index.ts'
+import type { Blobs } from '../ports/blobs.ts'
 import type { ReplicationChannel } from '../ports/live.ts'
-import type { CleanupStack } from './cleanup.ts'
-import type { Content } from './content.ts'
-import { syncPeers } from './peer-sync.ts'
+import type { LibraryFeature } from './library.ts'
+import { serveSync, syncPeers } from './peer-sync.ts'
 import type { OpenedStore } from './store.ts'
 
-export type Nodes = ReturnType<typeof createNodes>
+interface SyncDeps {
+  blobs: Blobs
+  library: Pick<LibraryFeature, 'remake'>
+  host: Pick<PeerHost, 'peer' | 'current' | 'use'>
+  proxies: Proxies
+}
+export type Sync = ReturnType<typeof createSync>
 
-export function createNodes(store: OpenedStore, { blobs, remake }: Content, closing: CleanupStack, proxies: Proxies) {
+export function createSync(store: OpenedStore, { blobs, library: { remake }, host, proxies }: SyncDeps) {
   const { reader, writer, keysOf, accountOf, random, clock, write, accept, after, wakeups } = store
   const files = awaitedFiles({ reader, keysOf, writer })
   const filler = createBackfiller({ reader, keysOf, blobs, files, random, writer })
   const acknowledged = createAcknowledged({ reader, clock, write })
-  closing.push(() => acknowledged.close())
   const clocks = createClocks({
     ...{ reader, clock },
     async redate(account, latest) {
@@ -48,7 +55,7 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
       if (root) await repeatRevocations(store, store.accountAt(account), root, now)
     },
   })
-  const ofForks: ((account: number, by: Did) => void)[] = []
+  const forkListeners: ((account: number, by: Did) => void)[] = []
   const channels: ReplicationChannel[] = []
   let reauthorized: NodeDeps['reauthorized'] = () => Promise.reject(new VivimError('unavailable'))
   const authorizationOf = async (account: number, device: Did): Promise<HostAuthorization> => {
@@ -56,20 +63,18 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
     const found = listDevices(store.accountAt(account).did, said).devices.get(device)
     return found && (found.revoked ? 'revoked' : 'stands')
   }
-  let peerHost: PeerHost | undefined
-  const peers = syncPeers(() => peerHost, proxies)
+  const peers = syncPeers(host, proxies)
   const following = createReplication({
     ...{ reader, keysOf, clock, clocks, random, write, accept, filler, after },
     changed: wakeups.next,
     workPolicy: store.workPolicy,
     ...{ peers, channels },
     onForked: (account, by) => {
-      for (const listener of ofForks) listener(account, by)
+      for (const listener of forkListeners) listener(account, by)
     },
     authorizationOf,
     onError: store.failed('replicating'),
   })
-  closing.push(() => following.close())
   const scopes = createScopes({ reader, keysOf })
   const stalled = createStalledDevices()
   const syncing = syncHandlers({ stalled, reader, keysOf, accountOf, filler, scopes, acknowledged, clocks, accept })
@@ -80,27 +85,28 @@ export function createNodes(store: OpenedStore, { blobs, remake }: Content, clos
     stalled,
     clocks,
     following,
-    async closeAccount(account: number): Promise<void> {
-      await following.stop(account)
-      await acknowledged.forget(account)
+    tasks: [{ stop: () => acknowledged.close() }, { stop: () => following.close() }],
+    start: ({ acceptPeer }: Listeners) => serveSync(host, acceptPeer),
+    openAccount: (account: OpenAccount) => following.start(account),
+    async closeAccount({ id }: OpenAccount): Promise<void> {
+      await following.stop(id)
+      await acknowledged.forget(id)
     },
     /** Calls `listener` when another node reports that this device's chain has forked. */
-    onForked: (listener: (account: number, by: Did) => void): void => void ofForks.push(listener),
-    /** Lets sync use libp2p. */
-    setPeerHost: (host: PeerHost): void => {
-      peerHost = host
-    },
+    onForked: (listener: (account: number, by: Did) => void): void => void forkListeners.push(listener),
     /** Adds a live channel to future replication connections. */
-    speak: (channel: ReplicationChannel): void => void channels.push(channel),
+    addChannel: (channel: ReplicationChannel): void => void channels.push(channel),
     /** Sets the handler that switches this device to a new key authorized by another node. */
     onReauthorized: (how: NodeDeps['reauthorized']): void => {
       reauthorized = how
     },
-    channel: syncChannel({
-      ...news,
-      exchange: (request, { caller, signal }) => syncing['sync.exchange'](request, { caller: 'session', ...caller, signal }),
-      onError: store.failed('live sync'),
-    }),
+    channels: [
+      syncChannel({
+        ...news,
+        exchange: (request, { caller, signal }) => syncing['sync.exchange'](request, { caller: 'session', ...caller, signal }),
+        onError: store.failed('live sync'),
+      }),
+    ],
     handlers: {
       ...syncing,
       ...streamHandlers(news),

@@ -3,12 +3,11 @@
  * at once. This is only a hint: the outbox guarantees delivery.
  */
 import type { Did } from '../../contract/ids.ts'
-import type { Circles } from '../../features/circles/index.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import { type Delivery, verifyCard } from '../../network/delivery/index.ts'
+import { joinTopic, type PeerHost, type Topic, topicName } from '../../network/p2p/index.ts'
 import type { Peer } from '../../ports/p2p.ts'
-import { type Delivery, verifyCard } from '../delivery/index.ts'
-import type { PeerHost } from './host.ts'
-import { joinTopic, type Topic, topicName } from './topic.ts'
+import type { FeatureContext } from '../feature.ts'
+import type { Circles } from './types.ts'
 
 interface Membership {
   readonly account: Did
@@ -20,8 +19,8 @@ const REFRESH_MS = 600_000
 export function linkCircleTopics(
   { clock, random, scheduler, onCommit }: FeatureContext,
   host: PeerHost,
-  delivery: Delivery,
-  circles: Circles,
+  delivery: Pick<Delivery, 'learn' | 'retryNow' | 'onCard'>,
+  circles: Pick<Circles, 'rosters' | 'epochKey'>,
 ): void {
   const cards = new Map<Did, Uint8Array>()
   let active: { refresh(): void; announceAll(): void } | undefined

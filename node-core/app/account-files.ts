@@ -1,0 +1,32 @@
+/** The files of all accounts: blobs and staged uploads. */
+import type { Did } from '../contract/ids.ts'
+import type { OpenAccount } from '../features/identity/keyring.ts'
+import type { Blobs } from '../ports/blobs.ts'
+import { openBlobs, openStaging } from './files.ts'
+import type { OpenedStore } from './store.ts'
+
+export interface AccountFiles {
+  readonly blobs: Blobs
+  /** Deletes the blobs and staged uploads of a closed account. */
+  deleteAll(account: OpenAccount): Promise<void>
+}
+
+export async function openAccountFiles({ config, reader, random, accountOf, cluster }: OpenedStore): Promise<AccountFiles> {
+  /** Closed accounts whose files are being deleted. */
+  const deleting = new Map<Did, OpenAccount>()
+  const blobs = await openBlobs(config.dataDirectory, (did) => deleting.get(did) ?? accountOf(did), random, cluster?.shared)
+  return {
+    blobs,
+    async deleteAll(account) {
+      deleting.set(account.did, account)
+      try {
+        await blobs.sweep(account.did, new Set(), Number.POSITIVE_INFINITY)
+      } finally {
+        deleting.delete(account.did)
+      }
+      const sql = "SELECT staged FROM import WHERE account = ? AND staged <> ''"
+      for (const { staged } of await reader.all<{ staged: string }>(sql, [account.id]))
+        await openStaging(config.dataDirectory, account, random).remove(staged)
+    },
+  }
+}

@@ -1,0 +1,103 @@
+/** Wires up imports, watched folders, and the store's maintenance, which gives way to imports. */
+import { freeBytes } from '../adapters/storage-sqlite/free-disk.ts'
+import { createMaintenance } from '../features/admin/maintenance.ts'
+import { archiveOf } from '../features/export/archive.ts'
+import type { OpenAccount } from '../features/identity/keyring.ts'
+import { importHandlers } from '../features/imports/handlers.ts'
+import { countItems, isImportUndone } from '../features/imports/intake/reads.ts'
+import { createImportJobs } from '../features/imports/jobs.ts'
+import { changeWatcherFactory } from '../features/imports/watching/changes.ts'
+import { watchingHandlers } from '../features/imports/watching/handlers.ts'
+import { createWatching } from '../features/imports/watching/watching.ts'
+import type { Blobs } from '../ports/blobs.ts'
+import { openStaging } from './files.ts'
+import type { LibraryFeature } from './library.ts'
+import type { OpenedStore } from './store.ts'
+import { recogniseFiles, startImporter } from './workers/spawn.ts'
+
+export type Imports = ReturnType<typeof createImports>
+
+export function createImports(
+  store: OpenedStore,
+  { blobs, library }: { blobs: Blobs; library: Pick<LibraryFeature, 'countSeals'> },
+) {
+  const { config, reader, writer, write, keyring, keysOf, accountOf, accountAt, append, random, clock, workPolicy, after } = store
+  const { dataDirectory, places } = config
+  const shared = store.cluster?.shared
+  const staging = ({ did }: Pick<OpenAccount, 'did'>) => openStaging(dataDirectory, accountOf(did), random)
+  const jobs = createImportJobs({
+    reader,
+    keysOf,
+    clock,
+    random,
+    append,
+    write,
+    start(run) {
+      const running = startImporter({ dataDirectory, shared }, accountAt(run.account.id), writer, run, (seals) => {
+        writer.countSeals(seals).catch(() => {})
+      })
+      return { ...running, done: store.operations.track('import', () => running.done) }
+    },
+    staged: {
+      put: (account, bytes, onBytes) => staging(account).put(bytes, onBytes),
+      remove: (account, name) => staging(account).remove(name),
+    },
+    counts: (account, importId) => countItems(reader, account, importId),
+    isUndone: (account, importId) => isImportUndone(reader, account, importId),
+    onError: store.failed('importing'),
+    onEnd: (account) => {
+      maintenance.touched(account, false)
+      maintenance.imported(accountAt(account))
+    },
+  })
+  const jobCounts = () => keyring.accounts.map((account) => jobs.counts(account))
+  const maintenance = createMaintenance({
+    reader,
+    writer,
+    keysOf,
+    blobs,
+    clock,
+    workPolicy,
+    scheduler: store.scheduler,
+    countSeals: library.countSeals,
+    importing: () => jobCounts().some(({ running }) => running > 0),
+  })
+  const watching = createWatching({
+    reader,
+    keysOf,
+    write,
+    jobs,
+    clock,
+    workPolicy,
+    after,
+    recognise: recogniseFiles,
+    free: () => freeBytes(dataDirectory),
+    importing: () => jobCounts().some(({ running, waiting }) => running + waiting > 0),
+    listen: changeWatcherFactory(config.platform === 'darwin' || config.platform === 'win32'),
+    onError: store.failed('watching a folder'),
+  })
+  store.onCommit((account, contentOnly) => maintenance.touched(account, contentOnly))
+
+  return {
+    jobs,
+    handlers: {
+      ...importHandlers({ jobs, reader, keysOf, accountOf, clock, pack: archiveOf }),
+      ...watchingHandlers({ watching, reader, accountOf, dataDirectory, places }),
+    },
+    // Tasks stop in reverse order: watching starts no further import, and then waits for the jobs to end.
+    tasks: [
+      { stop: () => maintenance.close() },
+      { stop: () => watching.close() },
+      { stop: () => jobs.close() },
+      { start: () => watching.begin(), stop: () => watching.stop() },
+    ],
+    async openAccount(account: OpenAccount): Promise<void> {
+      await jobs.resumeInterrupted(account)
+      maintenance.watch(account)
+      if (!shared) await watching.start(account)
+    },
+    async closeAccount(account: OpenAccount): Promise<void> {
+      await Promise.all([maintenance.unwatch(account.id), watching.forget(account), jobs.interrupt(account)])
+    },
+  }
+}

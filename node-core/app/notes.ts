@@ -1,0 +1,37 @@
+/** Wires up notes and their live editing. */
+import { noteHandlers } from '../features/notes/handlers.ts'
+import { noteChannel } from '../features/notes/live-channel.ts'
+import { createLiveNotes } from '../features/notes/live-notes.ts'
+import { replicatedNotes } from '../features/notes/replicated-notes.ts'
+import type { Devices } from './devices.ts'
+import type { LibraryFeature } from './library.ts'
+import type { OpenedStore } from './store.ts'
+import type { Sync } from './sync.ts'
+
+interface NotesDeps {
+  library: Pick<LibraryFeature, 'library'>
+  sync: Pick<Sync, 'addChannel'>
+  devices: Pick<Devices, 'sessions'>
+}
+
+export function createNotes(store: OpenedStore, { library: { library }, sync, devices: { sessions } }: NotesDeps) {
+  const { reader, keysOf, accountOf, append, random, after, generation } = store
+  const live = createLiveNotes({
+    reader,
+    keysOf,
+    accountOf,
+    append,
+    random,
+    after,
+    nameOf: ({ account, session }) => sessions.list(account).find(({ id }) => id === session)?.name ?? null,
+    onError: store.failed('writing a note'),
+  })
+  store.onCommit((account) => live.touched(account))
+  sync.addChannel(replicatedNotes(live, after))
+  return {
+    handlers: { ...noteHandlers({ library, accountOf, append, random, generation }), ...live.handlers },
+    channels: [noteChannel(live)],
+    flush: () => live.settle(),
+    stop: () => live.close(),
+  }
+}

@@ -1,0 +1,55 @@
+/** Wires up the node's status, disk usage and metrics. */
+import { statusHandlers } from '../features/admin/status.ts'
+import type { FeatureContext } from '../features/feature.ts'
+import { stagedBytes } from '../features/imports/staged.ts'
+import { isLoopbackAddress } from '../http/hosts.ts'
+import type { Blobs } from '../ports/blobs.ts'
+import { commandOptions } from './command-options.ts'
+import { stagingDirectory } from './files.ts'
+import type { Imports } from './imports.ts'
+import { registerMetrics } from './monitoring.ts'
+import type { NodeUrls } from './reachable-addresses.ts'
+import type { OpenedStore } from './store.ts'
+import type { Sync } from './sync.ts'
+
+interface StatusDeps {
+  store: OpenedStore
+  blobs: Blobs
+  imports: Pick<Imports, 'jobs'>
+  sync: Pick<Sync, 'following' | 'clocks'>
+  urls: NodeUrls
+}
+
+export function createStatus({ metrics, host, instance }: FeatureContext, { store, blobs, imports, sync, urls }: StatusDeps) {
+  const { config, reader, writer, keysOf, clock, keyring, keychain, missing, accountDeps, started, integrity } = store
+  const isLoopback = config.host === 'localhost' || isLoopbackAddress(config.host)
+  registerMetrics(metrics, store, imports, sync)
+  return {
+    handlers: statusHandlers({
+      reader,
+      writer,
+      keysOf,
+      clock,
+      host,
+      keychain,
+      blobs,
+      missing,
+      accountDeps,
+      started,
+      integrity,
+      jobs: imports.jobs,
+      instance: instance.did,
+      isOpen: keyring.has,
+      find: store.accountOf,
+      version: config.version,
+      address: urls.local,
+      get reach() {
+        return isLoopback && config.names.length === 0 && !config.publicUrl && !urls.tunnel() ? 'machine' : 'network'
+      },
+      nodes: sync.following.list,
+      commandOptions: (did) => commandOptions(config, keyring.accounts.length + missing.length > 1 ? did : undefined),
+      clockTrouble: sync.clocks.troubleOf,
+      stagingBytes: (account) => stagedBytes(reader, stagingDirectory(config.dataDirectory), account),
+    }),
+  }
+}

@@ -1,0 +1,26 @@
+/** Reads from other servers. It needs only delivery, so the social features can build on it. Loaded on first use. */
+import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/post.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import type { RemoteProfile } from '../../features/people/index.ts'
+import type { Reading, ReadingDeps } from './remote/reading.ts'
+
+export interface Fediverse {
+  reading(): Promise<Reading>
+  profile(account: Did, actor: string): Promise<RemoteProfile>
+  /** Fetches a public post from its origin. */
+  post(account: Did, url: string): Promise<StoredPost>
+}
+
+export function createFediverse(context: FeatureContext, delivery: ReadingDeps): Fediverse {
+  let loading: Promise<Reading> | undefined
+  const reading = (): Promise<Reading> => {
+    loading ??= import('./remote/reading.ts').then(({ createReading }) => createReading(context, delivery))
+    return loading
+  }
+  return {
+    reading,
+    profile: async (account, actor) => (await reading()).profile(account, actor),
+    post: async (account, url) => (await reading()).post(account, url),
+  }
+}

@@ -1,0 +1,41 @@
+/** Assembles the signing client, and the look-ups of actors and posts. */
+import type { Did } from '../../../contract/ids.ts'
+import type { FeatureContext } from '../../../features/feature.ts'
+import type { RemoteProfile } from '../../../features/people/index.ts'
+import type { Delivery } from '../../delivery/index.ts'
+import { createPostFetcher, type FetchPost } from '../inbound/notes.ts'
+import { type BridgeStore, createBridgeStore } from '../store.ts'
+import { actorUrl, keyUrl } from '../urls.ts'
+import { type Actors, createActors, RECHECK_MS } from './actors.ts'
+import { type Client, createClient } from './client.ts'
+
+export type ReadingDeps = Pick<Delivery, 'http' | 'publicUrl' | 'isHome'>
+
+export interface Reading {
+  readonly store: BridgeStore
+  readonly client: Client
+  readonly actors: Actors
+  readonly post: FetchPost
+  profile(account: Did, actor: string): Promise<RemoteProfile>
+}
+
+export function createReading(context: FeatureContext, delivery: ReadingDeps): Reading {
+  const { clock } = context
+  const store = createBridgeStore(context)
+  const client = createClient({
+    http: delivery.http,
+    clock,
+    async keyOf(account, origin = delivery.publicUrl()) {
+      if (!origin || !(await delivery.isHome(account))) return undefined
+      return { id: keyUrl(actorUrl(origin, account)), privateKey: (await store.key(account)).privateKey }
+    },
+  })
+  const actors = createActors(client, clock)
+  return {
+    store,
+    client,
+    actors,
+    post: createPostFetcher(client, clock),
+    profile: async (account, actor) => (await actors.get(account, actor, RECHECK_MS)).profile,
+  }
+}
