@@ -23,6 +23,9 @@ const layers = {
   'http': ['contract', 'dispatch', 'ports', 'util'],
 }
 
+/** The features that delivery and its transports build on. */
+const belowNetwork = 'records|cache|identity|devices'
+
 /** @param {string[]} folders */
 const within = (folders) => folders.map((folder) => `^node-core/${folder}(/|\\.ts$)`)
 
@@ -107,6 +110,25 @@ export default {
           ]),
         ],
       },
+    },
+    {
+      name: 'network-below-features',
+      severity: 'error',
+      comment: 'Delivery and its transports are below the social features. Only federation is above them.',
+      from: { path: '^node-core/network/(?!federation/)', pathNot: test },
+      to: { path: '^node-core/features/[^/]+/', pathNot: `^node-core/features/(${belowNetwork})/` },
+    },
+    {
+      name: 'storage-below-network',
+      severity: 'error',
+      from: { path: `^node-core/features/(${belowNetwork})/`, pathNot: test },
+      to: { path: '^node-core/network/' },
+    },
+    {
+      name: 'federation-above-features',
+      severity: 'error',
+      from: { path: '^node-core/(features/|network/(?!federation/))', pathNot: test },
+      to: { path: '^node-core/network/federation/' },
     },
     {
       name: 'rules-are-pure',

@@ -6,7 +6,6 @@
 
 import { isVivimError, VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
-import { createLocks } from '../util/lock.ts'
 import type { FeatureHooks } from '../features/feature.ts'
 import { type AccountRow, createAccount, findAccount, openAccount } from '../features/identity/accounts.ts'
 import { keychainEntryName } from '../features/identity/bundle.ts'
@@ -15,6 +14,7 @@ import type { OpenAccount } from '../features/identity/keyring.ts'
 import { chunksOfAccount } from '../log/chunk-place.ts'
 import { HeldElsewhere } from '../ports/cluster.ts'
 import type { Migration, Query } from '../ports/storage.ts'
+import { createLocks } from '../util/lock.ts'
 import type { AccountFiles } from './account-files.ts'
 import type { OpenedStore } from './store.ts'
 

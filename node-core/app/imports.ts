@@ -60,6 +60,7 @@ export function createImports(
     workPolicy,
     scheduler: store.scheduler,
     countSeals: library.countSeals,
+    onError: store.failed('maintenance'),
     importing: () => jobCounts().some(({ running }) => running > 0),
   })
   const watching = createWatching({

@@ -1,4 +1,5 @@
 /** Background work. Tasks with the same key never overlap, and a task that fails is logged and retried with back-off. */
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { setMaxListeners } from 'node:events'
 import { backoff } from '../contract/backoff.ts'
 import type { Clock } from '../ports/clock.ts'
@@ -52,6 +53,8 @@ interface Task {
 }
 
 const RETRY_DELAYS = { first: 1000, most: 60_000 }
+/** A task is no part of the code that scheduled it, such as an update of records. */
+const detached = AsyncLocalStorage.snapshot()
 
 export const createScheduler = (deps: SchedulerDeps): Scheduler => createScope(deps, 'running background work', [], [])
 
@@ -106,7 +109,7 @@ function createScope(deps: SchedulerDeps, errors: string | OnError, signals: Abo
     if (signal.aborted) return
     const task = taskOf(key, work)
     task.state = 'requested'
-    task.running ??= Promise.resolve().then(() => drain(key, task))
+    task.running ??= Promise.resolve().then(() => detached(drain, key, task))
   }
   function later(key: string, milliseconds: number, work: Work, isDue = false): void {
     if (signal.aborted) return

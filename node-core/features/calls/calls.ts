@@ -29,7 +29,7 @@ const settings = defineCollection({
 })
 
 interface CallsDeps {
-  delivery: Delivery
+  delivery: Pick<Delivery, 'answer' | 'isHome' | 'request' | 'sign' | 'verify'>
   people: People
   circles: Circles
   notifications: Notifications

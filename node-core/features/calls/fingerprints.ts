@@ -30,12 +30,16 @@ function fingerprintsOf(sdp: string): string[] {
   return unique
 }
 
-export const signFingerprints = (delivery: Delivery, account: Did, to: Did, { id, type, sdp }: Description) =>
-  delivery.sign(account, fingerprintStatement, { id, to, type, fingerprints: fingerprintsOf(sdp) })
+export const signFingerprints = (
+  delivery: Pick<Delivery, 'sign' | 'verify'>,
+  account: Did,
+  to: Did,
+  { id, type, sdp }: Description,
+) => delivery.sign(account, fingerprintStatement, { id, to, type, fingerprints: fingerprintsOf(sdp) })
 
 /** Returns the fingerprints. Errors: `bad-request`, `proof-invalid`. */
 export async function verifyFingerprints(
-  delivery: Delivery,
+  delivery: Pick<Delivery, 'sign' | 'verify'>,
   account: Did,
   from: Did,
   { id, type, sdp, proof }: Description & { proof: Uint8Array },

@@ -16,7 +16,7 @@ import { activeMembers, can, findMember, type Member, mergeCircles, type StoredC
 import type { Forwarder } from './types.ts'
 
 export interface CirclesDeps {
-  delivery: Delivery
+  delivery: Pick<Delivery, 'contact' | 'isHome' | 'learn' | 'on' | 'onCard' | 'retryNow' | 'send'>
   people: People
   notifications: Notifications
   forwarder: Forwarder

@@ -10,7 +10,7 @@ import type { Responses } from './responses.ts'
 import type { Timeline } from './timeline.ts'
 
 export interface FeedServices {
-  delivery: Delivery
+  delivery: Pick<Delivery, 'answer' | 'contact' | 'isHome' | 'learn' | 'on' | 'request' | 'send' | 'sign' | 'verify'>
   notifications: Notifications
   people: People
   sharing: Sharing
@@ -18,7 +18,8 @@ export interface FeedServices {
   timeline: Timeline
   fediverse: { post(account: Did, url: string): Promise<StoredPost> }
 }
-export interface FeedDeps extends FeatureContext, FeedServices {
+export interface FeedDeps extends FeedServices {
+  context: FeatureContext
   responses: Responses
   /** Runs changes to one post and its responses one at a time. Not reentrant. */
   withPost<T>(account: string, post: string, task: () => Promise<T>): Promise<T>

@@ -13,7 +13,7 @@ const json = (path: string, value: unknown) => ({ path, content: JSON.stringify(
 const section = ({ name, handle }: Person, time: number, text: string): string =>
   `## ${name} (@${handle}), ${new Date(time).toISOString()}\n\n${text}\n`
 
-export async function* exportPosts({ clock, records, timeline, sharing }: FeedDeps, views: Views, account: Did) {
+export async function* exportPosts({ context: { clock, records }, timeline, sharing }: FeedDeps, views: Views, account: Did) {
   async function* filesOf(entry: TimelineEntry) {
     const { post } = entry
     // An export is a copy, so it obeys the author's "save" permission and uses up no limited view.

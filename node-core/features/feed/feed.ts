@@ -30,7 +30,7 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
   const exclusive = createLocks()
   const responses = createResponses(context, people)
   const deps: FeedDeps = {
-    ...context,
+    context,
     ...services,
     responses,
     withPost: (account, post, task) => exclusive(`${account} ${post}`, task),

@@ -18,8 +18,9 @@ const STRANGER_MENTIONS_PER_HOUR = 30
 export type Posts = ReturnType<typeof createPosts>
 
 export function createPosts(deps: FeedDeps) {
-  const { clock, records, delivery, people, notifications, sharing, timeline, responses, withPost } = deps
-  const removedRevisions = createCache<number>(deps, {
+  const { clock, records } = deps.context
+  const { delivery, people, notifications, sharing, timeline, responses, withPost } = deps
+  const removedRevisions = createCache<number>(deps.context, {
     name: 'feed.removed',
     time: () => clock.now(),
     limits: () => ({ items: 50_000, bytes: Infinity }),

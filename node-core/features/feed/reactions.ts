@@ -19,7 +19,8 @@ const actionOf = { like: 'react', reshare: 'reshare' } as const
 type Reaction = Incoming<{ post: PostRef; active: boolean; card?: Uint8Array | undefined }>
 
 export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) {
-  const { clock, records, delivery, people, notifications, timeline, responses, withPost } = deps
+  const { clock, records } = deps.context
+  const { delivery, people, notifications, timeline, responses, withPost } = deps
   const mayReact = createRateLimiter(clock, REACTIONS_PER_SENDER_AND_HOUR)
 
   /** A private audience is small, so it gets new counts at once. Public readers get them when they open the thread. */

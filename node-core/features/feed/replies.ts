@@ -19,7 +19,8 @@ import { replyOf, type Threads } from './threads.ts'
 const REPLIES_PER_SENDER_AND_HOUR = 200
 
 export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
-  const { clock, random, delivery, people, timeline, responses, withPost } = deps
+  const { clock, random } = deps.context
+  const { delivery, people, timeline, responses, withPost } = deps
   const mayReply = createRateLimiter(clock, REPLIES_PER_SENDER_AND_HOUR)
 
   /** A private reply goes to one person: the post's author, or the writer of a private Fediverse reply. */
@@ -121,7 +122,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
       const entry = await timeline.get(account, reply.post.id)
       if (entry) return await threads.remove(account, entry.post, reply, account, send)
       // The post was evicted, but the user's own reply is still a record.
-      await deps.records(account).update((batch) => {
+      await deps.context.records(account).update((batch) => {
         batch.delete(loggedResponses, id)
         send(batch)
       })

@@ -15,7 +15,7 @@ const savedPosts = defineCollection({ name: 'feed.saved', schema: conversationId
 
 /** The library's copy of a post, unless the user has deleted it. */
 export async function savedCopy(
-  { records, library, accountOf }: FeedDeps,
+  { context: { records, accountOf }, library }: FeedDeps,
   account: Did,
   post: string,
 ): Promise<ConversationId | null> {
@@ -29,7 +29,8 @@ export async function savedCopy(
 }
 
 export async function savePost(deps: FeedDeps, account: Did, post: StoredPost): Promise<ConversationId> {
-  const { sharing, people, blobs, writer, clock } = deps
+  const { blobs, writer, clock } = deps.context
+  const { sharing, people } = deps
   const existing = await savedCopy(deps, account, post.id)
   if (existing) return existing
   const { content, files } = await sharing.open(account, post)
@@ -57,10 +58,10 @@ export async function savePost(deps: FeedDeps, account: Did, post: StoredPost): 
     messages: messagesOf(content, attachments, attribution(post, author, content)),
     extra: { savedFrom: { post: post.id, author: author.id, handle: author.handle, audience: post.audience } },
   }
-  const { id, change } = await conversationEvent(account, deps.random(16), conversation, store)
+  const { id, change } = await conversationEvent(account, deps.context.random(16), conversation, store)
   // The marker goes first: without its conversation it counts as absent, so a crash cannot cause a second copy.
-  await deps.records(account).update((batch) => batch.put(savedPosts, post.id, id))
-  await writer.append(deps.accountOf(account).id, [change])
+  await deps.context.records(account).update((batch) => batch.put(savedPosts, post.id, id))
+  await writer.append(deps.context.accountOf(account).id, [change])
   return id
 }
 

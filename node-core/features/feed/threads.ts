@@ -48,7 +48,8 @@ const isShareable = (post: StoredPost, { author, body }: StoredReply): boolean =
   body.public || (post.audience !== 'public' && isDid(author) && isDid(body.parent?.author ?? author))
 
 export function createThreads(deps: FeedDeps, posts: Posts) {
-  const { clock, delivery, people, notifications, sharing, responses, withPost } = deps
+  const { clock } = deps.context
+  const { delivery, people, notifications, sharing, responses, withPost } = deps
   const mayRelay = createRateLimiter(clock, PUBLIC_RELAYS_PER_HOUR)
 
   /** Queues a change for the audience, if the post is the account's own. */

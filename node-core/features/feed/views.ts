@@ -23,7 +23,8 @@ interface Query {
 export type Views = ReturnType<typeof createViews>
 
 export function createViews(deps: FeedDeps) {
-  const { clock, people, timeline, responses } = deps
+  const { clock } = deps.context
+  const { people, timeline, responses } = deps
 
   async function resharerOf(account: Did, { post, via = [] }: TimelineEntry): Promise<string | undefined> {
     for (const id of post.permissions.reshare ? via : [])

@@ -5,8 +5,12 @@ import type { FeatureContext } from '../feature.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 
-export interface MessagesDeps extends FeatureContext {
-  delivery: Delivery
+export interface MessagesDeps {
+  context: FeatureContext
+  delivery: Pick<
+    Delivery,
+    'answer' | 'cancel' | 'contact' | 'isHome' | 'on' | 'request' | 'send' | 'sign' | 'undelivered' | 'verify'
+  >
   people: People
   notifications: Notifications
   preview: Handler<(typeof shares)['shares.preview']>

@@ -13,7 +13,7 @@ const safeName = (name: string): string =>
     .replace(/\.+$/, '')
     .toWellFormed()
 
-export const messagesExport = ({ records, blobs }: MessagesDeps, views: Views) =>
+export const messagesExport = ({ context: { records, blobs } }: MessagesDeps, views: Views) =>
   async function* (account: Did, time: number, signal: AbortSignal) {
     const json = (path: string, value: unknown) => ({
       ...{ path: `messages/${path}.json`, time, compress: true },

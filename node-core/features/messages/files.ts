@@ -26,7 +26,8 @@ const FETCHES_PER_RUN = 200
 export type Files = ReturnType<typeof createFiles>
 
 export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
-  const { records, blobs, delivery, clock, random } = deps
+  const { records, blobs, clock, random } = deps.context
+  const { delivery } = deps
   const exclusive = createLocks()
   /** By account and sender. */
   const backoffs = new Map<string, { until: number; failures: number }>()

@@ -39,7 +39,8 @@ interface HandlerDeps {
 }
 
 export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<typeof chats> {
-  const { records, people, notifications, blobs, clock, random } = deps
+  const { records, blobs, clock, random } = deps.context
+  const { people, notifications } = deps
   const { history, views, files, live, takeTurn, advance, discard } = parts
   const viewOf = async (account: Did, id: string) => views.chatView(account, await views.find(account, id))
 

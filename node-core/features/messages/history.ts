@@ -30,9 +30,10 @@ interface Request {
 export type History = ReturnType<typeof createHistory>
 
 export function createHistory(deps: MessagesDeps) {
-  const { records, clock, people } = deps
+  const { records, clock } = deps.context
+  const { people } = deps
   // `hold` enforces the limits by refusing, because an eviction would leave the request's session behind.
-  const held = createCache<Request>(deps, {
+  const held = createCache<Request>(deps.context, {
     name: 'chats.request',
     time: ({ time }) => time,
     groups: ({ from, messages }) => [from, ...(messages.length > 0 ? ['visible'] : [])],

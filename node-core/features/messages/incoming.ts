@@ -34,7 +34,8 @@ interface IncomingDeps {
 type FromDid<Body> = Incoming<Body> & { from: Did }
 
 export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, advance, schedule }: IncomingDeps): void {
-  const { delivery, people, records, clock } = deps
+  const { records, clock } = deps.context
+  const { delivery, people } = deps
   const mayControl = createRateLimiter(clock, CONTROL_MESSAGES_PER_HOUR)
   const mayRequest = createRateLimiter(clock, REQUEST_CONTROL_MESSAGES_PER_HOUR)
   function spend({ account, chat }: Turn, from: Did): void {

@@ -21,7 +21,7 @@ export const positionOf = ({ session: { group } }: Turn): Position => ({ era: gr
 
 export type Keys = ReturnType<typeof createKeys>
 
-export function createKeys({ clock, delivery, accountOf }: MessagesDeps, history: History) {
+export function createKeys({ context: { clock, accountOf }, delivery }: MessagesDeps, history: History) {
   const update = (turn: Turn, extra?: Partial<Update>): Update => ({
     chat: turn.chat.id,
     at: positionOf(turn),

@@ -18,7 +18,8 @@ const MAX_BUFFERED_EVENTS = 1000
 export type Live = ReturnType<typeof createLive>
 
 export function createLive(deps: MessagesDeps, stopping: AbortSignal) {
-  const { delivery, records, pubsub, notifications, after } = deps
+  const { records, pubsub, after } = deps.context
+  const { delivery, notifications } = deps
   /** By account, chat and person: cancels the indicator's timer. */
   const typing = new Map<string, () => void>()
   const throttled = new Set<string>()
@@ -61,7 +62,7 @@ export function createLive(deps: MessagesDeps, stopping: AbortSignal) {
         delivery
           .request(account, who, typingRequest, { chat: chat.id }, signal)
           .catch(unreachable)
-          .catch(deps.failed('announcing typing'))
+          .catch(deps.context.failed('announcing typing'))
     },
     /** Announces stored messages. A chat has one notification for each run of unread messages. */
     async announce(account: Did, chat: StoredChat, messages: readonly StoredMessage[]): Promise<void> {

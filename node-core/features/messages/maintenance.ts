@@ -23,7 +23,8 @@ interface MaintenanceDeps {
 }
 
 export function createMaintenance(deps: MessagesDeps, { history, sessions, takeTurn, advance }: MaintenanceDeps) {
-  const { records, delivery, clock, accountOf, notifications } = deps
+  const { records, clock, accountOf } = deps.context
+  const { delivery, notifications } = deps
   /** The last pass over all chats, while this node is the home node. */
   const scans = new Map<Did, { device: Did; time: number }>()
   const timers = new Map<Did, Map<string, number>>()
@@ -69,13 +70,13 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, takeT
       // The mark goes first, so that one which arrives during the turn stays. A failed turn is repeated by the next scan.
       if (marked.has(chat)) await records(account).update((batch) => batch.delete(dueRecords, chat))
       await takeTurn(account, chat, (turn) => advance(turn)).catch((error: unknown) => {
-        if (!isVivimError(error, 'not-found')) deps.failed('maintaining a chat')(error)
+        if (!isVivimError(error, 'not-found')) deps.context.failed('maintaining a chat')(error)
       })
     }
     return Math.min((scans.get(account)?.time ?? now) + HOUR, ...(timers.get(account)?.values() ?? []))
   }
 
-  const task = createHomeTask(deps, {
+  const task = createHomeTask(deps.context, {
     name: 'maintaining chats',
     run,
     async isHome(account) {

@@ -21,14 +21,14 @@ import { directId } from './wire.ts'
 
 export function createMessages(
   context: FeatureContext,
-  others: Omit<MessagesDeps, keyof FeatureContext>,
+  others: Omit<MessagesDeps, 'context'>,
 ): Feature<typeof chats> & {
   hasChatWith(account: Did, peer: Did): Promise<boolean>
 } {
-  const deps = { ...context, ...others }
+  const deps = { context, ...others }
   const stopping = new AbortController()
   const history = createHistory(deps)
-  const sessions = createSessions(deps)
+  const sessions = createSessions(context)
   const keys = createKeys(deps, history)
   const live = createLive(deps, stopping.signal)
   const files = createFiles(deps, stopping.signal)
@@ -46,13 +46,13 @@ export function createMessages(
   const maintenance = createMaintenance(deps, { history, sessions, takeTurn, advance })
   receiveMessages(deps, { history, keys, takeTurn, advance, schedule })
   // Files have their own task, so that a large download delays no message.
-  const fetching = createHomeTask(deps, { name: 'fetching attachments', isHome: deps.delivery.isHome, run: files.prefetchAll })
+  const fetching = createHomeTask(context, { name: 'fetching attachments', isHome: deps.delivery.isHome, run: files.prefetchAll })
 
   return {
     handlers: chatHandlers(deps, { history, views, files, live, takeTurn, advance, discard: maintenance.discard }),
     exporter: messagesExport(deps, views),
     hasChatWith: async (account, peer) =>
-      (await deps.records(account).get(activityRecords, directId(account, peer))) !== undefined,
+      (await context.records(account).get(activityRecords, directId(account, peer))) !== undefined,
     // Tasks stop in reverse order, so waits are aborted first.
     tasks: [maintenance.task, fetching, { stop: () => stopping.abort() }],
     closeAccount: ({ did }) => maintenance.forget(did),

@@ -34,7 +34,8 @@ export function createAdvance(
   keys: Keys,
   schedule: (account: Did, chat: string, at: number) => void,
 ): Advance {
-  const { records, clock, people } = deps
+  const { records, clock } = deps.context
+  const { people } = deps
   const mayRequest = createRateLimiter(clock, RESEND_REQUESTS_PER_HOUR)
 
   function requestMissed(turn: Turn): void {

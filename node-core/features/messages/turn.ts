@@ -52,7 +52,8 @@ interface TurnDeps {
 export const loadMls = () => import('./mls.ts')
 
 export function createTurns(deps: MessagesDeps, { history, sessions, stored }: TurnDeps): TakeTurn {
-  const { records, delivery, accountOf } = deps
+  const { records, accountOf } = deps.context
+  const { delivery } = deps
   const exclusive = createLocks()
 
   const authorityOf = (account: Did, chat: string): Authority => ({
@@ -87,7 +88,7 @@ export function createTurns(deps: MessagesDeps, { history, sessions, stored }: T
       },
       async note(event, from, text = '') {
         const time = Math.max(await history.nextTime(account, turn.chat), ...turn.messages.map((one) => one.time + 1))
-        turn.messages.push({ id: toBase32(deps.random(16)), chat: chat.id, from, key: '', time, text, files: [], event })
+        turn.messages.push({ id: toBase32(deps.context.random(16)), chat: chat.id, from, key: '', time, text, files: [], event })
         return time
       },
     }

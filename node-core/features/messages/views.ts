@@ -25,7 +25,7 @@ const WAITING_SCAN = 200
 
 export type Views = ReturnType<typeof createViews>
 
-export function createViews({ records, people, delivery }: MessagesDeps, history: History, live: Live) {
+export function createViews({ context: { records }, people, delivery }: MessagesDeps, history: History, live: Live) {
   async function find(account: Did, id: string): Promise<StoredChat> {
     const chat = await history.chat(account, id)
     if (!chat) throw new VivimError('not-found', 'There is no such chat.')

@@ -2,7 +2,8 @@ import type { Delivery } from '../../network/delivery/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { Notifications } from '../notifications/index.ts'
 
-export interface PeopleDeps extends FeatureContext {
-  delivery: Delivery
+export interface PeopleDeps {
+  context: FeatureContext
+  delivery: Pick<Delivery, 'activate' | 'addFilter' | 'answer' | 'http' | 'isHome' | 'on' | 'publicUrl' | 'request' | 'send'>
   notifications: Notifications
 }

@@ -22,11 +22,12 @@ export const followLimits = { perHour: 100, total: 20_000 } as const
 export type Follows = ReturnType<typeof createFollows>
 
 export function createFollows(deps: PeopleDeps, directory: Directory, requests: Requests) {
-  const { records, clock, delivery, notifications } = deps
+  const { records, clock } = deps.context
+  const { delivery, notifications } = deps
   const listeners: ((account: Did, id: string) => Promise<void>)[] = []
   const mayAccept = createRateLimiter(clock, followLimits.perHour)
   const exclusive = createLocks()
-  const latest = createCache<number>(deps, {
+  const latest = createCache<number>(deps.context, {
     name: 'people.follow-time',
     time: () => clock.now(),
     limits: () => ({ items: 10_000, bytes: Infinity }),

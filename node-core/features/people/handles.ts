@@ -18,7 +18,7 @@ const selectClaim = 'SELECT claimed FROM handle_claim WHERE account = ? AND name
 const saveClaim = `INSERT INTO handle_claim (account, name, claimed) VALUES (?, ?, ?)
   ON CONFLICT (account) DO UPDATE SET name = excluded.name, claimed = excluded.claimed WHERE handle_claim.name <> excluded.name`
 
-export function createHandles({ records, accounts, keysOf, reader, writer, clock }: PeopleDeps) {
+export function createHandles({ context: { records, accounts, keysOf, reader, writer, clock } }: PeopleDeps) {
   async function claimTime(account: number, handle: string, now: number): Promise<number> {
     const name = keysOf(account).keyed('handle', handle)
     const row = await reader.get<{ claimed: number }>(selectClaim, [account, name])

@@ -26,8 +26,9 @@ interface Media {
 }
 
 export function createMedia(deps: PeopleDeps, directory: Directory) {
-  const { records, blobs, clock, delivery } = deps
-  const files = createCache<Media & { time: number }>(deps, {
+  const { records, blobs, clock } = deps.context
+  const { delivery } = deps
+  const files = createCache<Media & { time: number }>(deps.context, {
     name: 'people.media',
     time: ({ time }) => time,
     limits: () => ({ items: 5000, bytes: 128 * 1024 * 1024, age: 14 * 86_400_000 }),

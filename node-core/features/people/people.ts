@@ -19,10 +19,11 @@ const passesBlock = /^people\.(unfollow|reject|block|report)$|^(circles?|consent
 
 export function createPeople(
   context: FeatureContext,
-  { profiles, ...others }: Omit<PeopleDeps, keyof FeatureContext> & { profiles: Profiles },
+  { profiles, ...others }: Omit<PeopleDeps, 'context'> & { profiles: Profiles },
 ): People & Feature<typeof people> {
-  const deps = { ...context, ...others }
-  const { records, delivery } = deps
+  const deps = { context, ...others }
+  const { records } = context
+  const { delivery } = deps
   const profile = createProfile(deps)
   const { directory, has, isHidden } = profiles
   const media = createMedia(deps, directory)

@@ -23,7 +23,8 @@ export async function requireProfile(records: RecordReader): Promise<OwnProfile>
 }
 
 export function createProfile(deps: PeopleDeps) {
-  const { records, clock, blobs, delivery } = deps
+  const { records, clock, blobs } = deps.context
+  const { delivery } = deps
   const accountByHandle = createHandles(deps)
   const exclusive = createLocks()
   const profileOf = (account: Did) => records(account).get(ownProfile, SELF)

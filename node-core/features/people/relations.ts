@@ -15,7 +15,7 @@ import type { Requests } from './requests.ts'
 import { personOf } from './rules.ts'
 
 export function relationHandlers(
-  { records, delivery, notifications }: PeopleDeps,
+  { context: { records }, delivery, notifications }: PeopleDeps,
   directory: Directory,
   follows: Follows,
   requests: Requests,

@@ -19,8 +19,9 @@ const MAX_PER_SOURCE = 50
 const sourceOf = (from: string): string => hostOf(from) ?? from
 
 export function reportHandlers(deps: PeopleDeps, directory: Directory) {
-  const { records, clock, delivery, notifications } = deps
-  const reports = createCache<Report>(deps, {
+  const { records, clock } = deps.context
+  const { delivery, notifications } = deps
+  const reports = createCache<Report>(deps.context, {
     name: 'people.report',
     time: ({ time }) => time,
     groups: ({ from }) => [sourceOf(from.id)],
@@ -28,7 +29,7 @@ export function reportHandlers(deps: PeopleDeps, directory: Directory) {
   })
   const exclusive = createLocks()
 
-  const store = deps.host.task('people.report', ({ did: operator }, report: Report) =>
+  const store = deps.context.host.task('people.report', ({ did: operator }, report: Report) =>
     exclusive(operator, async (): Promise<Report> => {
       const from = report.from.id
       // Refusing, rather than evicting, keeps a flood from erasing real reports.
@@ -46,7 +47,7 @@ export function reportHandlers(deps: PeopleDeps, directory: Directory) {
   async function file(account: Did, from: string, about: string, fields: Pick<Report, 'posts' | 'comment' | 'forwarded'>) {
     const id = hash('sha256', JSON.stringify([from, about, fields.posts, fields.comment])).slice(0, 20)
     const parties = { from: await directory.person(account, from), about: await directory.person(account, about) }
-    return await store(deps.host.first, { id, ...parties, ...fields, time: clock.now() })
+    return await store(deps.context.host.first, { id, ...parties, ...fields, time: clock.now() })
   }
 
   delivery.on(

@@ -26,8 +26,9 @@ interface Held {
 export type Requests = ReturnType<typeof createRequests>
 
 export function createRequests(deps: PeopleDeps, directory: Directory) {
-  const { records, clock, notifications } = deps
-  const held = createCache<Held>(deps, {
+  const { records, clock } = deps.context
+  const { notifications } = deps
+  const held = createCache<Held>(deps.context, {
     name: 'people.request',
     time: ({ time }) => time,
     groups: ({ from }) => [from, hostOf(from) ?? from],

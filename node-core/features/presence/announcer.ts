@@ -20,7 +20,7 @@ interface Job {
 
 export function createAnnouncer(
   { clock, failed }: FeatureContext,
-  delivery: Delivery,
+  delivery: Pick<Delivery, 'request'>,
   onReply: (account: Did, from: Did, body: Announcement) => Promise<unknown>,
 ) {
   const stopping = new AbortController()

@@ -63,7 +63,7 @@ const visibleFields = ({ online, status, device, circles }: Presence): string =>
 
 export function createPresence(
   context: FeatureContext,
-  { delivery, people, circles }: { delivery: Delivery; people: People; circles: Circles },
+  { delivery, people, circles }: { delivery: Pick<Delivery, 'answer' | 'request'>; people: People; circles: Circles },
 ): PresenceService & Feature<typeof presence> {
   const { clock, pubsub, records, presence: store } = context
   const announcer = createAnnouncer(context, delivery, receive)

@@ -156,3 +156,22 @@ it('applies a later version’s tombstone, and accepts its unknown enum values',
   expect(await storedDigests(store, 'poll.created')).toEqual([])
   expect(await store.reader.all('SELECT id FROM conversation')).toEqual([])
 })
+
+it('rejects an update inside an update, and stays usable', async () => {
+  await using store = await testStore()
+  const records = recordsOf(store)
+  const nested = records.update(async (batch) => {
+    batch.put(limits, 'outer', { n: 1 })
+    await records.update((inner) => inner.put(limits, 'inner', { n: 2 }))
+  })
+  await expect(nested).rejects.toThrow('cannot start another')
+  expect(await records.count(limits)).toBe(0)
+
+  const outlived = Promise.withResolvers<void>()
+  const [later] = await records.update(() => [
+    outlived.promise.then(() => records.update((batch) => batch.put(limits, 'later', { n: 3 }))),
+  ])
+  outlived.resolve()
+  await later
+  expect(await records.get(limits, 'later')).toEqual({ n: 3 })
+})

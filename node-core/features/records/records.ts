@@ -1,8 +1,10 @@
 /** Atomic updates of one account's records. */
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { VivimError } from '../../contract/errors.ts'
 import type { PartOf } from '../../contract/events.ts'
 import type { Change } from '../../log/append.ts'
 import type { Query } from '../../ports/storage.ts'
+import { createLock } from '../../util/lock.ts'
 import { type Collection, recordName } from './collection.ts'
 import { loadRecord, type RecordReader, type RecordSource, recordReader } from './read.ts'
 
@@ -20,7 +22,7 @@ export interface Records extends RecordReader {
   assertIndexed(): Promise<void>
   /**
    * Runs `work`, then commits its writes in one transaction. Nothing is written if it throws. An account's updates run
-   * one at a time, so `work` must neither wait for the network nor call `update` again: pass the batch on instead.
+   * one at a time, so `work` must not wait for the network. Calling `update` inside it fails: pass the batch on instead.
    * Errors: `forbidden` if this node's device may not share, `too-many-requests`, `unavailable`, those of an append.
    */
   update<Result>(work: (batch: RecordBatch) => Result | Promise<Result>): Promise<Result>
@@ -34,9 +36,12 @@ const MAX_QUEUED_UPDATES = 2000
 const PARTS_PER_EVENT = 16
 const DIGESTS_PER_TOMBSTONE = 5000
 
+/** The update that the running code belongs to. Code that outlives its update finds it inactive. */
+const currentUpdate = new AsyncLocalStorage<{ account: number; active: boolean }>()
+
 export function createRecords(deps: RecordsDeps): Records {
   const committed = recordReader(deps)
-  let tail: Promise<unknown> = Promise.resolve()
+  const exclusive = createLock()
   let queued = 0
 
   async function run<Result>(work: (batch: RecordBatch) => Result | Promise<Result>): Promise<Result> {
@@ -79,16 +84,25 @@ export function createRecords(deps: RecordsDeps): Records {
     return result
   }
 
+  async function marked<Result>(work: () => Result | Promise<Result>): Promise<Result> {
+    const update = { account: deps.account, active: true }
+    try {
+      return await currentUpdate.run(update, work)
+    } finally {
+      update.active = false
+    }
+  }
+
   return {
     ...committed,
     assertIndexed: () => assertIndexed(deps),
     update(work) {
+      const outer = currentUpdate.getStore()
+      if (outer?.active && outer.account === deps.account)
+        return Promise.reject(new VivimError('internal', 'An update of records cannot start another. Pass the batch on.'))
       if (queued >= MAX_QUEUED_UPDATES) return Promise.reject(new VivimError('too-many-requests'))
       queued++
-      const result = tail.then(() => run(work))
-      const done = (): void => void queued--
-      tail = result.then(done, done)
-      return result
+      return exclusive(() => run((batch) => marked(() => work(batch)))).finally(() => queued--)
     },
   }
 }

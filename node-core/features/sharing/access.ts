@@ -5,7 +5,7 @@ import { type ConsentAnswer, type Permissions, rolePermissions } from '../../con
 import type { PackageRef, StoredPost } from '../../contract/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import type { Roster } from '../circles/index.ts'
-import type { SharingContext } from './deps.ts'
+import type { SharingDeps } from './deps.ts'
 import { canonicalPolicy, decide, hasConsent, type ShareFacts, type Viewer } from './rules.ts'
 import { consentHistories, type Progress, progresses, type Snapshot, type StoredShare, shares, viewCounts } from './store.ts'
 
@@ -29,8 +29,8 @@ export const termsOf = ({ snapshot, askedPolicy, rule }: StoredShare): string =>
 export const mayShareTo = (roster: Roster, who: string): boolean =>
   rolePermissions[roster.members.get(who)?.role ?? 'viewer'].includes('share')
 
-export async function loadAccess(context: SharingContext, account: Did, id: string): Promise<Access | undefined> {
-  const records = context.records(account)
+export async function loadAccess(deps: SharingDeps, account: Did, id: string): Promise<Access | undefined> {
+  const records = deps.context.records(account)
   // A partly rebuilt index may have the share, but not yet an objection or the view count.
   await records.assertIndexed()
   const share = await records.get(shares, id)
@@ -44,7 +44,7 @@ export async function loadAccess(context: SharingContext, account: Did, id: stri
     }),
   )
   const confirmed = hasConsent(share.rule, answers) ? 'published' : 'awaiting-consent'
-  const rosters = await Promise.all(policy.circles.map((circle) => context.circles.roster(account, circle)))
+  const rosters = await Promise.all(policy.circles.map((circle) => deps.circles.roster(account, circle)))
   return {
     account,
     share,
@@ -55,13 +55,13 @@ export async function loadAccess(context: SharingContext, account: Did, id: stri
       policy,
       stage: share.snapshot ? (share.draft ? 'draft' : confirmed) : 'revoked',
       views: policy.maxViews === null ? 0 : ((await records.get(viewCounts, id)) ?? 0),
-      now: context.clock.now(),
+      now: deps.context.clock.now(),
     },
   }
 }
 
 export async function viewerOf(
-  { people }: SharingContext,
+  { people }: SharingDeps,
   { account, share, rosters }: Access,
   id: string | undefined,
 ): Promise<Viewer> {
@@ -87,7 +87,7 @@ export function stateOf({
 }
 
 /** The stakeholders who are shown the content. An exception or a block outweighs being mentioned. */
-export async function reviewersOf({ people }: SharingContext, access: Access): Promise<StoredShare['stakeholders']> {
+export async function reviewersOf({ people }: SharingDeps, access: Access): Promise<StoredShare['stakeholders']> {
   const { account, share } = access
   const reviewers: StoredShare['stakeholders'] = []
   if (['draft', 'revoked', 'expired'].includes(stateOf(access))) return reviewers
@@ -119,22 +119,22 @@ export function postOf(
 
 /** Releases the package key to a person, or to a link holder, and counts the view. Every denial is `not-found`. */
 export async function takeView(
-  context: SharingContext,
+  deps: SharingDeps,
   account: Did,
   id: string,
   who: { id: string } | 'link',
 ): Promise<{ share: StoredShare; ref: PackageRef; views: number }> {
   async function check() {
-    const access = await loadAccess(context, account, id)
+    const access = await loadAccess(deps, account, id)
     if (!access?.share.snapshot || (who === 'link' && !access.share.policy.link)) throw new VivimError('not-found')
-    const viewer = who === 'link' ? { hasLink: true } : await viewerOf(context, access, who.id)
+    const viewer = who === 'link' ? { hasLink: true } : await viewerOf(deps, access, who.id)
     if (!decide(access.facts, viewer, 'view').allowed) throw new VivimError('not-found')
     return { share: access.share, ref: access.share.snapshot.package, views: access.facts.views }
   }
   const granted = await check()
   if (granted.share.policy.maxViews === null) return granted
   // Updates run one at a time, so simultaneous viewers cannot share the last view.
-  return context.records(account).update(async (batch) => {
+  return deps.context.records(account).update(async (batch) => {
     const counted = await check()
     batch.put(viewCounts, id, counted.views + 1)
     return counted

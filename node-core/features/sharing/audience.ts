@@ -8,7 +8,7 @@ import { isDid } from '../../network/delivery/index.ts'
 import { resolveVivimAccount } from '../circles/index.ts'
 import { mayShareTo } from './access.ts'
 import { mentionAddress } from './content/detect.ts'
-import type { SharingContext } from './deps.ts'
+import type { SharingDeps } from './deps.ts'
 import { canonicalPolicy, mapActions } from './rules.ts'
 
 const MAX_MENTIONS = 20
@@ -23,7 +23,7 @@ export const hasAudience = (policy: Policy): boolean =>
 
 /** Applies `given` to `old`. Errors: `bad-request`, and those of looking a person up. */
 export async function resolvePolicy(
-  { people, clock }: SharingContext,
+  { context: { clock }, people }: SharingDeps,
   account: Did,
   old: Policy,
   given: PolicyInput = {},
@@ -52,7 +52,7 @@ export async function resolvePolicy(
 
 /** The epoch number for each circle, new ones checked against the author's role. Errors: `not-found`, `forbidden`. */
 export async function circleEpochs(
-  { circles }: SharingContext,
+  { circles }: SharingDeps,
   account: Did,
   policy: Policy,
   known: Record<string, number>,
@@ -68,7 +68,7 @@ export async function circleEpochs(
 
 /** Mentions are read from the redacted content, so a redacted person is not a stakeholder. */
 export async function findStakeholders(
-  { people }: SharingContext,
+  { people }: SharingDeps,
   account: Did,
   source: ShareSource,
   content: PostContent,

@@ -10,7 +10,7 @@ import { isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { type Offers, pageThrough } from '../circles/index.ts'
 import { clip } from './content/excerpt.ts'
-import type { SharingContext } from './deps.ts'
+import type { SharingDeps } from './deps.ts'
 import { consentAsk, consentCancel, consentReply, consentStatement, postIdOf } from './messages.ts'
 import { markDue, type Publish } from './publisher.ts'
 import { consentHistories, consentRequests, type ReceivedRequest, shares } from './store.ts'
@@ -19,31 +19,31 @@ import { consentHistories, consentRequests, type ReceivedRequest, shares } from 
 const ANSWERS_KEPT = 12
 const noticeKinds = { granted: 'consent-given', objected: 'consent-objected', withdrawn: 'consent-withdrawn' } as const
 
-export function receiveAnswers(context: SharingContext, publish: Publish): void {
-  context.delivery.on(consentReply, async ({ account, from: sender, time, body: { statement } }) => {
-    const { from, body } = await context.delivery.verify(account, consentStatement, statement)
+export function receiveAnswers(deps: SharingDeps, publish: Publish): void {
+  deps.delivery.on(consentReply, async ({ account, from: sender, time, body: { statement } }) => {
+    const { from, body } = await deps.delivery.verify(account, consentStatement, statement)
     if (from !== sender) throw new VivimError('proof-invalid')
     const { share: id, terms, answer } = body
-    const isNew = await context.records(account).update(async (batch) => {
+    const isNew = await deps.context.records(account).update(async (batch) => {
       const share = await batch.get(shares, id)
       if (!share?.stakeholders.some((stakeholder) => stakeholder.id === from)) throw new VivimError('not-found')
       const known = (await batch.get(consentHistories, `${id}/${from}`))?.answers ?? []
       if (known.some((one) => one.time === time && one.answer === answer)) return false
       const answers = [...known, { answer, terms, time, statement }].sort((a, b) => a.time - b.time).slice(-ANSWERS_KEPT)
       batch.put(consentHistories, `${id}/${from}`, { share: id, from, answers })
-      markDue(context, batch, id)
+      markDue(deps, batch, id)
       return true
     })
     await publish(account)
-    if (isNew) await context.notifications.notify(account, { kind: noticeKinds[answer], from, subject: id, key: String(time) })
+    if (isNew) await deps.notifications.notify(account, { kind: noticeKinds[answer], from, subject: id, key: String(time) })
   })
 }
 
 export function consentHandlers(
-  context: SharingContext,
+  deps: SharingDeps,
   requests: Offers<ReceivedRequest>,
 ): Pick<Handlers<typeof methods>, 'consents.list' | 'consents.answer'> {
-  const { delivery, people, notifications } = context
+  const { delivery, people, notifications } = deps
   const exclusive = createLocks()
 
   delivery.on(consentAsk, ({ account, from, body }) =>
@@ -59,7 +59,7 @@ export function consentHandlers(
         id,
         from,
         answer,
-        time: context.clock.now(),
+        time: deps.context.clock.now(),
       })
       const notice = { kind: 'consent-request', from, subject: id } as const
       await notifications.retract(account, notice)
@@ -105,7 +105,7 @@ export function consentHandlers(
         if (answer === 'granted' && terms && terms !== request.terms)
           throw new VivimError('conflict', 'The request has changed. Review it again.')
         const statement = await delivery.sign(account, consentStatement, { share, terms: request.terms, answer })
-        await context.records(account).update((batch) => {
+        await deps.context.records(account).update((batch) => {
           batch.put(consentRequests, share, { ...request, answer })
           delivery.send(batch, account, consentReply, { statement }, [request.from])
         })

@@ -8,8 +8,8 @@ import type { LibraryReads } from './content/select.ts'
 import type { Announcer } from './events.ts'
 import type { StoredPosts } from './types.ts'
 
-export interface SharingDeps {
-  delivery: Delivery
+export interface SharingServices {
+  delivery: Pick<Delivery, 'answer' | 'cancel' | 'card' | 'isHome' | 'on' | 'publicUrl' | 'request' | 'send' | 'sign' | 'verify'>
   people: People
   notifications: Notifications
   circles: Circles
@@ -19,6 +19,7 @@ export interface SharingDeps {
 }
 
 /** Shared by the modules of this feature. */
-export interface SharingContext extends FeatureContext, SharingDeps {
+export interface SharingDeps extends SharingServices {
+  context: FeatureContext
   announce: Announcer
 }

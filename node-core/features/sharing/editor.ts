@@ -11,7 +11,7 @@ import { circleEpochs, findStakeholders, hasAudience, ownerOnly, resolvePolicy }
 import { type Composed, compose } from './content/compose.ts'
 import { excerptOf, quotedText } from './content/excerpt.ts'
 import { type AccountCall, selectUnits } from './content/select.ts'
-import type { SharingContext } from './deps.ts'
+import type { SharingDeps } from './deps.ts'
 import { postIdOf } from './messages.ts'
 import { newKey, type OpenPackage, readBlob, storePackage } from './packages.ts'
 import { markDue } from './publisher.ts'
@@ -30,8 +30,8 @@ export interface ShareChange extends ShareSource {
 const definedFields = (source: ShareSource): ShareSource =>
   Object.fromEntries(Object.entries(source).filter(([, value]) => value !== undefined))
 
-async function quoteOf(context: SharingContext, account: Did, id: string): Promise<PostContent['quote']> {
-  const post = await context.posts.find(account, id)
+async function quoteOf(deps: SharingDeps, account: Did, id: string): Promise<PostContent['quote']> {
+  const post = await deps.posts.find(account, id)
   if (!post) throw new VivimError('not-found', 'The quoted post is gone.')
   if (post.author !== account && !post.permissions.quote) throw new VivimError('forbidden', 'The author does not allow quoting.')
   return {
@@ -44,36 +44,36 @@ async function quoteOf(context: SharingContext, account: Did, id: string): Promi
 
 /** Builds the content for `given`, or for an edit of `old`. An edit keeps the same units unless it selects again. */
 async function prepare(
-  context: SharingContext,
+  deps: SharingDeps,
   call: AccountCall,
   given: ShareSource,
   old?: Snapshot,
 ): Promise<Composed & Pick<Snapshot, 'source' | 'selection'> & { omitted: number }> {
   const source = { ...old?.source, ...definedFields(given) }
   const pinned = given.items || given.leaf || given.include ? undefined : old?.selection
-  const selected = await selectUnits(context.library, call, source)
+  const selected = await selectUnits(deps.library, call, source)
   const units = selected.units.slice(0, pinned?.count)
   const hash = scopedId('selection', ...units.map(({ id, text, file }) => `${id} ${file?.blob} ${text}`))
   if (pinned && pinned.hash !== hash) throw new VivimError('conflict', 'The conversation has changed. Select the content again.')
   const { title } = pinned ?? selected
   const quote =
-    source.quote === old?.source.quote || !source.quote ? old?.content.quote : await quoteOf(context, call.account, source.quote)
-  const composed = await compose({ units, title, quote, readBlob: (id) => readBlob(context, call.account, id) }, source)
+    source.quote === old?.source.quote || !source.quote ? old?.content.quote : await quoteOf(deps, call.account, source.quote)
+  const composed = await compose({ units, title, quote, readBlob: (id) => readBlob(deps, call.account, id) }, source)
   return { ...composed, source, selection: { count: units.length, hash, title }, omitted: selected.omitted }
 }
 
 /** Without content changes, an edit keeps the stored snapshot, even if its conversation has changed or is gone. */
 export async function previewOf(
-  context: SharingContext,
+  deps: SharingDeps,
   open: OpenPackage,
   call: AccountCall,
   given: ShareSource,
   share: StoredShare | undefined,
 ): Promise<Omit<SharePreview, 'stakeholders'> & { source: ShareSource }> {
   const old = share?.snapshot
-  if (!old || Object.keys(definedFields(given)).length > 0) return prepare(context, call, given, old)
+  if (!old || Object.keys(definedFields(given)).length > 0) return prepare(deps, call, given, old)
   // Only a rebuild can list the redactions, because the snapshot does not hold the redacted text.
-  const rebuilt = await prepare(context, call, given, old).catch((error: unknown) => {
+  const rebuilt = await prepare(deps, call, given, old).catch((error: unknown) => {
     if (!isVivimError(error, 'not-found', 'conflict', 'too-large')) throw error
   })
   if (rebuilt?.digest === old.digest) return rebuilt
@@ -82,20 +82,20 @@ export async function previewOf(
 }
 
 async function takeSnapshot(
-  context: SharingContext,
+  deps: SharingDeps,
   call: AccountCall,
   { id, created, snapshot: old }: StoredShare,
   given: ShareSource,
 ): Promise<Snapshot> {
   if (old && Object.keys(definedFields(given)).length === 0) return old
-  const { content, bodies, digest, source, selection } = await prepare(context, call, given, old)
+  const { content, bodies, digest, source, selection } = await prepare(deps, call, given, old)
   if (content.units.length === 0 && !content.comment) throw new VivimError('bad-request', 'There is nothing to share.')
   if (old?.digest === digest) return { ...old, source, selection }
-  const profile = await context.people.profileOf(call.account)
+  const profile = await deps.people.profileOf(call.account)
   const author = profile && { name: profile.name, handle: profile.handle }
-  const ref = await storePackage(context, call.account, id, { content, files: bodies, author, published: created })
+  const ref = await storePackage(deps, call.account, id, { content, files: bodies, author, published: created })
   return {
-    time: Math.max(context.clock.now(), (old?.time ?? 0) + 1),
+    time: Math.max(deps.context.clock.now(), (old?.time ?? 0) + 1),
     source,
     selection,
     digest,
@@ -105,14 +105,14 @@ async function takeSnapshot(
 }
 
 async function partiesOf(
-  context: SharingContext,
+  deps: SharingDeps,
   account: Did,
   source: ShareSource,
   content: PostContent,
   rule: ConsentRule,
   old: StoredShare,
 ): Promise<Pick<StoredShare, 'stakeholders' | 'mentions'>> {
-  const found = await findStakeholders(context, account, source, content)
+  const found = await findStakeholders(deps, account, source, content)
   const unreachable = found.find(({ reachable }) => !reachable)
   if (unreachable && rule !== 'author')
     throw new VivimError(
@@ -128,23 +128,24 @@ async function partiesOf(
   }
 }
 
-function blankShare(context: SharingContext, account: Did): StoredShare {
-  const key = toBase32(context.random(16))
+function blankShare(deps: SharingDeps, account: Did): StoredShare {
+  const key = toBase32(deps.context.random(16))
   return {
-    ...{ id: postIdOf(account, key), key, created: context.clock.now(), draft: true, linkKey: newKey(context) },
+    ...{ id: postIdOf(account, key), key, created: deps.context.clock.now(), draft: true, linkKey: newKey(deps) },
     ...{ policy: ownerOnly, askedPolicy: ownerOnly, epochs: {}, rule: 'author', stakeholders: [], mentions: [] },
   }
 }
 
-async function checkSendable(context: SharingContext, account: Did, policy: Policy): Promise<void> {
-  await context.people.requireProfile(account)
+async function checkSendable(deps: SharingDeps, account: Did, policy: Policy): Promise<void> {
+  await deps.people.requireProfile(account)
   if (!hasAudience(policy)) throw new VivimError('bad-request', 'Choose an audience: the public, a circle, a person or a link.')
-  if ((policy.expires ?? Infinity) <= context.clock.now()) throw new VivimError('bad-request', 'The expiry time is in the past.')
+  if ((policy.expires ?? Infinity) <= deps.context.clock.now())
+    throw new VivimError('bad-request', 'The expiry time is in the past.')
 }
 
 /** Creates a share, or changes `existing`. Returns its id. */
 export async function saveShare(
-  context: SharingContext,
+  deps: SharingDeps,
   open: OpenPackage,
   call: AccountCall,
   change: ShareChange,
@@ -152,15 +153,15 @@ export async function saveShare(
 ): Promise<string> {
   const { account } = call
   const { policy: givenPolicy, rule: givenRule, digest, draft, ...source } = change
-  const records = context.records(account)
-  const old = existing ?? blankShare(context, account)
+  const records = deps.context.records(account)
+  const old = existing ?? blankShare(deps, account)
   const { id } = old
   if (!existing && draft && (await records.count(shares, 'draft')) >= MAX_DRAFTS)
     throw new VivimError('too-large', `There are ${MAX_DRAFTS} drafts. Send or discard some.`)
-  const policy = await resolvePolicy(context, account, old.policy, givenPolicy)
-  if (old.draft && !draft) await checkSendable(context, account, policy)
-  const epochs = await circleEpochs(context, account, policy, old.draft ? {} : old.epochs)
-  const snapshot = await takeSnapshot(context, call, old, source)
+  const policy = await resolvePolicy(deps, account, old.policy, givenPolicy)
+  if (old.draft && !draft) await checkSendable(deps, account, policy)
+  const epochs = await circleEpochs(deps, account, policy, old.draft ? {} : old.epochs)
+  const snapshot = await takeSnapshot(deps, call, old, source)
   if (digest && digest !== snapshot.digest)
     throw new VivimError('conflict', 'The content differs from the preview. Preview it again.')
   const rule = givenRule ?? (source.stakeholders?.length && !old.snapshot?.source.stakeholders?.length ? 'unanimous' : old.rule)
@@ -169,28 +170,28 @@ export async function saveShare(
     ...{ ...old, draft, policy, epochs, snapshot, rule },
     askedPolicy: sameTerms && isWithin(policy, old.askedPolicy) ? old.askedPolicy : policy,
     // Turning a link off and on again must not revive the old link.
-    linkKey: old.policy.link ? old.linkKey : newKey(context),
+    linkKey: old.policy.link ? old.linkKey : newKey(deps),
   }
   // A draft's mentions are not looked up: the look-up itself would send text to a host that the draft's writer chose.
   if (!draft && (!sameTerms || source.stakeholders)) {
     const { content } = snapshot.truncated ? await open(account, { id, author: account }, snapshot.package) : snapshot
-    Object.assign(share, await partiesOf(context, account, snapshot.source, content, rule, old))
+    Object.assign(share, await partiesOf(deps, account, snapshot.source, content, rule, old))
   }
   await records.update(async (batch) => {
     if (!isDeepStrictEqual(await batch.get(shares, id), existing))
       throw new VivimError('conflict', 'The share was changed meanwhile.')
     batch.put(shares, id, share)
-    if (!draft) markDue(context, batch, id)
+    if (!draft) markDue(deps, batch, id)
   })
   return id
 }
 
 /** Erases the content and its key. The rest stays, so that the revocation wins over a concurrent edit. */
-export const revokeShare = (context: SharingContext, account: Did, id: string): Promise<void> =>
-  context.records(account).update(async (batch) => {
+export const revokeShare = (deps: SharingDeps, account: Did, id: string): Promise<void> =>
+  deps.context.records(account).update(async (batch) => {
     const share = await batch.get(shares, id)
     if (!share) throw new VivimError('not-found')
     if (share.draft) return batch.delete(shares, id)
     batch.put(shares, id, { ...share, snapshot: undefined })
-    markDue(context, batch, id)
+    markDue(deps, batch, id)
   })

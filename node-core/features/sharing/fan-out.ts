@@ -6,7 +6,7 @@ import { scopedId } from '../../crypto/scoped-id.ts'
 import type { Roster } from '../circles/index.ts'
 import type { RecordBatch, RecordReader } from '../records/index.ts'
 import { type Access, ignoringViews, postOf, stateOf, viewerOf } from './access.ts'
-import type { SharingContext } from './deps.ts'
+import type { SharingDeps } from './deps.ts'
 import { groupPurpose, postDelete, postDirect, postGroup, postPublish, postUpdate, wirePost } from './messages.ts'
 import { needsPackage, readBlob } from './packages.ts'
 import { canonicalPolicy, permissionsOf } from './rules.ts'
@@ -36,17 +36,17 @@ async function saveSent(batch: RecordBatch, share: string, sent: ReadonlyMap<str
     batch.put(sentPages, `${share}/${at}`, { share, recipients: entries.slice(at, at + RECIPIENTS_PER_PAGE) })
 }
 
-async function audienceOf(context: SharingContext, access: Access, sent: Iterable<string>): Promise<Recipient[]> {
+async function audienceOf(deps: SharingDeps, access: Access, sent: Iterable<string>): Promise<Recipient[]> {
   const { account, share, rosters } = access
   const candidates = new Set<string>(
     share.policy.public
-      ? [...(await context.people.followers(account)), ...share.mentions, ...sent]
+      ? [...(await deps.people.followers(account)), ...share.mentions, ...sent]
       : [...share.policy.people, ...rosters.flatMap(({ members }) => [...members.keys()])],
   )
   candidates.delete(account)
   const audience: Recipient[] = []
   for (const id of candidates) {
-    const permissions = permissionsOf(ignoringViews(access), await viewerOf(context, access, id))
+    const permissions = permissionsOf(ignoringViews(access), await viewerOf(deps, access, id))
     const roster = rosters.find(({ members }) => members.has(id))
     const variant = `${roster?.id ?? ''}:${actions.map((action) => Number(permissions[action])).join('')}`
     if (permissions.view) audience.push({ id, roster, permissions, variant })
@@ -55,35 +55,40 @@ async function audienceOf(context: SharingContext, access: Access, sent: Iterabl
 }
 
 async function sendPost(
-  context: SharingContext,
+  deps: SharingDeps,
   batch: RecordBatch,
   access: Access,
   snapshot: Snapshot,
   { roster, permissions, to, isUpdate }: Recipient & { to: string[]; isUpdate: boolean },
 ): Promise<string> {
-  const { delivery } = context
+  const { delivery } = deps
   const { account } = access
   const post = wirePost.parse(postOf(access, snapshot, permissions))
   if (post.audience === 'public') return delivery.send(batch, account, isUpdate ? postUpdate : postPublish, post, to)
   const fits = post.package && needsPackage(post) && post.package.size <= INLINE_PACKAGE_BYTES
-  const inline = fits ? await readBlob(context, account, snapshot.package.blob) : undefined
+  const inline = fits ? await readBlob(deps, account, snapshot.package.blob) : undefined
   if (!roster) return delivery.send(batch, account, postDirect, { post, ...(inline && { inline }) }, to)
   const { id: circle, epoch, version: epochNumber } = roster
-  const key = epoch && (await context.circles.epochKey(account, circle, epoch))
+  const key = epoch && (await deps.circles.epochKey(account, circle, epoch))
   if (!epoch || !key) throw new VivimError('unavailable', 'The circle’s key has not synced yet.')
-  const sealed = await sealBox(key, groupPurpose(circle, account), Buffer.from(JSON.stringify(post)), context.random(NONCE_BYTES))
+  const sealed = await sealBox(
+    key,
+    groupPurpose(circle, account),
+    Buffer.from(JSON.stringify(post)),
+    deps.context.random(NONCE_BYTES),
+  )
   return delivery.send(batch, account, postGroup, { circle, epoch, epochNumber, sealed, ...(inline && { inline }) }, to)
 }
 
 /** Returns the new progress. `revision` is used if anything is sent. */
-export async function fanOut(context: SharingContext, batch: RecordBatch, access: Access, revision: number): Promise<Progress> {
+export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Access, revision: number): Promise<Progress> {
   const { account, share, progress: before } = access
   const { policy } = share
   const snapshot = stateOf(access) === 'active' ? share.snapshot : undefined
   const edition = snapshot ? scopedId('edition', snapshot.package.blob, JSON.stringify(canonicalPolicy(policy))) : ''
   const edited = edition !== before.edition
   const sent = await sentTo(batch, share.id)
-  const audience = snapshot ? await audienceOf(context, access, sent.keys()) : []
+  const audience = snapshot ? await audienceOf(deps, access, sent.keys()) : []
   const staying = new Set(audience.map(({ id }) => id))
   const dropped = [...sent.keys()].filter((id) => !staying.has(id))
   if (edited) for (const id of sent.keys()) sent.set(id, '')
@@ -95,7 +100,7 @@ export async function fanOut(context: SharingContext, batch: RecordBatch, access
   const staysPublic = isPublic && before.isPublic
   // Fediverse servers ignore an update to a post that they never got, so a public post's first message stays queued.
   const cancels = edited && !staysPublic
-  if (cancels) for (const message of before.messages) await context.delivery.cancel(batch, message)
+  if (cancels) for (const message of before.messages) await deps.delivery.cancel(batch, message)
   const progress: Progress = {
     ...before,
     ...{ revision, edition, isPublic },
@@ -103,12 +108,12 @@ export async function fanOut(context: SharingContext, batch: RecordBatch, access
     circles: snapshot ? policy.circles : [],
     messages: cancels ? [] : before.messages.slice(-MAX_TRACKED_MESSAGES),
   }
-  if (dropped.length > 0) context.delivery.send(batch, account, postDelete, { key: share.key, revision }, dropped)
+  if (dropped.length > 0) deps.delivery.send(batch, account, postDelete, { key: share.key, revision }, dropped)
   for (const group of Map.groupBy(due, ({ id, variant }) => `${variant} ${sent.has(id)}`).values()) {
     const [first] = group
     if (!first || !snapshot) continue
     const message = { ...first, to: group.map(({ id }) => id), isUpdate: staysPublic && sent.has(first.id) }
-    progress.messages.push(await sendPost(context, batch, { ...access, progress }, snapshot, message))
+    progress.messages.push(await sendPost(deps, batch, { ...access, progress }, snapshot, message))
   }
   for (const id of dropped) sent.delete(id)
   for (const { id, variant } of due) sent.set(id, variant)

@@ -9,7 +9,7 @@ import { type Access, loadAccess, stateOf, viewerOf } from './access.ts'
 import { findStakeholders } from './audience.ts'
 import { clip } from './content/excerpt.ts'
 import type { AccountCall } from './content/select.ts'
-import type { SharingContext } from './deps.ts'
+import type { SharingDeps } from './deps.ts'
 import { previewOf, revokeShare, type ShareChange, saveShare } from './editor.ts'
 import type { OpenPackage } from './packages.ts'
 import type { Publish } from './publisher.ts'
@@ -19,14 +19,14 @@ import { consentHistories, type StoredShare, shares } from './store.ts'
 type ShareMethod = Extract<keyof typeof methods, `shares.${string}`>
 
 export function shareHandlers(
-  context: SharingContext,
+  deps: SharingDeps,
   open: OpenPackage,
   publish: Publish,
 ): Pick<Handlers<typeof methods>, ShareMethod> {
-  const { delivery, people } = context
+  const { delivery, people } = deps
 
   async function find(account: Did, id: string): Promise<Access> {
-    const access = await loadAccess(context, account, id)
+    const access = await loadAccess(deps, account, id)
     if (!access) throw new VivimError('not-found')
     return access
   }
@@ -69,7 +69,7 @@ export function shareHandlers(
   }
 
   async function save(call: AccountCall, change: ShareChange, existing?: StoredShare): Promise<Share> {
-    const id = await saveShare(context, open, call, change, existing)
+    const id = await saveShare(deps, open, call, change, existing)
     await publish(call.account)
     return viewOf(await find(call.account, id))
   }
@@ -77,8 +77,8 @@ export function shareHandlers(
   return {
     async 'shares.preview'({ share, ...given }, call) {
       const old = share ? await editable(call.account, share) : undefined
-      const { content, digest, redactions, files, omitted, source } = await previewOf(context, open, call, given, old)
-      const stakeholders = await findStakeholders(context, call.account, source, content, { lookUp: !old?.draft })
+      const { content, digest, redactions, files, omitted, source } = await previewOf(deps, open, call, given, old)
+      const stakeholders = await findStakeholders(deps, call.account, source, content, { lookUp: !old?.draft })
       return { content, digest, redactions, files, omitted, stakeholders }
     },
     'shares.create': ({ draft = false, ...change }, call) => save(call, { ...change, draft }),
@@ -89,20 +89,22 @@ export function shareHandlers(
     'shares.confirm': async ({ share, ...change }, call) =>
       save(call, { ...change, draft: false }, await editable(call.account, share)),
     async 'shares.revoke'({ share }, { account }) {
-      await revokeShare(context, account, share)
+      await revokeShare(deps, account, share)
       await publish(account)
       return {}
     },
     async 'shares.list'({ drafts, cursor, limit }, { account }) {
-      const { items, next } = await context.records(account).list(shares, { group: drafts ? 'draft' : undefined, cursor, limit })
-      const found = await Promise.all(items.map(({ key }) => loadAccess(context, account, key)))
+      const { items, next } = await deps.context
+        .records(account)
+        .list(shares, { group: drafts ? 'draft' : undefined, cursor, limit })
+      const found = await Promise.all(items.map(({ key }) => loadAccess(deps, account, key)))
       return { items: await Promise.all(found.flatMap((access) => (access ? viewOf(access) : []))), next: next as Cursor | null }
     },
     async 'shares.get'({ share }, { account }) {
       const access = await find(account, share)
       const { source = {}, digest = '' } = access.share.snapshot ?? {}
       const histories = await Promise.all(
-        (await context.records(account).all(consentHistories, share)).map(async ({ value: { from, answers } }) => {
+        (await deps.context.records(account).all(consentHistories, share)).map(async ({ value: { from, answers } }) => {
           const person = await people.person(account, from)
           return answers.map(({ answer, time, statement }) => ({
             person,
@@ -118,7 +120,7 @@ export function shareHandlers(
     async 'shares.view-as'({ share, who, link }, { account }) {
       const access = await find(account, share)
       const id = who === undefined || isDid(who) ? who : await people.resolve(account, who)
-      const viewer = { ...(await viewerOf(context, access, id)), hasLink: link }
+      const viewer = { ...(await viewerOf(deps, access, id)), hasLink: link }
       const decisions = mapActions((action) => decide(access.facts, viewer, action))
       return { decisions, content: decisions.view.allowed ? await contentOf(access) : null }
     },

@@ -10,33 +10,28 @@ import type { Download } from '../../contract/method.ts'
 import { type PackageRef, postLimits, type StoredPost } from '../../contract/post.ts'
 import { NONCE_BYTES, openPackage, type SharePackage, sealPackage } from '../../contract/share-package.ts'
 import { createLocks } from '../../util/lock.ts'
-import type { SharingContext } from './deps.ts'
+import type { SharingDeps } from './deps.ts'
 import { postPiece, postTicket } from './messages.ts'
 
 export const PIECE_BYTES = 512 * 1024
 
 export const needsPackage = ({ truncated, content }: Pick<StoredPost, 'truncated' | 'content'>): boolean =>
   !!truncated || content.attachments.length > 0
-export const newKey = ({ random }: SharingContext): string => Buffer.from(random(32)).toString('base64url')
+export const newKey = ({ context: { random } }: SharingDeps): string => Buffer.from(random(32)).toString('base64url')
 
 /** Error: `too-large` for a blob that no share could hold. */
-export async function readBlob({ blobs }: SharingContext, account: Did, id: BlobId): Promise<Buffer | undefined> {
+export async function readBlob({ context: { blobs } }: SharingDeps, account: Did, id: BlobId): Promise<Buffer | undefined> {
   const size = await blobs.size(account, id)
   if (size === undefined) return undefined
   if (size > postLimits.packageBytes) throw new VivimError('too-large', 'A share can hold 32 MiB. Leave out the attachments.')
   return buffer(blobs.read(account, id))
 }
 
-export async function storePackage(
-  context: SharingContext,
-  account: Did,
-  id: string,
-  contents: SharePackage,
-): Promise<PackageRef> {
-  const key = newKey(context)
-  const stored = await context.blobs.put(
+export async function storePackage(deps: SharingDeps, account: Did, id: string, contents: SharePackage): Promise<PackageRef> {
+  const key = newKey(deps)
+  const stored = await deps.context.blobs.put(
     account,
-    Readable.from([await sealPackage(id, key, contents, context.random(NONCE_BYTES))]),
+    Readable.from([await sealPackage(id, key, contents, deps.context.random(NONCE_BYTES))]),
   )
   return { blob: stored.id, size: stored.size, key }
 }
@@ -61,19 +56,19 @@ export type OpenPackage = (
   inline?: Uint8Array,
 ) => Promise<SharePackage>
 
-export function createPackageReader(context: SharingContext, signal: AbortSignal): OpenPackage {
+export function createPackageReader(deps: SharingDeps, signal: AbortSignal): OpenPackage {
   // Spares decrypting a whole package for each of its images.
   const recent = new LRUCache<string, SharePackage>({ maxSize: postLimits.packageBytes, ttl: 60_000, ttlAutopurge: true })
   const exclusive = createLocks()
 
   async function download(account: Did, author: string, id: string, { blob, size }: PackageRef): Promise<Uint8Array> {
     if (author === account) throw new VivimError('blob-awaited')
-    const getTicket = (): Promise<string> => context.delivery.request(account, author, postTicket, { id, blob }, signal)
-    const streamed = size > PIECE_BYTES && (await context.transfer.fetch(account, author, { id: blob, size }, getTicket, signal))
+    const getTicket = (): Promise<string> => deps.delivery.request(account, author, postTicket, { id, blob }, signal)
+    const streamed = size > PIECE_BYTES && (await deps.transfer.fetch(account, author, { id: blob, size }, getTicket, signal))
     if (streamed) return streamed
     const pieces: Uint8Array[] = []
     for (let offset = 0; offset < size; offset += PIECE_BYTES) {
-      const { bytes } = await context.delivery.request(account, author, postPiece, { id, blob, offset }, signal)
+      const { bytes } = await deps.delivery.request(account, author, postPiece, { id, blob, offset }, signal)
       if (bytes.length !== Math.min(PIECE_BYTES, size - offset)) throw new VivimError('package-invalid')
       pieces.push(bytes)
     }
@@ -82,7 +77,7 @@ export function createPackageReader(context: SharingContext, signal: AbortSignal
 
   const load: OpenPackage = async (account, { id, author }, ref, inline) => {
     try {
-      const local = await readBlob(context, account, ref.blob)
+      const local = await readBlob(deps, account, ref.blob)
       if (local?.length === ref.size) return await openPackage(id, ref.key, local)
     } catch (error) {
       // The sender chose the blob id. Not fetching would reveal that this account holds that file.
@@ -90,7 +85,7 @@ export function createPackageReader(context: SharingContext, signal: AbortSignal
     }
     const bytes = inline ?? (await download(account, author, id, ref))
     const opened = await openPackage(id, ref.key, bytes)
-    const stored = await context.blobs.put(account, Readable.from([bytes]))
+    const stored = await deps.context.blobs.put(account, Readable.from([bytes]))
     if (stored.id !== ref.blob || stored.size !== ref.size) throw new VivimError('package-invalid')
     return opened
   }

@@ -7,7 +7,7 @@ import { type Did, toBase32 } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { type Access, loadAccess, postOf, reviewersOf, stateOf, termsOf } from './access.ts'
-import type { SharingContext } from './deps.ts'
+import type { SharingDeps } from './deps.ts'
 import { fanOut } from './fan-out.ts'
 import { consentAsk, consentCancel } from './messages.ts'
 import { dueShares, type Progress, progresses, seenEpochs } from './store.ts'
@@ -18,21 +18,21 @@ const RETRY_DELAY = 60_000
 export type Publish = (account: Did) => Promise<number>
 
 /** Asks the home node to look at a share. Each request has its own record, so one from another device is never overwritten. */
-export function markDue({ random }: SharingContext, batch: RecordBatch, share: string): void {
+export function markDue({ context: { random } }: SharingDeps, batch: RecordBatch, share: string): void {
   batch.put(dueShares, toBase32(random(16)), { share, at: 0 })
 }
 
 async function askStakeholders(
-  context: SharingContext,
+  deps: SharingDeps,
   batch: RecordBatch,
   access: Access,
   revision: number,
 ): Promise<Progress['asked']> {
-  const { delivery } = context
+  const { delivery } = deps
   const { account, share, progress } = access
   const { key, rule, snapshot, askedPolicy } = share
   const terms = termsOf(share)
-  const reviewers = await reviewersOf(context, access)
+  const reviewers = await reviewersOf(deps, access)
   const asked: Progress['asked'] = []
   for (const earlier of progress.asked) {
     const stays = reviewers.some(({ id }) => id === earlier.id)
@@ -55,7 +55,7 @@ async function askStakeholders(
   return asked
 }
 
-async function showInOwnFeed(context: SharingContext, access: Access): Promise<void> {
+async function showInOwnFeed(deps: SharingDeps, access: Access): Promise<void> {
   const {
     account,
     share,
@@ -65,44 +65,44 @@ async function showInOwnFeed(context: SharingContext, access: Access): Promise<v
   const { id, policy, snapshot } = share
   if (progress.published === undefined) return
   if (!snapshot || stateOf(access) !== 'active')
-    return context.announce.withdrawal(account, { id, author: account, revision: progress.revision })
+    return deps.announce.withdrawal(account, { id, author: account, revision: progress.revision })
   const post = postOf(access, snapshot, policy.permissions, true)
   if (policy.circles.length > 0) post.audience = 'circle'
   else if (policy.link && !policy.public && policy.people.length === 0) post.audience = 'link'
-  await context.announce.post(account, { ...post, ...(roster && { circle: { id: roster.id, name: roster.name } }) })
+  await deps.announce.post(account, { ...post, ...(roster && { circle: { id: roster.id, name: roster.name } }) })
 }
 
-export function createPublisher(context: SharingContext): Publish {
+export function createPublisher(deps: SharingDeps): Publish {
   /** Returns the next time at which the share's state changes by itself. */
   async function reconcile(account: Did, id: string): Promise<number> {
-    const access = await context.records(account).update(async (batch) => {
-      const found = await loadAccess(context, account, id)
+    const access = await deps.context.records(account).update(async (batch) => {
+      const found = await loadAccess(deps, account, id)
       if (!found) return undefined
       const revision = Math.max(found.facts.now, found.progress.revision + 1)
       const progress = {
-        ...(await fanOut(context, batch, found, revision)),
-        asked: await askStakeholders(context, batch, found, revision),
+        ...(await fanOut(deps, batch, found, revision)),
+        asked: await askStakeholders(deps, batch, found, revision),
       }
       if (JSON.stringify(progress) === JSON.stringify(found.progress)) return found
       progress.revision = revision
       batch.put(progresses, id, progress)
       return { ...found, progress }
     })
-    if (access) await showInOwnFeed(context, access)
+    if (access) await showInOwnFeed(deps, access)
     if (!access?.share.snapshot) return Infinity
     const { starts, expires } = access.share.policy
     return Math.min(...[starts ?? 0, expires ?? 0].filter((time) => time > access.facts.now))
   }
 
   async function markChangedCircles(account: Did): Promise<void> {
-    const records = context.records(account)
-    const current = new Map((await context.circles.rosters(account)).map(({ id, epoch }) => [id, epoch ?? '']))
+    const records = deps.context.records(account)
+    const current = new Map((await deps.circles.rosters(account)).map(({ id, epoch }) => [id, epoch ?? '']))
     const seen = new Map((await records.all(seenEpochs)).map(({ key, value }) => [key, value]))
     const changed = new Set([...current.keys(), ...seen.keys()].filter((id) => current.get(id) !== seen.get(id)))
     if (changed.size === 0) return
     await records.update(async (batch) => {
       for (const { key, value } of await batch.all(progresses, 'circle'))
-        if (value.circles.some((id) => changed.has(id))) markDue(context, batch, key)
+        if (value.circles.some((id) => changed.has(id))) markDue(deps, batch, key)
       for (const id of changed) {
         const epoch = current.get(id)
         if (epoch === undefined) batch.delete(seenEpochs, id)
@@ -112,17 +112,17 @@ export function createPublisher(context: SharingContext): Publish {
   }
 
   async function publish(account: Did): Promise<number> {
-    if (!(await context.delivery.isHome(account))) return Infinity
+    if (!(await deps.delivery.isHome(account))) return Infinity
     await markChangedCircles(account)
-    const records = context.records(account)
+    const records = deps.context.records(account)
     for (;;) {
       const [due] = (await records.list(dueShares, { ascending: true, limit: 1 })).items
-      if (!due || due.value.at > context.clock.now()) return due?.value.at ?? Infinity
+      if (!due || due.value.at > deps.context.clock.now()) return due?.value.at ?? Infinity
       const { share } = due.value
       // One failing share must not hold up the revocation of another.
       const at = await reconcile(account, share).catch((error: unknown) => {
-        context.failed('publishing a share')(error)
-        return context.clock.now() + RETRY_DELAY
+        deps.context.failed('publishing a share')(error)
+        return deps.context.clock.now() + RETRY_DELAY
       })
       await records.update((batch) => {
         batch.delete(dueShares, due.key)

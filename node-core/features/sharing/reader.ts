@@ -6,7 +6,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { PackageRef, StoredPost } from '../../contract/post.ts'
 import type { Offers } from '../circles/index.ts'
-import type { SharingContext } from './deps.ts'
+import type { SharingDeps } from './deps.ts'
 import { postView } from './messages.ts'
 import { downloadOf, fileOf, needsPackage, type OpenPackage } from './packages.ts'
 import { type ReceivedRequest, shares } from './store.ts'
@@ -17,11 +17,7 @@ interface PostReader extends Pick<Sharing, 'open'> {
   handlers: Pick<Handlers<typeof methods>, 'posts.open' | 'posts.file'>
 }
 
-export function createPostReader(
-  context: SharingContext,
-  openPackage: OpenPackage,
-  requests: Offers<ReceivedRequest>,
-): PostReader {
+export function createPostReader(deps: SharingDeps, openPackage: OpenPackage, requests: Offers<ReceivedRequest>): PostReader {
   /** The key from a counted view is never stored. It stays in memory just long enough to load the files. */
   const viewing = new LRUCache<string, PackageRef>({ max: 100, ttl: 10 * 60_000 })
 
@@ -31,16 +27,16 @@ export function createPostReader(
       if (!request) throw new VivimError('not-found')
       return { ...request, author: request.from }
     }
-    const own = await context.records(account).get(shares, id)
+    const own = await deps.context.records(account).get(shares, id)
     if (own?.snapshot) return { ...own.snapshot, id, author: account }
-    const post = own ? undefined : await context.posts.find(account, id)
-    if (!post || (post.expires ?? Infinity) <= context.clock.now()) throw new VivimError('not-found')
+    const post = own ? undefined : await deps.posts.find(account, id)
+    if (!post || (post.expires ?? Infinity) <= deps.context.clock.now()) throw new VivimError('not-found')
     return post
   }
 
   async function open(account: Did, post: Openable): ReturnType<Sharing['open']> {
     if (post.limited) {
-      const ref = await context.delivery.request(account, post.author, postView, { id: post.id })
+      const ref = await deps.delivery.request(account, post.author, postView, { id: post.id })
       viewing.set(`${account}/${post.id}`, ref)
       return openPackage(account, post, ref)
     }
@@ -58,7 +54,7 @@ export function createPostReader(
         const post = await find(account, id, review)
         const remote = post.content.attachments[index]
         if (remote?.url) {
-          const { bytes, mime } = await context.people.fetchMedia(account, remote.url)
+          const { bytes, mime } = await deps.people.fetchMedia(account, remote.url)
           return downloadOf(bytes, mime, remote.name)
         }
         const ref = post.limited ? viewing.get(`${account}/${id}`) : post.package

@@ -7,7 +7,7 @@ import { openBox, parseJson, withoutFileUrls } from '../../contract/share-packag
 import { isDid } from '../../network/delivery/index.ts'
 import { createLock } from '../../util/lock.ts'
 import { mayShareTo } from './access.ts'
-import type { SharingContext } from './deps.ts'
+import type { SharingDeps } from './deps.ts'
 import { groupPurpose, postDelete, postDirect, postGroup, postIdOf, postPublish, postUpdate, wirePost } from './messages.ts'
 import { needsPackage, type OpenPackage } from './packages.ts'
 import { keptPackages } from './store.ts'
@@ -31,16 +31,16 @@ interface Receiver extends Pick<Sharing, 'keepPackage' | 'releasePackage'> {
   downloadsDone(): Promise<void>
 }
 
-export function receivePosts(context: SharingContext, open: OpenPackage, signal: AbortSignal): Receiver {
-  const { delivery, circles } = context
+export function receivePosts(deps: SharingDeps, open: OpenPackage, signal: AbortSignal): Receiver {
+  const { delivery, circles } = deps
   const prefetching = createLock()
   let waiting = 0
 
   /** Keeps `ref`, or else the package kept before, but only if the stored post still names it. */
   const updateKept = (account: Did, id: string, ref?: PackageRef): Promise<void> =>
-    context.records(account).update(async (batch) => {
+    deps.context.records(account).update(async (batch) => {
       const kept = await batch.get(keptPackages, id)
-      const current = (await context.posts.find(account, id))?.package?.blob
+      const current = (await deps.posts.find(account, id))?.package?.blob
       if (kept === current) return
       if (ref && ref.blob === current) batch.put(keptPackages, id, ref.blob)
       else batch.delete(keptPackages, id)
@@ -53,14 +53,14 @@ export function receivePosts(context: SharingContext, open: OpenPackage, signal:
       await updateKept(account, post.id, ref)
     } catch (error) {
       // Opening the post tries again, and shows the user the error.
-      if (!isVivimError(error) && !signal.aborted) context.failed('fetching a share')(error)
+      if (!isVivimError(error) && !signal.aborted) deps.context.failed('fetching a share')(error)
     }
   }
 
   async function storePrivate(account: Did, post: StoredPost, inline: Uint8Array | undefined): Promise<void> {
-    await context.announce.post(account, post)
+    await deps.announce.post(account, post)
     // The feed may hold the post for approval, or have a newer revision.
-    if (!isDid(post.author) || (await context.posts.find(account, post.id))?.revision !== post.revision) return
+    if (!isDid(post.author) || (await deps.posts.find(account, post.id))?.revision !== post.revision) return
     await updateKept(account, post.id)
     if (inline && post.package && needsPackage(post)) await keep(account, post, post.package, inline)
     else keepPackage(account, post)
@@ -75,7 +75,7 @@ export function receivePosts(context: SharingContext, open: OpenPackage, signal:
   }
 
   for (const kind of [postPublish, postUpdate])
-    delivery.on(kind, ({ account, from, body }) => context.announce.post(account, receivedPost(from, body)))
+    delivery.on(kind, ({ account, from, body }) => deps.announce.post(account, receivedPost(from, body)))
   delivery.on(postDirect, ({ account, from, body }) =>
     storePrivate(account, { ...receivedPost(from, body.post), audience: 'direct' }, body.inline),
   )
@@ -95,12 +95,12 @@ export function receivePosts(context: SharingContext, open: OpenPackage, signal:
 
   delivery.on(postDelete, async ({ account, from, body: { key, revision } }) => {
     const id = postIdOf(from, key)
-    await context.announce.withdrawal(account, { id, author: from, revision })
+    await deps.announce.withdrawal(account, { id, author: from, revision })
     if (isDid(from)) await updateKept(account, id)
   })
   return {
     keepPackage,
-    releasePackage: (account, id) => context.records(account).update((batch) => batch.delete(keptPackages, id)),
+    releasePackage: (account, id) => deps.context.records(account).update((batch) => batch.delete(keptPackages, id)),
     downloadsDone: prefetching.idle,
   }
 }

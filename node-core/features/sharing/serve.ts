@@ -7,72 +7,68 @@ import type { Did } from '../../contract/ids.ts'
 import type { PackageRef, StoredPost } from '../../contract/post.ts'
 import { NONCE_BYTES, wrapForLink } from '../../contract/share-package.ts'
 import { ignoringViews, loadAccess, postOf, reviewersOf, takeView, viewerOf } from './access.ts'
-import type { SharingContext } from './deps.ts'
+import type { SharingDeps } from './deps.ts'
 import { postFetch, postPiece, postTicket, postView, wirePost } from './messages.ts'
 import { PIECE_BYTES } from './packages.ts'
 import { decide, permissionsOf } from './rules.ts'
 import { shares } from './store.ts'
 
 /** An own share as `actor` (undefined: anonymous) gets it, if they may view it. */
-export async function visiblePost(
-  context: SharingContext,
-  account: Did,
-  id: string,
-  actor?: string,
-): Promise<StoredPost | undefined> {
-  const access = await loadAccess(context, account, id)
+export async function visiblePost(deps: SharingDeps, account: Did, id: string, actor?: string): Promise<StoredPost | undefined> {
+  const access = await loadAccess(deps, account, id)
   if (!access?.share.snapshot) return undefined
-  const permissions = permissionsOf(access.facts, await viewerOf(context, access, actor))
+  const permissions = permissionsOf(access.facts, await viewerOf(deps, access, actor))
   return permissions.view ? postOf(access, access.share.snapshot, permissions) : undefined
 }
 
-export function answerRequests(context: SharingContext): void {
-  const { delivery } = context
+export function answerRequests(deps: SharingDeps): void {
+  const { delivery } = deps
   delivery.answer(postFetch, async ({ account, from, body }) => {
-    const post = await visiblePost(context, account, body.id, from)
+    const post = await visiblePost(deps, account, body.id, from)
     if (!post) throw new VivimError('not-found')
     return wirePost.parse(post)
   })
-  delivery.answer(postView, async ({ account, from, body }) => (await takeView(context, account, body.id, { id: from })).ref)
+  delivery.answer(postView, async ({ account, from, body }) => (await takeView(deps, account, body.id, { id: from })).ref)
   async function authorizePackage(account: Did, from: string, id: string, blob: string, offset = 0): Promise<PackageRef> {
-    const access = await loadAccess(context, account, id)
+    const access = await loadAccess(deps, account, id)
     const ref = access?.share.snapshot?.package
     if (!access || ref?.blob !== blob || offset >= ref.size) throw new VivimError('not-found')
-    const { allowed } = decide(ignoringViews(access), await viewerOf(context, access, from), 'view')
-    if (!allowed && !(await reviewersOf(context, access)).some((reviewer) => reviewer.id === from))
-      throw new VivimError('not-found')
+    const { allowed } = decide(ignoringViews(access), await viewerOf(deps, access, from), 'view')
+    if (!allowed && !(await reviewersOf(deps, access)).some((reviewer) => reviewer.id === from)) throw new VivimError('not-found')
     return ref
   }
   delivery.answer(postTicket, async ({ account, from, body: { id, blob } }) => {
     await authorizePackage(account, from, id, blob)
-    return await context.transfer.offer(account, blob, () => authorizePackage(account, from, id, blob))
+    return await deps.transfer.offer(account, blob, () => authorizePackage(account, from, id, blob))
   })
   delivery.answer(postPiece, async ({ account, from, body: { id, blob, offset } }) => {
     const ref = await authorizePackage(account, from, id, blob, offset)
     return {
-      bytes: await buffer(context.blobs.read(account, blob, { start: offset, end: Math.min(ref.size, offset + PIECE_BYTES) })),
+      bytes: await buffer(
+        deps.context.blobs.read(account, blob, { start: offset, end: Math.min(ref.size, offset + PIECE_BYTES) }),
+      ),
     }
   })
 }
 
 /** The page at `/s/{id}` is the UI. It fetches the ciphertext from here and decrypts it with the key in the fragment. */
 export const linkRoutes =
-  (context: SharingContext): FastifyPluginAsync =>
+  (deps: SharingDeps): FastifyPluginAsync =>
   async (app) => {
     async function ownerOf(id: string): Promise<Did> {
-      for (const { did } of context.accounts())
-        if ((await context.delivery.isHome(did)) && (await context.records(did).get(shares, id))) return did
+      for (const { did } of deps.context.accounts())
+        if ((await deps.delivery.isHome(did)) && (await deps.context.records(did).get(shares, id))) return did
       throw new VivimError('not-found')
     }
 
     app.get<{ Params: { id: string } }>('/s/:id/package', async ({ params: { id } }, reply) => {
       const account = await ownerOf(id)
-      const { share, ref } = await takeView(context, account, id, 'link')
-      if ((await context.blobs.size(account, ref.blob)) === undefined) throw new VivimError('blob-awaited')
-      const wrapped = await wrapForLink(id, share.linkKey, ref.key, context.random(NONCE_BYTES))
+      const { share, ref } = await takeView(deps, account, id, 'link')
+      if ((await deps.context.blobs.size(account, ref.blob)) === undefined) throw new VivimError('blob-awaited')
+      const wrapped = await wrapForLink(id, share.linkKey, ref.key, deps.context.random(NONCE_BYTES))
       async function* body(): AsyncIterable<Uint8Array> {
         yield wrapped
-        yield* context.blobs.read(account, ref.blob)
+        yield* deps.context.blobs.read(account, ref.blob)
       }
       return reply
         .headers({

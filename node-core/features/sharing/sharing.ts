@@ -8,7 +8,7 @@ import type { Feature, FeatureContext } from '../feature.ts'
 import { createHomeTask } from '../home-task.ts'
 import { ignoringViews, loadAccess, viewerOf } from './access.ts'
 import { consentHandlers, receiveAnswers } from './consent.ts'
-import type { SharingContext, SharingDeps } from './deps.ts'
+import type { SharingDeps, SharingServices } from './deps.ts'
 import { createPostEvents } from './events.ts'
 import { sentTo } from './fan-out.ts'
 import { shareHandlers } from './handlers.ts'
@@ -22,25 +22,25 @@ import { answerRequests, linkRoutes, visiblePost } from './serve.ts'
 import { consentRequests, progresses } from './store.ts'
 import type { Sharing } from './types.ts'
 
-export function createSharing(base: FeatureContext, deps: SharingDeps): Sharing & Feature<typeof methods> {
-  const { delivery, circles, people } = deps
+export function createSharing(context: FeatureContext, services: SharingServices): Sharing & Feature<typeof methods> {
+  const { delivery, circles, people } = services
   const { announce, ...events } = createPostEvents()
-  const context: SharingContext = { ...base, ...deps, announce }
+  const deps: SharingDeps = { context, ...services, announce }
   const stopping = new AbortController()
-  const openPackage = createPackageReader(context, stopping.signal)
-  const publish = createPublisher(context)
+  const openPackage = createPackageReader(deps, stopping.signal)
+  const publish = createPublisher(deps)
   const requests = createOffers(context, people, consentRequests)
-  const reader = createPostReader(context, openPackage, requests)
+  const reader = createPostReader(deps, openPackage, requests)
   const task = createHomeTask(context, { name: 'publishing shares', isHome: (account) => delivery.isHome(account), run: publish })
-  const { downloadsDone, ...packages } = receivePosts(context, openPackage, stopping.signal)
-  receiveAnswers(context, publish)
-  answerRequests(context)
+  const { downloadsDone, ...packages } = receivePosts(deps, openPackage, stopping.signal)
+  receiveAnswers(deps, publish)
+  answerRequests(deps)
   circles.onChange(publish)
   // A new VIVIM follower gets the latest public posts. Other servers would show old posts as new.
   people.onFollower(async (account, follower) => {
     if (!isDid(follower)) return
     await context.records(account).update(async (batch) => {
-      for (const { key } of (await batch.list(progresses, { group: 'public', limit: 10 })).items) markDue(context, batch, key)
+      for (const { key } of (await batch.list(progresses, { group: 'public', limit: 10 })).items) markDue(deps, batch, key)
     })
     await publish(account)
   })
@@ -51,21 +51,19 @@ export function createSharing(base: FeatureContext, deps: SharingDeps): Sharing 
     ...events,
     ...reader,
     ...packages,
-    handlers: { ...shareHandlers(context, openPackage, publish), ...consentHandlers(context, requests), ...reader.handlers },
-    routes: linkRoutes(context),
+    handlers: { ...shareHandlers(deps, openPackage, publish), ...consentHandlers(deps, requests), ...reader.handlers },
+    routes: linkRoutes(deps),
     stop: downloadsDone,
     async authorize(account, id, actor, action) {
-      const access = await loadAccess(context, account, id)
-      return access
-        ? decide(access.facts, await viewerOf(context, access, actor), action)
-        : { allowed: false, reason: 'no-policy' }
+      const access = await loadAccess(deps, account, id)
+      return access ? decide(access.facts, await viewerOf(deps, access, actor), action) : { allowed: false, reason: 'no-policy' }
     },
     async recipients(account, id) {
-      const access = await loadAccess(context, account, id)
+      const access = await loadAccess(deps, account, id)
       if (!access) return []
       const allowed: string[] = []
       for (const who of (await sentTo(context.records(account), id)).keys())
-        if (decide(ignoringViews(access), await viewerOf(context, access, who), 'view').allowed) allowed.push(who)
+        if (decide(ignoringViews(access), await viewerOf(deps, access, who), 'view').allowed) allowed.push(who)
       return allowed
     },
     async fetchPost(account, author, id) {
@@ -76,12 +74,12 @@ export function createSharing(base: FeatureContext, deps: SharingDeps): Sharing 
     async publicPosts(account, page) {
       const records = context.records(account)
       const { items, next } = await records.list(progresses, { ...page, group: 'public' })
-      const posts = await Promise.all(items.map(({ key }) => visiblePost(context, account, key)))
+      const posts = await Promise.all(items.map(({ key }) => visiblePost(deps, account, key)))
       return { items: posts.flatMap((post) => post ?? []), next, total: await records.count(progresses, 'public') }
     },
-    publicPost: (account, id) => visiblePost(context, account, id),
+    publicPost: (account, id) => visiblePost(deps, account, id),
     async publicFile(account, id, index) {
-      const post = await visiblePost(context, account, id)
+      const post = await visiblePost(deps, account, id)
       return post && fileOf(await reader.open(account, post), index)
     },
   }

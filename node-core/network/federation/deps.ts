@@ -9,7 +9,10 @@ import type { Client } from './remote/client.ts'
 import type { BridgeStore } from './store.ts'
 
 export interface FederationDeps {
-  readonly delivery: Delivery
+  readonly delivery: Pick<
+    Delivery,
+    'accept' | 'allowsHost' | 'card' | 'contact' | 'isHome' | 'prove' | 'publicUrl' | 'resolve' | 'send'
+  >
   readonly people: People
   readonly circles: Circles
   readonly sharing: Sharing

@@ -28,7 +28,11 @@ export interface BlobTransfer {
 
 const TICKET_LIMITS = { max: 4096, ttl: 600_000 }
 
-export function createBlobTransfer({ blobs, random }: FeatureContext, host: PeerHost, delivery: Delivery): BlobTransfer {
+export function createBlobTransfer(
+  { blobs, random }: FeatureContext,
+  host: PeerHost,
+  delivery: Pick<Delivery, 'contact'>,
+): BlobTransfer {
   const offers = new LRUCache<string, { account: Did; blob: BlobId; authorize(): Promise<unknown> }>(TICKET_LIMITS)
   const announced = new LRUCache<BlobId, true>(TICKET_LIMITS)
   host.use((peer) =>

@@ -52,7 +52,23 @@ export function shortAddresses(host: PeerHost): string[] {
   return [...discovered, ...perHost].slice(0, MAX_CARD_ADDRESSES).sort()
 }
 
-export function linkDelivery({ scheduler }: FeatureContext, host: PeerHost, delivery: Delivery): void {
+export function linkDelivery(
+  { scheduler }: FeatureContext,
+  host: PeerHost,
+  delivery: Pick<
+    Delivery,
+    | 'addAddresses'
+    | 'addResolver'
+    | 'addTransport'
+    | 'addressesChanged'
+    | 'card'
+    | 'contacts'
+    | 'isHome'
+    | 'onCard'
+    | 'receive'
+    | 'retryNow'
+  >,
+): void {
   const cards = new Map<Did, Contact>()
   const offline = new LRUCache<string, true>({ max: 1024, ttl: OFFLINE_MS })
   let onCard = (): void => {}

@@ -15,7 +15,7 @@ import { activeRelays, modeOf, type PeerSettings } from './settings.ts'
 
 interface NetworkDeps {
   readonly host: PeerHost
-  readonly delivery: Delivery
+  readonly delivery: Pick<Delivery, 'addressesChanged' | 'contacts' | 'setMode'>
   /** The account that may change settings for the whole node. */
   readonly owner: Did
   relays(): RelayStatus[]

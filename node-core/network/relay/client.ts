@@ -19,7 +19,7 @@ const REFUSAL_DELAYS = { first: CHECK_MS / 2, most: 6 * 3_600_000 }
 export function createRelayClient(
   { instance, clock, scheduler }: FeatureContext,
   host: PeerHost,
-  delivery: Delivery,
+  delivery: Pick<Delivery, 'addResolver' | 'addTransport' | 'onCard' | 'receive'>,
 ): { status(): RelayStatus[] } {
   const cards = new Map<Did, Uint8Array>()
   const links = new Map<string, { status: RelayStatus; check(): void }>()

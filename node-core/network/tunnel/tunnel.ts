@@ -11,7 +11,7 @@ import { NEEDS_RELAY } from './relay-provider.ts'
 import { type Supervisor, type SupervisorDeps, superviseTunnel } from './supervisor.ts'
 
 interface TunnelDeps extends Pick<SupervisorDeps, 'load' | 'probe'> {
-  readonly delivery: Delivery
+  readonly delivery: Pick<Delivery, 'setPublicUrl'>
   readonly host: PeerHost
   save(settings: TunnelSettings): Promise<void>
 }

@@ -1,0 +1,32 @@
+import { hash } from 'node:crypto'
+import { expect, it } from 'vitest'
+import { api } from '../contract/api/index.ts'
+import type { FeatureContext, FeatureHooks } from '../features/feature.ts'
+import { createCleanupStack } from './cleanup.ts'
+import { featureList } from './feature-list.ts'
+import { hostedAccess } from './features.ts'
+import { migrations } from './migrations.ts'
+
+it('gives each feature the earlier ones, collects the handlers, and stops features and tasks in reverse order', async () => {
+  const stopped: string[] = []
+  const named = (name: string) => ({ stop: () => void stopped.push(name) })
+  const core = { closing: createCleanupStack(() => {}), hooks: [] as FeatureHooks[] }
+  const { handlers } = await featureList<typeof core>()
+    .add('first', { create: async () => ({ ...named('first'), value: 1, handlers: { a: 1 }, tasks: [named('task')] }) })
+    .add('second', { create: async (_, { first }) => ({ ...named('second'), handlers: { b: first.value + 1 } }) })
+    .create({} as FeatureContext, core)
+  expect(handlers).toEqual({ a: 1, b: 2 })
+  expect(core.hooks).toHaveLength(3)
+  await core.closing.close()
+  expect(stopped).toEqual(['second', 'task', 'first'])
+})
+
+it('grants hosted users only resources and methods that exist', () => {
+  const known = new Set(Object.keys(api).flatMap((name) => [name, name.split('.')[0]]))
+  expect([...hostedAccess].filter((name) => !known.has(name))).toEqual([])
+})
+
+it('leaves the released migrations unchanged', () => {
+  const digests = migrations.slice(0, 2).map((step) => hash('sha256', 'sql' in step ? step.sql : '').slice(0, 16))
+  expect(digests).toEqual(['6f35de030047f60b', '81300666c2aa9eda'])
+})
