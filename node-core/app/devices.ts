@@ -34,9 +34,9 @@ interface DevicesDeps {
 
 export async function createDevices(store: OpenedStore, { library, sync, urls, nodeKey, closing }: DevicesDeps) {
   const { acknowledged, following, stalled } = sync
-  const { config, keychain, reader, keysOf, accountOf, random, clock, after, append, accept } = store
+  const { config, keychain, reader, keysOf, accountOf, random, clock, scheduler, append, accept } = store
   const authorization = createDeviceAuthorization({
-    ...{ reader, keysOf, clock, after },
+    ...{ reader, keysOf, clock, scheduler },
     async onGone(account, device) {
       await sessions.endDevice(account, device)
       await following.leave(accountOf(account), device)
@@ -51,9 +51,8 @@ export async function createDevices(store: OpenedStore, { library, sync, urls, n
   store.onClose(({ did }) => authorization.forget(did))
   const owner = store.first.device
   const tls = await openTls(config, {
-    ...{ keychain, owner, clock, random, after },
+    ...{ keychain, owner, clock, random, scheduler },
     name: config.deviceName,
-    onError: store.failed('certificate'),
   })
   closing.push(() => tls?.close())
   const sessions = await createSessions({
@@ -65,13 +64,9 @@ export async function createDevices(store: OpenedStore, { library, sync, urls, n
       sealerOf: (did) => keysOf(accountOf(did).id).sealer,
     }),
   })
-  const sweep = (): (() => void) =>
-    after(SESSION_SWEEP_MS, () => {
-      cancelTimer = sweep()
-      sessions.sweep().catch(store.failed('ending sessions'))
-    })
-  let cancelTimer = sweep()
-  closing.push(() => cancelTimer())
+  scheduler
+    .scope('ending sessions')
+    .repeat('sweep', { everyMs: SESSION_SWEEP_MS, firstMs: SESSION_SWEEP_MS }, () => sessions.sweep())
   for (const account of store.opened) await authorization.refresh(account)
   await watchFormerDevices(store, closing)
 

@@ -21,7 +21,8 @@ export function createImports(
   store: OpenedStore,
   { blobs, library }: { blobs: Blobs; library: Pick<LibraryFeature, 'countSeals'> },
 ) {
-  const { config, reader, writer, write, keyring, keysOf, accountOf, accountAt, append, random, clock, workPolicy, after } = store
+  const { config, reader, writer, write, keyring, keysOf, accountOf, accountAt, append, random, clock, workPolicy, scheduler } =
+    store
   const { dataDirectory, places } = config
   const shared = store.cluster?.shared
   const staging = ({ did }: Pick<OpenAccount, 'did'>) => openStaging(dataDirectory, accountOf(did), random)
@@ -70,7 +71,7 @@ export function createImports(
     jobs,
     clock,
     workPolicy,
-    after,
+    scheduler,
     recognise: recogniseFiles,
     free: () => freeBytes(dataDirectory),
     importing: () => jobCounts().some(({ running, waiting }) => running + waiting > 0),

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { fakeClock, seededRandom } from '../../tests/kit/clock.ts'
+import { fakeClock, seededRandom, testScheduler } from '../../tests/kit/clock.ts'
 import { MemoryKeychain } from '../adapters/keychain-memory/keychain.ts'
 import { makeLeaf, makeRoot } from '../adapters/x509/certificates.ts'
 import { leafLifetime } from '../adapters/x509/policy.ts'
@@ -14,8 +14,7 @@ import { localName, machineNames, tlsFromFiles, tlsFromLocalCa } from './tls.ts'
 
 const owner = 'did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK' as Did
 const setUp = () => {
-  let next: (() => void) | undefined
-  const errors: unknown[] = []
+  const { scheduler, errors, advance } = testScheduler()
   const heard: TlsPair[] = []
   return {
     clock: fakeClock(),
@@ -25,21 +24,12 @@ const setUp = () => {
     name: 'shelf',
     errors,
     heard,
-    onError: (error: unknown) => void errors.push(error),
-    after: (_: number, run: () => void) => {
-      next = run
-      return () => {
-        next = undefined
-      }
-    },
-    /** A minute later: looks, and waits until it has looked. */
+    scheduler,
+    /** Runs the next poll to its end. */
     async minute() {
-      const run = next
-      next = undefined
-      run?.()
-      await expect.poll(() => next !== undefined).toBe(true)
+      advance(60_000)
+      await scheduler.idle()
     },
-    waits: () => next !== undefined,
   }
 }
 let at: ReturnType<typeof setUp>
@@ -77,7 +67,9 @@ describe('the node’s own certificate', () => {
     expect(tls.pair).toEqual(at.heard[1])
     expect(new X509Certificate(tls.pair.cert).validToDate.getTime()).toBeGreaterThan(at.clock.now() + leafLifetime - 60_000)
     tls.close()
-    expect(at.waits()).toBe(false)
+    at.clock.advance(leafLifetime)
+    await at.minute()
+    expect(at.heard).toHaveLength(2)
   })
 
   it('is for what a root may vouch for', () => {

@@ -3,6 +3,7 @@
  * Checks every minute and reloads without downtime.
  * Invariant: an unusable certificate never replaces the current one.
  */
+
 import { createHash, createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { isIP, isIPv6 } from 'node:net'
@@ -11,6 +12,7 @@ import { leafLifetime, permitted } from '../adapters/x509/policy.ts'
 import type { Config } from '../config.ts'
 import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
+import type { Scheduler } from '../features/scheduler.ts'
 import { addressList } from '../http/proxies.ts'
 import type { Clock, RandomBytes } from '../ports/clock.ts'
 import type { Keychain } from '../ports/keychain.ts'
@@ -19,8 +21,6 @@ import type { Tls, TlsPair } from '../ports/tls.ts'
 const POLL_MS = 60_000
 /** Remaining lifetime at which a leaf certificate is renewed, in milliseconds. */
 const RENEW_BEFORE_MS = leafLifetime / 3
-
-type After = (milliseconds: number, run: () => void) => () => void
 
 export interface NodeTls extends Tls {
   close(): void
@@ -38,7 +38,7 @@ export async function openTls(
 /** Loads a certificate and key from PEM files and polls them for changes. Error: `cannot-listen`. */
 export async function tlsFromFiles(
   paths: { cert: string; key: string },
-  { after, onError }: { after: After; onError(error: unknown): void },
+  { scheduler }: Pick<LocalTlsDeps, 'scheduler'>,
 ): Promise<NodeTls> {
   const read = async (): Promise<TlsPair> => {
     const [cert, key] = await Promise.all([readFile(paths.cert, 'utf8'), readFile(paths.key, 'utf8')])
@@ -51,7 +51,7 @@ export async function tlsFromFiles(
       cause,
     })
   })
-  return pollCertificate(first, after, onError, async (now) => {
+  return pollCertificate(first, scheduler, async (now) => {
     const next = await read()
     return next.cert === now.cert && next.key === now.key ? undefined : next
   })
@@ -65,15 +65,14 @@ export interface LocalTlsDeps {
   name: string
   clock: Clock
   random: RandomBytes
-  after: After
-  onError(error: unknown): void
+  scheduler: Scheduler
   /** Names and addresses to certify. Defaults to this machine's. */
   names?: () => readonly string[]
 }
 
 /** Issues a certificate from the local CA for all of this machine's private addresses. */
 export async function tlsFromLocalCa(parts: LocalTlsDeps): Promise<NodeTls> {
-  const { keychain, clock, random, after, onError, names = machineNames } = parts
+  const { keychain, clock, random, scheduler, names = machineNames } = parts
   const { makeLeaf, makeRoot, packRoot, unpackRoot } = await import('../adapters/x509/certificates.ts')
   const entry = `tls:${parts.owner}`
   const kept = await keychain.get(entry)
@@ -96,7 +95,7 @@ export async function tlsFromLocalCa(parts: LocalTlsDeps): Promise<NodeTls> {
     .digest('hex')
     .toUpperCase()
     .replaceAll(/..(?!$)/g, '$&:')
-  const tls = pollCertificate(make(), after, onError, async ({ cert }) => {
+  const tls = pollCertificate(make(), scheduler, async ({ cert }) => {
     const next = names()
     const old = new X509Certificate(cert).validToDate.getTime() - clock.now() < RENEW_BEFORE_MS
     if (!old && next.join() === named.join()) return undefined
@@ -106,30 +105,18 @@ export async function tlsFromLocalCa(parts: LocalTlsDeps): Promise<NodeTls> {
   return Object.assign(tls, { root: { bytes: raw, fingerprint } })
 }
 
-function pollCertificate(
-  first: TlsPair,
-  after: After,
-  onError: (error: unknown) => void,
-  look: (now: TlsPair) => Promise<TlsPair | undefined>,
-): NodeTls {
+function pollCertificate(first: TlsPair, scheduler: Scheduler, look: (now: TlsPair) => Promise<TlsPair | undefined>): NodeTls {
   let pair = first
   let names = certificateNames(first)
-  let closed = false
   const followers: ((pair: TlsPair) => void)[] = []
-  const again = async (): Promise<void> => {
-    try {
-      const next = await look(pair)
-      if (next && !closed) {
-        for (const changed of followers) changed(next)
-        pair = next
-        names = certificateNames(next)
-      }
-    } catch (error) {
-      onError(error)
-    }
-    if (!closed) cancelTimer = after(POLL_MS, () => void again())
-  }
-  let cancelTimer = after(POLL_MS, () => void again())
+  const tasks = scheduler.scope('certificate')
+  tasks.repeat('poll', { everyMs: POLL_MS, firstMs: POLL_MS }, async () => {
+    const next = await look(pair)
+    if (!next || tasks.signal.aborted) return
+    for (const changed of followers) changed(next)
+    pair = next
+    names = certificateNames(next)
+  })
   return {
     get pair() {
       return pair
@@ -138,10 +125,7 @@ function pollCertificate(
       return names
     },
     onChange: (changed) => void followers.push(changed),
-    close() {
-      closed = true
-      cancelTimer()
-    },
+    close: () => void tasks.stop(),
   }
 }
 

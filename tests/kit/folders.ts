@@ -7,6 +7,7 @@ import type { ImportJobs } from '../../node-core/features/imports/jobs.ts'
 import { listImports } from '../../node-core/features/imports/records.ts'
 import { recogniseFile } from '../../node-core/features/imports/watching/recognise.ts'
 import { createWatching } from '../../node-core/features/imports/watching/watching.ts'
+import { createScheduler } from '../../node-core/features/scheduler.ts'
 import type { FakeClock } from './clock.ts'
 import type { TestStore } from './store.ts'
 
@@ -63,11 +64,15 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
     },
     clock,
     workPolicy,
-    after(milliseconds, run) {
-      const timer = { at: clock.monotonic() + milliseconds, run }
-      timers.add(timer)
-      return () => void timers.delete(timer)
-    },
+    scheduler: createScheduler({
+      clock,
+      after(milliseconds, run) {
+        const timer = { at: clock.monotonic() + milliseconds, run }
+        timers.add(timer)
+        return () => void timers.delete(timer)
+      },
+      failed: () => (error) => void errors.push(error),
+    }),
     listen: () => ({ cover: () => false, close: () => {} }),
     onError: (error) => void errors.push(error),
   })

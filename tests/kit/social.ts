@@ -90,14 +90,18 @@ export async function socialNode({ handle, settings, outbound, prepare, keychain
   }
 }
 
-/** Waits until the nodes have nothing left to deliver, including the messages that their handlers sent. */
+/** Waits until the nodes are idle and have nothing left to deliver, including the messages that their handlers sent. */
 export async function settled(...nodes: SocialNode[]): Promise<void> {
   const deadline = performance.now() + 25_000
-  for (let quiet = 0; quiet < 2; await setTimeout(20)) {
+  // One node's work can wake another that was idle, so two rounds must find nothing.
+  for (let quiet = 0; quiet < 2; ) {
+    await Promise.all(nodes.map(({ node }) => node.idle()))
     const all = await Promise.all(
       nodes.flatMap((one) => one.node.accounts.map((did) => one.client(did).call('delivery.status', {}))),
     )
     quiet = all.every(({ pending }) => pending === 0) ? quiet + 1 : 0
+    // What is left waits for a retry.
+    if (quiet === 0) await setTimeout(20)
     if (performance.now() > deadline)
       throw new Error(`Still undelivered: ${JSON.stringify(all.flatMap(({ items }) => items))}`, {
         cause: nodes.flatMap(({ errors }) => errors),

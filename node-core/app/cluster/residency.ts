@@ -37,9 +37,7 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
   const { clock, keyring, reader, config } = store
   const { leases, membership } = cluster
   const uses = new Map<Did, Use>()
-  let cancel: (() => void) | undefined
-  let ticking = Promise.resolve()
-  let stopped = false
+  const tasks = store.scheduler.scope('managing open accounts')
 
   function touch(did: Did): Use {
     const use = uses.get(did) ?? { last: 0, holds: new Set() }
@@ -55,14 +53,14 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
         host.isServed(account.did) &&
         use.holds.size === 0 &&
         (keyring.accounts.length > MAX_OPEN || clock.monotonic() - use.last >= config.idleSeconds * 1000)
-      if (!stopped && isIdle() && !(await hasWork(account)) && isIdle()) await host.close(account.did)
+      if (!tasks.signal.aborted && isIdle() && !(await hasWork(account)) && isIdle()) await host.close(account.did)
     }
   }
 
   async function adopt(): Promise<void> {
     await leases.evictExpired()
     for (const { did } of await reader.all<{ did: Did }>(selectAbandoned, [clock.now()])) {
-      if (stopped || keyring.accounts.length >= MAX_OPEN) return
+      if (tasks.signal.aborted || keyring.accounts.length >= MAX_OPEN) return
       await host.open(did).catch((error: unknown) => {
         if (!(error instanceof HeldElsewhere)) store.failed('opening an abandoned account')(error)
       })
@@ -75,12 +73,6 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
     if (membership.isSettled()) onProcesses(new Set(live.map(({ address }) => address)))
     await closeIdle()
     if (membership.isSettled()) await adopt()
-  }
-  function schedule(): void {
-    if (stopped) return
-    cancel = store.after(cluster.shared.leaseMs / TICKS_PER_LEASE, () => {
-      ticking = tick().catch(store.failed('managing open accounts')).finally(schedule)
-    })
   }
 
   store.onCommit((id) => keyring.has(id) && touch(keyring.get(id).did))
@@ -114,11 +106,11 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
         else if (holds.size === 0) uses.delete(did)
       }
     },
-    start: schedule,
-    async stop(): Promise<void> {
-      stopped = true
-      cancel?.()
-      await ticking
+    start(): void {
+      const everyMs = cluster.shared.leaseMs / TICKS_PER_LEASE
+      // Backing off would delay taking over the accounts of a process that died.
+      tasks.repeat('tick', { everyMs, firstMs: everyMs }, () => tick().catch(store.failed('managing open accounts')))
     },
+    stop: tasks.stop,
   }
 }

@@ -105,11 +105,8 @@ export function createActivities(
       created.reads.clear()
       for (const resume of created.streams) resume()
     }
-    const poll = (): void => {
-      cancelPoll = context.after(POLL_MS, poll)
-      wake()
-    }
-    let cancelPoll = context.after(POLL_MS, poll)
+    const polling = context.scheduler.scope('polling activities', subscription.signal)
+    polling.repeat('poll', { everyMs: POLL_MS, firstMs: POLL_MS }, async () => wake())
     const created: Watch = {
       streams: new Set(),
       reads: new Map(),
@@ -117,7 +114,6 @@ export function createActivities(
       stop() {
         watches.delete(account)
         subscription.abort()
-        cancelPoll()
       },
     }
     watches.set(account, created)

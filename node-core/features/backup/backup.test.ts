@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { fakeClock, seededRandom } from '../../../tests/kit/clock.ts'
+import { fakeClock, seededRandom, testScheduler } from '../../../tests/kit/clock.ts'
 import { type SmallNode, smallNode } from '../../../tests/kit/small-node.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
@@ -110,7 +110,7 @@ const handlersOf = async (node: SmallNode) => {
       clock,
       random,
       workPolicy: { allows: () => true },
-      after: () => () => {},
+      scheduler: testScheduler().scheduler,
       onError: fail,
     })
   ).handlers

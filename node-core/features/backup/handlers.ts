@@ -9,6 +9,7 @@ import type { Blobs } from '../../ports/blobs.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { WorkPolicy } from '../../ports/work-policy.ts'
 import { createLock } from '../../util/lock.ts'
+import type { Scheduler } from '../scheduler.ts'
 import { accountBackupBytes } from './account-create.ts'
 import { type BackupDeps, type BackupResult, backupBytes, createBackup } from './create.ts'
 import { backUpInto, checkFolder } from './folder.ts'
@@ -23,8 +24,7 @@ export interface BackupHandlerDeps extends Pick<BackupDeps, 'reader' | 'writer' 
   accountOf(did: Did): { id: number; did: Did }
   config: { readonly dataDirectory: string; readonly version: string }
   workPolicy: Pick<WorkPolicy, 'allows'>
-  /** Schedules `run` and returns a cancel function. */
-  after(milliseconds: number, run: () => void): () => void
+  scheduler: Scheduler
   operations?: { succeeded(operation: 'backup'): void; failed(operation: 'backup', error: unknown): void }
   onError(error: unknown): void
 }
@@ -37,7 +37,7 @@ export interface Backups {
 export async function createBackups({
   config,
   workPolicy,
-  after,
+  scheduler,
   onError,
   operations,
   ...parts
@@ -60,7 +60,7 @@ export async function createBackups({
     workPolicy,
     make: ({ folder, keep }, signal) => inTurn(() => backUpInto(whole, folder, { keep }, signal)),
     keep: (currentState) => savePlan(dataDirectory, currentState),
-    after,
+    scheduler,
     onError,
   })
   const hasOthers = async (account: Did): Promise<boolean> =>

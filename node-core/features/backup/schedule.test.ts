@@ -1,7 +1,9 @@
 /** When the node makes backups by itself. */
+
 import { describe, expect, it } from 'vitest'
 import { fakeClock } from '../../../tests/kit/clock.ts'
 import { VivimError } from '../../contract/errors.ts'
+import { createScheduler } from '../scheduler.ts'
 import { type BackupPlan, type BackupStatus, createBackupSchedule } from './schedule.ts'
 
 const HOUR = 3_600_000
@@ -14,12 +16,8 @@ function setUp(plan: BackupPlan, last: BackupStatus['last'] = null) {
   const made: string[] = []
   const kept: unknown[] = []
   const state: { fails: unknown } = { fails: undefined }
-  const schedule = createBackupSchedule({
-    // as the machine's own, which counts parts of milliseconds
-    clock: { now: clock.now, monotonic: () => clock.monotonic() + 0.25 },
-    workPolicy: { allows: () => !power.saving },
-    plan,
-    last,
+  const scheduler = createScheduler({
+    clock,
     after(milliseconds, run) {
       const own = { at: clock.monotonic() + milliseconds, run }
       timer = own
@@ -27,6 +25,15 @@ function setUp(plan: BackupPlan, last: BackupStatus['last'] = null) {
         if (timer === own) timer = undefined
       }
     },
+    failed: () => (error) => expect(error).toBeUndefined(),
+  })
+  const schedule = createBackupSchedule({
+    // as the machine's own, which counts parts of milliseconds
+    clock: { now: clock.now, monotonic: () => clock.monotonic() + 0.25 },
+    workPolicy: { allows: () => !power.saving },
+    plan,
+    last,
+    scheduler,
     async make({ folder }) {
       if (state.fails) throw state.fails
       made.push(folder)
@@ -50,7 +57,7 @@ function setUp(plan: BackupPlan, last: BackupStatus['last'] = null) {
         timer = undefined
         clock.advance(at - clock.monotonic())
         run()
-        for (let turn = 0; turn < 10; turn++) await Promise.resolve()
+        await scheduler.idle()
       }
       clock.advance(end - clock.monotonic())
     },

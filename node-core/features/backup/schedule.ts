@@ -1,7 +1,9 @@
 /** Scheduled backups. */
+
 import { type ErrorCode, isVivimError } from '../../contract/errors.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { WorkPolicy } from '../../ports/work-policy.ts'
+import type { Scheduler } from '../scheduler.ts'
 import type { BackupResult } from './create.ts'
 
 export interface BackupPlan {
@@ -29,7 +31,7 @@ export interface ScheduleDeps {
   make(plan: BackupPlan & { folder: string }, signal: AbortSignal): Promise<BackupResult>
   /** Persists the schedule and the last result. */
   keep(currentState: Pick<BackupStatus, 'folder' | 'every' | 'keep' | 'last'>): Promise<void>
-  after(milliseconds: number, run: () => void): () => void
+  scheduler: Scheduler
   onError(error: unknown): void
 }
 export interface BackupSchedule {
@@ -50,14 +52,12 @@ const MAX_TIMER_MS = 24 * HOUR
 
 export function createBackupSchedule(parts: ScheduleDeps): BackupSchedule {
   const { clock, onError } = parts
-  const stopping = new AbortController()
+  const tasks = parts.scheduler.scope('backing up')
   let plan = parts.plan
   let last = parts.last
   let trouble: BackupStatus['trouble'] = null
   /** In monotonic time. */
   let notBefore = clock.monotonic() + STARTUP_DELAY_MS
-  let cancel: (() => void) | undefined
-  let running: Promise<void> | undefined
 
   const due = (): number | null => {
     if (plan.folder === null) return null
@@ -69,33 +69,29 @@ export function createBackupSchedule(parts: ScheduleDeps): BackupSchedule {
   /** Power saving defers a backup by at most one interval. */
   const held = (at: number): boolean => !parts.workPolicy.allows('maintenance') && clock.now() < at + plan.every * HOUR
   function arm(soonest = 0): void {
-    cancel?.()
-    cancel = undefined
+    tasks.cancel('backup')
     const at = due()
-    if (at === null || stopping.signal.aborted || running) return
-    cancel = parts.after(Math.min(MAX_TIMER_MS, Math.max(soonest, at - clock.now())), () => {
-      cancel = undefined
+    if (at === null) return
+    tasks.later('backup', Math.min(MAX_TIMER_MS, Math.max(soonest, at - clock.now())), async () => {
       const now = due() ?? Number.POSITIVE_INFINITY
-      if (now > clock.now()) arm()
-      else if (held(now)) arm(DEFERRED_POLL_MS)
-      else
-        running = run().finally(() => {
-          running = undefined
-          arm()
-        })
+      if (now <= clock.now()) {
+        if (held(now)) return arm(DEFERRED_POLL_MS)
+        await run()
+      }
+      arm()
     })
   }
   async function run(): Promise<void> {
     const { folder } = plan
     if (folder === null) return
     try {
-      const { path, kind, bytes, created } = await parts.make({ ...plan, folder }, stopping.signal)
+      const { path, kind, bytes, created } = await parts.make({ ...plan, folder }, tasks.signal)
       last = { path, kind, bytes, created }
       trouble = null
       notBefore = 0
       await parts.keep({ ...plan, last })
     } catch (error) {
-      if (stopping.signal.aborted) return
+      if (tasks.signal.aborted) return
       trouble = { code: isVivimError(error) ? error.code : 'internal', at: clock.now() }
       notBefore = clock.monotonic() + RETRY_MS
       onError(error)
@@ -113,10 +109,6 @@ export function createBackupSchedule(parts: ScheduleDeps): BackupSchedule {
       notBefore = clock.monotonic() + STARTUP_DELAY_MS
       arm()
     },
-    async close() {
-      stopping.abort()
-      cancel?.()
-      await running
-    },
+    close: tasks.stop,
   }
 }

@@ -12,14 +12,14 @@ import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { createLocks } from '../../util/lock.ts'
+import type { Scheduler } from '../scheduler.ts'
 import { type DeviceListing, listDevices } from './listing.ts'
 
 export interface DeviceAuthorizationDeps {
   reader: Reader
   keysOf: KeysOf
   clock: Clock
-  /** Schedules `run` and returns a cancel function. */
-  after(milliseconds: number, run: () => void): () => void
+  scheduler: Scheduler
   /** Closes the sessions and connections of a device that lost access. */
   onGone(account: Did, device: Did): Promise<void>
   /** Called when authorization changes, since voided events can make projections outdated. */
@@ -56,15 +56,14 @@ const MAX_TIMER_MS = 24 * 3_600_000
 interface CachedListing {
   position: number
   listing: DeviceListing
-  timer: (() => void) | undefined
 }
 const selectNewest = 'SELECT max(position) AS position FROM authority WHERE account = ?'
 
 export function createDeviceAuthorization(parts: DeviceAuthorizationDeps): DeviceAuthorization {
-  const { reader, keysOf, clock, after, onGone, onChange, onError } = parts
+  const { reader, keysOf, clock, scheduler, onGone, onChange, onError } = parts
   const known = new Map<Did, CachedListing>()
   const exclusive = createLocks()
-  let closed = false
+  const tasks = scheduler.scope('disconnecting expired devices')
 
   const holds = (account: Did, device: Did) => {
     const found = known.get(account)?.listing.devices.get(device)
@@ -75,25 +74,25 @@ export function createDeviceAuthorization(parts: DeviceAuthorizationDeps): Devic
   async function read(account: { id: number; did: Did }): Promise<void> {
     const position = (await reader.get<{ position: number | null }>(selectNewest, [account.id]))?.position ?? 0
     const before = known.get(account.did)
-    if (closed || before?.position === position) return
+    if (tasks.signal.aborted || before?.position === position) return
     const listing = listDevices(account.did, await readAuthorityEvents(reader, account.id, keysOf(account.id).sealer))
-    before?.timer?.()
-    known.set(account.did, { position, listing, timer: undefined })
+    tasks.cancel(account.did)
+    known.set(account.did, { position, listing })
     await sweep(account.did)
     if (before) await onChange(account)
   }
   /** Disconnects devices that lost access, and runs again when the next grant expires. */
   async function sweep(account: Did): Promise<void> {
     const entry = known.get(account)
-    if (!entry || closed) return
+    if (!entry || tasks.signal.aborted) return
     const now = clock.now()
     let next = Number.POSITIVE_INFINITY
     for (const { did, grant } of entry.listing.devices.values()) {
       if (!holds(account, did)) await onGone(account, did)
       else if (grant.expires !== null) next = Math.min(next, grant.expires)
     }
-    if (known.get(account) !== entry || closed || next === Number.POSITIVE_INFINITY) return
-    entry.timer = after(Math.min(next - now, MAX_TIMER_MS), () => void sweep(account).catch(onError))
+    if (known.get(account) !== entry || next === Number.POSITIVE_INFINITY) return
+    tasks.later(account, Math.min(next - now, MAX_TIMER_MS), () => sweep(account))
   }
   const refresh = (account: { id: number; did: Did }): Promise<void> => exclusive(account.did, () => read(account))
   return {
@@ -115,16 +114,13 @@ export function createDeviceAuthorization(parts: DeviceAuthorizationDeps): Devic
     },
     refresh,
     touched(account) {
-      if (!closed) refresh(account).catch(onError)
+      if (!tasks.signal.aborted) refresh(account).catch(onError)
     },
     async forget(account) {
       await exclusive(account, () => {})
-      known.get(account)?.timer?.()
+      tasks.cancel(account)
       known.delete(account)
     },
-    close() {
-      closed = true
-      for (const { timer } of known.values()) timer?.()
-    },
+    close: () => void tasks.stop(),
   }
 }

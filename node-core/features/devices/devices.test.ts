@@ -10,6 +10,7 @@ import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
 import { signGrant, verifyGrant } from '../../crypto/grants.ts'
 import { createDispatch } from '../../dispatch.ts'
 import { rootKeyOf } from '../identity/accounts.ts'
+import { createScheduler } from '../scheduler.ts'
 import { createDeviceAuthorization } from './authorization.ts'
 import { createGrants } from './grants.ts'
 import { deviceHandlers } from './handlers.ts'
@@ -37,10 +38,14 @@ async function setUp(store: TestStore) {
     reader,
     keysOf,
     clock,
-    after: (milliseconds, run) => {
-      timers.set(run, milliseconds)
-      return () => timers.delete(run)
-    },
+    scheduler: createScheduler({
+      clock,
+      after: (milliseconds, run) => {
+        timers.set(run, milliseconds)
+        return () => timers.delete(run)
+      },
+      failed: () => (error) => expect(error).toBeUndefined(),
+    }),
     onGone: async (_, device) => void gone.push(device),
     onChange: async () => void changes++,
     onError: (error) => {
@@ -218,7 +223,7 @@ describe('devices', () => {
     expect((await states())[1]).toEqual([phone, 'Phone', 'expired'])
     at.gone.length = 0
     run?.()
-    expect(at.gone).toEqual([phone])
+    await expect.poll(() => at.gone).toEqual([phone])
   })
 
   it('are looked at again only where something was said of them', async () => {

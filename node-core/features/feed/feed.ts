@@ -4,7 +4,7 @@ import type { feed } from '../../contract/api/feed.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
-import { createLock, createLocks } from '../../util/lock.ts'
+import { createLocks } from '../../util/lock.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 import { unreachable } from '../people/index.ts'
 import type { FeedDeps, FeedServices } from './deps.ts'
@@ -40,34 +40,25 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
   const replies = createReplies(deps, posts, threads)
   const reactions = createReactions(deps, posts, threads)
   const views = createViews(deps)
-  const stopping = new AbortController()
+  const tasks = context.scheduler.scope('removing old posts')
   const pulls = new Map<string, Promise<void>>()
-  const sweeping = createLock()
-  let cancelSweep: (() => void) | undefined
 
   async function sweep(): Promise<void> {
     for (const { did } of context.accounts()) {
-      if (stopping.signal.aborted || !(await people.profileOf(did))) continue
+      if (tasks.signal.aborted || !(await people.profileOf(did))) continue
       scheduleSweep()
       await posts.sweep(did)
       await people.trim(did)
     }
   }
-  function sweepNow(): void {
-    cancelSweep?.()
-    cancelSweep = undefined
-    sweeping(sweep).catch(context.failed('removing old posts'))
-  }
-  function scheduleSweep(): void {
-    cancelSweep ??= context.after(SWEEP_INTERVAL_MS, sweepNow)
-  }
+  const scheduleSweep = (): void => tasks.later('sweep', SWEEP_INTERVAL_MS, sweep)
 
   async function refreshThread(account: Did, post: StoredPost): Promise<void> {
     if (post.author === account || !isDid(post.author) || !(await delivery.isHome(account))) return
     const key = `${account} ${post.id}`
     if (pulls.has(key) || pulls.size >= MAX_PULLS) return
     const pulled = threads
-      .pull(account, post, stopping.signal)
+      .pull(account, post, tasks.signal)
       .catch(unreachable)
       .catch(context.failed('refreshing a thread'))
       .finally(() => pulls.delete(key))
@@ -129,11 +120,9 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
         ...(await responses.reactions(account, id)),
       }
     },
-    start: sweepNow,
+    start: () => tasks.run('sweep', sweep),
     async stop() {
-      stopping.abort()
-      await Promise.all([sweeping.idle(), ...pulls.values()])
-      cancelSweep?.()
+      await Promise.all([tasks.stop(), ...pulls.values()])
     },
     handlers: {
       'feed.list': (query, { account }) => views.list(account, query),

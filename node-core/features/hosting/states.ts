@@ -27,11 +27,13 @@ export type States = ReturnType<typeof createStates>
 const CACHE_MS = 1000
 const RETRY_MS = 60_000
 
-export function createStates({ reader, writer, host, clock, after, failed }: FeatureContext, { clustered, signOut }: StateDeps) {
+export function createStates(
+  { reader, writer, host, clock, after, scheduler, failed }: FeatureContext,
+  { clustered, signOut }: StateDeps,
+) {
   const cache = new LRUCache<Did, { read: number; value: Promise<AccountState> }>({ max: 10_000 })
   const exclusive = createLock()
-  let cancelTimer: (() => void) | undefined
-  let stopped = false
+  const tasks = scheduler.scope('looking for suspended accounts')
 
   async function read(did: Did): Promise<AccountState> {
     const sql = 'SELECT state, invited FROM hosted_account WHERE did = ?'
@@ -65,14 +67,13 @@ export function createStates({ reader, writer, host, clock, after, failed }: Fea
     return exclusive(async () => {
       const sql = 'SELECT did, state FROM hosted_account WHERE pending = 1 LIMIT 100'
       for (const row of await reader.all<Parameters<typeof apply>[0]>(sql))
-        if (!stopped) await apply(row).catch(failed('suspending or deleting an account'))
+        if (!tasks.signal.aborted) await apply(row).catch(failed('suspending or deleting an account'))
     })
   }
   async function poll(): Promise<void> {
     await applyPending().catch((error: unknown) => {
-      if (!isVivimError(error, 'unavailable', 'storage-busy')) failed('looking for suspended accounts')(error)
+      if (!isVivimError(error, 'unavailable', 'storage-busy')) throw error
     })
-    if (!stopped) cancelTimer = after(clustered ? CACHE_MS : RETRY_MS, poll)
   }
 
   return {
@@ -94,10 +95,9 @@ export function createStates({ reader, writer, host, clock, after, failed }: Fea
       const expired = clustered && new Promise<void>((resolve) => after(CACHE_MS, resolve))
       await Promise.all([applyPending(), expired])
     },
-    start: (): void => void poll(),
+    start: (): void => void tasks.repeat('poll', { everyMs: clustered ? CACHE_MS : RETRY_MS }, poll),
     async stop(): Promise<void> {
-      stopped = true
-      cancelTimer?.()
+      await tasks.stop()
       await exclusive.idle()
     },
   }

@@ -68,7 +68,7 @@ export function createPresence(
   const { clock, pubsub, records, presence: store } = context
   const announcer = createAnnouncer(context, delivery, receive)
   const exclusive = createLocks()
-  const timers = new Map<string, () => void>()
+  const expiries = context.scheduler.scope('expiring presence')
   /** The people who believe that an account is online, with the circles that they were told. */
   const informed = new Map<Did, Map<Did, string[]>>()
 
@@ -86,18 +86,11 @@ export function createPresence(
 
   /** Publishes a person's presence again once it has expired. */
   function watchExpiry(account: Did, did: Did, at: number): void {
-    const key = `${account} ${did}`
-    if (timers.has(key)) return
-    const check = async (): Promise<void> => {
-      timers.delete(key)
+    expiries.later(`${account} ${did}`, at - clock.now(), async () => {
       if (!context.accounts().some((open) => open.did === account)) return
       const current = await presenceOf(account, did)
       if (!current.online) publish(account, current)
-    }
-    timers.set(
-      key,
-      context.after(at - clock.now(), () => void check().catch(context.failed('expiring presence'))),
-    )
+    })
   }
 
   function ownView(account: Did, own: Own, { invisible }: Settings, audience: Roster[]): Presence {
@@ -243,7 +236,7 @@ export function createPresence(
     closeAccount: ({ did }) => void informed.delete(did),
     async stop() {
       await announcer.stop()
-      for (const cancel of timers.values()) cancel()
+      await expiries.stop()
     },
     handlers: {
       'presence.get': ({ did }, { account }) => presenceOf(account, did),

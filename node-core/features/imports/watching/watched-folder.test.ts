@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { testScheduler } from '../../../../tests/kit/clock.ts'
 import { temporaryFolder } from '../../../../tests/kit/sqlite.ts'
 import { testStore } from '../../../../tests/kit/store.ts'
 import { watchedFolder } from './watched-folder.ts'
@@ -10,7 +11,8 @@ it('looks again soon where something changed during a look', async () => {
   const path = join(place.path, 'downloads')
   mkdirSync(path)
   const store = await testStore()
-  const timers: { in: number; run(): void }[] = []
+  const { scheduler, advance } = testScheduler()
+  let scans = 0
   let change = () => {}
   const folder = watchedFolder({
     owner: { id: store.account.id, keys: store.keys },
@@ -18,26 +20,23 @@ it('looks again soon where something changed during a look', async () => {
     reader: store.reader,
     write: async () => {},
     clock: store.clock,
-    after(milliseconds, run) {
-      const timer = { in: milliseconds, run }
-      timers.push(timer)
-      return () => void timers.splice(timers.indexOf(timer), 1)
-    },
+    scheduler,
     listen(onChange) {
       change = onChange
-      return { cover: () => true, close: () => {} }
+      return { cover: () => ++scans > 0, close: () => {} }
     },
     onReady: () => {},
     onError: (error) => expect(error).toBeUndefined(),
   })
-  const due = () => timers.shift()?.run()
   folder.begin()
-  due()
+  advance(0)
+  await Promise.resolve()
   // The change's timer fires while a scan is still running.
   change()
-  due()
-  expect(timers).toEqual([])
-  await expect.poll(() => timers.map((timer) => timer.in)).toEqual([2000])
+  advance(2000)
+  expect(scans).toBe(0)
+  await scheduler.idle()
+  expect(scans).toBe(2)
   await folder.close()
   await store[Symbol.asyncDispose]()
   place.remove()

@@ -2,9 +2,11 @@
  * Scans one folder, periodically and on change notifications, for files to import. Processed files are tracked across
  * restarts by size, modification time and inode.
  */
+
 import { type ErrorCode, isVivimError } from '../../../contract/errors.ts'
 import type { Clock } from '../../../ports/clock.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
+import type { Scheduler } from '../../scheduler.ts'
 import type { ChangeWatcher, ChangeWatcherFactory } from './changes.ts'
 import { isSettled, isToolResult, type ScannedFile, SETTLE_MS } from './rules.ts'
 import { scanFolder } from './scan.ts'
@@ -26,7 +28,7 @@ export interface WatchedFolderDeps {
   reader: Reader
   write(queries: readonly Query[]): Promise<void>
   clock: Clock
-  after(milliseconds: number, run: () => void): () => void
+  scheduler: Scheduler
   listen: ChangeWatcherFactory
   /** Called when files are ready to import. */
   onReady(): void
@@ -52,8 +54,8 @@ const ROWS = 200
 export type WatchedFolder = ReturnType<typeof watchedFolder>
 
 export function watchedFolder(parts: WatchedFolderDeps) {
-  const { owner, folder, reader, clock, after } = parts
-  const stopping = new AbortController()
+  const { owner, folder, reader, clock } = parts
+  const tasks = parts.scheduler.scope('scanning a watched folder')
   /** Each file's latest state and when it was first observed. */
   const seen = new Map<string, { file: string; state: string; known: string; since: number }>()
   let kept: ProcessedFiles | undefined
@@ -61,10 +63,6 @@ export function watchedFolder(parts: WatchedFolderDeps) {
   let ready: readonly PendingFile[] = []
   let unsettled = 0
   let trouble: { code: ErrorCode; at: number } | null = null
-  let looking: Promise<void> | undefined
-  /** Set if a scan became due during another scan. */
-  let missed = false
-  let timer: { at: number; cancel(): void } | undefined
   let notBefore = 0
   let looked = false
   let forgotten = false
@@ -73,38 +71,24 @@ export function watchedFolder(parts: WatchedFolderDeps) {
 
   /** Schedules a scan unless an earlier one is pending. */
   function plan(milliseconds: number): void {
-    if (stopping.signal.aborted) return
-    const now = clock.monotonic()
-    const at = Math.max(now + milliseconds, notBefore)
-    if (timer && timer.at <= at) return
-    timer?.cancel()
-    const cancel = after(at - now, () => {
-      timer = undefined
-      // The running scan may miss this change, so scan again afterwards.
-      if (looking) missed = true
-      else
-        looking = look().finally(() => {
-          looking = undefined
-          if (missed) plan(DEBOUNCE_MS)
-          missed = false
-        })
-    })
-    timer = { at, cancel }
+    tasks.later('scan', Math.max(milliseconds, notBefore - clock.monotonic()), look)
   }
 
   async function look(): Promise<void> {
     const from = clock.monotonic()
+    // A scan that became due during the previous one also waits for the pause.
+    if (from < notBefore) return plan(0)
     let next = FAST_POLL_MS
     try {
       kept ??= await readFiles(reader, owner, folder.path)
-      const found = await scanFolder(folder.path, folder.kind, stopping.signal)
+      const found = await scanFolder(folder.path, folder.kind, tasks.signal)
       files = found.files
       if (changes.cover(folder.kind === 'exports' ? found.folders.slice(0, 1) : found.folders)) next = SLOW_POLL_MS
       if (trouble && (trouble.code === 'not-found' || trouble.code === 'bad-request')) trouble = null
       await sort()
       if (unsettled > 0) next = SETTLE_MS
     } catch (error) {
-      if (stopping.signal.aborted) return
+      if (tasks.signal.aborted) return
       // Keep the list of processed files in case the folder reappears.
       changes.cover([])
       ready = []
@@ -205,10 +189,9 @@ export function watchedFolder(parts: WatchedFolderDeps) {
     /** Stops watching. `forget` also prevents further database writes. */
     async close(forget = false): Promise<void> {
       forgotten = forget
-      stopping.abort()
-      timer?.cancel()
+      const stopped = tasks.stop()
       changes.close()
-      await looking
+      await stopped
     },
   }
 }

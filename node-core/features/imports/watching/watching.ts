@@ -2,6 +2,7 @@
  * Schedules auto-imports from all accounts' watched folders. They run one at a time, only when no other import is active,
  * and yield to manual imports. Each is a normal import marked `watched`.
  */
+
 import { type ErrorCode, isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ImportId } from '../../../contract/ids.ts'
 import { toBase32 } from '../../../contract/ids.ts'
@@ -9,6 +10,7 @@ import type { Clock } from '../../../ports/clock.ts'
 import type { KeysOf } from '../../../ports/sealer.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
 import type { WorkPolicy } from '../../../ports/work-policy.ts'
+import type { Scheduler } from '../../scheduler.ts'
 import type { ImportOwner } from '../records.ts'
 import { type AutoImportDeps, importNext } from './auto-import.ts'
 import type { ChangeWatcherFactory } from './changes.ts'
@@ -25,7 +27,7 @@ export interface WatchingDeps extends AutoImportDeps {
   clock: Clock
   /** Auto-import pauses while the background-work policy disallows maintenance. */
   workPolicy: Pick<WorkPolicy, 'allows' | 'when'>
-  after(milliseconds: number, run: () => void): () => void
+  scheduler: Scheduler
   listen: ChangeWatcherFactory
   onError(error: unknown, what: string): void
 }
@@ -74,21 +76,19 @@ const FAILURE_RETRY_MS = 600_000
 const SESSION_THROTTLE_MS = 60_000
 
 export function createWatching(parts: WatchingDeps): Watching {
-  const { reader, keysOf, write, clock, workPolicy, after } = parts
-  const stopping = new AbortController()
+  const { reader, keysOf, write, clock, workPolicy, scheduler } = parts
+  const tasks = scheduler.scope('importing from a watched folder')
   const all = new Map<string, Watched>()
   let begun = false
   let resting = false
   let importing: Watched | undefined
-  let turning: Promise<void> | undefined
-  let wake: { at: number; cancel(): void } | undefined
 
   const keyOf = (account: ImportOwner, path: string): string => `${account.id}\0${path}`
   const ownerOf = (account: ImportOwner): Owner => ({ id: account.id, keys: keysOf(account.id) })
 
   function take(account: ImportOwner, kept: StoredFolder): Watched {
     const folder = watchedFolder({
-      ...{ reader, write, clock, after, folder: kept, owner: ownerOf(account) },
+      ...{ reader, write, clock, scheduler, folder: kept, owner: ownerOf(account) },
       listen: parts.listen,
       onReady: () => turnIn(0),
       onError: parts.onError,
@@ -99,27 +99,13 @@ export function createWatching(parts: WatchingDeps): Watching {
   }
 
   /** Schedules a check for pending files unless an earlier one is due. */
-  function turnIn(milliseconds: number): void {
-    if (stopping.signal.aborted) return
-    const at = clock.monotonic() + milliseconds
-    if (wake && wake.at <= at) return
-    wake?.cancel()
-    const cancel = after(milliseconds, () => {
-      wake = undefined
-      turning ??= turn()
-        .catch((error: unknown) => parts.onError(error, 'importing from a watched folder'))
-        .finally(() => {
-          turning = undefined
-        })
-    })
-    wake = { at, cancel }
-  }
+  const turnIn = (milliseconds: number): void => tasks.later('import', milliseconds, turn)
 
   /** Resumes once background work is allowed again. */
   function rest(): void {
     if (resting) return
     resting = true
-    void workPolicy.when('maintenance', stopping.signal).then(() => {
+    void workPolicy.when('maintenance', tasks.signal).then(() => {
       resting = false
       turnIn(0)
     })
@@ -130,7 +116,7 @@ export function createWatching(parts: WatchingDeps): Watching {
       const now = clock.monotonic()
       const able = [...all.values()].filter(({ folder }) => folder.waiting().ready.length > 0)
       const next = able.find((one) => dueAt(one) <= now)
-      if (stopping.signal.aborted || able.length === 0) return
+      if (tasks.signal.aborted || able.length === 0) return
       if (!workPolicy.allows('maintenance')) return rest()
       if (parts.importing()) return turnIn(BUSY_RETRY_MS)
       if (!next) return turnIn(Math.min(...able.map(dueAt)) - now)
@@ -142,7 +128,7 @@ export function createWatching(parts: WatchingDeps): Watching {
         if (imported) next.again = clock.monotonic() + (rest === 'short' ? SESSION_THROTTLE_MS : 0)
         if (rest === 'long') next.notBefore = clock.monotonic() + FAILURE_RETRY_MS
       } catch (error) {
-        if (stopping.signal.aborted) return
+        if (tasks.signal.aborted) return
         next.folder.trouble(isVivimError(error) ? error.code : 'internal')
         next.notBefore = clock.monotonic() + FAILURE_RETRY_MS
         parts.onError(error, 'importing from a watched folder')
@@ -208,15 +194,9 @@ export function createWatching(parts: WatchingDeps): Watching {
       await Promise.all(own.map(([, { folder }]) => folder.close()))
     },
     list: (account) => [...all.values()].filter((one) => one.account.id === account.id).map(statusOf),
-    stop() {
-      stopping.abort()
-      wake?.cancel()
-    },
+    stop: () => void tasks.stop(),
     async close() {
-      stopping.abort()
-      wake?.cancel()
-      await Promise.all([...all.values()].map(({ folder }) => folder.close()))
-      await turning
+      await Promise.all([tasks.stop(), ...[...all.values()].map(({ folder }) => folder.close())])
     },
   }
 }
