@@ -161,7 +161,8 @@ function uploadWithProgress<M extends Method>(
   })
 }
 
-function parseResponse<M extends Method>(method: M, answer: unknown): Output<M> {
+/** Validates a response or event. */
+export function parseResponse<M extends Method>(method: M, answer: unknown): Output<M> {
   const result = method.output.safeParse(answer)
   if (!result.success) throw new VivimError('internal', 'The node’s answer has an unknown shape.', { cause: result.error })
   return result.data as Output<M>

@@ -180,6 +180,19 @@ export const features = featureList<Core>()
       return createAssistant(context, { tokens, apiOf: (account) => internalApi(dispatch(), account) })
     },
   })
+  .add('live', {
+    hosted: ['live'],
+    create: async (context, { library, notifications, dispatch }) =>
+      (await import('../features/live/live.ts')).createLive(context, {
+        changes: library.handlers['events.stream'],
+        hints: notifications.handlers['notifications.stream'],
+        methods: () => dispatch().methods,
+        callAs({ account, session, device, capabilities }, name, input, signal) {
+          const rights = session && { kind: 'session' as const, account, session, capabilities, ...(device && { device }) }
+          return dispatch().call(name, input, rights ?? { kind: 'local', account }, { signal })
+        },
+      }),
+  })
   .add('export', {
     hosted: ['export'],
     async create({ accountOf, clock }, { library: { library }, blobs, people, circles, sharing, feed, hooks }) {

@@ -247,7 +247,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     metrics,
     after,
     stopping: stopping.signal,
-    limits: { upload: config.uploadLimit, streams: 500, streamsOfSession: 24 },
+    limits: { upload: config.uploadLimit, streams: 10_000, streamsOfSession: 24 },
     identify: (request, method) => identify(request, isLocal(request), method.scope === 'node', sessions, accounts),
   })
   addPublicRoutes(app, {

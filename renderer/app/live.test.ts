@@ -1,13 +1,16 @@
 import { QueryClient } from '@tanstack/react-query'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { chats } from '../../node-core/contract/api/chats.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { Client } from '../client.ts'
-import { subscribeToChanges } from './live.ts'
+import { createInvalidator } from '../queries/topics.ts'
+import { connectLive } from './live.ts'
 import { createTabGroup, type TabGroup } from './tabs.ts'
 
 /** A browser whose locks and channels are those of this process, where both exist. */
 const host = globalThis as unknown as Parameters<typeof createTabGroup>[0]
 let name = 0
+let tabs = 0
 beforeEach(() => {
   name += 1
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
@@ -16,16 +19,19 @@ afterEach(() => void vi.useRealTimers())
 
 /** A node that is listened to: it says what the test says. */
 function fakeNode() {
-  const open: { from: unknown; say(id: string, types: string[]): void; end(error?: Error): void }[] = []
+  const open: { from: unknown; say(id: string, types: string[]): void; put(event: object): void; end(error?: Error): void }[] = []
+  const calls: Record<string, string>[] = []
   const client = {
+    call: async ({ http }: { http: string }, input: object) => calls.push({ verb: http.split(' ')[0] ?? '', ...input }),
     async *listen(_: unknown, from: unknown, signal: AbortSignal, opened?: () => void) {
-      const said: { id: string; event: 'changed'; data: { types: string[] } }[] = []
+      const said: object[] = [{ event: 'ready', data: { stream: `s${open.length}` } }]
       let ended: { error?: Error | undefined } | undefined
       let wake = () => {}
       const stream = {
         from,
-        say: (id: string, types: string[]) => {
-          said.push({ id, event: 'changed', data: { types } })
+        say: (id: string, types: string[]) => stream.put({ id, event: 'changed', data: { types, topics: [] } }),
+        put: (event: object): void => {
+          said.push(event)
           wake()
         },
         end: (error?: Error) => {
@@ -46,15 +52,15 @@ function fakeNode() {
       }
     },
   } as unknown as Client
-  return { open, client }
+  return { open, client, calls }
 }
 /** A page; `stale` are the resources that it loads again. */
-function newPage(client: Client, pages: TabGroup = createTabGroup(host, `test ${name}`)) {
+function newPage(client: Client, pages: TabGroup = createTabGroup(host, `test ${name}`, `tab${++tabs}`)) {
   const stale: unknown[] = []
   const queries = new QueryClient()
   queries.invalidateQueries = async (filters) => void stale.push(filters?.queryKey?.[0])
   const abort = new AbortController()
-  const live = subscribeToChanges(client, queries, pages, abort.signal)
+  const live = connectLive(client, pages, createInvalidator(queries, abort.signal), abort.signal)
   return { live, stale, close: () => abort.abort() }
 }
 
@@ -105,9 +111,25 @@ describe('the pages of a browser', () => {
     page.close()
   })
 
+  it('relays a subscription to the tab that made it, and ends it when that tab closes', async () => {
+    const { open, client, calls } = fakeNode()
+    const first = newPage(client)
+    await vi.waitFor(() => expect(open).toHaveLength(1))
+    const second = newPage(client)
+    const next = second.live.listen(chats['chats.stream'], {}, new AbortController().signal).next()
+    await vi.waitFor(() => expect(calls).toMatchObject([{ verb: 'POST', stream: 's0' }]))
+    const item = { event: 'ready', data: {} }
+    open[0]?.put({ event: 'item', data: { subscription: calls[0]?.['subscription'], item } })
+    expect((await next).value).toEqual(item)
+    second.close()
+    await vi.waitFor(() => expect(calls[1]).toEqual({ verb: 'DELETE', stream: 's0', subscription: `tab${tabs}` }))
+    expect(open).toHaveLength(1)
+    first.close()
+  })
+
   it('each listen alone where the browser has no locks', async () => {
     const { open, client } = fakeNode()
-    const pages = [1, 2].map(() => newPage(client, createTabGroup({ navigator: {} }, 'alone')))
+    const pages = [1, 2].map(() => newPage(client, createTabGroup({ navigator: {} }, 'alone', 'tab')))
     await vi.waitFor(() => expect(open).toHaveLength(2))
     for (const page of pages) page.close()
   })

@@ -1,24 +1,16 @@
-/** Invalidates queries when the node reports changes. */
+/** The one live stream of a browser. A leader tab holds it and relays its events; another tab takes over when it closes. */
 
-import type { QueryClient } from '@tanstack/react-query'
 import { z } from 'zod'
-import { store } from '../../node-core/contract/api/store.ts'
+import { type LiveEvent, liveEvent, live as methods } from '../../node-core/contract/api/live.ts'
 import { backoff } from '../../node-core/contract/backoff.ts'
-import { isVivimError } from '../../node-core/contract/errors.ts'
-import type { Client } from '../client.ts'
+import { errorOf, isVivimError, VivimError } from '../../node-core/contract/errors.ts'
+import type { Method, Output } from '../../node-core/contract/method.ts'
+import { type Client, parseResponse } from '../client.ts'
 import type { TabGroup } from './tabs.ts'
 
-/** Maps an event type prefix to the query key prefixes it invalidates. */
-const invalidatedKeys: Readonly<Record<string, readonly string[]>> = {
-  library: ['conversations', 'units', 'facets', 'notes', 'tags', 'status', 'search'],
-  imports: ['imports', 'conversations', 'facets', 'status', 'storage', 'search'],
-  social: ['social'],
-  account: ['account', 'status'],
-  device: ['account', 'devices'],
-}
-/** Throttle in milliseconds. An import emits many events per second. */
-const throttleMs = 1000
 const retryDelays = { first: 500, most: 15_000 }
+/** How long a subscription waits for the stream, in milliseconds. The leader tab may be frozen. */
+const patienceMs = 5000
 
 export interface Live {
   /** Whether the node is responding. */
@@ -26,108 +18,198 @@ export interface Live {
   subscribe(changed: () => void): () => void
   /** Reconnects now, skipping the backoff. */
   retry(): void
+  /**
+   * Like `Client.listen`, without a connection of its own. A JSON method yields its result, and again whenever that differs.
+   * Error: `unavailable` while there is no stream.
+   */
+  readonly listen: Client['listen']
+  /** Like `listen`, but reconnects. Resolves when `signal` aborts or the node refuses. `input` is read for each attempt. */
+  follow<M extends Method>(
+    method: M,
+    input: () => z.input<M['input']>,
+    receive: (item: Output<M>) => void,
+    signal: AbortSignal,
+    opened?: () => void,
+  ): Promise<void>
 }
 
-/** Messages between the leader tab and the other tabs. */
 const tabMessage = z.discriminatedUnion('say', [
-  z.object({ say: z.literal('changed'), id: z.string().optional(), types: z.array(z.string()) }),
-  z.object({ say: z.literal('reachable'), reachable: z.boolean() }),
-  z.object({ say: z.enum(['asks', 'retry']) }),
+  z.object({ say: z.literal('event'), event: liveEvent }),
+  z.object({ say: z.literal('state'), stream: z.string().optional(), reachable: z.boolean() }),
+  z.object({ say: z.literal('hello'), tab: z.string() }),
+  z.object({ say: z.literal('retry') }),
 ])
 type TabMessage = z.infer<typeof tabMessage>
 
-/**
- * Subscribes to changes until `signal` aborts. One leader tab holds the stream, reconnects with backoff and relays events.
- * Another tab takes over when it closes.
- */
-export function subscribeToChanges(client: Client, queries: QueryClient, pages: TabGroup, signal: AbortSignal): Live {
-  let reachable = true
-  let last: string | undefined
+/** Connects until `signal` aborts. `changed` gets log event types and social topics; `*` means everything. */
+export function connectLive(client: Client, tabs: TabGroup, changed: (topics: string[]) => void, signal: AbortSignal): Live {
+  let state: { stream?: string | undefined; reachable: boolean } = { reachable: true }
+  let lastEventId: string | undefined
+  let hasConnected = false
   let leads = false
-  let wake = () => {}
-  const listeners = new Set<() => void>()
-  const tell = (message: TabMessage) => {
-    if (!signal.aborted) pages.tell(message)
+  let count = 0
+  /** Emits `state` when the state is announced, and `retry` to skip the backoff. */
+  const events = new EventTarget()
+  const inboxes = new Map<string, (event: LiveEvent) => void>()
+  const known = new Set<string>()
+
+  const pause = (milliseconds: number, until: string, stop: AbortSignal): Promise<void> =>
+    new Promise((resolve) => {
+      const done = (): void => {
+        clearTimeout(timer)
+        events.removeEventListener(until, done)
+        stop.removeEventListener('abort', done)
+        resolve()
+      }
+      const timer = setTimeout(done, stop.aborted ? 0 : milliseconds)
+      events.addEventListener(until, done)
+      stop.addEventListener('abort', done)
+    })
+  const unsubscribe = (stream: string | undefined, subscription: string): void => {
+    // If this fails, the stream has ended, and its subscriptions with it.
+    if (stream) client.call(methods['live.unsubscribe'], { stream, subscription }).catch(() => {})
   }
-  const become = (next: boolean) => {
-    if (reachable === next) return
-    reachable = next
-    for (const listener of listeners) listener()
+
+  function receive(message: TabMessage): void {
+    if (message.say === 'retry') events.dispatchEvent(new Event('retry'))
+    else if (message.say === 'hello') {
+      if (leads) send({ say: 'state', ...state })
+      if (known.has(message.tab)) return
+      known.add(message.tab)
+      tabs.whenClosed(message.tab, () => leads && unsubscribe(state.stream, message.tab), signal)
+    } else if (message.say === 'state') {
+      const isNew = message.stream !== state.stream
+      state = message
+      if (isNew) {
+        for (const [subscription, put] of inboxes) put({ event: 'ended', data: { subscription, error: { code: 'unavailable' } } })
+        // Only log events are replayed, and only by a node that stayed reachable.
+        if (state.stream && hasConnected) changed(['social'])
+        if (state.stream) hasConnected = true
+        if (state.stream && !leads) tabs.tell({ say: 'hello', tab: tabs.id })
+      }
+      events.dispatchEvent(new Event('state'))
+    } else if (message.event.event === 'changed') {
+      lastEventId = message.event.id ?? lastEventId
+      changed([...message.event.data.types, ...message.event.data.topics])
+    } else if (message.event.event !== 'ready') inboxes.get(message.event.data.subscription)?.(message.event)
   }
-  const waiting = new Set<string>()
-  let timer: ReturnType<typeof setTimeout> | undefined
-  const refresh = () => {
-    timer = undefined
-    const resources = [...waiting]
-    waiting.clear()
-    for (const resource of resources) void queries.invalidateQueries({ queryKey: [resource] })
+  function send(message: TabMessage): void {
+    if (signal.aborted) return
+    tabs.tell(message)
+    receive(message)
   }
-  const mark = (types: readonly string[]) => {
-    const groups = types.length === 0 ? Object.keys(invalidatedKeys) : types.map((type) => type.split('.')[0] ?? '')
-    for (const group of groups) for (const resource of invalidatedKeys[group] ?? []) waiting.add(resource)
-    if (waiting.size > 0) timer ??= setTimeout(refresh, throttleMs)
-  }
-  const changed = (types: readonly string[]) => {
-    mark(types)
-    tell({ say: 'changed', id: last, types: [...types] })
-  }
-  const answers = (next: boolean) => {
-    become(next)
-    tell({ say: 'reachable', reachable: next })
-  }
-  const follow = async () => {
+
+  async function lead(): Promise<void> {
     leads = true
-    let failures = 0
-    while (!signal.aborted) {
+    for (let failures = 1; !signal.aborted; failures++) {
       let open = false
+      let reachable = true
       try {
-        const from = last === undefined ? {} : { lastEventId: last }
-        const opened = () => {
+        for await (const event of client.listen(methods['live.stream'], lastEventId ? { lastEventId } : {}, signal)) {
+          if (event.event !== 'ready') {
+            send({ say: 'event', event })
+            continue
+          }
+          if (!state.reachable) send({ say: 'event', event: { event: 'changed', data: { types: ['*'], topics: [] } } })
+          send({ say: 'state', stream: event.data.stream, reachable })
           open = true
-          if (!reachable) changed([])
-          answers(true)
-          failures = 0
-        }
-        for await (const event of client.listen(store['events.stream'], from, signal, opened)) {
-          last = event.id
-          changed(event.data.types)
+          failures = 1
         }
       } catch (error) {
-        if (signal.aborted) return
         // A session that expired mid-stream may be renewable, so reconnect before giving up.
         if (isVivimError(error, 'unauthenticated', 'session-expired') && !open) return
-        answers(!isVivimError(error, 'unavailable'))
+        reachable = !isVivimError(error, 'unavailable')
       }
-      await new Promise<void>((resolve) => {
-        wake = resolve
-        setTimeout(resolve, backoff(retryDelays, ++failures))
-        signal.addEventListener('abort', () => resolve(), { once: true })
-      })
+      send({ say: 'state', reachable })
+      await pause(backoff(retryDelays, failures), 'retry', signal)
     }
   }
-  pages.hear((message) => {
+
+  const listen: Live['listen'] = async function* (method, input, stop, opened) {
+    if (!state.stream && state.reachable) await pause(patienceMs, 'state', stop)
+    stop.throwIfAborted()
+    const { stream } = state
+    if (!stream) throw new VivimError('unavailable')
+    const subscription = `${tabs.id}.${++count}`
+    const inbox = new ReadableStream<LiveEvent>({ start: (queue) => void inboxes.set(subscription, (one) => queue.enqueue(one)) })
+    const reader = inbox.getReader()
+    const end = (error?: { code: string; detail?: string | undefined }) => (): void =>
+      inboxes.get(subscription)?.({ event: 'ended', data: { subscription, error } })
+    const abort = end()
+    stop.addEventListener('abort', abort)
+    const timer = setTimeout(end({ code: 'unavailable' }), patienceMs)
+    const subscribing = client
+      .call(methods['live.subscribe'], { stream, subscription, route: method.http, input })
+      .catch((error: unknown) => end(isVivimError(error) && error.code !== 'conflict' ? error : { code: 'unavailable' })())
+    try {
+      for (let { value } = await reader.read(); value && !stop.aborted; { value } = await reader.read()) {
+        if (value.event === 'item') yield parseResponse(method, value.data.item)
+        else if (value.event === 'opened') {
+          clearTimeout(timer)
+          opened?.()
+        } else if (value.event === 'ended') {
+          const { error } = value.data
+          if (error) throw errorOf({ code: error.code, text: error.detail ?? '' })
+          return
+        }
+      }
+      stop.throwIfAborted()
+    } finally {
+      clearTimeout(timer)
+      stop.removeEventListener('abort', abort)
+      inboxes.delete(subscription)
+      void subscribing.then(() => stream === state.stream && !signal.aborted && unsubscribe(stream, subscription))
+    }
+  }
+
+  tabs.hear((message) => {
     const { data } = tabMessage.safeParse(message)
-    if (data?.say === 'changed') {
-      last = data.id ?? last
-      mark(data.types)
-    } else if (data?.say === 'reachable') become(data.reachable)
-    else if (data?.say === 'retry') wake()
-    else if (data && leads) tell({ say: 'reachable', reachable })
+    if (data) receive(data)
   }, signal)
-  signal.addEventListener('abort', () => clearTimeout(timer), { once: true })
-  void pages.lead(follow, signal)
-  tell({ say: 'asks' })
+  void tabs.lead(lead, signal)
+  void tabs.join(signal).then(() => signal.aborted || tabs.tell({ say: 'hello', tab: tabs.id }))
   return {
     get reachable() {
-      return reachable
+      return state.reachable
     },
-    subscribe(changed) {
-      listeners.add(changed)
-      return () => listeners.delete(changed)
+    subscribe(listener) {
+      events.addEventListener('state', listener)
+      return () => events.removeEventListener('state', listener)
     },
-    retry() {
-      wake()
-      tell({ say: 'retry' })
+    retry: () => send({ say: 'retry' }),
+    listen,
+    async follow(method, input, receive, stop, opened) {
+      for (let failures = 1; !stop.aborted && !signal.aborted; failures++) {
+        try {
+          for await (const item of listen(method, input(), stop, opened)) {
+            failures = 1
+            receive(item)
+          }
+        } catch (error) {
+          if (!isVivimError(error) || !error.retryable) return
+        }
+        await pause(backoff(retryDelays, failures), 'state', stop)
+      }
+    },
+  }
+}
+
+/** A client whose GET streams share the live stream. Without one, they use `client`, which may serve a note from its cache. */
+export function overLive(client: Client, live: Live): Client {
+  return {
+    ...client,
+    async *listen(method, input, signal, opened) {
+      let isOpen = false
+      const open = (): void => {
+        isOpen = true
+        opened?.()
+      }
+      try {
+        if (method.http.startsWith('GET ')) return yield* live.listen(method, input, signal, open)
+      } catch (error) {
+        if (isOpen || !isVivimError(error, 'unavailable')) throw error
+      }
+      yield* client.listen(method, input, signal, opened)
     },
   }
 }

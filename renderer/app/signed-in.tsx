@@ -1,21 +1,24 @@
 import { QueryClient, QueryClientProvider } from '@tanstack/react-query'
-import { lazy, Suspense, useCallback, useEffect, useRef, useState } from 'react'
+import { lazy, Suspense, useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { useLocation } from 'wouter'
 import { isVivimError } from '../../node-core/contract/errors.ts'
+import { toBase32 } from '../../node-core/contract/ids.ts'
 import { captureWindowPath } from '../../node-core/contract/shell-capture.ts'
 import type { Client } from '../client.ts'
 import { ErrorBoundary } from '../components/boundary.tsx'
 import { ToastProvider } from '../components/toasts.tsx'
+import { createInvalidator } from '../queries/topics.ts'
 import { ClientProvider } from './client-context.tsx'
 import { createRegistry, RegistryProvider } from './command-registry.ts'
 import { PaletteFallback } from './error-screens.tsx'
 import { useHost } from './host-context.tsx'
 import { bufferKeys, clearKeyBuffer } from './key-buffer.ts'
 import { lazyComponent } from './lazy-component.tsx'
-import { type Live, subscribeToChanges } from './live.ts'
+import { connectLive, type Live, overLive } from './live.ts'
 import { LiveProvider } from './live-context.tsx'
 import { useOffline, useOfflineState } from './offline-context.tsx'
 import { usePreload } from './preload.ts'
+import { useRandom } from './random-context.tsx'
 import { Routes } from './routes.tsx'
 import { useSession } from './session-context.tsx'
 import { Shell } from './shell.tsx'
@@ -53,6 +56,7 @@ export function SignedIn({ client }: { client: Client }) {
   const held = useOffline()
   const [queries] = useState(() => newQueries(() => held?.offline.currentState.figures?.away === true))
   const host = useHost()
+  const random = useRandom()
   const [path] = useLocation()
   // The desktop app's standalone capture window.
   const alone = path === captureWindowPath && host.offers('capture.close')
@@ -76,9 +80,11 @@ export function SignedIn({ client }: { client: Client }) {
 
   useEffect(() => {
     const abort = new AbortController()
-    setLive(subscribeToChanges(client, queries, createTabGroup(window, `live ${session ?? ''}`), abort.signal))
+    const tabs = createTabGroup(window, `stream ${session ?? ''}`, toBase32(random(10)))
+    setLive(connectLive(client, tabs, createInvalidator(queries, abort.signal), abort.signal))
     return () => abort.abort()
-  }, [client, queries, session])
+  }, [client, queries, session, random])
+  const shared = useMemo(() => live && overLive(client, live), [client, live])
 
   // Refetch when switching between the node and the offline cache.
   const { version } = useOfflineState()
@@ -90,9 +96,9 @@ export function SignedIn({ client }: { client: Client }) {
     live?.retry()
   }, [version, queries, live])
 
-  if (!live) return null
+  if (!live || !shared) return null
   return (
-    <ClientProvider client={client}>
+    <ClientProvider client={shared}>
       <QueryClientProvider client={queries}>
         <LiveProvider value={live}>
           <ToastProvider>

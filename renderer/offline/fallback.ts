@@ -1,7 +1,7 @@
 /** Wraps the client to use the offline cache while the node is unreachable. */
 import type { z } from 'zod'
+import { type LiveEvent, live } from '../../node-core/contract/api/live.ts'
 import { liveNotes } from '../../node-core/contract/api/live-notes.ts'
-import { store } from '../../node-core/contract/api/store.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { NoteId } from '../../node-core/contract/ids.ts'
 import type { Method, Output } from '../../node-core/contract/method.ts'
@@ -49,7 +49,7 @@ export function withFallback({ base, held, here, isAway, ...told }: FallbackDeps
       }
     },
     async *listen(method, input, signal, opened) {
-      const isChanges = method.http === store['events.stream'].http
+      const isChanges = method.http === live['live.stream'].http
       // Notes can also be edited offline.
       const follow = liveNotes['notes.follow']
       const note = method.http === follow.http ? follow.input.parse(input).note : undefined
@@ -67,7 +67,7 @@ export function withFallback({ base, held, here, isAway, ...told }: FallbackDeps
       }
       try {
         for await (const event of base.listen(method, input, AbortSignal.any([late.signal, signal]), heard)) {
-          if (isChanges) told.changed()
+          if (isChanges && isLogChange(event)) told.changed()
           yield event
         }
       } catch (error) {
@@ -79,4 +79,9 @@ export function withFallback({ base, held, here, isAway, ...told }: FallbackDeps
       }
     },
   }
+}
+
+function isLogChange(event: unknown): boolean {
+  const known = event as LiveEvent
+  return known.event === 'changed' && known.data.types.length > 0
 }

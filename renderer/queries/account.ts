@@ -1,9 +1,5 @@
-import { useQuery } from '@tanstack/react-query'
 import { accounts } from '../../node-core/contract/api/account.ts'
-import { useClient } from '../app/client-context.tsx'
+import { useRead } from './social.ts'
 
 /** The account that is signed in. */
-export function useAccount() {
-  const { call } = useClient()
-  return useQuery({ queryKey: ['account'], queryFn: ({ signal }) => call(accounts['account.get'], {}, signal) })
-}
+export const useAccount = () => useRead(accounts['account.get'], {})

@@ -1,12 +1,11 @@
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useMutation } from '@tanstack/react-query'
 import { backups } from '../../node-core/contract/api/backups.ts'
-import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Input, Output } from '../../node-core/contract/method.ts'
 import { useClient } from '../app/client-context.tsx'
 import { type SavingState, useSaving } from './saving.ts'
+import { useRead, useReload } from './social.ts'
 
 export type ScheduledBackups = Output<(typeof backups)['backups.schedule']>
-const key = ['own-backups']
 
 /** Downloads an encrypted backup. */
 export function useBackup(): { currentState: SavingState; start: (name: string) => void } {
@@ -15,24 +14,14 @@ export function useBackup(): { currentState: SavingState; start: (name: string) 
   return { currentState, start: (name) => start((signal) => download(backups['backups.get'], {}, signal), name) }
 }
 
-/** Scheduled backup status. Polled, because backups emit no log events. */
-export function useScheduledBackups() {
-  const { call } = useClient()
-  return useQuery({
-    queryKey: key,
-    queryFn: ({ signal }) => call(backups['backups.schedule'], {}, signal),
-    retry: (failures, error) => failures < 3 && !isVivimError(error, 'forbidden'),
-    refetchOnMount: 'always',
-    refetchInterval: 30_000,
-  })
-}
+export const useScheduledBackups = () => useRead(backups['backups.schedule'], {}, { watch: true })
 
 /** Sets the backup folder, interval and retention count. */
 export function useSetBackupSchedule() {
   const { call } = useClient()
-  const queries = useQueryClient()
+  const onSuccess = useReload(backups['backups.schedule'])
   return useMutation({
     mutationFn: (plan: Input<(typeof backups)['backups.set-schedule']>) => call(backups['backups.set-schedule'], plan),
-    onSuccess: (own) => queries.setQueryData(key, own),
+    onSuccess,
   })
 }

@@ -1,23 +1,17 @@
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { devices } from '../../node-core/contract/api/devices.ts'
 import { type Pairing, pairings } from '../../node-core/contract/api/pairings.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import type { Output } from '../../node-core/contract/method.ts'
 import { useClient } from '../app/client-context.tsx'
+import { useItems, useRead } from './social.ts'
 
 export type Device = Output<(typeof devices)['devices.list']>['items'][number]
 export type { Pairing }
 
-/** The account's devices. Polled, because last-seen times emit no log events. */
-export function useDevices() {
-  const { call } = useClient()
-  return useQuery({
-    queryKey: ['devices'],
-    queryFn: async ({ signal }) => (await call(devices['devices.list'], {}, signal)).items,
-    refetchInterval: 30_000,
-  })
-}
+/** The account's devices. `watch` also keeps their last-seen times current. */
+export const useDevices = (watch = false) => useItems(devices['devices.list'], { watch })
 
 export function useChangeDevice() {
   const { call } = useClient()
@@ -31,18 +25,7 @@ export function useChangeDevice() {
   return { revoke, rename }
 }
 
-/** Polls open pairings, which emit no events. `often` polls faster. */
-export function usePairings(enabled: boolean, often: boolean) {
-  const { call } = useClient()
-  return useQuery({
-    queryKey: ['pairings'],
-    queryFn: ({ signal }) => call(pairings['pairings.list'], {}, signal),
-    enabled,
-    refetchOnMount: 'always',
-    refetchInterval: often ? 1000 : 5000,
-    refetchIntervalInBackground: true,
-  })
-}
+export const usePairings = (enabled = true) => useRead(pairings['pairings.list'], {}, { enabled, watch: true })
 
 export function useChangePairing() {
   const { call } = useClient()

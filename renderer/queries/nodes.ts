@@ -1,23 +1,16 @@
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useEffect, useRef, useState } from 'react'
 import { nodes, type OtherNode, type RevokedChanges } from '../../node-core/contract/api/nodes.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
+import { useItems } from './social.ts'
 
 export type { OtherNode }
 
 const key = ['nodes']
 
-/** Nodes that this one syncs with. Polled, because sync status emits no log events. */
-export function useOtherNodes() {
-  const { call } = useClient()
-  return useQuery({
-    queryKey: key,
-    queryFn: async ({ signal }) => (await call(nodes['nodes.list'], {}, signal)).items,
-    refetchOnMount: 'always',
-    refetchInterval: 3000,
-  })
-}
+/** Nodes that this one syncs with. */
+export const useOtherNodes = () => useItems(nodes['nodes.list'], { watch: true })
 
 export function useChangeNode() {
   const { call } = useClient()

@@ -1,22 +1,14 @@
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { auth } from '../../node-core/contract/api/auth.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Capability, Output, SessionId } from '../../node-core/contract/method.ts'
 import { useClient } from '../app/client-context.tsx'
+import { useRead } from './social.ts'
 
 type SessionList = Output<(typeof auth)['sessions.list']>
 export type SessionEntry = SessionList['items'][number]
 
-/** The account's sessions. Polled, because they emit no log events. */
-export function useSessions() {
-  const { call } = useClient()
-  return useQuery({
-    queryKey: ['sessions'],
-    queryFn: ({ signal }) => call(auth['sessions.list'], {}, signal),
-    refetchOnMount: 'always',
-    refetchInterval: 15_000,
-  })
-}
+export const useSessions = () => useRead(auth['sessions.list'], {}, { watch: true })
 
 /** Ends sessions, ignoring those that have already ended. */
 export function useEndSessions() {
@@ -30,8 +22,8 @@ export function useEndSessions() {
         } catch (error) {
           if (!isVivimError(error, 'not-found')) throw error
         }
-        queries.setQueryData<SessionList>(
-          ['sessions'],
+        queries.setQueriesData<SessionList>(
+          { queryKey: ['sessions'] },
           (list) => list && { items: list.items.filter(({ id }) => id !== session) },
         )
       }

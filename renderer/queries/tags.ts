@@ -1,9 +1,9 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
-import { conversations } from '../../node-core/contract/api/conversations.ts'
 import { notes } from '../../node-core/contract/api/notes.ts'
 import type { ConversationId, Cursor } from '../../node-core/contract/ids.ts'
 import type { Output } from '../../node-core/contract/method.ts'
 import { useClient } from '../app/client-context.tsx'
+import { useFacets } from './facets.ts'
 import type { Target } from './notes.ts'
 
 export type Tag = Output<(typeof notes)['tags.add']>
@@ -30,14 +30,7 @@ export function useTags(conversation: ConversationId) {
 }
 
 /** Tag suggestions, most frequent first. */
-export function useTagNames() {
-  const { call } = useClient()
-  return useQuery({
-    queryKey: ['facets'],
-    queryFn: ({ signal }) => call(conversations['facets.get'], {}, signal),
-    select: ({ tags }) => tags.map(({ value }) => value),
-  })
-}
+export const useTagNames = () => ({ data: useFacets().data?.tags.map(({ value }) => value) })
 
 /** Optimistically adds or removes a tag. */
 export function useSetTag(conversation: ConversationId) {

@@ -1,24 +1,13 @@
-/** API tokens and assistant activity. Polled, because they emit no log events. */
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+/** API tokens and assistant activity. */
+import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { assistant, tokens } from '../../node-core/contract/api/tokens.ts'
 import type { Input } from '../../node-core/contract/method.ts'
 import { useClient } from '../app/client-context.tsx'
+import { useRead } from './social.ts'
 
-const polled = { refetchOnMount: 'always', refetchInterval: 15_000 } as const
+export const useTokens = () => useRead(tokens['tokens.list'], {}, { watch: true })
 
-export function useTokens() {
-  const { call } = useClient()
-  return useQuery({ ...polled, queryKey: ['tokens'], queryFn: ({ signal }) => call(tokens['tokens.list'], {}, signal) })
-}
-
-export function useAssistantActivity() {
-  const { call } = useClient()
-  return useQuery({
-    ...polled,
-    queryKey: ['assistant-activity'],
-    queryFn: ({ signal }) => call(assistant['assistant.activity'], {}, signal),
-  })
-}
+export const useAssistantActivity = () => useRead(assistant['assistant.activity'], {}, { watch: true })
 
 export function useChangeTokens() {
   const { call } = useClient()

@@ -158,7 +158,7 @@ const taking = Object.entries<Method>(api)
       method.callers === 'session' &&
       !isSocial(name, method) &&
       // Pages and streams of the caller's own data.
-      !/^(activities|calls|chats|circles|consents|domains|notifications|people|presence|reports|requests|shares|tunnel)\./.test(
+      !/^(activities|calls|chats|circles|consents|domains|live|notifications|people|presence|reports|requests|shares|tunnel)\./.test(
         name,
       ) &&
       name !== 'assistant.activity' &&

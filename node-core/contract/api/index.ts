@@ -14,6 +14,7 @@ import { devices } from './devices.ts'
 import { feed } from './feed.ts'
 import { hosting } from './hosting.ts'
 import { imports } from './imports.ts'
+import { live } from './live.ts'
 import { liveNotes } from './live-notes.ts'
 import { network } from './network.ts'
 import { nodes } from './nodes.ts'
@@ -49,6 +50,7 @@ export const api = {
   ...snippets,
   ...notes,
   ...liveNotes,
+  ...live,
   ...search,
   ...imports,
   ...watching,

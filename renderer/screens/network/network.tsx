@@ -19,12 +19,12 @@ import { checked } from './checked.ts'
 import { NetworkMode } from './network-mode.tsx'
 import { PublicAddress, TorOnly, TunnelSection, useTunnel } from './tunnel.tsx'
 
-const polled = { refetchInterval: 5000 }
+const watched = { watch: true }
 
 export default function NetworkScreen() {
   const text = useText()
-  const { data: status, error } = useRead(network['network.status'], {}, polled)
-  const peers = useRead(network['network.peers'], {}, polled).data?.items ?? []
+  const { data: status, error } = useRead(network['network.status'], {}, watched)
+  const peers = useRead(network['network.peers'], {}, watched).data?.items ?? []
   const isOperator = useRole().data?.role === 'operator'
   const tunnel = useTunnel(isOperator)
   return (
@@ -67,7 +67,7 @@ function Contact({ id }: { id: string }) {
 
 function Deliveries({ tunnelUrl }: { tunnelUrl: string | null | undefined }) {
   const text = useText()
-  const { data } = useRead(delivery['delivery.status'], {}, polled)
+  const { data } = useRead(delivery['delivery.status'], {}, watched)
   if (!data) return null
   const { publicUrl, home, pending, failed, items } = data
   return (

@@ -19,7 +19,7 @@ import { checked } from './checked.ts'
 type Traits = ReturnType<typeof traitsOf>
 
 export function useTunnel(enabled: boolean): TunnelStatus | undefined {
-  const { data } = useRead(tunnel['tunnel.status'], {}, { enabled, refetchInterval: 2000 })
+  const { data } = useRead(tunnel['tunnel.status'], {}, { enabled, watch: true })
   const queries = useQueryClient()
   const url = data?.url
   // The header says whether the node is local only.

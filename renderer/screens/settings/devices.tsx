@@ -25,7 +25,7 @@ import { PairDevice } from './pair-device.tsx'
 export function DevicesSection() {
   const text = useText()
   const session = useSession()
-  const { data, error, refetch } = useDevices()
+  const { data, error, refetch } = useDevices(true)
   const may = useCapability('admin')
   return (
     <Page title={text('settings.devices')} lead={text('settings.devices.lead')}>
@@ -60,7 +60,7 @@ export function DevicesSection() {
 /** Starts a pairing, or resumes one that a device has claimed. */
 function AddDevice() {
   const text = useText()
-  const { data } = usePairings(true, false)
+  const { data } = usePairings()
   const { data: devices } = useDevices()
   const [{ devicesKnown }, change] = usePreference()
   const [shown, setShown] = useState<'new' | Pairing>()

@@ -11,7 +11,7 @@ import { isLoopback } from './is-loopback.ts'
 export function LanAccess() {
   const text = useText()
   const host = useHost()
-  const { data } = usePairings(true, false)
+  const { data } = usePairings()
   const { mutate, isPending, variables, error } = useChangeNetwork()
   if (!host.offers('network.set') || !data) return null
   const open = data.certificate !== null

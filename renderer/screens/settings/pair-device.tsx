@@ -20,7 +20,7 @@ export function PairDevice(props: { begun: Pairing | undefined; paired: (device:
   const text = useText()
   const { create, confirm, cancel } = useChangePairing()
   const [id, setId] = useState(props.begun?.pairing)
-  const { data, error } = usePairings(id !== undefined, true)
+  const { data, error } = usePairings(id !== undefined)
   const [first] = useState(() => create.mutate)
   useEffect(() => {
     if (id === undefined) first(undefined, { onSuccess: ({ pairing }) => setId(pairing) })

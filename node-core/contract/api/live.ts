@@ -1,0 +1,69 @@
+/** One event stream that carries everything a client follows, because a browser has only six connections per origin. */
+import { z } from 'zod'
+import { defineMethods } from '../method.ts'
+import { nothing } from './fields.ts'
+import { refreshTopic } from './notifications.ts'
+import { store } from './store.ts'
+
+export const MAX_SUBSCRIPTIONS = 200
+
+const token = z.string().regex(/^[\w-]{1,64}$/)
+const stream = token.describe('The id from the stream’s `ready` event.')
+const subscription = z
+  .string()
+  .regex(/^[\w-]{1,64}(\.[\w-]{1,64})?$/)
+  .describe('A name that the client chooses, optionally with a group before a dot.')
+const event = <Name extends string, Data extends z.ZodType>(name: Name, data: Data) =>
+  z.object({ id: z.string().optional(), event: z.literal(name), data })
+
+export const liveEvent = z.discriminatedUnion('event', [
+  event('ready', z.object({ stream })),
+  event(
+    'changed',
+    z.object({
+      types: z.array(z.string()).describe('Types of new log events. `*`: anything may have changed.'),
+      topics: z.array(refreshTopic),
+    }),
+  ),
+  event('opened', z.object({ subscription })),
+  event('item', z.object({ subscription, item: z.unknown() })),
+  event('ended', z.object({ subscription, error: z.object({ code: z.string(), detail: z.string().optional() }).optional() })),
+])
+export type LiveEvent = z.output<typeof liveEvent>
+
+const read = { kind: 'json', callers: 'session', capability: 'read' } as const
+
+export const live = defineMethods({
+  'live.stream': {
+    ...read,
+    kind: 'events',
+    http: 'GET /api/v1/live/stream',
+    summary: 'Sends “ready”, then what has changed, and the events of every subscription. Resumes after Last-Event-ID.',
+    input: store['events.stream'].input,
+    output: liveEvent,
+    errors: [],
+  },
+  'live.subscribe': {
+    ...read,
+    http: 'POST /api/v1/live/stream/{stream}/subscriptions',
+    summary:
+      'Adds a GET method to an open stream, with the same access rules as its route. An event stream yields its events. ' +
+      'A JSON method yields its result, and again whenever that differs.',
+    input: z.strictObject({
+      stream,
+      subscription,
+      route: z.string().max(200).describe('The method’s verb and path, such as “GET /api/v1/notes/{note}/live”.'),
+      input: z.record(z.string(), z.unknown()).default({}),
+    }),
+    output: nothing,
+    errors: ['not-found', 'conflict'],
+  },
+  'live.unsubscribe': {
+    ...read,
+    http: 'DELETE /api/v1/live/stream/{stream}/subscriptions/{subscription}',
+    summary: 'Ends a subscription, or all in a group.',
+    input: z.strictObject({ stream, subscription }),
+    output: nothing,
+    errors: ['conflict'],
+  },
+})

@@ -1,0 +1,70 @@
+/** Which queries a change invalidates. A query's key starts with its resource, or with `social` and its resource. */
+import type { QueryClient, QueryKey } from '@tanstack/react-query'
+import type { RefreshTopic } from '../../node-core/contract/api/notifications.ts'
+import { apiRoot, type Method } from '../../node-core/contract/method.ts'
+
+/** By the first part of a log event's type. */
+const logTopics: Readonly<Record<string, readonly string[]>> = {
+  library: ['conversations', 'units', 'facets', 'notes', 'tags', 'status', 'search'],
+  imports: ['imports', 'conversations', 'facets', 'status', 'storage', 'search'],
+  social: ['social'],
+  account: ['account', 'status'],
+  device: ['account', 'devices'],
+}
+/** A social resource that is not listed here is reloaded for every one of these topics. */
+const socialTopics: Readonly<Record<RefreshTopic, readonly string[]>> = {
+  notifications: ['notifications', 'requests', 'consents'],
+  people: ['people', 'profile', 'requests', 'reports', 'feed', 'notifications', 'chats', 'circles'],
+  feed: ['feed', 'retention'],
+  circles: ['circles'],
+  shares: ['shares', 'feed'],
+  consent: ['consents', 'shares'],
+  messages: ['chats', 'safety-numbers'],
+  network: ['network', 'delivery', 'shares'],
+}
+const listed = new Set(Object.values(socialTopics).flat())
+const nodeResources = new Set(
+  'account assistant backups devices facets nodes pairings sessions status storage tokens watched-folders'.split(' '),
+)
+/** An import emits many events per second, so log changes are collected for longer. */
+const delaysMs = { log: 1000, social: 100 }
+
+/** The start of the key of every query of `method`. */
+export function keyOf({ http }: Method): QueryKey {
+  const resource = http.split(`${apiRoot}/`)[1]?.split('/')[0] ?? ''
+  return nodeResources.has(resource) ? [resource, http] : ['social', resource, http]
+}
+
+/** Returns a function that takes log event types and social topics, and invalidates their queries in batches. */
+export function createInvalidator(queries: QueryClient, signal: AbortSignal): (topics: readonly string[]) => void {
+  const batch = (milliseconds: number, invalidate: (resources: Set<string>) => void) => {
+    let waiting: Set<string> | undefined
+    return (resources: readonly string[]): void => {
+      if (resources.length === 0) return
+      if (!waiting) {
+        const collected = new Set<string>()
+        waiting = collected
+        setTimeout(() => {
+          waiting = undefined
+          if (!signal.aborted) invalidate(collected)
+        }, milliseconds)
+      }
+      for (const resource of resources) waiting.add(resource)
+    }
+  }
+  const log = batch(delaysMs.log, (resources) => {
+    for (const resource of resources) void queries.invalidateQueries({ queryKey: [resource] })
+  })
+  const social = batch(delaysMs.social, (resources) => {
+    const isStale = (resource: string): boolean => resources.has(resource) || !listed.has(resource)
+    void queries.invalidateQueries({ queryKey: ['social'], predicate: ({ queryKey }) => isStale(String(queryKey[1])) })
+  })
+  return (topics) => {
+    for (const topic of topics) {
+      if (topic === '*') log(Object.values(logTopics).flat())
+      else if (Object.hasOwn(socialTopics, topic)) social(socialTopics[topic as RefreshTopic])
+      // The node announces the topics of a social log event itself.
+      else if (!topic.startsWith('social.')) log(logTopics[topic.split('.')[0] ?? ''] ?? [])
+    }
+  }
+}
