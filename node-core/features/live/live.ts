@@ -53,6 +53,9 @@ export function createLive(context: Pick<FeatureContext, 'random' | 'scheduler'>
     const topics = new Set<RefreshTopic>()
     let position: string | undefined
     let failure: unknown
+    const fail = (error: unknown): void => {
+      failure = error
+    }
     function collect<T>(into: Set<T>, values: readonly T[]): void {
       if (values.length > 0 && types.size + topics.size === 0) queue.put('changed')
       for (const value of values) into.add(value)
@@ -68,10 +71,10 @@ export function createLive(context: Pick<FeatureContext, 'random' | 'scheduler'>
       const followHints = async (): Promise<void> => {
         for (let next = await hints.next(); !next.done; next = await hints.next()) collect(topics, next.value.data.topics)
       }
-      const log = followLog().catch((error: unknown) => void (failure = error))
+      const log = followLog().catch(fail)
       // The first hint only confirms that the subscription is active.
       await hints.next()
-      void Promise.race([log, followHints().catch((error: unknown) => void (failure = error))]).then(queue.end)
+      void Promise.race([log, followHints().catch(fail)]).then(queue.end)
       streams.set(id, { owner, signal, queue, subscriptions: new Map(), watches: 0 })
       signal.addEventListener('abort', () => streams.delete(id), { once: true })
       yield { event: 'ready', data: { stream: id } }
