@@ -38,6 +38,7 @@ const tabMessage = z.discriminatedUnion('say', [
   z.object({ say: z.literal('state'), stream: z.string().optional(), reachable: z.boolean() }),
   z.object({ say: z.literal('hello'), tab: z.string() }),
   z.object({ say: z.literal('retry') }),
+  z.object({ say: z.literal('drop'), stream: z.string() }),
 ])
 type TabMessage = z.infer<typeof tabMessage>
 
@@ -48,6 +49,7 @@ export function connectLive(client: Client, tabs: TabGroup, changed: (topics: st
   let hasConnected = false
   let leads = false
   let count = 0
+  let connection = new AbortController()
   /** Emits `state` when the state is announced, and `retry` to skip the backoff. */
   const events = new EventTarget()
   const inboxes = new Map<string, (event: LiveEvent) => void>()
@@ -66,13 +68,15 @@ export function connectLive(client: Client, tabs: TabGroup, changed: (topics: st
       stop.addEventListener('abort', done)
     })
   const unsubscribe = (stream: string | undefined, subscription: string): void => {
-    // If this fails, the stream has ended, and its subscriptions with it.
-    if (stream) client.call(methods['live.unsubscribe'], { stream, subscription }).catch(() => {})
+    // Closing the stream is the other way to end a subscription.
+    if (stream) client.call(methods['live.unsubscribe'], { stream, subscription }).catch(() => send({ say: 'drop', stream }))
   }
 
   function receive(message: TabMessage): void {
     if (message.say === 'retry') events.dispatchEvent(new Event('retry'))
-    else if (message.say === 'hello') {
+    else if (message.say === 'drop') {
+      if (message.stream === state.stream) connection.abort()
+    } else if (message.say === 'hello') {
       if (leads) send({ say: 'state', ...state })
       if (known.has(message.tab)) return
       known.add(message.tab)
@@ -104,8 +108,10 @@ export function connectLive(client: Client, tabs: TabGroup, changed: (topics: st
     for (let failures = 1; !signal.aborted; failures++) {
       let open = false
       let reachable = true
+      connection = new AbortController()
+      const stop = AbortSignal.any([signal, connection.signal])
       try {
-        for await (const event of client.listen(methods['live.stream'], lastEventId ? { lastEventId } : {}, signal)) {
+        for await (const event of client.listen(methods['live.stream'], lastEventId ? { lastEventId } : {}, stop)) {
           if (event.event !== 'ready') {
             send({ say: 'event', event })
             continue
@@ -126,7 +132,10 @@ export function connectLive(client: Client, tabs: TabGroup, changed: (topics: st
   }
 
   const listen: Live['listen'] = async function* (method, input, stop, opened) {
-    if (!state.stream && state.reachable) await pause(patienceMs, 'state', stop)
+    if (!state.stream) {
+      send({ say: 'retry' })
+      await pause(patienceMs, 'state', stop)
+    }
     stop.throwIfAborted()
     const { stream } = state
     if (!stream) throw new VivimError('unavailable')
@@ -180,6 +189,7 @@ export function connectLive(client: Client, tabs: TabGroup, changed: (topics: st
     listen,
     async follow(method, input, receive, stop, opened) {
       for (let failures = 1; !stop.aborted && !signal.aborted; failures++) {
+        while (!state.stream && !stop.aborted && !signal.aborted) await pause(retryDelays.most, 'state', stop)
         try {
           for await (const item of listen(method, input(), stop, opened)) {
             failures = 1

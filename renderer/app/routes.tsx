@@ -20,7 +20,6 @@ const Chats = lazy(() => import('../screens/chats/chats.tsx'))
 const Circles = lazy(() => import('../screens/circles/circles.tsx'))
 const Circle = lazy(() => import('../screens/circles/circle.tsx'))
 const Shares = lazy(() => import('../screens/shares/shares.tsx'))
-const Network = lazy(() => import('../screens/network/network.tsx'))
 
 const library = /^\/(?:c\/(?<conversation>[^/]+)\/?)?$/
 
@@ -32,7 +31,10 @@ export const Routes = () => (
     <Route path="/notifications" component={Notifications} />
     <Route path="/people" component={People} />
     <Route path="/circles" component={Circles} />
-    <Route path="/network" component={Network} />
+    <Route path="/profile" component={People} />
+    <Route path="/network">
+      <Redirect to="/settings/network" replace />
+    </Route>
     <Route path="/post/:id">{({ id }) => <Thread key={id} id={id} />}</Route>
     <Route path="/messages/:id?">{({ id }) => <Chats id={id} />}</Route>
     <Route path="/circles/:id">{({ id }) => <Circle key={id} id={id} />}</Route>

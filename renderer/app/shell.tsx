@@ -1,18 +1,4 @@
-import {
-  Bell,
-  CircleDashed,
-  CircleHelp,
-  Download,
-  LibraryBig,
-  type LucideIcon,
-  MessageCircle,
-  Network,
-  Newspaper,
-  Search,
-  Settings,
-  Share2,
-  Users,
-} from 'lucide-react'
+import { Bell, CircleDashed, LibraryBig, type LucideIcon, MessageCircle, Newspaper, Search, Users } from 'lucide-react'
 import { lazy, type ReactNode, Suspense, useState } from 'react'
 import { Link, useLocation } from 'wouter'
 import { ErrorBoundary } from '../components/boundary.tsx'
@@ -22,6 +8,7 @@ import { useCommands } from './command-registry.ts'
 import { ScreenBoundary } from './error-screens.tsx'
 import { useText } from './language.tsx'
 import { usePreload } from './preload.ts'
+import { ProfileMenu } from './profile-menu.tsx'
 import css from './shell.module.css'
 import { useShortcuts } from './shortcuts.ts'
 import { StatusButton } from './status-button.tsx'
@@ -38,8 +25,6 @@ interface NavItem {
   readonly icon: LucideIcon
   /** Whether a path belongs to this navigation item. */
   readonly holds: (path: string) => boolean
-  /** Left out of the phone's bottom bar, where the feed's tabs lead to it. */
-  readonly wide?: true
 }
 
 const navItems: readonly NavItem[] = [
@@ -48,17 +33,11 @@ const navItems: readonly NavItem[] = [
     to: '/',
     name: 'app.library',
     icon: LibraryBig,
-    holds: (path) => path === '/' || path === '/notes' || path.startsWith('/c/'),
+    holds: (path) => path === '/' || path === '/notes' || path.startsWith('/c/') || path.startsWith('/import'),
   },
-  { to: '/search', name: 'app.search', icon: Search, holds: (path) => path === '/search' },
-  { to: '/import', name: 'app.import', icon: Download, holds: (path) => path.startsWith('/import') },
-  { to: '/circles', name: 'social.nav.circles', icon: CircleDashed, holds: (path) => path.startsWith('/circles'), wide: true },
-  { to: '/people', name: 'social.nav.people', icon: Users, holds: (path) => path.startsWith('/people'), wide: true },
   { to: '/messages', name: 'chat.title', icon: MessageCircle, holds: (path) => path.startsWith('/messages') },
-  { to: '/shares', name: 'social.nav.shares', icon: Share2, holds: (path) => path.startsWith('/shares'), wide: true },
-  { to: '/network', name: 'social.nav.network', icon: Network, holds: (path) => path.startsWith('/network'), wide: true },
-  { to: '/settings', name: 'app.settings', icon: Settings, holds: (path) => path.startsWith('/settings') },
-  { to: '/help', name: 'app.help', icon: CircleHelp, holds: (path) => path === '/help' },
+  { to: '/circles', name: 'social.nav.circles', icon: CircleDashed, holds: (path) => path.startsWith('/circles') },
+  { to: '/people', name: 'social.nav.people', icon: Users, holds: (path) => path.startsWith('/people') },
 ]
 
 /** The layout around every screen: navigation, search and node status. */
@@ -95,13 +74,14 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
           </ErrorBoundary>
         </Link>
         <StatusButton />
+        <ProfileMenu />
       </header>
       <ErrorBoundary fallback={null}>
         <Suspense>{settled && <LiveSocial />}</Suspense>
       </ErrorBoundary>
       <nav className={css.rail} aria-label={text('app.places')}>
-        {navItems.map(({ to, name, icon: Icon, holds, wide }) => (
-          <Link key={to} href={to} className={css.place} data-wide={wide} aria-current={holds(path) ? 'page' : undefined}>
+        {navItems.map(({ to, name, icon: Icon, holds }) => (
+          <Link key={to} href={to} className={css.place} aria-current={holds(path) ? 'page' : undefined}>
             <Icon size={20} strokeWidth={1.75} aria-hidden />
             <span>{text(name)}</span>
             {to === '/messages' && settled && (

@@ -1,4 +1,5 @@
 /** A phone can be paired by who has nothing but the desktop app: the person lets their network reach the node, and closes it again. */
+
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -8,6 +9,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { desktopMissing, launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
 import { axeFindings } from '../kit/axe.ts'
+import { goTo } from '../kit/navigate.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 import { welcomed } from '../kit/welcomed.ts'
 
@@ -49,7 +51,7 @@ async function rootBeyond(port: number): Promise<string | undefined> {
 it('opens the node to the network by a person’s word alone, says where phones find it, and closes it again', async (test) => {
   await requires(test, 'desktop')
   if (process.platform === 'darwin') leaveOut(test, 'this system has one loopback address only')
-  await page.getByRole('navigation', { name: 'Main navigation' }).getByRole('link', { name: 'Settings' }).click()
+  await goTo(page, 'Settings')
   await page.getByRole('link', { name: 'Devices' }).click()
   const node = await app.nodePid()
   await page.getByRole('button', { name: 'Pair a device' }).click()

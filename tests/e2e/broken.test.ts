@@ -1,4 +1,5 @@
 /** A mistake in one part of the page, in a real browser: it takes neither the screen around it nor the app with it. */
+
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
@@ -6,6 +7,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/axe.ts'
 import { type Browsed, browseNode } from '../kit/browsed.ts'
 import { chromiumMissing } from '../kit/chromium.ts'
+import { goTo } from '../kit/navigate.ts'
 import { requires } from '../kit/requires.ts'
 
 const at = '2026-01-02T03:04:05Z'
@@ -27,7 +29,6 @@ afterAll(() => here?.[Symbol.asyncDispose]())
 beforeEach((test) => requires(test, 'chromium'))
 
 const stopped = (page: Page) => page.getByRole('heading', { level: 1, name: 'This screen crashed' })
-const place = (page: Page, name: string) => page.getByRole('navigation', { name: 'Main navigation' }).getByRole('link', { name })
 /** What the page loads for a screen throws when it is drawn. */
 const breakScript = (page: Page, name: string) =>
   page.route(new RegExp(`/assets/${name}-[\\w-]+\\.js$`), (route) =>
@@ -39,17 +40,17 @@ describe('a mistake', () => {
     const page = await here.context.newPage()
     await breakScript(page, 'help')
     await page.goto(here.node.origin)
-    await place(page, 'Settings').click()
+    await goTo(page, 'Settings')
     await page.getByRole('heading', { level: 1, name: 'Status' }).waitFor()
-    await place(page, 'Help').click()
+    await goTo(page, 'Help')
     await stopped(page).waitFor()
     await page.getByRole('alert').getByText('Your library is safe').waitFor()
     expect(await axeFindings(page)).toEqual([])
     await page.getByRole('button', { name: 'Go back' }).click()
     await page.getByRole('heading', { level: 1, name: 'Status' }).waitFor()
-    await place(page, 'Help').click()
+    await goTo(page, 'Help')
     await stopped(page).waitFor()
-    await place(page, 'Import').click()
+    await goTo(page, 'Import')
     await page.getByRole('heading', { level: 1, name: 'Import' }).waitFor()
     await page.goBack()
     await stopped(page).waitFor()

@@ -1,4 +1,5 @@
 /** The library on the built product in a real browser: a long list, its filters, its keys, and what is left behind: nothing. */
+
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
@@ -6,6 +7,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/axe.ts'
 import { type Browsed, browseNode } from '../kit/browsed.ts'
 import { chromiumMissing } from '../kit/chromium.ts'
+import { goTo } from '../kit/navigate.ts'
 import { requires } from '../kit/requires.ts'
 import { sized } from '../kit/soak.ts'
 import { writeExport } from '../kit/written-exports.ts'
@@ -91,7 +93,7 @@ describe('the library', () => {
     await page.waitForURL(`${here.node.origin}/`)
     await row(page, read).waitFor()
     // From elsewhere too: the list is as long as it was, and where it was.
-    await page.getByRole('link', { name: 'Help' }).click()
+    await goTo(page, 'Help')
     await page.waitForURL(/help/)
     await page.goBack()
     await row(page, read).waitFor()
@@ -111,7 +113,7 @@ describe('the library', () => {
     await page.getByRole('button', { name: 'Remove filter State: Starred' }).click()
     await rows(page).first().click()
     await page.waitForURL(/\/c\//)
-    await page.getByRole('link', { name: 'Settings' }).click()
+    await goTo(page, 'Settings')
     await page.waitForURL(/settings/)
     await page.goBack()
     await page.goBack()

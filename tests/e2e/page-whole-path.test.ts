@@ -2,6 +2,7 @@
  * The main job by the page alone, on the built product in a real browser, from the sign-in link to the same library in a
  * second node: by mouse, by keyboard alone, and by touch on a phone.
  */
+
 import { mkdir, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import type { Browser, Locator, Page } from 'playwright-core'
@@ -9,6 +10,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
 import { openPath, type Truth } from '../kit/exports.ts'
 import { choose, type Hand, keyboard, mouse, touch } from '../kit/hands.ts'
+import { goTo } from '../kit/navigate.ts'
 import { signIn } from '../kit/plain-http.ts'
 import { type Machine, newMachine } from '../kit/product.ts'
 import { requires } from '../kit/requires.ts'
@@ -97,13 +99,14 @@ const pointed = (hand: Hand, find: Ways['find']): Ways => ({
     await page.keyboard.press('Enter')
   },
   async toExport(page) {
-    await hand.press(place(page, 'Settings'))
+    await hand.press(button(page, 'Profile and settings'))
+    await hand.press(page.getByRole('banner').getByRole('link', { name: 'Settings' }))
     await hand.press(page.getByRole('main').getByRole('link', { name: 'Storage' }))
   },
 })
 
 const byMouse = pointed(mouse, async (page, phrase) => {
-  await place(page, 'Search').click()
+  await goTo(page, 'Search')
   await page.getByRole('searchbox', { name: 'Search messages, titles and notes' }).fill(`"${phrase}"`)
   await page.getByRole('main').getByRole('article').first().getByRole('link').first().click()
 })
@@ -175,7 +178,8 @@ describe('from the link to the same library elsewhere', () => {
     await hand.press(button(page, 'Open your library'))
 
     // a folder, and the reports
-    await hand.press(place(page, 'Import'))
+    await hand.press(place(page, 'Library'))
+    await hand.press(link(page, /^Import/).first())
     await heading(page, 'Import').waitFor()
     await choose(page, hand, 'Choose a folder', sessions.path)
     await past(page, sessions.path).waitFor()
@@ -213,7 +217,8 @@ describe('from the link to the same library elsewhere', () => {
     const other = await (await browser.newContext(hand.context)).newPage()
     await other.goto(there.link)
     await hand.press(button(other, 'Skip the introduction'))
-    await hand.press(place(other, 'Import'))
+    await hand.press(place(other, 'Library'))
+    await hand.press(link(other, /^Import/).first())
     await choose(other, hand, 'Choose files', whole)
     await hand.press(past(other, whole))
     const all = [chatgpt, claude, sessions].reduce((sum, { truth }) => sum + (truth.conversations ?? 0), 0)

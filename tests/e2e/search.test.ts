@@ -99,13 +99,13 @@ const sayToPalette = async (page: Page, words: string): Promise<void> => {
 describe('the palette', () => {
   it('leads by keys alone from any screen to the unit, and closes to where one was', async () => {
     const page = await open('/search')
-    await page.getByRole('link', { name: 'Help' }).focus()
+    await page.getByRole('link', { name: 'People' }).focus()
     await page.keyboard.press('/')
     const palette = page.getByRole('dialog', { name: 'Search and commands' })
     await palette.getByRole('option').first().waitFor()
     await page.keyboard.press('Escape')
     await palette.waitFor({ state: 'detached' })
-    await expect.poll(() => page.evaluate(() => document.activeElement?.textContent)).toBe('Help')
+    await expect.poll(() => page.evaluate(() => document.activeElement?.textContent)).toBe('People')
 
     await sayToPalette(page, 'hazel')
     await palette.getByRole('option').filter({ hasText: 'A trellis for beans' }).waitFor()

@@ -2,10 +2,12 @@
  * Many pages and many imports in one real browser, which opens six connections to the node and no more: none of them is
  * left waiting for one, and all show what has changed.
  */
+
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, it } from 'vitest'
 import { type Browsed, browseNode } from '../kit/browsed.ts'
 import { chromiumMissing } from '../kit/chromium.ts'
+import { goTo } from '../kit/navigate.ts'
 import { requires } from '../kit/requires.ts'
 import { writeExport } from '../kit/written-exports.ts'
 
@@ -23,7 +25,7 @@ beforeEach((test) => requires(test, 'chromium'))
 describe('one browser', () => {
   it('brings ten exports in at once, and can be used meanwhile', async () => {
     const exports = Array.from({ length: 10 }, (_, seed) => writeExport(here.machine.folder, 'grok', { seed, conversations: 30 }))
-    await first.getByRole('link', { name: 'Import' }).first().click()
+    await goTo(first, 'Import')
     const [chooser] = await Promise.all([
       first.waitForEvent('filechooser'),
       first.getByRole('button', { name: 'Choose files' }).click(),

@@ -1,9 +1,11 @@
 /** The tunnel on the Network screen. A script stands in for cloudflared. */
+
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { axeFindings } from '../kit/axe.ts'
 import { launchChromium } from '../kit/chromium.ts'
+import { goTo } from '../kit/navigate.ts'
 import { newMachine } from '../kit/product.ts'
 import { requires } from '../kit/requires.ts'
 import { press } from '../kit/social-browser.ts'
@@ -23,7 +25,7 @@ it('warns before the tunnel is turned on, then shows its address', async (test) 
   await using browser = await launchChromium()
   const page = await (await browser.newContext({ locale: 'en' })).newPage()
   await page.goto(node.link)
-  await page.getByRole('link', { name: 'Network', exact: true }).click()
+  await goTo(page, 'Network')
 
   await page.getByLabel('Relay address, from its operator').fill('relay.example.org')
   await press(page, 'Turn on tunnel')

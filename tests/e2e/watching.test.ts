@@ -1,10 +1,12 @@
 /** Folders that the node imports from by itself, as people use them: the command line, and the node over restarts. */
+
 import { appendFile, mkdir, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/axe.ts'
 import { launchChromium } from '../kit/chromium.ts'
 import { session, turn } from '../kit/folders.ts'
+import { goTo } from '../kit/navigate.ts'
 import { signIn } from '../kit/plain-http.ts'
 import { type Machine, newMachine, type Serving } from '../kit/product.ts'
 import { requires } from '../kit/requires.ts'
@@ -82,7 +84,7 @@ describe('a watched folder', () => {
     try {
       const page = await browser.newPage()
       await page.goto((await json('link')).link)
-      await page.getByRole('link', { name: 'Import' }).first().click()
+      await goTo(page, 'Import')
       const offer = page.getByRole('region', { name: 'Auto-import' })
       await offer.getByRole('listitem').filter({ hasText: '2 sessions' }).waitFor()
       await offer.getByRole('button', { name: 'Watch: Downloads' }).waitFor()

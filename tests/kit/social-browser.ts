@@ -1,9 +1,11 @@
 /** A person with a node process and a signed-in page. Traffic from other nodes passes through a recording proxy. */
+
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { pipeline } from 'node:stream'
 import type { Browser, Locator, Page } from 'playwright-core'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
+import { goTo } from './navigate.ts'
 import { newMachine } from './product.ts'
 import { socketOf } from './socket-of.ts'
 
@@ -27,11 +29,7 @@ export async function socialUser(cleanup: AsyncDisposableStack, browser: Browser
     call: socketClient(socketOf(machine), undefined).call,
     address: `${handle}@${host}`,
     traffic: () => Buffer.concat(captured).toString('latin1'),
-    go: (name: string) =>
-      page
-        .getByRole('link', { name: new RegExp(`^${name}`) })
-        .first()
-        .click(),
+    go: (name: string) => goTo(page, name),
   }
 }
 export type SocialUser = Awaited<ReturnType<typeof socialUser>>

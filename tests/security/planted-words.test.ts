@@ -2,6 +2,7 @@
  * No file that the product writes shows a word of anybody: words are planted wherever something can be written, the
  * product is used in every way, killed in the middle of it, and then every file is searched for every word.
  */
+
 import { createReadStream } from 'node:fs'
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -9,6 +10,7 @@ import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { chromiumMissing, launchChromiumWithProfile } from '../kit/chromium.ts'
+import { goTo } from '../kit/navigate.ts'
 import { type Needles, needlesOf } from '../kit/needles.ts'
 import { lookInto, openedStore } from '../kit/opened-store.ts'
 import { importEnds, type PlainHttp, signIn } from '../kit/plain-http.ts'
@@ -319,7 +321,7 @@ async function usedByAPerson(page: Page, link: string): Promise<void> {
     expect(needles.search(Buffer.from(decodeURIComponent(kept))).map(({ word: found }) => found)).toEqual([])
   }
   await page.goto(link)
-  await page.getByRole('navigation').getByRole('link', { name: 'Search' }).click()
+  await goTo(page, 'Search')
   await page.getByRole('main').getByRole('searchbox').or(page.getByRole('main').getByRole('combobox')).first().fill(prose)
   await page.locator(`[data-results-for="${prose}"]`).waitFor()
   await written()

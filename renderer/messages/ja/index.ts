@@ -16,6 +16,7 @@ import library from './library.json' with { type: 'json' }
 import locked from './locked.json' with { type: 'json' }
 import nodes from './nodes.json' with { type: 'json' }
 import notes from './notes.json' with { type: 'json' }
+import places from './places.json' with { type: 'json' }
 import reader from './reader.json' with { type: 'json' }
 import realtime from './realtime.json' with { type: 'json' }
 import restore from './restore.json' with { type: 'json' }
@@ -37,6 +38,7 @@ export default {
   ...content,
   ...devices,
   ...errors,
+  ...places,
   ...help,
   ...hosting,
   ...imports,

@@ -8,11 +8,10 @@ import type { Output } from '../../../node-core/contract/method.ts'
 import { peerAddress } from '../../../node-core/contract/multiaddr.ts'
 import { useText } from '../../app/language.tsx'
 import { errorText, Notice } from '../../components/notice.tsx'
-import { PageSection } from '../../components/parts.tsx'
+import { Page, PageSection } from '../../components/parts.tsx'
 import { ActionButton, Checkbox, Field, Fold, Form, Pending, TextArea } from '../../components/social/controls.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
-import { SocialPage } from '../../components/social/social-page.tsx'
 import { useRole } from '../../queries/hosting.ts'
 import { useRead } from '../../queries/social.ts'
 import { checked } from './checked.ts'
@@ -28,7 +27,7 @@ export default function NetworkScreen() {
   const isOperator = useRole().data?.role === 'operator'
   const tunnel = useTunnel(isOperator)
   return (
-    <SocialPage title={text('social.nav.network')}>
+    <Page title={text('social.nav.network')}>
       {isOperator && !status?.torOnly && <NetworkMode />}
       {status?.diagnosis
         .filter(({ code }) => isOperator && code !== 'off')
@@ -56,7 +55,7 @@ export default function NetworkScreen() {
         ))}
       </PageSection>
       {status ? isOperator && <Advanced status={status} /> : <Pending error={error} />}
-    </SocialPage>
+    </Page>
   )
 }
 

@@ -1,4 +1,4 @@
-import type { ComponentType } from 'react'
+import { type ComponentType, lazy } from 'react'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
@@ -28,6 +28,7 @@ const screens: Readonly<Record<SectionId, ComponentType>> = {
   backup: BackupSection,
   keys: KeysSection,
   devices: DevicesSection,
+  network: lazy(() => import('../network/network.tsx')),
   sessions: SessionsSection,
   api: TokensSection,
   offline: OfflineSection,

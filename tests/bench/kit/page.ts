@@ -1,6 +1,8 @@
 /** What is measured in the page itself. Times are milliseconds. */
+
 import type { BrowserContext, CDPSession, Page } from 'playwright-core'
 import { z } from 'zod'
+import { goTo } from '../../kit/navigate.ts'
 import type { Served } from './served.ts'
 
 const found = z.object({ items: z.array(z.object({ conversation: z.object({ id: z.string() }).nullable() })) })
@@ -232,7 +234,7 @@ export async function usedMemory(
     await page.mouse.move(900, 450)
     for (let step = 0; step < 5; step++) await page.mouse.wheel(0, 2000)
     await page.goBack()
-    await page.getByRole('navigation').getByRole('link', { name: 'Search' }).click()
+    await goTo(page, 'Search')
     const field = page.getByRole('main').getByRole('combobox').or(page.getByRole('main').getByRole('searchbox')).first()
     await field.fill(queries[round % queries.length] ?? '')
     await page.locator('[data-results-for]').waitFor()
