@@ -149,11 +149,11 @@ export const features = featureList<Core>()
   })
   .add('calls', {
     hosted: ['calls'],
-    async create(context, { delivery, people, circles, notifications, presence, messages: { hasChatWith }, peer }) {
+    async create(context, { delivery, people, circles, notifications, presence, messages: { hasChatWith, logCall }, peer }) {
       const { createCalls } = await import('../features/calls/calls.ts')
       const { findIceServers } = await import('../network/turn/index.ts')
       const iceServers = (account: Did) => findIceServers(context, peer.host, account)
-      return createCalls(context, { delivery, people, circles, notifications, presence, hasChatWith, iceServers })
+      return createCalls(context, { delivery, people, circles, notifications, presence, hasChatWith, logCall, iceServers })
     },
   })
   .add('activities', {

@@ -54,6 +54,29 @@ async function chatInGroup(owner: ProcessNode, member: ProcessNode) {
     await expect.poll(() => messagesOf(reader)).toContainEqual(expect.objectContaining({ id, text: 'Hello' }))
     expect((await reader.download('chats.file', { chat, message: id, index: 0 })).equals(file)).toBe(true)
   }
+  return chat
+}
+
+async function showFallbacks(current: ProcessNode, old: ProcessNode, chat: string) {
+  const { id: theirs } = await old.call('chats.send', { chat, text: 'Lunch?' })
+  await expect.poll(async () => (await messagesOf(current))[0]?.id).toBe(theirs)
+  const { id: message } = await current.call('chats.send', { chat, text: 'At one', replyTo: theirs })
+  await current.call('chats.react', { chat, message: theirs, emoji: '👍' })
+  await current.call('chats.edit', { chat, message, text: 'At two' })
+  await current.call('chats.delete-message', { chat, message, everyone: true })
+  await expect
+    .poll(async () =>
+      (await messagesOf(old))
+        .slice(0, 4)
+        .map(({ text }) => text)
+        .sort(),
+    )
+    .toEqual([
+      '> Lunch?\nAt one',
+      expect.stringMatching(/^Deleted a message/),
+      'Edited a message: At two',
+      'Reacted 👍 to “Lunch?”',
+    ])
 }
 
 it.for(Object.entries(transports))('follows, shares, replies, revokes and chats over %s', async ([, flags], context) => {
@@ -75,7 +98,7 @@ it.for(Object.entries(transports))('follows, shares, replies, revokes and chats 
   }
   for (const [one, other] of pairs) {
     await shareInCircle(one, other)
-    await chatInGroup(one, other)
+    await showFallbacks(current, old, await chatInGroup(one, other))
   }
   for (const node of [old, current])
     await expect.poll(() => node.call('delivery.status', {})).toMatchObject({ pending: 0, failed: 0 })

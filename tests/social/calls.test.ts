@@ -15,6 +15,7 @@ beforeAll(async () => {
   ;[ada, bo, cy] = await Promise.all([socialNode({ handle: 'ada' }), socialNode({ handle: 'bo' }), socialNode({ handle: 'cy' })])
   await follow(bo, ada)
   await follow(bo, cy)
+  await ada.call('chats.open', { who: bo.did })
 })
 afterAll(async () => {
   await Promise.all([ada, bo, cy].map((node) => node.close()))
@@ -68,6 +69,19 @@ it('rings a device that connects late, resumes after the last event, and keeps o
   await bo.call('calls.end', { id: declined, reason: 'declined' })
   expect(await signalsOf(ada, bo, declined)).toMatchObject([{ end: 'declined' }])
   expect(await missedCalls()).toBe(1)
+})
+
+it('keeps a line for each call in the chat of both people', async () => {
+  await settled(ada, bo)
+  for (const [node, outgoing] of [
+    [ada, true],
+    [bo, false],
+  ] as const)
+    expect((await node.call('chats.messages', {})).items.map(({ call }) => call)).toEqual([
+      { video: false, outgoing, outcome: 'declined' },
+      { video: false, outgoing, outcome: 'unanswered' },
+      { video: true, outgoing, outcome: 'answered', seconds: expect.any(Number) },
+    ])
 })
 
 it('refuses fingerprints that the sender did not sign for this call', async () => {

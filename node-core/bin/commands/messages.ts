@@ -3,7 +3,7 @@ import { createReadStream, createWriteStream } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { basename, resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import { type Chat, type ChatMessage, chatId } from '../../contract/api/chats.ts'
+import { type Chat, type ChatMessage, chatId, reactionEmoji } from '../../contract/api/chats.ts'
 import { did, targetId } from '../../contract/api/fields.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Command, command } from '../cli/arguments.ts'
@@ -19,6 +19,7 @@ const events = {
   departed: 'is no longer in the group',
   renamed: 'renamed the group',
   owner: 'now owns the group',
+  call: 'called',
 } as const
 
 const chatLine = ({ id, name, kind, state, unread, members }: Chat): string =>
@@ -32,18 +33,37 @@ const chatLines = (chat: Chat): string[] => [
   chatLine(chat),
   ...(chat.kind === 'group' ? chat.members.map((one) => `  ${nameOf(one)}`) : []),
 ]
-const messageLines = ({ id, from, time, text, files, shared, event, waiting }: ChatMessage): string[] => [
+const messageLines = ({
+  id,
+  from,
+  time,
+  text,
+  files,
+  shared,
+  event,
+  waiting,
+  call,
+  reply,
+  reactions,
+  edited,
+  deleted,
+}: ChatMessage): string[] => [
   [
     id,
     new Date(time).toISOString().slice(0, 16).replace('T', ' '),
     nameOf(from),
     event && events[event],
+    call && `(${call.seconds === undefined ? call.outcome : pluralize(call.seconds, 'second')})`,
+    edited && '(edited)',
+    deleted && '(deleted)',
     waiting > 0 && '(waiting)',
   ]
     .filter(Boolean)
     .join('  '),
+  ...(reply ? [`  > ${reply.from ? `${nameOf(reply.from)}: ${oneLine(reply.text)}` : 'A message that is not available'}`] : []),
   ...[text, shared?.title, ...(shared?.units.map((unit) => unit.text) ?? [])].flatMap((part) => (part ? indented(part) : [])),
   ...files.map(({ name, size }, index) => `  File ${index + 1}: ${oneLine(name)} (${pluralize(size, 'byte')})`),
+  ...(reactions?.map((one) => `  ${one.emoji} ${nameOf(one.from)}`) ?? []),
 ]
 
 async function allChats(node: NodeClient, signal: AbortSignal): Promise<Chat[]> {
@@ -105,6 +125,7 @@ export const messageCommands: readonly Command[] = [
     options: {
       file: { type: 'string', value: 'FILE', takes: validators.file, summary: 'attaches a file of up to 32 MiB' },
       share: { type: 'string', value: 'ID', takes: textUpTo(200), summary: 'includes a conversation, message or unit, redacted' },
+      reply: { type: 'string', value: 'MESSAGE', takes: textUpTo(200), summary: 'answers a message from “vivim message list”' },
     },
     examples: [
       ['message send bo@example.org "Lunch at one?"', 'WHO can also be a DID, an invite link or a group'],
@@ -118,9 +139,60 @@ export const messageCommands: readonly Command[] = [
           if (!item.success) throw new VivimError('bad-request', '--share takes the id of a conversation, message or unit.')
           const chat = await findChat(node, who, signal)
           const files = values.file === undefined ? [] : [await upload(node, values.file, signal)]
-          return node.call('chats.send', { chat, text, files, share: item.data && { items: [item.data] } }, signal)
+          return node.call(
+            'chats.send',
+            { chat, text, files, replyTo: values.reply, share: item.data && { items: [item.data] } },
+            signal,
+          )
         },
         ({ id }) => `Queued ${id}.`,
+      ),
+  }),
+  command({
+    name: 'message react',
+    summary: 'sets or removes your reaction to a message',
+    words: 'CHAT MESSAGE [EMOJI]',
+    least: 2,
+    most: 3,
+    options: {},
+    examples: [['message react Family MESSAGE 👍', 'without an emoji, removes your reaction']],
+    run: ({ words: [name = '', message = '', emoji = ''], context }) =>
+      printResult(
+        context,
+        async (node, signal) => {
+          if (!reactionEmoji.safeParse(emoji).success) throw new VivimError('bad-request', 'A reaction is one emoji.')
+          return node.call('chats.react', { chat: await findChat(node, name, signal), message, emoji }, signal)
+        },
+        messageLines,
+      ),
+  }),
+  command({
+    name: 'message edit',
+    summary: 'replaces the text of your message',
+    words: 'CHAT MESSAGE TEXT',
+    least: 3,
+    options: {},
+    examples: [['message edit Family MESSAGE "Lunch at two?"', 'MESSAGE is an id from “vivim message list”']],
+    run: ({ words: [name = '', message = '', text = ''], context }) =>
+      printResult(
+        context,
+        async (node, signal) => node.call('chats.edit', { chat: await findChat(node, name, signal), message, text }, signal),
+        messageLines,
+      ),
+  }),
+  command({
+    name: 'message erase',
+    summary: 'deletes one message from your devices',
+    words: 'CHAT MESSAGE',
+    least: 2,
+    options: { everyone: { type: 'boolean', summary: 'also asks the members to delete your own message' } },
+    examples: [['message erase Family MESSAGE --everyone', 'people can keep what they have read']],
+    run: ({ words: [name = '', message = ''], values: { everyone }, context }) =>
+      printResult(
+        context,
+        async (node, signal) =>
+          node.call('chats.delete-message', { chat: await findChat(node, name, signal), message, everyone }, signal),
+        () => 'Deleted.',
       ),
   }),
   command({

@@ -12,7 +12,18 @@ export const chatLimits = { members: 20, text: 10_000, files: 10, fileBytes: 32 
 export const chatId = z.string().regex(entityPattern).describe('A chat. The id is the same for every member.')
 const messageId = z.string().regex(entityPattern).describe('A chat message. The id is the same for every member.')
 export const chatState = z.enum(['request', 'active', 'left', 'removed'])
-export const chatEvent = z.enum(['created', 'added', 'departed', 'renamed', 'owner'])
+export const chatEvent = z.enum(['created', 'added', 'departed', 'renamed', 'owner', 'call'])
+export const chatCall = z.object({
+  video: z.boolean(),
+  outgoing: z.boolean(),
+  outcome: z.enum(['unanswered', 'declined', 'answered']),
+  seconds: count.optional().describe('The length of an answered call, once it has ended.'),
+})
+/** An empty string removes the reaction. */
+export const reactionEmoji = z
+  .string()
+  .max(32)
+  .refine((text) => /^\p{RGI_Emoji}?$/v.test(text))
 export const chatFile = z.object({ name: label, mime: z.string().max(200), size: bytes.max(chatLimits.fileBytes) })
 
 const chatMessage = z
@@ -25,7 +36,15 @@ const chatMessage = z
     text: z.string().describe('Plain text. For a `renamed` event, the new name.'),
     files: z.array(chatFile.extend({ stored: z.boolean().describe('False until the file was fetched from its sender.') })),
     shared: postContent.nullable().describe('Units from the sender’s library.'),
-    event: chatEvent.nullable().describe('Set for a change to the group.'),
+    event: chatEvent.nullable().describe('Set for a change to the group, or a call.'),
+    call: chatCall.optional().describe('Set for a `call` event.'),
+    reply: z
+      .object({ id: messageId, from: person.nullable(), text: z.string() })
+      .optional()
+      .describe('The message that this one answers, shortened. `from` is null if it is deleted or not stored here.'),
+    reactions: z.array(z.object({ emoji: z.string(), from: person, own: z.boolean() })).optional(),
+    edited: time.optional(),
+    deleted: z.literal(true).optional().describe('Its sender deleted it. It has no content.'),
     waiting: count.describe('For your own messages: the members to whom it has not gone out yet.'),
   })
   .meta({ id: 'ChatMessage' })
@@ -51,6 +70,7 @@ const safetyNumber = z.object({ number: z.string().describe('60 digits, the same
 const read = { kind: 'json', callers: 'session', capability: 'read' } as const
 const write = { kind: 'json', callers: 'session', capability: 'share' } as const
 const one = z.strictObject({ chat: chatId })
+const oneMessage = one.extend({ message: messageId })
 const page = { cursor: cursor.optional(), limit: limitOf(50) }
 
 export const chats = defineMethods({
@@ -186,10 +206,35 @@ export const chats = defineMethods({
         .optional()
         .describe('Library content to include, redacted as in `shares.preview` and without its files.'),
       digest: z.string().max(64).optional().describe('From `shares.preview`. Different content is a `conflict`.'),
+      replyTo: messageId.optional().describe('The message that this one answers.'),
       key: z.string().min(1).max(64).optional().describe('Makes a retry safe: the same key sends only once.'),
     }),
     output: chatMessage,
     errors: ['not-found', 'not-a-member', 'blob-not-found', 'too-large', 'conflict'],
+  },
+  'chats.react': {
+    ...write,
+    http: 'POST /api/v1/chats/{chat}/messages/{message}/reaction',
+    summary: 'Sets your reaction to a message. A person has one reaction to each message.',
+    input: oneMessage.extend({ emoji: reactionEmoji.describe('One emoji, or an empty string to remove your reaction.') }),
+    output: chatMessage,
+    errors: ['not-found', 'not-a-member'],
+  },
+  'chats.edit': {
+    ...write,
+    http: 'PATCH /api/v1/chats/{chat}/messages/{message}',
+    summary: 'Replaces the text of your own message, for every member.',
+    input: oneMessage.extend({ text: z.string().trim().min(1).max(chatLimits.text) }),
+    output: chatMessage,
+    errors: ['not-found', 'not-a-member'],
+  },
+  'chats.delete-message': {
+    ...write,
+    http: 'DELETE /api/v1/chats/{chat}/messages/{message}',
+    summary: 'Deletes a message from your devices.',
+    input: oneMessage.extend({ everyone: z.boolean().optional().describe('Also asks the members to delete your own message.') }),
+    output: nothing,
+    errors: ['not-found', 'not-a-member'],
   },
   'chats.file': {
     ...read,

@@ -1,6 +1,7 @@
 /** Relays signals between an account's devices and the other person's node, and decides who may ring. */
 
 import { callSettings, type calls, type EndReason, type IceServer, type SignalEvent } from '../../contract/api/calls.ts'
+import type { ChatMessage } from '../../contract/api/chats.ts'
 import type { PresenceEvent } from '../../contract/api/presence.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
@@ -36,6 +37,8 @@ interface CallsDeps {
   presence: PresenceService
   /** True for a direct chat that the account started or accepted. */
   hasChatWith(account: Did, peer: Did): Promise<boolean>
+  /** Adds the call to the chat's history, or updates it there. */
+  logCall(account: Did, call: { id: string; peer: Did }, state: NonNullable<ChatMessage['call']>): void
   iceServers(account: Did): Promise<IceServer[]>
 }
 
@@ -68,9 +71,23 @@ export function createCalls(context: FeatureContext, deps: CallsDeps): Feature<t
     if (!call || (from !== undefined && call.peer !== from)) throw new VivimError('not-found', 'There is no such call.')
     return call
   }
+  function log(account: Did, call: Omit<Call, 'stage'>, end?: EndReason): void {
+    const { kind, outgoing, answered } = call
+    if (kind === 'file') return
+    const outcome = answered ? 'answered' : end === 'declined' ? 'declined' : 'unanswered'
+    const length = answered && end ? { seconds: Math.max(0, Math.round((clock.now() - answered) / 1000)) } : {}
+    deps.logCall(account, call, { video: kind === 'video', outgoing, outcome, ...length })
+  }
+  async function activate(account: Did, ringing: Call): Promise<Call> {
+    const call = { ...ringing, answered: clock.now() }
+    if (!(await store.advance(account, call, 'active'))) throw notRinging()
+    log(account, call)
+    return call
+  }
   async function finish(account: Did, call: Omit<Call, 'stage'>, end: EndReason): Promise<boolean> {
     const first = await store.advance(account, call, 'ended')
     if (first) await store.emit(account, call, { end })
+    if (first && (call.answered || end === 'declined')) log(account, call, end)
     return first
   }
   /** Ends the call if the other node does not take an offer or answer. */
@@ -97,13 +114,15 @@ export function createCalls(context: FeatureContext, deps: CallsDeps): Feature<t
     if (await people.isHidden(account, from)) return null
     // The notification stays as the missed call, unless the user reacts.
     if (!file) await notifications.notify(account, noticeOf(call))
+    log(account, call)
     await store.emit(account, call, { offer: { type: 'offer', sdp, fingerprints }, ...(file && { file }) })
     return null
   })
   delivery.answer(answerRequest, async ({ account, from, body: { id, sdp, proof } }) => {
     const call = await requireCall(account, id, from)
     const fingerprints = await verifyFingerprints(delivery, account, call.peer, { id, type: 'answer', sdp, proof })
-    if (!call.outgoing || !(await store.advance(account, call, 'active'))) throw notRinging()
+    if (!call.outgoing) throw notRinging()
+    await activate(account, call)
     await store.emit(account, call, { answer: { type: 'answer', sdp, fingerprints } })
     return null
   })
@@ -132,6 +151,7 @@ export function createCalls(context: FeatureContext, deps: CallsDeps): Feature<t
         if (!mayOffer(account, `to ${peer}`)) throw new VivimError('too-many-requests')
         const call = { id, peer, kind, outgoing: true }
         if (!(await store.advance(account, call, 'ringing'))) throw new VivimError('already-there')
+        log(account, call)
         await orFail(account, call, delivery.request(account, peer, offerRequest, { id, kind, file, sdp, proof }, timeout()))
         return { id }
       },
@@ -139,9 +159,10 @@ export function createCalls(context: FeatureContext, deps: CallsDeps): Feature<t
         assertAllowed()
         const call = await requireCall(account, id)
         const proof = await signFingerprints(delivery, account, call.peer, { id, type: 'answer', sdp })
-        if (call.outgoing || !(await store.advance(account, call, 'active'))) throw notRinging()
+        if (call.outgoing) throw notRinging()
+        const active = await activate(account, call)
         await store.emit(account, call, { accepted: true })
-        await orFail(account, call, delivery.request(account, call.peer, answerRequest, { id, sdp, proof }, timeout()))
+        await orFail(account, active, delivery.request(account, call.peer, answerRequest, { id, sdp, proof }, timeout()))
         await notifications.retract(account, noticeOf(call))
         return {}
       },

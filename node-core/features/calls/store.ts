@@ -14,7 +14,7 @@ const stages = {
   ended: { counter: 3, ttlMs: 600_000 },
 } as const
 
-export type Call = { id: string; peer: Did; kind: CallKind; outgoing: boolean; stage: keyof typeof stages }
+export type Call = { id: string; peer: Did; kind: CallKind; outgoing: boolean; stage: keyof typeof stages; answered?: number }
 
 export function createCallStore({ clock, pubsub, presence: store }: FeatureContext) {
   const exclusive = createLocks()

@@ -1,6 +1,6 @@
 /** The records of the messages feature. None of them holds a ratchet secret. */
 import { z } from 'zod'
-import { chatEvent, chatFile, chatState } from '../../contract/api/chats.ts'
+import { chatCall, chatEvent, chatFile, chatState } from '../../contract/api/chats.ts'
 import { blobId, did, time } from '../../contract/api/fields.ts'
 import type { Did } from '../../contract/ids.ts'
 import { symmetricKey } from '../../contract/post.ts'
@@ -29,22 +29,32 @@ export const memberOf = (chat: StoredChat, who: string) => chat.members.find(({ 
 export const othersIn = (chat: StoredChat, account: Did): Did[] => chat.members.flatMap(({ id }) => (id === account ? [] : [id]))
 export const rosterOf = (chat: StoredChat): Roster | undefined => (isGroup(chat) ? roster.parse(chat) : undefined)
 
-const messageSchema = content.extend({
+const messageSchema = content.omit({ body: true }).extend({
   id: z.string(),
   chat: z.string(),
   from: did,
   /** `blob` is set once the file is stored here. */
   files: z.array(chatFile.extend({ key: symmetricKey, blob: blobId.optional() })),
   event: chatEvent.optional(),
+  call: chatCall.optional(),
+  /** One for each person. A removed reaction stays with an empty emoji, so that a late copy cannot bring it back. */
+  reactions: z.array(z.object({ from: did, emoji: z.string(), time })).optional(),
+  /** Deleted from this account only. The record stays, so that a resent copy is not stored again. */
+  hidden: z.literal(true).optional(),
   /** The ids of an own message's latest encryptions in the outbox. */
   queued: z.array(z.string()).optional(),
 })
 export type StoredMessage = z.output<typeof messageSchema>
+/** Changes and hidden messages are stored and sent like other messages, but are not listed. */
+export const isListed = ({ change, hidden }: StoredMessage): boolean => !change && !hidden
+export const unlistedGroup = (chat: string): string => `${chat} unlisted`
 export const messageRecords = defineCollection({
   name: 'chats.message',
   schema: messageSchema,
-  group: ({ chat }) => chat,
+  group: (message) => (isListed(message) ? message.chat : unlistedGroup(message.chat)),
   sort: (message) => message.time,
+  merge: (older, newer) =>
+    older.hidden || (!newer.deleted && (older.deleted || (older.edited ?? 0) > (newer.edited ?? 0))) ? older : newer,
   blobs: ({ files }) => files.flatMap(({ blob }) => blob ?? []),
 })
 

@@ -5,6 +5,7 @@ import { type Did, toBase32 } from '../../contract/ids.ts'
 import { type Call, Encoded, type Handlers, type Input } from '../../contract/method.ts'
 import type { PostContent } from '../../contract/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
+import { changeHandlers } from './change-handlers.ts'
 import {
   isGroup,
   isLive,
@@ -111,6 +112,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
 
   return {
     ...views.handlers,
+    ...changeHandlers(deps, parts),
     async 'chats.open'({ who }, { account }) {
       const peer = await resolve(account, who)
       const id = directId(account, peer)
@@ -193,6 +195,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         text: text.toWellFormed(),
         files: await attachments(account, input.files),
         ...(shared && { shared }),
+        ...(input.replyTo && { replyTo: input.replyTo }),
       }
       const message = await takeTurn(account, id, async (turn) => {
         const { chat } = turn
@@ -207,6 +210,9 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         }
         const earlier = input.key && (await history.message(account, chat, fresh.id))
         if (earlier) return earlier
+        const answered = input.replyTo && (await history.message(account, chat, input.replyTo))
+        if (input.replyTo && (!answered || answered.change || answered.event))
+          throw new VivimError('not-found', 'The message that you are answering is not in this chat.')
         await accept(turn)
         await advance(turn, fresh)
         return fresh

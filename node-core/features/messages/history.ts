@@ -2,7 +2,8 @@
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createCache } from '../cache/index.ts'
-import type { RecordBatch } from '../records/index.ts'
+import type { RecordBatch, RecordReader } from '../records/index.ts'
+import { applyChange } from './changes.ts'
 import {
   activityRecords,
   chatRecords,
@@ -11,10 +12,13 @@ import {
   othersIn,
   type StoredChat,
   type StoredMessage,
+  unlistedGroup,
   unreadRecords,
 } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 
+/** How many later changes are checked for a message that arrives late. */
+const EARLY_CHANGES = 500
 const requestLimits = { chats: 100, perSender: 5, messages: 20, bytes: 256 * 1024 } as const
 
 export const fitsRequest = (held: readonly StoredMessage[], message: StoredMessage): boolean =>
@@ -40,13 +44,43 @@ export function createHistory(deps: MessagesDeps) {
     limits: () => ({ items: 2 * requestLimits.chats, bytes: Infinity }),
   })
 
+  /** Up to about `limit` of a group's newest messages that are later than `after`. */
+  async function laterThan(reader: RecordReader, group: string, after: number, limit: number): Promise<StoredMessage[]> {
+    const found: StoredMessage[] = []
+    for (let cursor: string | undefined; ; ) {
+      const { items, next } = await reader.list(messageRecords, { group, cursor, limit: cursor ? 50 : 1 })
+      const later = items.map(({ value }) => value).filter(({ time }) => time > after)
+      found.push(...later)
+      if (!next || later.length < items.length || found.length >= limit) return found
+      cursor = next
+    }
+  }
+
+  function replace(batch: RecordBatch, message: StoredMessage): void {
+    batch.put(messageRecords, message.id, message)
+    if (message.deleted) for (const collection of [unreadRecords, fetchRecords]) batch.delete(collection, message.id)
+  }
+
+  /** An edit keeps its text only while its target is missing, so that no earlier wording stays behind. */
+  async function putChange(batch: RecordBatch, message: StoredMessage, targetId: string): Promise<void> {
+    const target = await batch.get(messageRecords, targetId)
+    batch.put(messageRecords, message.id, target ? { ...message, text: '' } : message)
+    const changed = target && applyChange(target, message)
+    if (changed && changed !== target) replace(batch, changed)
+  }
+
   async function put(batch: RecordBatch, account: Did, message: StoredMessage, unread: boolean): Promise<void> {
-    const { id, chat, time, from, files, event } = message
+    if (message.change) return await putChange(batch, message, message.change.target)
+    const { id, chat, time, from, files, event, deleted } = message
     batch.put(messageRecords, id, message)
-    if (unread && from !== account && !event) batch.put(unreadRecords, id, { chat, time })
+    if (unread && from !== account && !event && !deleted) batch.put(unreadRecords, id, { chat, time })
     if (files.some(({ blob }) => !blob)) batch.put(fetchRecords, id, { chat, time })
     const [top] = (await batch.list(activityRecords, { limit: 1 })).items
     if (top?.key !== chat) batch.put(activityRecords, chat, Math.max(clock.now(), (top?.value ?? 0) + 1))
+    // A message that had to be resent arrives after the changes to it.
+    if (from !== account)
+      for (const early of await laterThan(batch, unlistedGroup(chat), time, EARLY_CHANGES))
+        if (early.change?.target === id) await putChange(batch, early, id)
   }
 
   /** The newest messages first. */
@@ -57,17 +91,11 @@ export function createHistory(deps: MessagesDeps) {
 
   return {
     latest,
-    /** Up to `limit` of the newest accepted messages that are later than `after`. */
-    async since(account: Did, chat: StoredChat, after: number, limit: number): Promise<StoredMessage[]> {
-      const found: StoredMessage[] = []
-      for (let cursor: string | undefined; ; ) {
-        const { items, next } = await records(account).list(messageRecords, { group: chat.id, cursor })
-        const later = items.map(({ value }) => value).filter(({ time }) => time > after)
-        found.push(...later)
-        if (!next || later.length < items.length || found.length >= limit) return found
-        cursor = next
-      }
-    },
+    /** The newest accepted messages and changes that are later than `after`: about `limit` of each. */
+    since: async (account: Did, chat: StoredChat, after: number, limit: number): Promise<StoredMessage[]> => [
+      ...(await laterThan(records(account), chat.id, after, limit)),
+      ...(await laterThan(records(account), unlistedGroup(chat.id), after, limit)),
+    ],
     chat: async (account: Did, id: string): Promise<StoredChat | undefined> =>
       (await records(account).get(chatRecords, id)) ?? (await held.get(account, id))?.chat,
     message: async (account: Did, chat: StoredChat, id: string): Promise<StoredMessage | undefined> =>
@@ -92,29 +120,31 @@ export function createHistory(deps: MessagesDeps) {
           (await held.count(account, { group: from })) >= requestLimits.perSender
         )
           throw new VivimError('forbidden', 'The recipient has too many open requests.')
-      const messages = before?.messages ?? []
-      const kept = added.filter((message) => fitsRequest(messages, message) && messages.push(message))
+      const messages = (before?.messages ?? []).map((message) => added.reduce(applyChange, message))
+      const kept = added.filter((message) => !message.change && fitsRequest(messages, message) && messages.push(message))
       messages.sort((a, b) => b.time - a.time)
       await held.put(account, chat.id, { chat, from, messages, time: before && kept.length === 0 ? before.time : clock.now() })
       return kept
     },
     put,
+    replace,
     async putChat(batch: RecordBatch, account: Did, chat: StoredChat): Promise<void> {
       batch.put(chatRecords, chat.id, chat)
       for (const id of othersIn(chat, account)) await people.keep(batch, account, id)
     },
     /** Deletes a chat's messages in steps, so that a long history does not make one huge event. */
     async clear(account: Did, chat: string): Promise<void> {
-      for (let more = true; more; )
-        more = await records(account).update(async (batch) => {
-          const { items, next } = await batch.list(messageRecords, { group: chat, limit: 200 })
-          for (const { key } of items) {
-            batch.delete(messageRecords, key)
-            for (const collection of [unreadRecords, fetchRecords]) batch.delete(collection, key)
-          }
-          if (!next) batch.delete(activityRecords, chat)
-          return next !== null
-        })
+      for (const group of [unlistedGroup(chat), chat])
+        for (let more = true; more; )
+          more = await records(account).update(async (batch) => {
+            const { items, next } = await batch.list(messageRecords, { group, limit: 200 })
+            for (const { key } of items) {
+              batch.delete(messageRecords, key)
+              for (const collection of [unreadRecords, fetchRecords]) batch.delete(collection, key)
+            }
+            if (!next) batch.delete(activityRecords, chat)
+            return next !== null
+          })
     },
   }
 }

@@ -6,6 +6,7 @@ import type { Did } from '../../contract/ids.ts'
 import { parseJson, withoutFileUrls } from '../../contract/share-package.ts'
 import { type Incoming, isDid, type MessageKind } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { fromContent } from './changes.ts'
 import { chatRecords, isGroup, isLive, memberOf, type StoredChat } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { fitsRequest, type History } from './history.ts'
@@ -244,7 +245,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
     // Even a duplicate uses up its key.
     session.group = { ...group, ...opened.group }
     turn.changed = true
-    const { shared, ...content } = parseJson(wire.content, opened.plain)
+    const { shared, ...content } = fromContent(parseJson(wire.content, opened.plain))
     const id = wire.messageId(chat.id, from, content.key)
     if (content.time <= chat.cleared || (await history.message(account, chat, id))) return
     const time = Math.min(content.time, clock.now() + FUTURE_MS)

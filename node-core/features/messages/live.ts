@@ -66,7 +66,10 @@ export function createLive(deps: MessagesDeps, stopping: AbortSignal) {
     },
     /** Announces stored messages. A chat has one notification for each run of unread messages. */
     async announce(account: Did, chat: StoredChat, messages: readonly StoredMessage[]): Promise<void> {
-      for (const { id, from, text, files, event } of messages) {
+      for (const { id, from, text, files, event, change, deleted } of messages) {
+        // A notification holds an excerpt, which an edit or deletion outdates.
+        if (change && change.kind !== 'react' && from !== account) await notifications.retractAll(account, chat.id)
+        if (change || deleted || event === 'call') continue
         stopTyping(`${account} ${chat.id} ${from}`)
         publish(account, 'message', { chat: chat.id, from, message: id })
         if (event && event !== 'created') continue

@@ -3,6 +3,7 @@ import type { chats } from '../../contract/api/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 import { createHomeTask } from '../home-task.ts'
+import { createCallLog, type LogCall } from './call-log.ts'
 import { activityRecords } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { messagesExport } from './export.ts'
@@ -24,6 +25,7 @@ export function createMessages(
   others: Omit<MessagesDeps, 'context'>,
 ): Feature<typeof chats> & {
   hasChatWith(account: Did, peer: Did): Promise<boolean>
+  logCall: LogCall
 } {
   const deps = { context, ...others }
   const stopping = new AbortController()
@@ -50,6 +52,7 @@ export function createMessages(
 
   return {
     handlers: chatHandlers(deps, { history, views, files, live, takeTurn, advance, discard: maintenance.discard }),
+    logCall: createCallLog(deps, history, takeTurn),
     exporter: messagesExport(deps, views),
     hasChatWith: async (account, peer) =>
       (await context.records(account).get(activityRecords, directId(account, peer))) !== undefined,

@@ -3,6 +3,7 @@
 import { chatLimits } from '../../contract/api/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { toContent } from './changes.ts'
 import {
   isGroup,
   isLive,
@@ -16,7 +17,7 @@ import {
 import type { MessagesDeps } from './deps.ts'
 import { type Keys, positionOf, RETRY_MS } from './keys.ts'
 import { loadMls, type Turn } from './turn.ts'
-import { compare, content, dataMessage, resendMessage } from './wire.ts'
+import { compare, dataMessage, resendMessage } from './wire.ts'
 
 const MESSAGES_PER_TURN = 50
 const RESEND_REQUESTS_PER_HOUR = 30
@@ -68,8 +69,7 @@ export function createAdvance(
   async function encrypt(turn: Turn, message: StoredMessage, to: readonly Did[]): Promise<void> {
     const before = turn.session.group
     if (!before || to.length === 0) return
-    // Parsing drops the local fields.
-    const plain = new TextEncoder().encode(JSON.stringify(content.parse(message)))
+    const plain = new TextEncoder().encode(JSON.stringify(await toContent(records(turn.account), message)))
     const { group, mls } = await (await loadMls()).encrypt(turn.authority, before, plain)
     turn.session.group = { ...before, ...group }
     turn.changed = true

@@ -4,9 +4,11 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Person } from '../../contract/person.ts'
+import { excerptOf } from './changes.ts'
 import {
   activityRecords,
   isGroup,
+  isListed,
   messageRecords,
   othersIn,
   type StoredChat,
@@ -32,10 +34,34 @@ export function createViews({ context: { records }, people, delivery }: Messages
     return chat
   }
 
-  const lineOf = (account: Did, { id, chat, time, text, files, event }: StoredMessage, from: Person) => ({
-    ...{ id, chat, from, time, text, own: from.id === account, event: event ?? null },
+  const lineOf = (account: Did, { id, chat, time, text, files, event, call, edited, deleted }: StoredMessage, from: Person) => ({
+    id,
+    chat,
+    from,
+    time,
+    text,
+    own: from.id === account,
+    event: event ?? null,
+    ...(call && { call }),
+    ...(edited && { edited }),
+    ...(deleted && { deleted }),
     files: files.map(({ name, mime, size, blob }) => ({ name, mime, size, stored: blob !== undefined })),
   })
+
+  async function responsesOf(account: Did, { chat: id, replyTo, reactions = [] }: StoredMessage) {
+    const view: Pick<ChatMessage, 'reply' | 'reactions'> = {}
+    if (replyTo) {
+      const answered = await history.message(account, await find(account, id), replyTo)
+      view.reply =
+        answered && isListed(answered) && !answered.deleted
+          ? { id: replyTo, from: await people.person(account, answered.from), text: excerptOf(answered) }
+          : { id: replyTo, from: null, text: '' }
+    }
+    for (const { from, emoji } of reactions)
+      if (emoji && !(await people.isBlocked(account, from)))
+        view.reactions = [...(view.reactions ?? []), { emoji, from: await people.person(account, from), own: from === account }]
+    return view
+  }
 
   async function messageViews(account: Did, messages: readonly StoredMessage[]): Promise<ChatMessage[]> {
     const waiting = new Map<string, string[]>()
@@ -53,7 +79,12 @@ export function createViews({ context: { records }, people, delivery }: Messages
       senders.set(message.from, from)
       const pending = new Set(waiting.get(message.id))
       for (const id of message.queued ?? []) for (const who of await delivery.undelivered(account, id)) pending.add(who)
-      views.push({ ...lineOf(account, message, from), shared: message.shared ?? null, waiting: pending.size })
+      views.push({
+        ...lineOf(account, message, from),
+        ...(await responsesOf(account, message)),
+        shared: message.shared ?? null,
+        waiting: pending.size,
+      })
     }
     return views
   }
@@ -105,7 +136,7 @@ export function createViews({ context: { records }, people, delivery }: Messages
       const merged = [...page.items.map(({ value }) => value), ...held].sort((a, b) => b.time - a.time)
       // A record cursor with the lowest name continues strictly before its time.
       const next = merged.length > limit ? `${merged[limit - 1]?.time}_${'0'.repeat(32)}` : page.next
-      return { items: await messageViews(account, merged.slice(0, limit)), next: next as Cursor | null }
+      return { items: await messageViews(account, merged.slice(0, limit).filter(isListed)), next: next as Cursor | null }
     },
     'chats.stream': (_, { account, signal }) => live.stream(account, signal),
   } satisfies Partial<Handlers<typeof chats>>

@@ -1,6 +1,6 @@
 /** The messages that the members' home nodes exchange. */
 import { z } from 'zod'
-import { chatFile, chatId, chatLimits } from '../../contract/api/chats.ts'
+import { chatFile, chatId, chatLimits, reactionEmoji } from '../../contract/api/chats.ts'
 import { count, did, time } from '../../contract/api/fields.ts'
 import type { Did } from '../../contract/ids.ts'
 import { postContent, symmetricKey } from '../../contract/post.ts'
@@ -35,6 +35,13 @@ export const roster = z.object({
 })
 export type Roster = z.output<typeof roster>
 
+/** Changes an earlier message. The new text of an edit is that of the message that carries the change. */
+const change = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('react'), target: chatId, emoji: reactionEmoji }),
+  z.object({ kind: z.enum(['edit', 'delete']), target: chatId }),
+])
+export type Change = z.output<typeof change>
+
 /** The plaintext of an MLS application message, as JSON. */
 export const content = z.object({
   key: z.string().max(64),
@@ -42,6 +49,13 @@ export const content = z.object({
   text: z.string().max(chatLimits.text),
   files: z.array(chatFile.extend({ key: symmetricKey })).max(chatLimits.files),
   shared: postContent.optional(),
+  /** If set, this is the real text, and `text` is a fallback for nodes that do not know the fields below. */
+  body: z.string().max(chatLimits.text).optional(),
+  replyTo: chatId.optional(),
+  /** A kind of change from a later version is shown as its fallback text. */
+  change: change.nullish().catch(null),
+  edited: time.optional(),
+  deleted: z.literal(true).optional(),
 })
 
 /** The statement in an MLS credential, by which an account vouches for a leaf's signature key in one chat. */

@@ -1,0 +1,75 @@
+/** The methods that react to, edit and delete a message. */
+import type { chats } from '../../contract/api/chats.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import { withoutContent } from './changes.ts'
+import { isGroup, isListed, isLive, othersIn, type StoredMessage } from './collections.ts'
+import type { MessagesDeps } from './deps.ts'
+import type { History } from './history.ts'
+import type { Advance } from './outgoing.ts'
+import type { TakeTurn, Turn } from './turn.ts'
+import type { Views } from './views.ts'
+import { type Change, messageId } from './wire.ts'
+
+type Methods = Pick<typeof chats, 'chats.react' | 'chats.edit' | 'chats.delete-message'>
+
+export function changeHandlers(
+  { context: { random }, people, notifications }: MessagesDeps,
+  { history, views, takeTurn, advance }: { history: History; views: Views; takeTurn: TakeTurn; advance: Advance },
+): Handlers<Methods> {
+  async function requireMessage({ account, chat }: Turn, id: string): Promise<StoredMessage> {
+    const message = await history.message(account, chat, id)
+    if (!message || !isListed(message)) throw new VivimError('not-found', 'There is no such message in this chat.')
+    if (chat.state === 'request') throw new VivimError('forbidden', 'Accept the request first.')
+    return message
+  }
+
+  const send = (account: Did, id: string, change: Change, text = ''): Promise<void> =>
+    takeTurn(account, id, async (turn) => {
+      const { chat } = turn
+      const target = await requireMessage(turn, change.target)
+      if (!isLive(chat)) throw new VivimError('not-a-member')
+      if (change.kind !== 'react' && target.from !== account)
+        throw new VivimError('forbidden', 'Only its sender can change a message for everyone.')
+      if (target.deleted && change.kind === 'delete') return
+      if (target.event || target.deleted) throw new VivimError('bad-request', 'This message cannot be changed.')
+      for (const who of isGroup(chat) ? [] : othersIn(chat, account))
+        if (await people.isBlocked(account, who)) throw new VivimError('forbidden', 'You have blocked this person.')
+      const own = target.reactions?.find(({ from }) => from === account)
+      if (change.kind === 'react' ? change.emoji === (own?.emoji ?? '') : change.kind === 'edit' && text === target.text) return
+      // The latest change wins, so its time must increase even within one millisecond.
+      const time = Math.max(await history.nextTime(account, chat), (own?.time ?? 0) + 1, (target.edited ?? 0) + 1)
+      const key = toBase32(random(16))
+      await advance(turn, { id: messageId(id, account, key), chat: id, from: account, key, time, text, files: [], change })
+    })
+
+  async function viewOf(account: Did, chat: string, id: string) {
+    const message = await history.message(account, await views.find(account, chat), id)
+    const [view] = await views.messageViews(account, message ? [message] : [])
+    if (!view) throw new VivimError('not-found', 'There is no such message in this chat.')
+    return view
+  }
+
+  return {
+    async 'chats.react'({ chat, message, emoji }, { account }) {
+      await send(account, chat, { kind: 'react', target: message, emoji })
+      return viewOf(account, chat, message)
+    },
+    async 'chats.edit'({ chat, message, text }, { account }) {
+      await send(account, chat, { kind: 'edit', target: message }, text.toWellFormed())
+      return viewOf(account, chat, message)
+    },
+    async 'chats.delete-message'({ chat, message: id, everyone }, { account }) {
+      if (everyone) await send(account, chat, { kind: 'delete', target: id })
+      else {
+        await takeTurn(account, chat, async (turn) => {
+          const message = await requireMessage(turn, id)
+          turn.writes.push((batch) => history.replace(batch, withoutContent({ ...message, hidden: true })))
+        })
+        await notifications.retractAll(account, chat)
+      }
+      return {}
+    },
+  }
+}
