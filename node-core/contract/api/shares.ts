@@ -4,7 +4,7 @@ import { defineMethods } from '../method.ts'
 import { person, who } from '../person.ts'
 import { actions, circleId, consentAnswer, consentRule, decision, permissions, policy } from '../policy.ts'
 import { postContent, postId, postLimits } from '../post.ts'
-import { count, cursor, limitOf, messageId, nothing, pageOf, targetId, time, unitId } from './fields.ts'
+import { conversationId, count, cursor, limitOf, messageId, nothing, pageOf, targetId, time, unitId } from './fields.ts'
 
 export const shareSource = z.object({
   items: z.array(targetId).max(2000).optional().describe('The conversations, messages or units to share.'),
@@ -24,6 +24,7 @@ export const shareSource = z.object({
   warning: z.string().max(500).optional(),
   quote: postId.optional(),
   keep: z.array(z.string().max(32)).max(500).optional().describe('Ids of redactions to undo.'),
+  accept: z.array(z.string().max(32)).max(500).optional().describe('Ids of uncertain finds to redact.'),
   redact: z.array(z.string().trim().min(1).max(2000)).max(100).optional().describe('More text to redact, wherever it occurs.'),
   region: z
     .string()
@@ -49,6 +50,10 @@ export type PolicyInput = z.output<typeof policyInput>
 const redaction = z.object({
   id: z.string(),
   kind: z.enum(['secret', 'email', 'phone', 'custom']),
+  detail: z
+    .enum(['home', 'user', 'name', 'iban', 'card', 'id', 'ip', 'model'])
+    .optional()
+    .describe('The type of personal detail, for a `secret` that is no credential.'),
   text: z.string().describe('The original text. Recipients do not get it while `applied` is true.'),
   replacement: z.string().describe('The text that stands in its place, such as “[redacted email]”.'),
   count,
@@ -58,11 +63,28 @@ export type Redaction = z.output<typeof redaction>
 export const stakeholderReason = z.enum(['co-owner', 'mentioned', 'quoted'])
 const digest = z.string().max(64).describe('Identifies the previewed content. If given, different content is a `conflict`.')
 
+const privateQuote = z
+  .object({ circles: z.array(circleId), people: z.array(z.string()) })
+  .describe('Present if the quoted post is not public: those who are known to have it.')
+
+/** Whether a share under `policy` would show a private post's text to people who may not have it. */
+export function widensQuote(quoted: z.output<typeof privateQuote> | undefined, policy: PolicyInput): boolean {
+  if (!quoted) return false
+  const { circles = [], people = [] } = policy
+  const isNew = circles.some((id) => !quoted.circles.includes(id)) || people.some((id) => !quoted.people.includes(id))
+  return Boolean(policy.public || policy.link || isNew)
+}
+
 const sharePreview = z
   .object({
     content: postContent,
     digest,
     redactions: z.array(redaction),
+    uncertain: z.array(redaction).describe('Up to 100 finds that may be secrets. They are sent unless `accept` lists them.'),
+    parts: z
+      .object({ shared: count, total: count })
+      .describe('The units in the share, and those on the same branches of its conversations.'),
+    privateQuote: privateQuote.optional(),
     files: z.array(
       z.object({
         unit: unitId,
@@ -74,7 +96,7 @@ const sharePreview = z
         text: z.string().optional().describe('A text file after redaction.'),
       }),
     ),
-    omitted: count.describe('Hidden, system, reasoning and tool units that were left out.'),
+    omitted: count.describe('Hidden, system, reasoning, tool, injected and rolled-back units that were left out.'),
     stakeholders: z
       .array(z.object({ who: z.string(), reason: stakeholderReason, person: person.optional(), reachable: z.boolean() }))
       .describe('Each reachable stakeholder gets the content to review. Others have no VIVIM node and can be redacted.'),
@@ -126,6 +148,7 @@ const shareInput = {
   digest: digest.optional(),
 }
 const review = z.boolean().optional().describe('Reads the version in a consent request.')
+const redactedWords = z.strictObject({ words: z.array(z.string().trim().min(1).max(200)).max(200) })
 
 export const shares = defineMethods({
   'shares.preview': {
@@ -160,6 +183,36 @@ export const shares = defineMethods({
       limit: limitOf(50),
     }),
     output: pageOf(share),
+    errors: [],
+  },
+  'shares.of-conversations': {
+    http: 'POST /api/v1/shares/of-conversations',
+    summary: 'Lists the shares of these conversations that are live or may become so. Deleting a conversation leaves them.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject({ conversations: z.array(conversationId).max(10_000) }),
+    output: pageOf(share),
+    errors: [],
+  },
+  'shares.get-words': {
+    http: 'GET /api/v1/redacted-words',
+    summary: 'Returns the words that are redacted from every new share.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({}),
+    output: redactedWords,
+    errors: [],
+  },
+  'shares.set-words': {
+    http: 'PATCH /api/v1/redacted-words',
+    summary: 'Replaces the words that are redacted from every new share.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: redactedWords,
+    output: redactedWords,
     errors: [],
   },
   'shares.get': {

@@ -10,6 +10,7 @@ import { isDid } from '../../network/delivery/index.ts'
 import { circleEpochs, findStakeholders, hasAudience, ownerOnly, resolvePolicy } from './audience.ts'
 import { type Composed, compose } from './content/compose.ts'
 import { excerptOf, quotedText } from './content/excerpt.ts'
+import { ownTitle } from './content/own-words.ts'
 import { type AccountCall, selectUnits } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
 import { postIdOf } from './messages.ts'
@@ -17,6 +18,7 @@ import { newKey, type OpenPackage, readBlob, storePackage } from './packages.ts'
 import { markDue } from './publisher.ts'
 import { isWithin } from './rules.ts'
 import { type Snapshot, type StoredShare, shares } from './store.ts'
+import { wordsOf } from './words.ts'
 
 const MAX_DRAFTS = 200
 
@@ -42,13 +44,23 @@ async function quoteOf(deps: SharingDeps, account: Did, id: string): Promise<Pos
   }
 }
 
+/** Those who are known to have a quoted post, unless it is public. */
+export async function privateQuoteOf(deps: SharingDeps, account: Did, id: string): Promise<SharePreview['privateQuote']> {
+  const policy = (await deps.context.records(account).get(shares, id))?.policy
+  if (policy) return policy.public ? undefined : { circles: policy.circles, people: policy.people }
+  const post = await deps.posts.find(account, id)
+  return post?.audience === 'public'
+    ? undefined
+    : { circles: post?.circle ? [post.circle.id] : [], people: post ? [post.author] : [] }
+}
+
 /** Builds the content for `given`, or for an edit of `old`. An edit keeps the same units unless it selects again. */
 async function prepare(
   deps: SharingDeps,
   call: AccountCall,
   given: ShareSource,
   old?: Snapshot,
-): Promise<Composed & Pick<Snapshot, 'source' | 'selection'> & { omitted: number }> {
+): Promise<Composed & Pick<Snapshot, 'source' | 'selection'> & Pick<SharePreview, 'omitted' | 'parts'>> {
   const source = { ...old?.source, ...definedFields(given) }
   const pinned = given.items || given.leaf || given.include ? undefined : old?.selection
   const selected = await selectUnits(deps.library, call, source)
@@ -58,8 +70,26 @@ async function prepare(
   const { title } = pinned ?? selected
   const quote =
     source.quote === old?.source.quote || !source.quote ? old?.content.quote : await quoteOf(deps, call.account, source.quote)
-  const composed = await compose({ units, title, quote, readBlob: (id) => readBlob(deps, call.account, id) }, source)
-  return { ...composed, source, selection: { count: units.length, hash, title }, omitted: selected.omitted }
+  const shared = selected.shared.slice(0, units.length).flat()
+  const composed = await compose(
+    {
+      units: shared,
+      title: title && ownTitle(title, units, shared),
+      quote,
+      words: await wordsOf(deps, call.account),
+      readBlob: (id) => readBlob(deps, call.account, id),
+    },
+    source,
+  )
+  const attached = composed.content.attachments.length
+  const count = new Set(shared.flatMap(({ id, file }) => (file ? [] : id))).size + attached
+  return {
+    ...composed,
+    source,
+    selection: { count: units.length, hash, title },
+    omitted: selected.omitted,
+    parts: { shared: count, total: Math.max(count, selected.total) },
+  }
 }
 
 /** Without content changes, an edit keeps the stored snapshot, even if its conversation has changed or is gone. */
@@ -78,7 +108,8 @@ export async function previewOf(
   })
   if (rebuilt?.digest === old.digest) return rebuilt
   const { content } = old.truncated ? await open(call.account, { id: share.id, author: call.account }, old.package) : old
-  return { content, digest: old.digest, source: old.source, redactions: [], files: [], omitted: 0 }
+  const parts = { shared: content.units.length, total: content.units.length }
+  return { content, digest: old.digest, source: old.source, redactions: [], uncertain: [], files: [], omitted: 0, parts }
 }
 
 async function takeSnapshot(

@@ -10,11 +10,12 @@ import { findStakeholders } from './audience.ts'
 import { clip } from './content/excerpt.ts'
 import type { AccountCall } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
-import { previewOf, revokeShare, type ShareChange, saveShare } from './editor.ts'
+import { previewOf, privateQuoteOf, revokeShare, type ShareChange, saveShare } from './editor.ts'
 import type { OpenPackage } from './packages.ts'
 import type { Publish } from './publisher.ts'
 import { decide, mapActions } from './rules.ts'
 import { consentHistories, type StoredShare, shares } from './store.ts'
+import { setWords, wordsOf } from './words.ts'
 
 type ShareMethod = Extract<keyof typeof methods, `shares.${string}`>
 
@@ -77,9 +78,29 @@ export function shareHandlers(
   return {
     async 'shares.preview'({ share, ...given }, call) {
       const old = share ? await editable(call.account, share) : undefined
-      const { content, digest, redactions, files, omitted, source } = await previewOf(deps, open, call, given, old)
+      const { content, digest, redactions, uncertain, files, omitted, parts, source } = await previewOf(
+        deps,
+        open,
+        call,
+        given,
+        old,
+      )
       const stakeholders = await findStakeholders(deps, call.account, source, content, { lookUp: !old?.draft })
-      return { content, digest, redactions, files, omitted, stakeholders }
+      const privateQuote = content.quote && (await privateQuoteOf(deps, call.account, content.quote.id))
+      return { content, digest, redactions, uncertain, files, omitted, parts, privateQuote, stakeholders }
+    },
+    async 'shares.of-conversations'({ conversations }, { account }) {
+      const wanted = new Set<string>(conversations)
+      const items: Share[] = []
+      for (const { key, value } of await deps.context.records(account).all(shares))
+        if (value.snapshot?.source.items?.some((item) => wanted.has(item.slice(0, 26))))
+          items.push(await viewOf(await find(account, key)))
+      return { items: items.filter(({ state }) => ['active', 'pending', 'scheduled'].includes(state)), next: null }
+    },
+    'shares.get-words': async (_, { account }) => ({ words: await wordsOf(deps, account) }),
+    async 'shares.set-words'({ words }, { account }) {
+      await setWords(deps, account, words)
+      return { words: await wordsOf(deps, account) }
     },
     'shares.create': ({ draft = false, ...change }, call) => save(call, { ...change, draft }),
     async 'shares.edit'({ share, ...change }, call) {

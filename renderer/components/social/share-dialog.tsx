@@ -12,6 +12,7 @@ import { ErrorNotice } from '../notice.tsx'
 import { useThrottled } from '../use-throttled.ts'
 import { ActionButton, Field, Fold, Modal, Select, TextArea } from './controls.tsx'
 import { NeedsProfile } from './profile-form.tsx'
+import { ShareChecks } from './share-checks.tsx'
 import { ShareLink } from './share-link.tsx'
 import { Audience, PeopleField, PolicyFields } from './share-policy.tsx'
 import { ContentOptions, Preview } from './share-preview.tsx'
@@ -82,6 +83,7 @@ export default function ShareDialog({
         />
         {preview.error && <ErrorNotice error={preview.error} />}
         {enabled && preview.data && <Preview preview={preview.data} source={source} change={change} />}
+        {enabled && preview.data && <ShareChecks preview={preview.data} source={source} change={change} policy={policy} />}
         {involved.length > 0 && (
           <p className={css.soft}>
             {text('social.rule')}: {text(`social.rule.${rule}`)}

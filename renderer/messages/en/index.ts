@@ -18,6 +18,7 @@ import notes from './notes.json' with { type: 'json' }
 import places from './places.json' with { type: 'json' }
 import reader from './reader.json' with { type: 'json' }
 import realtime from './realtime.json' with { type: 'json' }
+import redaction from './redaction.json' with { type: 'json' }
 import restore from './restore.json' with { type: 'json' }
 import search from './search.json' with { type: 'json' }
 import settings from './settings.json' with { type: 'json' }
@@ -47,6 +48,7 @@ export default {
   ...notes,
   ...reader,
   ...realtime,
+  ...redaction,
   ...restore,
   ...search,
   ...settings,

@@ -19,6 +19,7 @@ import notes from './notes.json' with { type: 'json' }
 import places from './places.json' with { type: 'json' }
 import reader from './reader.json' with { type: 'json' }
 import realtime from './realtime.json' with { type: 'json' }
+import redaction from './redaction.json' with { type: 'json' }
 import restore from './restore.json' with { type: 'json' }
 import search from './search.json' with { type: 'json' }
 import settings from './settings.json' with { type: 'json' }
@@ -48,6 +49,7 @@ export default {
   ...notes,
   ...reader,
   ...realtime,
+  ...redaction,
   ...restore,
   ...search,
   ...settings,

@@ -6,6 +6,7 @@ import { useText } from '../../app/language.tsx'
 import { lazyComponent } from '../../app/lazy-component.tsx'
 import { Confirm } from '../../components/confirm.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
+import { LiveShares } from '../../components/social/live-shares.tsx'
 import { cachedSummary, useDelete, useSetFlags } from '../../queries/conversations.ts'
 import type { Entry } from './entries.ts'
 import { forgetOpened } from './recent.ts'
@@ -119,6 +120,7 @@ export function useActions(parts: {
             <strong>{asked.title ?? text('library.untitled')}</strong>
           </p>
           <p>{text('library.delete.text')}</p>
+          <LiveShares conversations={[asked.id]} />
           {remove.error && <ErrorNotice error={remove.error} />}
         </Confirm>
       )}

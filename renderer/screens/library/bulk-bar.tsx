@@ -11,6 +11,7 @@ import { Button } from '../../components/button.tsx'
 import { Confirm } from '../../components/confirm.tsx'
 import fields from '../../components/fields.module.css'
 import { ErrorNotice } from '../../components/notice.tsx'
+import { LiveShares } from '../../components/social/live-shares.tsx'
 import type { Entry } from './entries.ts'
 import css from './library.module.css'
 import { forgetOpened } from './recent.ts'
@@ -98,6 +99,7 @@ export default function BulkBar({ selected, open, deselect, selectAll, done }: B
           }}
         >
           {text('library.bulk.warning')}
+          <LiveShares conversations={selected.map(({ id }) => id)} />
         </Confirm>
       )}
     </div>

@@ -23,6 +23,7 @@ import { isMac } from '../../app/shell.tsx'
 import { Confirm } from '../../components/confirm.tsx'
 import { errorText } from '../../components/notice.tsx'
 import { saveFile } from '../../components/save-file.ts'
+import { LiveShares } from '../../components/social/live-shares.tsx'
 import { useFocusFallback } from '../../components/use-focus-fallback.ts'
 import { type Conversation, useDeleteConversation, useEditConversation } from '../../queries/conversation.ts'
 import { useTitle } from '../../queries/first-words.ts'
@@ -137,6 +138,7 @@ export function ConversationMenu(props: {
         >
           <p>{text('reader.delete.text', { title })}</p>
           <p>{text('reader.delete.again')}</p>
+          <LiveShares conversations={[conversation.id]} />
           {remove.error && <p role="alert">{errorText(remove.error, text)}</p>}
         </Confirm>
       )}

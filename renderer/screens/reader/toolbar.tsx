@@ -6,6 +6,7 @@ import { IconButton } from '../../components/button.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
 import { type Conversation, useEditConversation } from '../../queries/conversation.ts'
 import { useTitle } from '../../queries/first-words.ts'
+import type { Target } from '../../queries/notes.ts'
 import css from './toolbar.module.css'
 
 /** The reader's fixed toolbar. */
@@ -15,13 +16,15 @@ export function Toolbar(props: {
   titled: boolean
   /** The branch that is shown. */
   leaf: MessageId | undefined
+  /** The selected units. Without any, the branch is shared. */
+  selected: readonly Target[]
   panel: boolean
   togglePanel: () => void
   find: () => void
   leading: ReactNode
   menu: ReactNode
 }) {
-  const { conversation, titled, panel, togglePanel, find, leading, menu } = props
+  const { conversation, selected, leaf, titled, panel, togglePanel, find, leading, menu } = props
   const text = useText()
   const edit = useEditConversation(conversation.id)
   const { starred, archived } = conversation
@@ -49,7 +52,11 @@ export function Toolbar(props: {
       <IconButton label={text('reader.panel')} aria-pressed={panel} aria-expanded={panel} onClick={togglePanel}>
         <ListTree className={css.outline} size={18} strokeWidth={1.75} aria-hidden />
       </IconButton>
-      <ShareButton kind="icon" label={text('social.share')} source={{ items: [conversation.id], leaf: props.leaf }} />
+      <ShareButton
+        kind="icon"
+        label={text('social.share')}
+        source={{ items: selected.length > 0 ? [...selected] : [conversation.id], leaf }}
+      />
       {menu}
     </div>
   )

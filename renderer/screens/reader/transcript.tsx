@@ -136,6 +136,7 @@ export function Transcript(props: {
           conversation={conversation}
           titled={titled}
           leaf={leaf}
+          selected={[...choosing.chosen.keys()]}
           panel={panel.open}
           togglePanel={panel.toggle}
           find={finding.show}

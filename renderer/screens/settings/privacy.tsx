@@ -7,6 +7,7 @@ import { useDevices } from '../../queries/devices.ts'
 import { useStatus } from '../../queries/status.ts'
 import { NotificationSettings } from './notifications.tsx'
 import css from './privacy.module.css'
+import { RedactedWords } from './redacted-words.tsx'
 
 /** Explains who can see which data, including what is not protected. */
 export function PrivacySection() {
@@ -50,6 +51,7 @@ export function PrivacySection() {
         )}
         {inBrowser && <p>{text('settings.privacy.browser.extensions')}</p>}
       </PageSection>
+      <RedactedWords />
       <NotificationSettings />
       <PageSection title={text('settings.privacy.out')}>
         <ul className={css.list}>

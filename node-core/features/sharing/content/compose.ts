@@ -8,7 +8,7 @@ import { prepareFile, stripEmbeddedImages } from './attachments.ts'
 import { type Field, redact } from './redact.ts'
 import type { Unit } from './select.ts'
 
-export interface Composed extends Pick<SharePreview, 'content' | 'digest' | 'redactions' | 'files'> {
+export interface Composed extends Pick<SharePreview, 'content' | 'digest' | 'redactions' | 'uncertain' | 'files'> {
   /** One for each of `content.attachments`. */
   bodies: Uint8Array[]
 }
@@ -16,6 +16,8 @@ interface Material {
   units: readonly Unit[]
   title: string | undefined
   quote: PostContent['quote']
+  /** The account's always-redacted words. */
+  words: readonly string[]
   readBlob(id: BlobId): Promise<Buffer | undefined>
 }
 
@@ -58,6 +60,8 @@ function postUnitOf({ role, kind, text, code, language, name, title, data }: Uni
   }
 }
 
+const speaker = ({ message, role }: Unit): string => `${message} ${role}`
+
 async function collect({ units: chosen, readBlob }: Material, source: ShareSource) {
   const units: PostUnit[] = []
   const files: SharePreview['files'] = []
@@ -91,8 +95,8 @@ async function collect({ units: chosen, readBlob }: Material, source: ShareSourc
   for (const unit of chosen) {
     const shared = unit.file ? await attach(unit, unit.file) : postUnitOf(unit)
     if (!shared) continue
-    units.push(unit.message === message ? shared : { ...shared, first: true, model: unit.model })
-    message = unit.message
+    units.push(speaker(unit) === message ? shared : { ...shared, first: true, model: unit.model })
+    message = speaker(unit)
   }
   return { units, files, attached }
 }
@@ -123,7 +127,7 @@ export async function compose(material: Material, source: ShareSource): Promise<
         ...fieldOf(report, 'text'),
       ]),
     ],
-    source,
+    { ...source, redact: [...(source.redact ?? []), ...material.words] },
   )
   draft.model = units.findLast(({ model }) => model)?.model
   const bodies = attached.map(({ attachment, report, bytes = Buffer.from(report.text ?? '') }) => {
@@ -134,5 +138,5 @@ export async function compose(material: Material, source: ShareSource): Promise<
   const parsed = postContent.safeParse(JSON.parse(json))
   if (!parsed.success) throw new VivimError('too-large', 'The redacted text is too long.')
   const digest = bodies.reduce((hash, body) => hash.update(body), createHash('sha256').update(json)).digest('base64url')
-  return { content: parsed.data, digest, redactions, files, bodies }
+  return { content: parsed.data, digest, redactions, uncertain: [], files, bodies }
 }

@@ -8,9 +8,13 @@ import type { ConversationId, Cursor, MessageId, UnitId } from '../../../contrac
 import { type Call, Encoded, type Handlers, type Output } from '../../../contract/method.ts'
 import { postLimits } from '../../../contract/post.ts'
 import { versionOf, withTrailingSpaceOf } from '../../../contract/unit-version.ts'
+import { rolledBack, separate } from './own-words.ts'
 
 export type Unit = z.output<typeof unit>
-export type LibraryReads = Pick<Handlers<Api>, 'conversations.get' | 'conversations.units' | 'units.get' | 'notes.list'>
+export type LibraryReads = Pick<
+  Handlers<Api>,
+  'conversations.get' | 'conversations.messages' | 'conversations.units' | 'units.get' | 'notes.list'
+>
 export type AccountCall = Call<Api['units.get']>
 type Note = Output<Api['notes.list']>['items'][number]
 
@@ -34,6 +38,8 @@ function requiredChoices({ role, kind, file }: Unit, head: Unit): NonNullable<Sh
   const choices: ShareSource['include'] = []
   if (role === 'system') choices.push('system')
   if (kind === 'reasoning') choices.push('reasoning')
+  // Providers add memories and reminders to a prompt as blocks of their own types.
+  else if (kind === 'unknown' && role === 'user') choices.push('system')
   // Generated images arrive as tool messages, but are part of the answer.
   else if (['tool-call', 'tool-result', 'unknown'].includes(kind) || (role === 'tool' && file?.kind !== 'image'))
     choices.push('tools')
@@ -42,13 +48,26 @@ function requiredChoices({ role, kind, file }: Unit, head: Unit): NonNullable<Sh
   return choices
 }
 
+interface Selection {
+  units: Unit[]
+  /** What is shared for each of `units`: nothing, if a program wrote it or the user took it back. */
+  shared: Unit[][]
+  omitted: number
+  /** The number of units on the branches that were selected from. */
+  total: number
+  title: string | undefined
+}
+
 /** Errors: `not-found`, `too-large`. */
 export async function selectUnits(
   library: LibraryReads,
   call: AccountCall,
   { items = [], leaf, include = [] }: ShareSource,
-): Promise<{ units: Unit[]; omitted: number; title: string | undefined }> {
+): Promise<Selection> {
   const chosen = new Map<string, Unit>()
+  const takenBack = new Set<string>()
+  const leafIn = (conversation: ConversationId): MessageId | undefined => (leaf?.startsWith(conversation) ? leaf : undefined)
+  const describe = async (conversation: ConversationId) => decoded(await library['conversations.get']({ conversation }, call))
   let omitted = 0
   const add = (one: Unit, { model }: Unit): void => {
     chosen.set(one.id, { ...one, model })
@@ -61,8 +80,11 @@ export async function selectUnits(
       conversation,
       limit: 200,
       start: message,
-      leaf: message ?? (leaf?.startsWith(conversation) ? leaf : undefined),
+      leaf: message ?? leafIn(conversation),
     }
+    if (!message && !include.includes('hidden') && (await describe(conversation)).source === 'codex')
+      for (const id of await rolledBack(pages((cursor) => library['conversations.messages']({ ...path, cursor }, call))))
+        takenBack.add(id)
     let head: Unit | undefined
     for await (const one of pages((cursor) => library['conversations.units']({ ...path, cursor }, call))) {
       if (message && one.message !== message) return
@@ -95,7 +117,19 @@ export async function selectUnits(
       kind: one.kind === 'code' && !code ? 'prose' : one.kind,
     }
   })
-  const [conversation] = conversations
-  const title = conversation && decoded(await library['conversations.get']({ conversation }, call)).title
-  return { units, omitted, title: title ?? undefined }
+  const named = new Set<string>(items)
+  const replaced = new Map<Unit, Unit[]>()
+  for (const part of Map.groupBy(units, (one) => `${one.message} ${one.part}`).values())
+    for (const [index, own] of separate(part, include).entries()) if (part[index]) replaced.set(part[index], own)
+  const shared = units.map((one) => {
+    const own = takenBack.has(one.message) ? [] : (replaced.get(one) ?? [])
+    // A unit that the user picked by itself is shared, whoever wrote it.
+    return own.length === 0 && named.has(one.id) ? [one] : own
+  })
+  let total = 0
+  for (const conversation of conversations)
+    total += decoded(await library['conversations.units']({ conversation, leaf: leafIn(conversation), limit: 1 }, call)).total
+  const title = conversations[0] && (await describe(conversations[0])).title
+  omitted += shared.filter((own) => own.length === 0).length
+  return { units, shared, omitted, total, title: title ?? undefined }
 }

@@ -1,0 +1,17 @@
+/** The words that an account redacts from every share. */
+import { z } from 'zod'
+import type { Did } from '../../contract/ids.ts'
+import { defineCollection } from '../records/index.ts'
+import type { SharingDeps } from './deps.ts'
+
+const redactedWords = defineCollection<string[]>({
+  name: 'sharing.words',
+  schema: z.array(z.string()),
+  merge: (older, newer) => [...new Set([...older, ...newer])],
+})
+
+export const wordsOf = async ({ context }: SharingDeps, account: Did): Promise<string[]> =>
+  (await context.records(account).get(redactedWords, 'self')) ?? []
+
+export const setWords = ({ context }: SharingDeps, account: Did, words: readonly string[]): Promise<void> =>
+  context.records(account).update((batch) => batch.put(redactedWords, 'self', [...new Set(words)]))
