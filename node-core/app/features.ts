@@ -4,6 +4,7 @@ import type { Did } from '../contract/ids.ts'
 import type { Dispatch } from '../dispatch.ts'
 import type { FeatureHooks } from '../features/feature.ts'
 import type { NodeKey } from '../features/sessions/tokens.ts'
+import { socialSearchMigration } from '../features/social-search/tables.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import type { Accounts } from './accounts.ts'
 import type { CleanupStack } from './cleanup.ts'
@@ -140,6 +141,15 @@ export const features = featureList<Core>()
     async create(context, { delivery, notifications, people, sharing, fediverse, timeline: { posts: timeline }, library }) {
       const { createFeed } = await import('../features/feed/feed.ts')
       return createFeed(context, { delivery, notifications, people, sharing, fediverse, timeline, library: library.library })
+    },
+  })
+  .add('socialSearch', {
+    tables: { 18: socialSearchMigration },
+    async create(context, { library, people, messages, feed }) {
+      const { createSocialSearch } = await import('../features/social-search/social-search.ts')
+      const { contactSearchSource } = await import('../features/people/search.ts')
+      const sources = [contactSearchSource(people), messages.searchSource, ...feed.searchSources]
+      return createSocialSearch(context, { sources, searchLibrary: library.handlers['search.find'] })
     },
   })
   .add('presence', {

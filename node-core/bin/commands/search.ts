@@ -1,5 +1,6 @@
 /** `vivim search`: finds messages, titles and notes. */
 import { api } from '../../contract/api/index.ts'
+import { searchScopes } from '../../contract/api/search.ts'
 import { parseInput } from '../../dispatch.ts'
 import { command } from '../cli/arguments.ts'
 import { amountOf, filterOptions, filtersOf, nonEmptyLists } from '../cli/filters.ts'
@@ -16,6 +17,11 @@ const question: Validator = {
   accepts: (text) => text.trim() !== '' && text.length <= 1000,
 }
 
+const scope: Validator = {
+  what: `one of ${searchScopes.join(', ')}`,
+  accepts: (text) => searchScopes.some((one) => one === text),
+}
+
 export const searchCommand = command({
   name: 'search',
   summary: 'finds messages, titles and notes',
@@ -23,6 +29,7 @@ export const searchCommand = command({
   least: 1,
   most: 100,
   options: {
+    'in': { type: 'string', value: 'WHERE', takes: scope, summary: 'library (default), posts, messages, people or all' },
     ...filterOptions,
     'role': {
       type: 'string',
@@ -49,6 +56,7 @@ export const searchCommand = command({
     ['search postg* --source chatgpt --from 2024', 'prefix search, with filters'],
     ['search -- python -django', 'excludes a word'],
     ['search tag:work rust OR go', 'either word, in conversations with a tag'],
+    ['search --in all lighthouse', 'also posts, replies, chat messages and contacts'],
     ['search --json recipe', 'with IDs and match positions, for scripts'],
   ],
   more: 'Search ignores case and accents and tolerates typos. Emoji match regardless of skin tone.',
@@ -63,6 +71,7 @@ export const searchCommand = command({
     } = parseInput(api['search.find'].input, {
       q: words.join(' '),
       ...filtersOf(values),
+      ...(values.in === undefined ? {} : { in: values.in }),
       ...nonEmptyLists({ role: values.role }),
       ...(values.conversation === undefined ? {} : { conversation: values.conversation }),
       ...(values.cursor === undefined ? {} : { cursor: values.cursor }),
@@ -71,6 +80,7 @@ export const searchCommand = command({
     const most = amountOf(values.limit, 20)
     await using node = await context.connect()
     let total = 0
+    let indexing: true | undefined
     let nearest: true | undefined
     const page = await collectPages(
       most,
@@ -82,30 +92,43 @@ export const searchCommand = command({
           signal,
         )
         total = answer.total
+        indexing = answer.indexing
         nearest = answer.nearest
         return answer
       },
       from,
     )
-    if (terminal.json) terminal.printJson({ ...page, total, nearest })
+    if (terminal.json) terminal.printJson({ ...page, total, nearest, indexing })
     else {
       if (nearest) terminal.say('Nothing has all the words. Showing the nearest matches.')
+      if (indexing) terminal.say('Older posts and messages are still being indexed.')
       for (const hit of page.items) for (const line of linesOf(hit, terminal)) terminal.print(line)
       terminal.say(
-        total === 0 ? 'Nothing was found.' : `${pluralize(page.items.length, 'hit')} of ${total}. “vivim show ID” shows one.`,
+        total === 0
+          ? 'Nothing was found.'
+          : `${pluralize(page.items.length, 'hit')} of ${total}.${page.items.some(({ social }) => social) ? '' : ' “vivim show ID” shows one.'}`,
       )
     }
     return 0
   },
 })
 
-function linesOf({ conversation, kind, message, unit, note, role, time, snippet }: Hit, look: Terminal): string[] {
-  const title = conversation ? oneLine(conversation.title ?? 'Untitled') : 'Note'
-  const facts = [conversation?.source, kind === 'message' ? role : kind, time === null ? null : day(time)].filter(Boolean)
+function linesOf({ conversation, kind, message, unit, note, role, time, snippet, social }: Hit, look: Terminal): string[] {
+  const title = social
+    ? oneLine(social.title ?? social.person.name)
+    : conversation
+      ? oneLine(conversation.title ?? 'Untitled')
+      : 'Note'
+  const facts = [
+    conversation?.source,
+    social && `@${oneLine(social.person.handle)}`,
+    kind === 'message' ? role : kind,
+    time === null ? null : day(time),
+  ].filter(Boolean)
   return [
     `${look.bold(title)}  ${look.dim(facts.join(' · '))}`,
     `  ${marked(snippet, look)}`,
-    `  ${look.dim(unit ?? message ?? conversation?.id ?? note ?? '')}`,
+    `  ${look.dim(social ? oneLine(social.id) : (unit ?? message ?? conversation?.id ?? note ?? ''))}`,
     '',
   ]
 }

@@ -3,6 +3,7 @@
 import { deserialize, serialize } from 'node:v8'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
+import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Statement, Value } from '../../ports/storage.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { FeatureContext } from '../feature.ts'
@@ -65,15 +66,7 @@ export function createCache<T>(
     parameters: [id, name],
   })
 
-  function open(account: Did, { name, sealed }: Row): T[] {
-    try {
-      return [deserialize(keysOf(idOf(account)).sealer.open(associatedData(account, name), sealed)) as T]
-    } catch (error) {
-      // A damaged row is a cache miss.
-      if (isVivimError(error, 'seal-broken')) return []
-      throw error
-    }
-  }
+  const open = (account: Did, row: Row): T[] => openCached(keysOf(idOf(account)), account, row)
 
   async function trim(account: Did): Promise<void> {
     const id = idOf(account)
@@ -154,6 +147,16 @@ export function createCache<T>(
       const sql = `SELECT count(*) AS count FROM ${from} AND sort > ?`
       return (await reader.get<{ count: number }>(sql, [...parameters, after]))?.count ?? 0
     },
+  }
+}
+
+/** A damaged row is a cache miss, and gives no value. */
+export function openCached<T>({ sealer }: AccountKeys, account: Did, { name, sealed }: Omit<Row, 'sort'>): T[] {
+  try {
+    return [deserialize(sealer.open(associatedData(account, name), sealed)) as T]
+  } catch (error) {
+    if (isVivimError(error, 'seal-broken')) return []
+    throw error
   }
 }
 

@@ -1,3 +1,3 @@
 /** Bounded, encrypted storage for data that other people send. It is local to the node and never enters the log. */
 
-export { createCache } from './cache.ts'
+export { createCache, openCached } from './cache.ts'

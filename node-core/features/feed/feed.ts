@@ -15,6 +15,7 @@ import { createReplies } from './replies.ts'
 import { createResponses, isReply, type ReactionKind } from './responses.ts'
 import { refOf } from './rules.ts'
 import { savePost } from './save.ts'
+import { feedSearchSources } from './search.ts'
 import { createThreads } from './threads.ts'
 import { lists } from './timeline.ts'
 import type { Feed } from './types.ts'
@@ -87,6 +88,7 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
 
   return {
     list: views.list,
+    searchSources: feedSearchSources(deps),
     onPost: (listener) => void posts.listeners.push(listener),
     async item(account, id) {
       const entry = await posts.find(account, id)

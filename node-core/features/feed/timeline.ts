@@ -20,7 +20,7 @@ const entry = z.object({
 })
 export type TimelineEntry = z.output<typeof entry>
 
-const posts = defineCollection({
+export const loggedPosts = defineCollection({
   name: 'feed.post',
   schema: entry,
   sort: ({ at }) => at,
@@ -70,9 +70,9 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
   })
 
   async function erase(batch: RecordBatch, id: string): Promise<void> {
-    const stored = await batch.get(posts, id)
+    const stored = await batch.get(loggedPosts, id)
     for (const list of stored ? listsOf(stored.post) : []) batch.delete(listings, `${id} ${list}`)
-    batch.delete(posts, id)
+    batch.delete(loggedPosts, id)
   }
 
   const remove = (account: Did, post: StoredPost): Promise<void> =>
@@ -82,15 +82,15 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
     (account: Did, group?: string): PageSource<TimelineEntry> =>
     async (cursor, limit) => {
       if (group === undefined) {
-        const { items, next } = await records(account).list(posts, { cursor, limit })
+        const { items, next } = await records(account).list(loggedPosts, { cursor, limit })
         return { items: items.map(({ value }) => value), next }
       }
       const { items, next } = await records(account).list(listings, { group, cursor, limit })
-      const entries = await Promise.all(items.map(({ value }) => records(account).get(posts, value.id)))
+      const entries = await Promise.all(items.map(({ value }) => records(account).get(loggedPosts, value.id)))
       return { items: entries.filter((found) => found !== undefined), next }
     }
 
-  const get = async (account: Did, id: string) => (await records(account).get(posts, id)) ?? (await cache.get(account, id))
+  const get = async (account: Did, id: string) => (await records(account).get(loggedPosts, id)) ?? (await cache.get(account, id))
   async function findEntry(account: Did, id: string): Promise<TimelineEntry | undefined> {
     const found = await get(account, id)
     return found && !isExpired(found.post, context.clock.now()) ? found : undefined
@@ -111,7 +111,7 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
       if (belongsInLog(account, post))
         await records(account).update(async (batch) => {
           await erase(batch, post.id)
-          batch.put(posts, post.id, added)
+          batch.put(loggedPosts, post.id, added)
           for (const list of listsOf(post)) batch.put(listings, `${post.id} ${list}`, { list, id: post.id, at })
           await keepProfile(batch, account, post.author)
         })

@@ -1,9 +1,11 @@
 /** The feed's interface for federation. */
 import type { FeedItem, Reply } from '../../contract/api/feed.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { SearchSource } from '../social-search/index.ts'
 import type { PostRef, ReplyBody } from './messages.ts'
 
 export interface Feed {
+  readonly searchSources: readonly SearchSource[]
   /** Finds a stored post or reply by its id or Fediverse object id. For a reply, `parent` is that reply. */
   locate(account: Did, idOrUrl: string): Promise<{ post: PostRef; parent?: PostRef } | undefined>
   /** One of the account's own replies, if it is public. */

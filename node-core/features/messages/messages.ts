@@ -3,6 +3,7 @@ import type { chats } from '../../contract/api/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 import { createHomeTask } from '../home-task.ts'
+import type { SearchSource } from '../social-search/index.ts'
 import { createCallLog, type LogCall } from './call-log.ts'
 import { activityRecords } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
@@ -15,6 +16,7 @@ import { createKeys } from './keys.ts'
 import { createLive } from './live.ts'
 import { createMaintenance } from './maintenance.ts'
 import { createAdvance } from './outgoing.ts'
+import { messageSearchSource } from './search.ts'
 import { createSessions } from './sessions.ts'
 import { createTurns } from './turn.ts'
 import { createViews } from './views.ts'
@@ -26,6 +28,7 @@ export function createMessages(
 ): Feature<typeof chats> & {
   hasChatWith(account: Did, peer: Did): Promise<boolean>
   logCall: LogCall
+  searchSource: SearchSource
 } {
   const deps = { context, ...others }
   const stopping = new AbortController()
@@ -52,6 +55,7 @@ export function createMessages(
 
   return {
     handlers: chatHandlers(deps, { history, views, files, live, takeTurn, advance, discard: maintenance.discard }),
+    searchSource: messageSearchSource(deps),
     logCall: createCallLog(deps, history, takeTurn),
     exporter: messagesExport(deps, views),
     hasChatWith: async (account, peer) =>

@@ -1,0 +1,2 @@
+/** Search of posts, replies, chat messages and people. */
+export type { SearchSource } from './source.ts'

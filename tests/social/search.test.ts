@@ -1,0 +1,122 @@
+/** Search beyond the library. Bo follows Ada. */
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import type { SearchScope } from '../../node-core/contract/api/search.ts'
+import { befriend, type ChatNode, chatNode } from '../kit/chats.ts'
+import { settled } from '../kit/social.ts'
+
+let ada: ChatNode
+let bo: ChatNode
+let chat: string
+beforeAll(async () => {
+  ;[ada, bo] = await Promise.all([chatNode({ handle: 'ada' }), chatNode({ handle: 'bo' })])
+  await ada.call('profile.set', { handle: 'ada', name: 'Ada Lovelace' })
+  await befriend(ada, bo)
+  chat = (await ada.call('chats.open', { who: bo.did })).id
+  await settled(ada, bo)
+})
+afterAll(async () => {
+  await Promise.all([ada.close(), bo.close()])
+  expect([...ada.errors, ...bo.errors]).toEqual([])
+})
+
+const kinds = async (q: string, scope: SearchScope = 'all') =>
+  (await bo.call('search.find', { q, in: scope })).items.map(({ kind }) => kind)
+const rows = (table: string) =>
+  bo.context.reader.all<{ terms: Uint8Array; body: Uint8Array }>(`SELECT terms, body FROM ${table} WHERE terms IS NOT NULL`, [])
+async function share(text: string, policy: object) {
+  const { id: conversation } = await ada.call('library.capture', { text })
+  const { id } = await ada.call('shares.create', { items: [conversation], policy })
+  await settled(ada, bo)
+  return id
+}
+
+it('finds the end of a long private post and its reply, and drops both rows when it is revoked', async () => {
+  const before = (await rows('record_text')).length
+  const id = await share(`Tides ${'rise and fall '.repeat(4000)}at the estuary`, { people: [bo.did] })
+  await ada.call('feed.reply', { id, text: 'Which estuary?' })
+  await settled(ada, bo)
+  await expect.poll(async () => (await kinds('estuary', 'posts')).sort()).toEqual(['post', 'reply'])
+  expect(await kinds('"the estuary"')).toEqual(['post'])
+  expect(await kinds('"estuary the"')).toEqual([])
+  expect(await kinds('estuar -tides')).toEqual([])
+  expect(await kinds('estuary -tides')).toEqual(['reply'])
+  for (const { terms, body } of await rows('record_text')) expect(Buffer.concat([terms, body]).includes('estuary')).toBe(false)
+
+  await ada.call('shares.revoke', { share: id })
+  await settled(ada, bo)
+  expect(await rows('record_text')).toHaveLength(before)
+  expect(await bo.call('search.find', { q: 'estuary', in: 'all' })).toMatchObject({ items: [], total: 0 })
+})
+
+it('hides a muted author’s public post, and drops a post that is evicted', async () => {
+  await share('Notes on lichen', { public: true })
+  expect(await kinds('lichen')).toEqual(['post'])
+  await bo.call('people.mute', { who: ada.did })
+  expect(await kinds('lichen')).toEqual([])
+  await bo.call('people.unmute', { who: ada.did })
+  await bo.context.writer.execute([{ sql: "UPDATE cached SET sort = 1 WHERE collection = 'feed.post'", parameters: [] }])
+  await bo.call('retention.set', { days: 1 })
+  expect(await rows('cached_text')).toEqual([])
+  expect(await kinds('lichen')).toEqual([])
+})
+
+it('follows a message through its edit and deletion', async () => {
+  const { id: message } = await ada.say(chat, 'Café at the 東京駅')
+  await bo.seesLast(chat, 'Café at the 東京駅')
+  expect((await bo.call('search.find', { q: 'cafe 東京', in: 'messages' })).items).toMatchObject([
+    {
+      social: { id: message, chat, title: 'Ada Lovelace' },
+      snippet: {
+        marks: [
+          [0, 4],
+          [12, 14],
+        ],
+      },
+    },
+  ])
+  await ada.call('chats.edit', { chat, message, text: 'Tea instead' })
+  await settled(ada, bo)
+  expect([await kinds('cafe'), await kinds('tea')]).toEqual([[], ['chat']])
+  await ada.call('chats.delete-message', { chat, message, everyone: true })
+  await settled(ada, bo)
+  expect(await kinds('tea')).toEqual([])
+})
+
+it('finds a contact by the start of a name', async () => {
+  expect(await kinds('lovel', 'people')).toEqual(['person'])
+})
+
+it.each(['rank', 'newest'] as const)('pages through the library and messages together, by %s', async (order) => {
+  const q = `orchid${order}`
+  for (let n = 0; n < 4; n++) {
+    await bo.call('library.capture', { title: 'Plants', text: `${q} ${n}` })
+    await bo.say(chat, `${q} ${n}`)
+  }
+  const found = []
+  let page = await bo.call('search.find', { q, in: 'all', order, limit: 3 })
+  for (found.push(...page.items); page.next; found.push(...page.items))
+    page = await bo.call('search.find', { q, in: 'all', order, limit: 3, cursor: page.next })
+  expect(new Set(found.map(({ social, message }) => social?.id ?? message)).size).toBe(8)
+  expect([found.length, page.total]).toEqual([8, 8])
+})
+
+it('searches only the library by default and for assistants', async () => {
+  await bo.say(chat, 'A secret about quinces')
+  expect((await bo.call('search.find', { q: 'quinces' })).items).toEqual([])
+  const access = { name: 'test', scopes: ['read' as const], tags: [], projects: [] }
+  const result = await bo
+    .call('assistant.call', { ...access, tool: 'search', input: { query: 'quinces', in: 'all' } })
+    .catch(String)
+  expect(JSON.stringify(result)).not.toContain('secret about')
+  await expect(bo.call('search.find', { q: 'x', in: 'posts', starred: true })).rejects.toMatchObject({ code: 'bad-request' })
+})
+
+it('indexes stored data in the background after a start', async () => {
+  await settled(ada, bo)
+  const { length } = await rows('record_text')
+  await bo.context.writer.execute([{ sql: 'DELETE FROM record_text', parameters: [] }])
+  await bo.stop()
+  await bo.start()
+  await bo.node.idle()
+  expect(await rows('record_text')).toHaveLength(length)
+})
