@@ -5,6 +5,7 @@ import type { Dispatch } from '../dispatch.ts'
 import type { FeatureHooks } from '../features/feature.ts'
 import type { NodeKey } from '../features/sessions/tokens.ts'
 import { socialSearchMigration } from '../features/social-search/tables.ts'
+import { streamsMigration } from '../network/delivery/tables.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import type { Accounts } from './accounts.ts'
 import type { CleanupStack } from './cleanup.ts'
@@ -75,6 +76,7 @@ export const features = featureList<Core>()
   })
   .add('delivery', {
     hosted: ['delivery.invite', 'delivery.status', 'delivery.retry', 'delivery.set-home'],
+    tables: { 18: streamsMigration },
     create: async (context, { cluster, outbound }) =>
       (await import('../network/delivery/delivery.ts')).createDelivery(context, cluster.member?.outbound(outbound) ?? outbound),
   })

@@ -78,6 +78,8 @@ export const catalogue = {
   'profile-needed': entry(409, 'Create a profile first, for example with “vivim profile set”.'),
   'network-off': entry(503, 'Networking is off. Turn it on, or give this node a public URL.', true),
   'peer-stalled': entry(504, 'The other node stopped responding.', true),
+  'message-parked': entry(409, 'The recipient has the message, but cannot open it yet.', true),
+  'no-receipt': entry(504, 'The recipient never confirmed the message.'),
   'mailbox-full': entry(507, 'The recipient’s mailbox is full. Delivery will be retried.', true),
   'blob-mismatch': entry(502, 'The received file does not match its hash.', true),
   'peer-unreachable': entry(502, 'The other node cannot be reached.', true),

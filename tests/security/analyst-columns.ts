@@ -25,6 +25,9 @@ export const columns: Record<string, Record<string, Kind>> = {
   handle_claim: { account: 'number', name: 'once', claimed: 'number' },
   api_token: { account: 'number', id: 'once', hash: 'once', used: 'number', sealed: 'sealed' },
   delivery_queue: {
+    stream: 'random',
+    urgent: 'number',
+    resend: 'number',
     account: 'number',
     message: 'random',
     recipient: 'random',

@@ -4,6 +4,7 @@ import { entityPattern } from '../ids.ts'
 import { defineMethods } from '../method.ts'
 import { person, who } from '../person.ts'
 import { postContent } from '../post.ts'
+import { deliveryState } from './delivery.ts'
 import { blobId, bytes, count, cursor, did, label, limitOf, nothing, pageOf, time } from './fields.ts'
 import { shareSource } from './shares.ts'
 
@@ -46,6 +47,7 @@ const chatMessage = z
     edited: time.optional(),
     deleted: z.literal(true).optional().describe('Its sender deleted it. It has no content.'),
     waiting: count.describe('For your own messages: the members to whom it has not gone out yet.'),
+    delivery: deliveryState.nullable().describe('For your own messages.'),
   })
   .meta({ id: 'ChatMessage' })
 export type ChatMessage = z.output<typeof chatMessage>
@@ -60,7 +62,7 @@ const chat = z
     owner: did.nullable().describe('The account that manages a group.'),
     manages: z.boolean().describe('Whether you may rename the group and change its members.'),
     unread: count,
-    last: chatMessage.omit({ shared: true, waiting: true }).nullable().describe('The latest message, shortened.'),
+    last: chatMessage.omit({ shared: true, waiting: true, delivery: true }).nullable().describe('The latest message, shortened.'),
     typing: z.array(did),
   })
   .meta({ id: 'Chat' })

@@ -1,7 +1,24 @@
 /** Invite links, the home node, the delivery queue, domain lists and federation diagnostics. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
+import { person } from '../person.ts'
 import { count, cursor, did, limitOf, nothing, pageOf, time } from './fields.ts'
+
+export const MAX_OUTSTANDING_LISTED = 20
+const undelivered = z.enum(['waiting', 'on-its-way', 'failed'])
+export const deliveryState = z
+  .object({
+    state: z
+      .enum([...undelivered.options, 'delivered'])
+      .describe('`delivered`: every recipient confirmed it. `on-its-way`: in a mailbox. `failed`: nothing is left to try.'),
+    total: count,
+    delivered: count,
+    outstanding: z
+      .array(z.object({ person, state: undelivered, error: z.string().nullable() }))
+      .describe(`The first ${MAX_OUTSTANDING_LISTED} recipients who have not confirmed it.`),
+  })
+  .meta({ id: 'DeliveryState' })
+export type DeliveryState = z.output<typeof deliveryState>
 
 const home = z.object({
   device: did.nullable().describe('Null until the account has a profile.'),
@@ -33,7 +50,12 @@ export const delivery = defineMethods({
       enabled: z.boolean().describe('Whether this node exchanges messages with other nodes.'),
       publicUrl: z.string().nullable(),
       home,
+      clock: z
+        .object({ aheadMs: z.int().describe('Negative if it is behind.'), peers: count })
+        .nullable()
+        .describe('Set if most contacts and relays differ from this computer’s clock by more than five minutes.'),
       pending: count,
+      onItsWay: count.describe('Deliveries that are in a mailbox, and await the recipient’s receipt.'),
       failed: count,
       items: z.array(
         z.object({

@@ -4,6 +4,7 @@ import { defineMethods } from '../method.ts'
 import { person, who } from '../person.ts'
 import { actions, circleId, consentAnswer, consentRule, decision, permissions, policy } from '../policy.ts'
 import { postContent, postId, postLimits } from '../post.ts'
+import { deliveryState } from './delivery.ts'
 import { conversationId, count, cursor, limitOf, messageId, nothing, pageOf, targetId, time, unitId } from './fields.ts'
 
 export const shareSource = z.object({
@@ -119,6 +120,7 @@ const share = z
     link: z.string().nullable().describe('The secret link. Relative to this node if it has no public URL.'),
     url: z.string().nullable().describe('The page of a public share.'),
     views: count.describe('Counted only while there is a view limit.'),
+    delivery: deliveryState.nullable().describe('Null unless the share is active and has recipients.'),
     rule: consentRule,
     stakeholders: z.array(z.object({ person, reason: stakeholderReason, answer: consentAnswer.nullable() })),
   })

@@ -26,15 +26,17 @@ export const replyBody = z.object({
 })
 export type ReplyBody = z.output<typeof replyBody>
 
+const underPost = { stream: ({ post }: { post: PostRef }) => post.id }
+
 /** Signed by a VIVIM replier, so that the post's author cannot alter a reply while relaying it. */
 export const replyStatement = defineMessage('feed.reply-statement', replyBody)
 /** `card` is the contact card of the post's author, for a recipient who has to fetch the post. */
 const card = signedBytes.optional()
-export const replyMessage = defineMessage('feed.reply', replyBody.extend({ proof: signedBytes.optional(), card }))
-export const replyDeleteMessage = defineMessage('feed.reply-delete', z.object({ post: postRef, key: postKey }))
+export const replyMessage = defineMessage('feed.reply', replyBody.extend({ proof: signedBytes.optional(), card }), underPost)
+export const replyDeleteMessage = defineMessage('feed.reply-delete', z.object({ post: postRef, key: postKey }), underPost)
 /** `active: false` undoes a like or a reshare. */
-export const likeMessage = defineMessage('feed.like', z.object({ post: postRef, active: z.boolean() }))
-export const reshareMessage = defineMessage('feed.reshare', z.object({ post: postRef, active: z.boolean(), card }))
+export const likeMessage = defineMessage('feed.like', z.object({ post: postRef, active: z.boolean() }), underPost)
+export const reshareMessage = defineMessage('feed.reshare', z.object({ post: postRef, active: z.boolean(), card }), underPost)
 
 const relayedReply = z.union([z.object({ proof: signedBytes }), z.object({ from: actorId, time, body: replyBody })])
 const threadUpdate = z.object({
@@ -46,7 +48,7 @@ const threadUpdate = z.object({
 })
 export type ThreadUpdate = z.output<typeof threadUpdate>
 /** From a post's author to the VIVIM accounts in its audience. */
-export const threadMessage = defineMessage('feed.thread', threadUpdate)
+export const threadMessage = defineMessage('feed.thread', threadUpdate, { stream: ({ post }) => post })
 /** Asks the author for missing replies. `have` holds ids and revisions. The answer is null if the asker may not view the post. */
 export const threadRequest = defineRequest(
   'feed.get-thread',

@@ -9,7 +9,7 @@ export interface MessagesDeps {
   context: FeatureContext
   delivery: Pick<
     Delivery,
-    'answer' | 'cancel' | 'contact' | 'isHome' | 'on' | 'request' | 'send' | 'sign' | 'undelivered' | 'verify'
+    'answer' | 'cancel' | 'contact' | 'isHome' | 'on' | 'request' | 'send' | 'sign' | 'outstanding' | 'verify'
   >
   people: People
   notifications: Notifications

@@ -12,6 +12,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import type { Download, UploadBody } from '../../contract/method.ts'
 import { NONCE_BYTES, openBox, sealBox } from '../../contract/share-package.ts'
+import { MAX_MAILED_FILE_BYTES, type SendOptions } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { stripImage } from '../files/index.ts'
 import { chatRecords, fetchRecords, memberOf, messageRecords, type StoredMessage } from './collections.ts'
@@ -22,6 +23,17 @@ export const OPAQUE = 'application/octet-stream'
 const RETRY_DELAYS = { first: 2000, most: 30 * 60_000 }
 const GIVE_UP_MS = 30 * 86_400_000
 const FETCHES_PER_RUN = 200
+
+/** The requests for a message's files, if those are small enough to go to a mailbox with it. */
+export function piecesOf({ id: message, chat, files }: StoredMessage): NonNullable<SendOptions['answers']> {
+  if (files.reduce((sum, { size }) => sum + size, 0) > MAX_MAILED_FILE_BYTES) return []
+  return files.flatMap(({ size }, index) =>
+    Array.from({ length: Math.ceil(size / PIECE_BYTES) }, (_, piece) => ({
+      kind: pieceRequest,
+      body: { chat, message, index, piece },
+    })),
+  )
+}
 
 export type Files = ReturnType<typeof createFiles>
 

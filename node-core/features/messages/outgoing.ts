@@ -15,6 +15,7 @@ import {
   unsentRecords,
 } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
+import { piecesOf } from './files.ts'
 import { type Keys, positionOf, RETRY_MS } from './keys.ts'
 import { loadMls, type Turn } from './turn.ts'
 import { compare, dataMessage, resendMessage } from './wire.ts'
@@ -73,9 +74,15 @@ export function createAdvance(
     const { group, mls } = await (await loadMls()).encrypt(turn.authority, before, plain)
     turn.session.group = { ...before, ...group }
     turn.changed = true
-    turn.send(dataMessage, { chat: message.chat, at: positionOf(turn), id: message.id, time: message.time, mls }, to, (id) => {
-      message.queued = [...(message.queued ?? []), id].slice(-chatLimits.members)
-    })
+    turn.send(
+      dataMessage,
+      { chat: message.chat, at: positionOf(turn), id: message.id, time: message.time, mls },
+      to,
+      (id) => {
+        message.queued = [...(message.queued ?? []), id].slice(-chatLimits.members)
+      },
+      { answers: piecesOf(message) },
+    )
   }
 
   async function flush(turn: Turn, ready: readonly Did[]): Promise<void> {

@@ -2,7 +2,7 @@
 
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import type { MessageKind } from '../../network/delivery/index.ts'
+import type { MessageKind, SendOptions } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { dueRecords, type Holder, holderRecords, isLive, type StoredChat, type StoredMessage } from './collections.ts'
@@ -29,7 +29,7 @@ export interface Turn {
   readonly writes: ((batch: RecordBatch) => unknown)[]
   /** Thrown after the changes are stored. */
   refusal?: VivimError
-  send<Body>(kind: MessageKind<Body>, body: Body, to: readonly Did[], queued?: (id: string) => void): void
+  send<Body>(kind: MessageKind<Body>, body: Body, to: readonly Did[], queued?: (id: string) => void, options?: SendOptions): void
   /** Adds a line about the group to the history, and returns its time. */
   note(event: NonNullable<StoredMessage['event']>, who: Did, text?: string): Promise<number>
 }
@@ -79,10 +79,10 @@ export function createTurns(deps: MessagesDeps, { history, sessions, stored }: T
       ...{ account, home, chat, created, holder, changed: false, messages: [], writes: [] },
       authority: authorityOf(account, chat.id),
       session: (current && (await sessions.get(account, chat.id))) || emptySession(),
-      send(kind, body, to, queued) {
+      send(kind, body, to, queued, options) {
         if (to.length === 0) return
         turn.writes.push((batch) => {
-          const id = delivery.send(batch, account, kind, body, to)
+          const id = delivery.send(batch, account, kind, body, to, options)
           queued?.(id)
         })
       },

@@ -4,6 +4,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Person } from '../../contract/person.ts'
+import { deliveryStateOf } from '../people/index.ts'
 import { excerptOf } from './changes.ts'
 import {
   activityRecords,
@@ -65,8 +66,10 @@ export function createViews({ context: { records }, people, delivery }: Messages
 
   async function messageViews(account: Did, messages: readonly StoredMessage[]): Promise<ChatMessage[]> {
     const waiting = new Map<string, string[]>()
+    const members = new Map<string, StoredChat['members']>()
     for (const id of new Set(messages.filter(({ from }) => from === account).map(({ chat }) => chat))) {
       const chat = await history.chat(account, id)
+      members.set(id, chat?.members.filter((member) => member.id !== account) ?? [])
       for (const who of chat ? othersIn(chat, account) : [])
         for (const { value } of (await records(account).list(unsentRecords, { group: unsentGroup(id, who), limit: WAITING_SCAN }))
           .items)
@@ -77,13 +80,17 @@ export function createViews({ context: { records }, people, delivery }: Messages
     for (const message of messages) {
       const from = senders.get(message.from) ?? (await people.person(account, message.from))
       senders.set(message.from, from)
-      const pending = new Set(waiting.get(message.id))
-      for (const id of message.queued ?? []) for (const who of await delivery.undelivered(account, id)) pending.add(who)
+      const outstanding = await delivery.outstanding(account, message.queued ?? [])
+      for (const who of waiting.get(message.id) ?? []) outstanding.set(who, { state: 'waiting', error: null })
+      const isOwn = message.from === account && !message.event
+      const recipients = (isOwn && members.get(message.chat)) || []
+      const to = recipients.filter(({ since }) => since < message.time).map(({ id }) => id)
       views.push({
         ...lineOf(account, message, from),
         ...(await responsesOf(account, message)),
         shared: message.shared ?? null,
-        waiting: pending.size,
+        waiting: [...outstanding.values()].filter(({ state }) => state === 'waiting').length,
+        delivery: await deliveryStateOf(people, account, to, outstanding),
       })
     }
     return views

@@ -61,6 +61,9 @@ export const content = z.object({
 /** The statement in an MLS credential, by which an account vouches for a leaf's signature key in one chat. */
 export const leafStatement = defineMessage('chats.leaf', z.object({ chat: chatId, key: bytes }))
 
+/** MLS needs a chat's commits and messages in order, so nothing overtakes within a chat. */
+const inChat = { stream: ({ chat }: { chat: string }) => chat }
+
 /** From the owner, with its position after any commit. It invites a member who has no keys for that era. */
 export const updateMessage = defineMessage(
   'chats.update',
@@ -73,23 +76,29 @@ export const updateMessage = defineMessage(
     /** The welcome replaces an earlier leaf of the recipient. */
     rejoined: z.boolean().optional(),
   }),
+  inChat,
 )
 export type Update = z.output<typeof updateMessage.schema>
 /** To the owner: a single-use key package. */
 export const joinMessage = defineMessage(
   'chats.join',
   z.object({ chat: chatId, keyPackage: bytes.refine(({ length }) => length <= MAX_KEY_PACKAGE_BYTES) }),
+  inChat,
 )
-export const leaveMessage = defineMessage('chats.leave', z.object({ chat: chatId }))
+export const leaveMessage = defineMessage('chats.leave', z.object({ chat: chatId }), inChat)
 /** `id` and `time` repeat the encrypted content, for a recipient who cannot decrypt it. */
-export const dataMessage = defineMessage('chats.data', z.object({ chat: chatId, at: position, id: chatId, time, mls: bytes }))
+export const dataMessage = defineMessage('chats.data', z.object({ chat: chatId, at: position, id: chatId, time, mls: bytes }), {
+  ...inChat,
+  tracked: true,
+})
 export type Data = z.output<typeof dataMessage.schema>
 /** Asks for the recipient's own messages later than `after`, encrypted at `at` or later. Era 0: the chat is unknown. */
-export const resendMessage = defineMessage('chats.resend', z.object({ chat: chatId, after: time, at: position }))
+export const resendMessage = defineMessage('chats.resend', z.object({ chat: chatId, after: time, at: position }), inChat)
 
 export const typingRequest = defineRequest('chats.typing', z.object({ chat: chatId }), z.object({}))
 export const pieceRequest = defineRequest(
   'chats.piece',
   z.object({ chat: chatId, message: chatId, index: count, piece: count }),
   z.object({ box: bytes }),
+  { storable: true },
 )

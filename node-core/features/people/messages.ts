@@ -20,8 +20,8 @@ const aboutFollow = z.object({ follow: reference, profile: remoteProfile.optiona
 export const followMessage = defineMessage('people.follow', z.object({ profile: remoteProfile.optional() }))
 export const acceptMessage = defineMessage('people.accept', aboutFollow)
 /** Declines a request, or removes a follower. */
-export const rejectMessage = defineMessage('people.reject', aboutFollow)
-export const unfollowMessage = defineMessage('people.unfollow', aboutFollow)
+export const rejectMessage = defineMessage('people.reject', aboutFollow, { urgent: true })
+export const unfollowMessage = defineMessage('people.unfollow', aboutFollow, { urgent: true })
 /** Sent only to Fediverse servers, which enforce blocks themselves. `active: false` undoes it. */
 export const blockMessage = defineMessage('people.block', z.object({ active: z.boolean() }))
 export const profileMessage = defineMessage('people.profile', remoteProfile)

@@ -9,7 +9,22 @@ import type { Announcer } from './events.ts'
 import type { StoredPosts } from './types.ts'
 
 export interface SharingServices {
-  delivery: Pick<Delivery, 'answer' | 'cancel' | 'card' | 'isHome' | 'on' | 'publicUrl' | 'request' | 'send' | 'sign' | 'verify'>
+  delivery: Pick<
+    Delivery,
+    | 'answer'
+    | 'cancel'
+    | 'card'
+    | 'isHome'
+    | 'on'
+    | 'outstanding'
+    | 'confirm'
+    | 'unpark'
+    | 'publicUrl'
+    | 'request'
+    | 'send'
+    | 'sign'
+    | 'verify'
+  >
   people: People
   notifications: Notifications
   circles: Circles

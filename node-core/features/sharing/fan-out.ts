@@ -1,16 +1,18 @@
 /** Compares who should have a share with who was sent it, and queues the difference. */
+import type { DeliveryState } from '../../contract/api/delivery.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { actions, type Permissions } from '../../contract/policy.ts'
 import { NONCE_BYTES, sealBox } from '../../contract/share-package.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import type { Roster } from '../circles/index.ts'
+import { deliveryStateOf } from '../people/index.ts'
 import type { RecordBatch, RecordReader } from '../records/index.ts'
 import { type Access, ignoringViews, postOf, stateOf, viewerOf } from './access.ts'
 import type { SharingDeps } from './deps.ts'
 import { groupPurpose, postDelete, postDirect, postGroup, postPublish, postUpdate, wirePost } from './messages.ts'
-import { needsPackage, readBlob } from './packages.ts'
+import { needsPackage, piecesOf, readBlob } from './packages.ts'
 import { canonicalPolicy, permissionsOf } from './rules.ts'
-import { type Progress, type Snapshot, sentPages } from './store.ts'
+import { type Progress, type Snapshot, type StoredShare, sentPages } from './store.ts'
 
 /** Fits a record even if every recipient has the longest possible id. */
 const RECIPIENTS_PER_PAGE = 100
@@ -28,6 +30,9 @@ interface Recipient {
 
 export const sentTo = async (records: RecordReader, share: string): Promise<Map<string, string>> =>
   new Map((await records.all(sentPages, share)).flatMap(({ value }) => value.recipients))
+
+const editionOf = ({ snapshot, policy }: StoredShare): string =>
+  scopedId('edition', snapshot?.package.blob ?? '', JSON.stringify(canonicalPolicy(policy)))
 
 async function saveSent(batch: RecordBatch, share: string, sent: ReadonlyMap<string, string>): Promise<void> {
   for (const { key } of await batch.all(sentPages, share)) batch.delete(sentPages, key)
@@ -54,6 +59,19 @@ async function audienceOf(deps: SharingDeps, access: Access, sent: Iterable<stri
   return audience
 }
 
+/** Who has the share's current edition. People whom it was not queued for yet, for example on another node, are waiting. */
+export async function deliveryOf(deps: SharingDeps, access: Access): Promise<DeliveryState | null> {
+  const { account, share, progress } = access
+  if (stateOf(access) !== 'active') return null
+  const sent = await sentTo(deps.context.records(account), share.id)
+  const outstanding = await deps.delivery.outstanding(account, progress.messages)
+  const isCurrent = progress.edition === editionOf(share)
+  const isSettled = isCurrent && share.policy.circles.length === 0
+  const recipients = isSettled ? [...sent.keys()] : (await audienceOf(deps, access, sent.keys())).map(({ id }) => id)
+  for (const id of recipients) if (!isCurrent || !sent.get(id)) outstanding.set(id, { state: 'waiting', error: null })
+  return deliveryStateOf(deps.people, account, recipients, outstanding)
+}
+
 async function sendPost(
   deps: SharingDeps,
   batch: RecordBatch,
@@ -64,10 +82,13 @@ async function sendPost(
   const { delivery } = deps
   const { account } = access
   const post = wirePost.parse(postOf(access, snapshot, permissions))
-  if (post.audience === 'public') return delivery.send(batch, account, isUpdate ? postUpdate : postPublish, post, to)
+  const stream = access.share.id
+  const answers = needsPackage(post) && post.package ? piecesOf(stream, post.package) : []
+  if (post.audience === 'public') return delivery.send(batch, account, isUpdate ? postUpdate : postPublish, post, to, { answers })
   const fits = post.package && needsPackage(post) && post.package.size <= INLINE_PACKAGE_BYTES
   const inline = fits ? await readBlob(deps, account, snapshot.package.blob) : undefined
-  if (!roster) return delivery.send(batch, account, postDirect, { post, ...(inline && { inline }) }, to)
+  const options = { stream, answers: inline ? [] : answers }
+  if (!roster) return delivery.send(batch, account, postDirect, { post, ...(inline && { inline }) }, to, options)
   const { id: circle, epoch, version: epochNumber } = roster
   const key = epoch && (await deps.circles.epochKey(account, circle, epoch))
   if (!epoch || !key) throw new VivimError('unavailable', 'The circle’s key has not synced yet.')
@@ -77,7 +98,7 @@ async function sendPost(
     Buffer.from(JSON.stringify(post)),
     deps.context.random(NONCE_BYTES),
   )
-  return delivery.send(batch, account, postGroup, { circle, epoch, epochNumber, sealed, ...(inline && { inline }) }, to)
+  return delivery.send(batch, account, postGroup, { circle, epoch, epochNumber, sealed, ...(inline && { inline }) }, to, options)
 }
 
 /** Returns the new progress. `revision` is used if anything is sent. */
@@ -85,7 +106,7 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
   const { account, share, progress: before } = access
   const { policy } = share
   const snapshot = stateOf(access) === 'active' ? share.snapshot : undefined
-  const edition = snapshot ? scopedId('edition', snapshot.package.blob, JSON.stringify(canonicalPolicy(policy))) : ''
+  const edition = snapshot ? editionOf(share) : ''
   const edited = edition !== before.edition
   const sent = await sentTo(batch, share.id)
   const audience = snapshot ? await audienceOf(deps, access, sent.keys()) : []
@@ -100,7 +121,8 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
   const staysPublic = isPublic && before.isPublic
   // Fediverse servers ignore an update to a post that they never got, so a public post's first message stays queued.
   const cancels = edited && !staysPublic
-  if (cancels) for (const message of before.messages) await deps.delivery.cancel(batch, message)
+  if (cancels || dropped.length > 0)
+    for (const message of before.messages) await deps.delivery.cancel(batch, message, cancels ? undefined : dropped)
   const progress: Progress = {
     ...before,
     ...{ revision, edition, isPublic },

@@ -9,6 +9,7 @@ import type { BlobId, Did } from '../../contract/ids.ts'
 import type { Download } from '../../contract/method.ts'
 import { type PackageRef, postLimits, type StoredPost } from '../../contract/post.ts'
 import { NONCE_BYTES, openPackage, type SharePackage, sealPackage } from '../../contract/share-package.ts'
+import { MAX_MAILED_FILE_BYTES, type SendOptions } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { SharingDeps } from './deps.ts'
 import { postPiece, postTicket } from './messages.ts'
@@ -17,6 +18,12 @@ export const PIECE_BYTES = 512 * 1024
 
 export const needsPackage = ({ truncated, content }: Pick<StoredPost, 'truncated' | 'content'>): boolean =>
   !!truncated || content.attachments.length > 0
+/** The requests for a package, if it is small enough to go to a mailbox with its post. */
+export const piecesOf = (id: string, { blob, size }: PackageRef): NonNullable<SendOptions['answers']> =>
+  Array.from({ length: size > MAX_MAILED_FILE_BYTES ? 0 : Math.ceil(size / PIECE_BYTES) }, (_, piece) => ({
+    kind: postPiece,
+    body: { id, blob, offset: piece * PIECE_BYTES },
+  }))
 export const newKey = ({ context: { random } }: SharingDeps): string => Buffer.from(random(32)).toString('base64url')
 
 /** Error: `too-large` for a blob that no share could hold. */

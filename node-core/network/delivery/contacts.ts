@@ -117,6 +117,8 @@ export function createContacts(
         return best
       }),
     savedIds,
+    isSaved: async (account: Did, who: Did): Promise<boolean> =>
+      (await context.records(account).get(savedCards, who)) !== undefined,
     async saved(account: Did): Promise<Contact[]> {
       const cards: Contact[] = []
       for (const who of await savedIds(account)) {

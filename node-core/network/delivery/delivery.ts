@@ -11,17 +11,22 @@ import { createCryptography } from './cryptography.ts'
 import { diagnose } from './diagnose.ts'
 import { createDiscovery } from './discovery.ts'
 import { createDomains } from './domains.ts'
+import { remoteError } from './failures.ts'
 import { createGate } from './gate.ts'
 import { createHandshake } from './handshake.ts'
 import { httpsTransport } from './https.ts'
 import { createIdentities } from './identities.ts'
 import { createInbox } from './inbox.ts'
 import { cardChanged, createMaintenance } from './maintenance.ts'
+import { isDid } from './message.ts'
 import { createDeliveryMetrics } from './metrics.ts'
 import { createOutbox } from './outbox.ts'
+import { createPeerClocks } from './peer-clocks.ts'
+import { createReceipts, receiptMessage } from './receipts.ts'
 import { deliveryRoutes } from './routes.ts'
-import { createSender } from './sender.ts'
+import { createSender, type Sender } from './sender.ts'
 import { queueStatus } from './status.ts'
+import { answerMessage, createStoredAnswers } from './stored-answers.ts'
 import type { Addresses, Bridge, Delivery, Filter, NetworkMode, Resolver } from './types.ts'
 
 export interface DeliveryDeps {
@@ -37,6 +42,8 @@ interface DeliveryFeature extends Delivery, Feature<typeof methods> {
 }
 
 const DOMAINS_POLL_MS = 10_000
+/** A new connection is compared with this many of each account's contacts. */
+const CONTACTS_MATCHED = 100
 
 export async function createDelivery(context: FeatureContext, deps: DeliveryDeps): Promise<DeliveryFeature> {
   const { config, clock } = context
@@ -45,6 +52,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
   const directories: Resolver[] = []
   const providers: Parameters<Delivery['addAddresses']>[0][] = [() => ({ urls: [publicUrl() ?? []].flat() })]
   const bridges: Bridge[] = []
+  const contactListeners: Parameters<Delivery['onContact']>[0][] = []
   let tunnelUrl: string | undefined
   let mode: NetworkMode = config.network ?? 'off'
 
@@ -75,7 +83,15 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
     return card
   }
   const grew = (account: Did, rows: number): void => maintenance.grew(account, rows)
-  const heardFrom = (account: Did, who: Did): Promise<void> => outbox.queue.retryRecipient(account, who)
+  async function heardFrom(account: Did, who: Did, isConnected: boolean): Promise<void> {
+    await outbox.queue.retryRecipient(account, who, isConnected)
+    for (const listener of contactListeners) listener(account, who)
+  }
+  async function tidy(account: Did): Promise<void> {
+    await answers.trim(account)
+    await inbox.parking.trim(account)
+    if (await identities.isHome(account)) inbox.parking.unpark(account)
+  }
 
   const tasks = context.scheduler.scope('delivering messages')
   const stopping = tasks.signal
@@ -88,14 +104,38 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
     ...{ http, contacts, resolvers, permit, enabled, stopping, txt: deps.txt },
     ownCard: async (origin, who) => (origin === publicUrl() ? await localCard(who) : undefined),
   })
-  const handshake = createHandshake(context, { http, publicUrl, allowsHost })
+  const clocks = createPeerClocks(clock)
+  const answers = createStoredAnswers(context)
+  const confirm = createReceipts(context, tasks, (...attempt) => sender.transmit(...attempt))
+  const handshake = createHandshake(context, { http, publicUrl, allowsHost, noteTime: clocks.note })
   const transports = [httpsTransport(http, handshake)]
   const gate = createGate(context, { domains, discovery, filters, enabled })
-  const inbox = createInbox(context, { identities, contacts, gate, metrics, grew, heardFrom, stopping })
-  const sender = createSender(context, { identities, contacts, discovery, gate, inbox, metrics, transports, bridges, stopping })
+  const inbox = createInbox(context, { identities, contacts, gate, metrics, grew, heardFrom, confirm, clocks, tasks, stopping })
+  const sender: Sender = createSender(context, {
+    identities,
+    contacts,
+    discovery,
+    gate,
+    inbox,
+    answers,
+    metrics,
+    transports,
+    bridges,
+    stopping,
+  })
   const outbox = createOutbox(context, { identities, contacts, sender, tasks, grew })
-  const maintenance = createMaintenance(context, { identities, contacts, outbox, tasks })
+  const maintenance = createMaintenance(context, { identities, contacts, outbox, tasks, tidy })
   inbox.on(cardChanged, () => {})
+  inbox.on(answerMessage, answers.put)
+  inbox.on(receiptMessage, async ({ account, from, body }) => {
+    if (!isDid(from)) return
+    answers.collected(account, from)
+    await outbox.settle(
+      account,
+      from,
+      body.results.map(({ id, error }) => ({ id, error: error && remoteError(error).code })),
+    )
+  })
 
   /** Another process of the cluster may have changed the domain rules. */
   if (config.databaseUrl !== undefined) tasks.repeat('domains', { everyMs: DOMAINS_POLL_MS }, domains.load)
@@ -107,10 +147,13 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
     tasks.run(`retry ${instance}`, async () => {
       for (const { did } of context.accounts()) {
         if (!(await identities.isHome(did))) continue
-        if (!instance) await outbox.queue.retry(did)
-        else
-          for (const to of await outbox.queue.unreachable(did))
-            if ((await contacts.get(did, to))?.instance === instance) await outbox.queue.retryRecipient(did, to)
+        if (!instance) {
+          await outbox.queue.retry(did)
+          continue
+        }
+        const recent = (await contacts.savedIds(did)).slice(0, CONTACTS_MATCHED)
+        for (const to of new Set([...(await outbox.queue.unreachable(did)), ...recent]))
+          if (isDid(to) && (await contacts.get(did, to))?.instance === instance) await heardFrom(did, to, true)
       }
     })
 
@@ -118,7 +161,14 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
     ...createCryptography(clock, identities, contacts),
     ...{ http, publicUrl, allowsHost, addressesChanged, retryNow, onCard: maintenance.onCard },
     ...{ activate: identities.activate, isHome: identities.isHome },
-    ...{ send: outbox.send, cancel: outbox.cancel, undelivered: outbox.undelivered, request: sender.request },
+    send: outbox.send,
+    cancel: outbox.cancel,
+    outstanding: outbox.outstanding,
+    confirm: outbox.confirm,
+    request: sender.request,
+    unpark: inbox.parking.unpark,
+    noteTime: clocks.note,
+    onContact: (listener) => void contactListeners.push(listener),
     ...{ on: inbox.on, answer: inbox.answer, receive: inbox.receive, accept: inbox.accept },
     ...{ resolve: discovery.resolve, verifiedHost: discovery.verifiedHost, contact: contacts.get, contacts: contacts.saved },
     learn: async (account, card) => await contacts.learn(account, verifyCard(card, clock.now())),
@@ -159,6 +209,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
         home: await identities.describeHome(account),
         enabled: enabled(),
         publicUrl: publicUrl() ?? null,
+        clock: clocks.problem(),
         ...(await queueStatus(context, outbox.queue, account)),
       }),
       async 'delivery.retry'(_input, { account }) {

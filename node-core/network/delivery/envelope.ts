@@ -30,6 +30,8 @@ const payloadSchema = z.object({
   body: anyBytes,
   /** Present in requests: the key that encrypts the reply. */
   replyKey: bytesOf(32).optional(),
+  /** The sender keeps the message until it is confirmed, and understands `message-parked`. */
+  receipt: z.boolean().optional(),
 })
 export type Payload = z.infer<typeof payloadSchema>
 
@@ -102,8 +104,20 @@ export async function sealEnvelope(
 export interface VerifiedEnvelope {
   readonly sender: Card
   readonly to: Did
+  readonly time: number
   /** Errors: `envelope-invalid`, or `not-home` if none of `keys` is the one used. */
   open(keys: readonly X25519KeyPair[]): Promise<Payload>
+}
+
+/** The sender and date of an envelope that is authentic by its own date, whatever this node's clock says. */
+export function dateOf(json: unknown): { sender: Card; to: Did; time: number } | undefined {
+  const time = Date.parse(activitySchema.safeParse(json).data?.published ?? '')
+  try {
+    const { sender, to } = verifyEnvelope(json, time)
+    return { sender, to, time }
+  } catch {
+    return undefined
+  }
 }
 
 /** Errors: `envelope-invalid`, `envelope-expired`, `proof-invalid`, `record-expired`. */
@@ -118,6 +132,7 @@ export function verifyEnvelope(json: unknown, now: number): VerifiedEnvelope {
   return {
     sender,
     to,
+    time: now - age,
     async open(keys) {
       const sealed = fromText(data.object.content.slice(CONTENT_PREFIX.length))
       // Either the sender's card is outdated, or the key has not synced here yet.

@@ -38,7 +38,12 @@ export interface Handshake {
 
 export function createHandshake(
   { instance, clock, random, config }: FeatureContext,
-  deps: { http: HttpClient; publicUrl(): string | undefined; allowsHost(host: string): boolean },
+  deps: {
+    http: HttpClient
+    publicUrl(): string | undefined
+    allowsHost(host: string): boolean
+    noteTime(source: string, time: number): void
+  },
 ): Handshake {
   const sign = (role: Role, transcript: Transcript): string =>
     toText(signFor('handshake', toCbor([role, transcript]), instance.privateKey))
@@ -53,6 +58,8 @@ export function createHandshake(
 
   async function ask<T>(schema: z.ZodType<T>, url: string, request: Omit<HttpRequest, 'limit'>): Promise<T> {
     const response = await deps.http.request(url, { ...request, limit: 16 * 1024 })
+    const date = Date.parse(String(response.headers.date))
+    if (date) deps.noteTime(new URL(url).origin, date)
     const { data } = schema.safeParse(parseObject(response.body))
     if (data) return data
     throw statedError(response) ?? new VivimError('not-found', 'No VIVIM node answers there.')

@@ -5,14 +5,18 @@ import { z } from 'zod'
 import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { FeatureContext } from '../../features/feature.ts'
+import type { Scheduler } from '../../features/scheduler.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { Contacts } from './contacts.ts'
 import { CLOCK_SKEW_MS, encodeBody, fromCbor, parseObject, sha256, toText } from './encoding.ts'
-import { MAX_ENVELOPE_BYTES, MAX_REQUEST_BYTES, type Payload, type Reply, sealReply, verifyEnvelope } from './envelope.ts'
+import { dateOf, MAX_ENVELOPE_BYTES, MAX_REQUEST_BYTES, type Payload, type Reply, sealReply, verifyEnvelope } from './envelope.ts'
+import { isFinal } from './failures.ts'
 import type { Gate } from './gate.ts'
 import type { Identities } from './identities.ts'
 import { type Incoming, isDid, type MessageKind } from './message.ts'
 import type { DeliveryMetrics } from './metrics.ts'
+import { createParking, Parked } from './parking.ts'
+import type { PeerClocks } from './peer-clocks.ts'
 import type { Delivery } from './types.ts'
 
 const MAX_IN_FLIGHT = 512
@@ -23,12 +27,18 @@ interface InboxDeps {
   gate: Gate
   metrics: DeliveryMetrics
   grew(account: Did, rows: number): void
-  heardFrom(account: Did, who: Did): Promise<void>
+  heardFrom(account: Did, who: Did, isConnected: boolean): Promise<void>
+  confirm(account: Did, to: Did, result: { id: string; error?: string | undefined }): void
+  clocks: PeerClocks
+  tasks: Scheduler
   stopping: AbortSignal
 }
 export interface Inbox extends Pick<Delivery, 'on' | 'answer' | 'receive' | 'accept'> {
   /** Like `receive`, for an envelope that is already parsed. */
-  receiveJson(json: unknown): Promise<Uint8Array | undefined>
+  receiveJson(json: unknown, via?: 'mailbox'): Promise<Uint8Array | undefined>
+  readonly parking: ReturnType<typeof createParking>
+  /** The reply that `from` would get to a request. */
+  answerFor(account: Did, from: Did, type: string, body: Uint8Array): Promise<Uint8Array>
   /** The local transport: both accounts are on this node, so the payload needs no envelope. */
   receiveLocal(account: Did, from: Did, payload: Payload): Promise<Uint8Array | undefined>
 }
@@ -38,6 +48,13 @@ function validated<Body>({ schema }: MessageKind<Body>, message: Incoming<unknow
   if (!result.success) throw new VivimError('envelope-invalid', 'The body does not match its type.')
   return { ...message, body: result.data }
 }
+const incoming = (account: Did, from: Did, { id, time, body }: Payload): Incoming<unknown> => ({
+  account,
+  from,
+  id,
+  time,
+  body: fromCbor(z.unknown(), body),
+})
 const unknownType = (): VivimError => new VivimError('envelope-invalid', 'This node does not know that type of message.')
 
 export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
@@ -47,6 +64,15 @@ export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
   const responders = new Map<string, (request: Incoming<unknown>) => Promise<Uint8Array>>()
   const answered = new LRUCache<string, true>({ maxSize: 50_000, sizeCalculation: () => 1 })
   const locked = createLocks()
+  const parking = createParking(context, {
+    tasks: deps.tasks,
+    async handle(account, from, payload) {
+      // The sender may have been blocked meanwhile.
+      await gate.filter({ account, peer: from, direction: 'in', type: payload.type })
+      await handle(payload.type, incoming(account, from, payload))
+    },
+    finished: (account, from, { id, receipt }, error) => receipt && deps.confirm(account, from, { id, error }),
+  })
   let inFlight = 0
 
   /** A handler's trouble is logged here, and must not look like a network failure to the sender. */
@@ -69,6 +95,7 @@ export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
       try {
         for (const listener of listeners) await listener({ ...message, time })
       } catch (cause) {
+        if (cause instanceof Parked) throw cause
         // The error travels unencrypted, so its detail stays here.
         throw new VivimError(handlerError(cause).code, undefined, { cause })
       }
@@ -94,11 +121,50 @@ export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
     }
   }
 
-  async function dispatch(account: Did, from: Did, { id, type, time, body, replyKey }: Payload): Promise<Uint8Array | undefined> {
-    const message = { account, from, id, time, body: fromCbor(z.unknown(), body) }
+  async function dispatch(account: Did, from: Did, payload: Payload): Promise<Uint8Array | undefined> {
+    const { type, replyKey } = payload
+    const message = incoming(account, from, payload)
     if (replyKey) return sealReply(replyKey, context.random(12), await respond(type, message))
-    if (!(await handle(type, message))) throw new VivimError('envelope-replayed')
+    try {
+      if (!(await handle(type, message))) throw new VivimError('envelope-replayed')
+    } catch (error) {
+      if (!(error instanceof Parked)) throw error
+      await parking.park(account, { from, reason: error.reason, payload })
+      // A sender that takes no receipts would hold back all its later messages.
+      if (payload.receipt) throw new VivimError('message-parked')
+    }
     return undefined
+  }
+
+  /** Nobody waits for the result of a mailbox's message, so the sender gets it as a receipt. */
+  async function dispatchMail(account: Did, from: Did, payload: Payload): Promise<undefined> {
+    const confirm = (error?: string): void => {
+      if (payload.receipt) deps.confirm(account, from, { id: payload.id, error })
+    }
+    try {
+      await dispatch(account, from, payload)
+      confirm()
+    } catch (error) {
+      if (isFinal(error)) confirm(error.code === 'envelope-replayed' ? undefined : error.code)
+      if (!isVivimError(error, 'message-parked')) throw error
+    }
+  }
+
+  /** Only contacts count, so that strangers cannot raise a false alarm. Mail tells the time only if it is dated ahead. */
+  async function noteDate(dated: ReturnType<typeof dateOf>, via?: 'mailbox'): Promise<void> {
+    if (!dated || (via && dated.time < clock.now()) || !(await identities.isHome(dated.to))) return
+    if (await contacts.isSaved(dated.to, dated.sender.account)) deps.clocks.note(dated.sender.instance, dated.time)
+  }
+
+  async function verified(json: unknown, via?: 'mailbox'): Promise<ReturnType<typeof verifyEnvelope>> {
+    try {
+      const envelope = verifyEnvelope(json, clock.now())
+      await noteDate(envelope, via)
+      return envelope
+    } catch (error) {
+      if (isVivimError(error, 'envelope-expired', 'record-expired')) await noteDate(dateOf(json), via)
+      throw error
+    }
   }
 
   async function admitted<T>(work: () => Promise<T>): Promise<T> {
@@ -117,9 +183,9 @@ export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
     }
   }
 
-  const receiveJson: Inbox['receiveJson'] = (json) =>
+  const receiveJson: Inbox['receiveJson'] = (json, via) =>
     admitted(async () => {
-      const { sender, to: account, open } = verifyEnvelope(json, clock.now())
+      const { sender, to: account, open } = await verified(json, via)
       const identity = await identities.get(account)
       if (!identity?.here) throw new VivimError('not-home')
       gate.count(sender)
@@ -127,16 +193,22 @@ export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
       const payload = await open(identity.keys)
       await gate.filter({ account, peer: sender.account, direction: 'in', type: payload.type })
       await contacts.learn(account, sender)
-      const reply = await dispatch(account, sender.account, payload)
-      await deps.heardFrom(account, sender.account)
+      const reply = await (via ? dispatchMail : dispatch)(account, sender.account, payload)
+      await deps.heardFrom(account, sender.account, !via)
       return reply
     })
 
   return {
     receiveJson,
-    async receive(envelope) {
+    parking,
+    async answerFor(account, from, type, body) {
+      const responder = responders.get(type)
+      if (!responder) throw unknownType()
+      return await responder(incoming(account, from, { id: '', type, time: clock.now(), body }))
+    },
+    async receive(envelope, via) {
       if (envelope.length > MAX_ENVELOPE_BYTES) throw new VivimError('too-large')
-      return await receiveJson(parseObject(envelope))
+      return await receiveJson(parseObject(envelope), via)
     },
     receiveLocal: (account, from, payload) =>
       admitted(async () => {

@@ -3,5 +3,7 @@
 export { compareCards, verifyCard } from './card.ts'
 export { responseError } from './failures.ts'
 export { type ActorId, defineMessage, defineRequest, type Incoming, isDid, type MessageKind } from './message.ts'
+export { Parked } from './parking.ts'
 export { verifyDocument, verifyProof } from './proof.ts'
-export type { Bridge, Contact, Delivery, Outgoing } from './types.ts'
+export { MAX_MAILED_FILE_BYTES } from './stored-answers.ts'
+export type { Bridge, Contact, Delivery, Outgoing, Outstanding, SendOptions } from './types.ts'

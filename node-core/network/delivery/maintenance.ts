@@ -15,6 +15,14 @@ import type { Contact } from './types.ts'
 export const cardChanged = defineMessage('delivery.card', z.object({}))
 const ROWS_BETWEEN_SWEEPS = 10_000
 
+interface MaintenanceDeps {
+  identities: Identities
+  contacts: Contacts
+  outbox: Outbox
+  tasks: Scheduler
+  /** Expires and retries what the inbox has stored. */
+  tidy(account: Did): Promise<void>
+}
 export interface Maintenance {
   start(): void
   /** Reacts to a change in the account's log or in this node's addresses. */
@@ -30,7 +38,7 @@ export interface Maintenance {
 
 export function createMaintenance(
   context: FeatureContext,
-  { identities, contacts, outbox, tasks }: { identities: Identities; contacts: Contacts; outbox: Outbox; tasks: Scheduler },
+  { identities, contacts, outbox, tasks, tidy }: MaintenanceDeps,
 ): Maintenance {
   const listeners: ((card: Contact) => void)[] = []
   const published = new Map<Did, Contact>()
@@ -52,6 +60,7 @@ export function createMaintenance(
     if (!isHome) return
     const { card } = await identities.signer(account)
     if (published.get(account) === card) return
+    if (!published.has(account)) tasks.run(`tidy ${account}`, () => tidy(account))
     published.set(account, card)
     for (const listener of listeners) listener(card)
   }
@@ -68,6 +77,7 @@ export function createMaintenance(
     // Finished rows may go only once the log has their result.
     await outbox.checkpoint(account)
     await context.writer.execute(statements.slice(1))
+    await tidy(account)
     review(account)
   }
 

@@ -3,18 +3,18 @@
  * node expands it into queue rows and strikes finished recipients from it, so any other node can carry on from the log.
  */
 import { LRUCache } from 'lru-cache'
-import { z } from 'zod'
-import { time } from '../../contract/api/fields.ts'
-import { VivimError } from '../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { FeatureContext } from '../../features/feature.ts'
-import { defineCollection, type RecordBatch } from '../../features/records/index.ts'
+import type { RecordBatch } from '../../features/records/index.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
 import type { Contacts } from './contacts.ts'
-import { anyBytes, CLOCK_SKEW_MS, encodeBody, toText } from './encoding.ts'
+import { CLOCK_SKEW_MS, encodeBody, toCbor } from './encoding.ts'
+import { isFinal } from './failures.ts'
 import type { Identities } from './identities.ts'
 import { type ActorId, isDid } from './message.ts'
-import { createQueue, type Queue, type QueueRow, type Target } from './queue.ts'
+import { type Message, outboxMessages, outcomes, outstanding } from './outbox-records.ts'
+import { type Attempt, createQueue, type Queue, type QueuedMessage, type QueueRow, type Target } from './queue.ts'
 import type { Sender } from './sender.ts'
 import type { Delivery } from './types.ts'
 
@@ -23,16 +23,6 @@ const RECIPIENT_BYTES_PER_RECORD = 32 * 1024
 /** Progress is written to the log at most this often. */
 const CHECKPOINT_MS = 100
 const MESSAGES_PER_STEP = 64
-
-const messageSchema = z.object({ id: z.string(), type: z.string(), time, body: anyBytes, to: z.array(z.string()) })
-type Message = z.infer<typeof messageSchema>
-export const outboxMessages = defineCollection({
-  name: 'delivery.outbox',
-  schema: messageSchema,
-  group: ({ id }) => id,
-  sort: (message) => message.time,
-  merge: (older, newer) => ({ ...newer, to: newer.to.filter((one) => older.to.includes(one)) }),
-})
 
 /** Record keys of one account. */
 interface Progress {
@@ -49,8 +39,10 @@ interface OutboxDeps {
   tasks: Scheduler
   grew(account: Did, rows: number): void
 }
-export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'undelivered'> {
+export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'outstanding' | 'confirm'> {
   readonly queue: Queue
+  /** Applies a recipient's receipt. */
+  settle(account: Did, from: Did, results: readonly { id: string; error?: string | undefined }[]): Promise<void>
   /** Drops cached records. Call it after every commit. */
   invalidate(): void
   /** Starts or stops delivering for the account, and looks for messages that its other nodes wrote. */
@@ -86,18 +78,26 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
   const queue = createQueue(context, { tasks, attempt, progressed })
   let lastTime = 0
 
-  async function attempt(account: Did, key: string, to: ActorId): Promise<boolean> {
+  async function attempt(account: Did, key: string, to: ActorId, mailbox: boolean): Promise<Attempt> {
     const reading = cache.get(account + key) ?? context.records(account).get(outboxMessages, key)
     cache.set(account + key, reading)
     const message = await reading
     if (!message || !(await identities.isHome(account))) {
       // If the record is only hidden by an index rebuild, the next scan finds it again.
       progress.get(account)?.known.delete(key)
-      return false
+      return 'gone'
     }
-    const { to: recipients, ...payload } = message
-    if (recipients.includes(to)) await sender.transmit(account, to, payload, tasks.signal)
-    return true
+    if (!message.to.includes(to)) return 'delivered'
+    const { id, type, time, body, answers } = message
+    try {
+      const route = { mailbox, answers }
+      const { mailed } = await sender.transmit(account, to, { id, type, time, body, receipt: true }, tasks.signal, route)
+      return mailed && !message.optional ? 'on-its-way' : 'delivered'
+    } catch (error) {
+      if (isVivimError(error, 'message-parked')) return 'on-its-way'
+      if (message.optional && isFinal(error)) return 'delivered'
+      throw error
+    }
   }
 
   function progressed(account: Did, key: string): void {
@@ -115,16 +115,17 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
 
   async function expand(account: Did, { fresh }: Progress): Promise<void> {
     while (fresh.size > 0 && progress.get(account)?.fresh === fresh && !tasks.signal.aborted) {
-      const messages: { key: string; time: number; targets: Target[] }[] = []
+      const messages: QueuedMessage[] = []
       let rows = 0
       for (const key of fresh) {
-        const { to: recipients = [], type = '', time = 0 } = (await context.records(account).get(outboxMessages, key)) ?? {}
+        const message = await context.records(account).get(outboxMessages, key)
+        const { to: recipients = [], type = '', time = 0, stream = type.replace(/\..*/, ''), urgent = false } = message ?? {}
         const targets: Target[] = []
         for (const to of recipients) {
           const url = isDid(to) ? (await contacts.get(account, to))?.urls[0] : to
           targets.push({ to, type, host: URL.parse(url ?? '')?.host ?? null })
         }
-        messages.push({ key, time, targets })
+        messages.push({ key, time, stream, urgent, targets })
         rows += targets.length
         if (rows >= MESSAGES_PER_STEP) break
       }
@@ -145,12 +146,54 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
     if (await reader.get(`SELECT 1 ${rows} AND due + 0 = 0 AND error IS NULL LIMIT 1`, parameters)) return false
     const message = await batch.get(outboxMessages, key)
     if (!message) return true
-    const finished = await reader.all<Pick<QueueRow, 'recipient'>>(`SELECT recipient ${rows} AND due IS NULL`, parameters)
-    const names = new Set(finished.map(({ recipient }) => toText(recipient)))
-    const to = message.to.filter((one) => !names.has(toText(queue.recipientName(account, one))))
+    const changed = await reader.all<QueueRow>(`SELECT * ${rows} AND (due IS NULL OR resend IS NOT NULL)`, parameters)
+    const byRecipient = new Map(changed.map((row) => [queue.targetOf(account, row).to, row]))
+    const to = message.to.filter((one) => byRecipient.get(one)?.due !== null)
+    if (message.tracked) await saveOutcome(batch, key, message, byRecipient)
     if (to.length === 0) batch.delete(outboxMessages, key)
     else if (to.length < message.to.length) batch.put(outboxMessages, key, { ...message, to })
     return to.length === 0
+  }
+
+  async function saveOutcome(batch: RecordBatch, key: string, { id, to }: Message, rows: Map<ActorId, QueueRow>): Promise<void> {
+    const before = await batch.get(outcomes, key)
+    const onItsWay = to.filter((one) => typeof rows.get(one)?.due === 'number')
+    const failed = [...(before?.failed ?? [])]
+    for (const one of to) {
+      const row = rows.get(one)
+      if (row?.due === null && row.error) failed.push([one, row.error])
+    }
+    if (onItsWay.length + failed.length === 0) return before && batch.delete(outcomes, key)
+    if (onItsWay.join() !== before?.onItsWay.join() || failed.length !== before.failed.length)
+      batch.put(outcomes, key, { id, onItsWay, failed })
+  }
+
+  /** Forgets the failures of a message for some recipients, or for all. */
+  async function forgetFailures(batch: RecordBatch, id: string, recipients?: readonly ActorId[]): Promise<void> {
+    for (const { key, value } of await batch.all(outcomes, id)) {
+      const failed = recipients ? value.failed.filter(([who]) => !recipients.includes(who)) : []
+      if (!recipients || failed.length + value.onItsWay.length === 0) batch.delete(outcomes, key)
+      else if (failed.length < value.failed.length) batch.put(outcomes, key, { ...value, failed })
+    }
+  }
+
+  const settle: Outbox['settle'] = async (account, from, results) => {
+    const records = context.records(account)
+    const rows: { key: string; error: string | null }[] = []
+    const corrected: string[] = []
+    for (const { id, error = null } of results) {
+      for (const { key } of await records.all(outboxMessages, id)) rows.push({ key, error })
+      for (const { key, value } of error ? [] : await records.all(outcomes, id)) {
+        if (!value.failed.some(([who]) => who === from)) continue
+        rows.push({ key, error })
+        corrected.push(id)
+      }
+    }
+    if (rows.length > 0) await queue.settle(account, from, rows)
+    if (corrected.length > 0)
+      await records.update(async (batch) => {
+        for (const id of corrected) await forgetFailures(batch, id, [from])
+      })
   }
 
   async function checkpoint(account: Did): Promise<void> {
@@ -194,7 +237,16 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
   }
 
   return {
-    ...{ queue, progressed, checkpoint },
+    queue,
+    progressed,
+    checkpoint,
+    settle,
+    confirm: (account, ids, recipient) =>
+      settle(
+        account,
+        recipient,
+        ids.map((id) => ({ id })),
+      ),
     forget: (account) => void progress.delete(account),
     invalidate: () => cache.clear(),
     async review(account, isHome) {
@@ -210,14 +262,17 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
         await writer.execute([{ sql, parameters: [accountOf(account).id] }])
       }
     },
-    send(batch, account, { type, schema }, value, recipients) {
+    send(batch, account, kind, value, recipients, options) {
+      const { type, schema, urgent, optional, tracked } = kind
+      const stream = options?.stream ?? kind.stream?.(value, account)
+      const answers = options?.answers?.map((answer) => ({ type: answer.kind.type, body: toCbor(answer.body) }))
       const body = encodeBody(schema, value, MAX_MESSAGE_BYTES)
       const id = toBase32(context.random(16))
       const now = clock.now()
       lastTime = lastTime > now + CLOCK_SKEW_MS ? now : Math.max(now, lastTime + 1)
       for (const [part, to] of splitRecipients(recipients).entries()) {
         const key = `${id}.${part}`
-        batch.put(outboxMessages, key, { id, type, time: lastTime, body, to })
+        batch.put(outboxMessages, key, { id, type, time: lastTime, body, to, stream, urgent, optional, tracked, answers })
         batch.afterCommit(() => {
           contacts.save(account, to)
           found(account, key)
@@ -225,11 +280,14 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
       }
       return id
     },
-    undelivered: async (account, id) => (await context.records(account).all(outboxMessages, id)).flatMap(({ value }) => value.to),
-    async cancel(batch, id) {
+    outstanding: (account, ids) => outstanding(context.records(account), ids),
+    async cancel(batch, id, recipients) {
+      await forgetFailures(batch, id, recipients)
       // Emptied instead of deleted, because a concurrent checkpoint on the home node would outlive a deletion.
       for (const { key, value } of await batch.all(outboxMessages, id)) {
-        batch.put(outboxMessages, key, { ...value, body: new Uint8Array(), to: [] })
+        const to = recipients ? value.to.filter((one) => !recipients.includes(one)) : []
+        if (to.length === value.to.length) continue
+        batch.put(outboxMessages, key, { ...value, body: to.length > 0 ? value.body : new Uint8Array(), to })
         batch.afterCommit(() => {
           for (const [account, { known }] of progress) if (known.has(key)) progressed(account, key)
         })

@@ -35,7 +35,7 @@ function manualQueue({ reader, writer, keys, account, random }: TestStore) {
     async attempt(_account, _message, to) {
       tried.push(to)
       if (to.startsWith('dead')) throw new VivimError('peer-unreachable')
-      return true
+      return 'delivered'
     },
   })
   queue.start()
@@ -43,7 +43,13 @@ function manualQueue({ reader, writer, keys, account, random }: TestStore) {
     add: (...recipients: string[]) =>
       queue.add(
         account.did,
-        recipients.map((to) => ({ key: to, time: now++, targets: [{ to, type: 'test', host: to.split('@')[1] ?? '' }] })),
+        recipients.map((to) => ({
+          key: to,
+          time: now++,
+          stream: '',
+          urgent: false,
+          targets: [{ to, type: 'test', host: to.split('@')[1] ?? '' }],
+        })),
       ),
     /** Returns the recipients that were tried. */
     async pass(milliseconds: number): Promise<string[]> {
@@ -79,7 +85,8 @@ it('gives up after two weeks, but not at the first failure after a long sleep', 
 it('keeps bounded, expiring state for more than 100,000 failing inboxes', async () => {
   await using store = await testStore()
   const sql = `WITH RECURSIVE n (i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 105000)
-    INSERT INTO delivery_queue SELECT 1, 'm', CAST(i AS BLOB), CAST(i AS BLOB), x'00', i, 1, 1, 'peer-unreachable' FROM n`
+    INSERT INTO delivery_queue (account, message, recipient, host, sealed, created, due, attempts, error)
+    SELECT 1, 'm', CAST(i AS BLOB), CAST(i AS BLOB), x'00', i, 1, 1, 'peer-unreachable' FROM n`
   await store.writer.execute([{ sql, parameters: [] }, ...sweepStatements(1, DAY)])
   expect(await counts(store)).toEqual({ total: 100_000, pending: 50_000 })
   await store.writer.execute(sweepStatements(1, 22 * DAY))

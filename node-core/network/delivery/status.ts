@@ -3,18 +3,18 @@ import type { delivery } from '../../contract/api/delivery.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Output } from '../../contract/method.ts'
 import type { FeatureContext } from '../../features/feature.ts'
-import { outboxMessages } from './outbox.ts'
+import { outboxMessages } from './outbox-records.ts'
 import type { Queue, QueueRow } from './queue.ts'
 
-type Status = Pick<Output<(typeof delivery)['delivery.status']>, 'pending' | 'failed' | 'items'>
-const conditions = { pending: 'due IS NOT NULL', failed: 'due IS NULL AND error IS NOT NULL' } as const
+type Status = Pick<Output<(typeof delivery)['delivery.status']>, 'pending' | 'onItsWay' | 'failed' | 'items'>
+const conditions = { pending: 'due IS NOT NULL AND resend IS NULL', failed: 'due IS NULL AND error IS NOT NULL' } as const
 
 export async function queueStatus(
   { reader, accountOf, records, clock }: FeatureContext,
   queue: Queue,
   account: Did,
 ): Promise<Status> {
-  const status: Status = { pending: 0, failed: 0, items: [] }
+  const status: Status = { pending: 0, onItsWay: 0, failed: 0, items: [] }
   const unfinished = await records(account).count(outboxMessages)
   for (const state of ['pending', 'failed'] as const) {
     const from = `FROM delivery_queue WHERE account = ? AND ${conditions[state]}`
@@ -34,6 +34,12 @@ export async function queueStatus(
       })
     }
   }
+  const awaiting = await reader.get<{ recipients: number; messages: number }>(
+    `SELECT count(*) AS recipients, count(DISTINCT message) AS messages FROM delivery_queue
+      WHERE account = ? AND due IS NOT NULL AND resend IS NOT NULL`,
+    [accountOf(account).id],
+  )
+  status.onItsWay = awaiting?.recipients ?? 0
   // Messages have no rows until the home node has seen them.
-  return { ...status, pending: Math.max(status.pending, unfinished) }
+  return { ...status, pending: Math.max(status.pending, unfinished - (awaiting?.messages ?? 0)) }
 }

@@ -46,6 +46,15 @@ CREATE TABLE delivery_home (account INTEGER NOT NULL, device TEXT NOT NULL, PRIM
 CREATE TABLE domain_rule (domain TEXT PRIMARY KEY, rule TEXT NOT NULL, comment TEXT NOT NULL) STRICT, WITHOUT ROWID;
 `
 
+export const streamsMigration = `
+-- stream is a keyed hash. resend is set while a row awaits its receipt: the time at which it goes to a mailbox again.
+ALTER TABLE delivery_queue ADD COLUMN stream TEXT NOT NULL DEFAULT '';
+ALTER TABLE delivery_queue ADD COLUMN urgent INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE delivery_queue ADD COLUMN resend INTEGER;
+CREATE INDEX delivery_queue_by_stream ON delivery_queue (stream, account) WHERE due IS NOT NULL AND resend IS NULL;
+CREATE INDEX delivery_queue_urgent ON delivery_queue (host, account, due, created) WHERE due IS NOT NULL AND urgent = 1;
+`
+
 export const GIVE_UP_MS = 14 * DAY
 const MAX_DEFERRED = 50_000
 const MAX_FAILED = 50_000
@@ -63,8 +72,8 @@ export function sweepStatements(account: number, now: number): Statement[] {
   })
   return [
     {
-      sql: `UPDATE delivery_queue SET due = NULL
-        WHERE ${beyond('delivery_queue', 'due IS NOT NULL AND error IS NOT NULL', MAX_DEFERRED)} RETURNING message`,
+      sql: `UPDATE delivery_queue SET due = NULL, error = coalesce(error, 'no-receipt')
+        WHERE ${beyond('delivery_queue', 'due IS NOT NULL AND (error IS NOT NULL OR resend IS NOT NULL)', MAX_DEFERRED)} RETURNING message`,
       parameters: [account, 0, account],
     },
     evict('delivery_queue', 'due IS NULL', MAX_FAILED, now - GIVE_UP_MS - 7 * DAY),

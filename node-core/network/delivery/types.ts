@@ -81,17 +81,40 @@ export interface Resolved {
 }
 export type NetworkMode = 'off' | 'lan' | 'internet'
 
+export interface SendOptions {
+  /** Overrides the kind's stream, for a body that does not name it. */
+  readonly stream?: string
+  /** Requests that the recipient will make, such as for a file's pieces. If the message goes to a mailbox, so do the replies. */
+  readonly answers?: readonly { kind: Pick<RequestKind<unknown, unknown>, 'type'>; body: unknown }[]
+}
+/** A recipient who has not confirmed a message. `on-its-way`: it is in a mailbox, or parked on their node. */
+export interface Outstanding {
+  readonly state: 'waiting' | 'on-its-way' | 'failed'
+  readonly error: string | null
+}
+
 export interface Messaging {
   /** Gives the account an encryption key and a home node, if it has none. Call it in the batch that saves a profile. */
   activate(batch: RecordBatch, account: Did): Promise<void>
   /** Whether the account is activated and this node is its home node. False for accounts that are not open here. */
   isHome(account: Did): Promise<boolean>
   /** Queues a message in `batch` and returns its id. The account may be among the recipients. Error: `too-large`. */
-  send<Body>(batch: RecordBatch, account: Did, kind: MessageKind<Body>, body: Body, to: readonly ActorId[]): string
-  /** Drops the undelivered copies of a message. */
-  cancel(batch: RecordBatch, id: string): Promise<void>
-  /** The recipients for whom a message is still queued. */
-  undelivered(account: Did, id: string): Promise<ActorId[]>
+  send<Body>(
+    batch: RecordBatch,
+    account: Did,
+    kind: MessageKind<Body>,
+    body: Body,
+    to: readonly ActorId[],
+    options?: SendOptions,
+  ): string
+  /** Drops the undelivered copies of a message, or only those for `recipients`. */
+  cancel(batch: RecordBatch, id: string, recipients?: readonly ActorId[]): Promise<void>
+  /** The recipients who have not confirmed one of these messages. It reads the log, so it works on every node of the account. */
+  outstanding(account: Did, ids: readonly string[]): Promise<Map<ActorId, Outstanding>>
+  /** Records that a recipient has these messages' content, having got it another way. */
+  confirm(account: Did, ids: readonly string[], recipient: Did): Promise<void>
+  /** Handles again the messages whose handlers threw `Parked` with this reason. */
+  unpark(account: Did, reason: string): void
   /** Handlers of a kind run in order of registration and must be idempotent. A 4xx error that is not retryable is final. */
   on<Body>(kind: MessageKind<Body>, handler: (message: Incoming<Body>) => void | Promise<void>): void
   /** Never call it inside `records.update`. Errors: the handler's code, `peer-unreachable`, `network-off`, `profile-needed`. */
@@ -166,7 +189,11 @@ export interface Network {
   /** Ends the back-off for one node (by instance key), or for all. */
   retryNow(instance?: Did): void
   /** The inbox. Resolves once the message is handled, with the encrypted reply if it was a request. Throws `VivimError`. */
-  receive(envelope: Uint8Array): Promise<Uint8Array | undefined>
+  receive(envelope: Uint8Array, via?: 'mailbox'): Promise<Uint8Array | undefined>
+  /** Notes the time on another node's clock. */
+  noteTime(source: string, time: number): void
+  /** Calls `listener` when a message arrives from someone, or a connection to a contact's node opens. */
+  onContact(listener: (account: Did, who: Did) => void): void
   /** The first bridge also receives the inbox requests that are not envelopes. */
   addBridge(bridge: Bridge): void
   /** The inbox for a message that the bridge has verified: filters, validates and handles it. False for a duplicate. */

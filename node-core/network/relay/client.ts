@@ -11,7 +11,7 @@ import type { Peer, PeerTarget } from '../../ports/p2p.ts'
 import type { Contact, Delivery } from '../delivery/index.ts'
 import { activeRelays, callRpc, type PeerHost, serveRpc } from '../p2p/index.ts'
 import { openMail, sealMail } from './mail-cipher.ts'
-import { collect, deposit, lookUp, MAX_LISTED_CARDS, notify, register } from './protocol.ts'
+import { collect, deposit, lookUp, MAX_LISTED_CARDS, notify, register, relayInfo } from './protocol.ts'
 
 const CHECK_MS = 60_000
 const REFUSAL_DELAYS = { first: CHECK_MS / 2, most: 6 * 3_600_000 }
@@ -19,7 +19,7 @@ const REFUSAL_DELAYS = { first: CHECK_MS / 2, most: 6 * 3_600_000 }
 export function createRelayClient(
   { instance, clock, scheduler }: FeatureContext,
   host: PeerHost,
-  delivery: Pick<Delivery, 'addResolver' | 'addTransport' | 'onCard' | 'receive'>,
+  delivery: Pick<Delivery, 'addResolver' | 'addTransport' | 'noteTime' | 'onCard' | 'receive'>,
 ): { status(): RelayStatus[] } {
   const cards = new Map<Did, Uint8Array>()
   const links = new Map<string, { status: RelayStatus; check(): void }>()
@@ -29,7 +29,7 @@ export function createRelayClient(
   /** `done`: handled, or it never can be. `refused`: may be accepted later, for example once a clock is right. */
   async function receive(message: Uint8Array): Promise<'done' | 'refused' | 'failed'> {
     try {
-      await delivery.receive(await openMail(message, instance.privateKey))
+      await delivery.receive(await openMail(message, instance.privateKey), 'mailbox')
       return 'done'
     } catch (error) {
       if (!isVivimError(error) || error.status >= 500 || ['too-many-requests', 'cancelled'].includes(error.code)) return 'failed'
@@ -76,6 +76,10 @@ export function createRelayClient(
         () => false,
       ))
     status.state = !failure ? 'connected' : connected ? 'refused' : 'unreachable'
+    if (status.mailbox) {
+      const { time } = await callRpc(peer, relay, relayInfo, null).catch(() => ({ time: undefined }))
+      if (time) delivery.noteTime(relay.id, time)
+    }
     // A node that is no longer a member can still collect what was stored for it.
     if (status.mailbox || status.state === 'refused') await emptyMailbox(peer, relay)
     if (failure) throw failure

@@ -12,7 +12,11 @@ const none = z.null()
 const position = z.int().nonnegative()
 
 /** For anyone. The STUN server is on the relay's own host, so a relay cannot direct traffic at a third party. */
-export const relayInfo = defineRpc('relay/info', none, z.object({ stunPort: z.int().min(1).max(65_535).nullable() }))
+export const relayInfo = defineRpc(
+  'relay/info',
+  none,
+  z.object({ stunPort: z.int().min(1).max(65_535).nullable(), time: position.optional() }),
+)
 
 /** For members. Opens or renews the caller's mailbox, and replaces its cards in the directory. */
 export const register = defineRpc('relay/register', z.object({ cards: z.array(bytes).max(MAX_LISTED_CARDS) }), none, 128 << 10)

@@ -15,7 +15,7 @@ export const isMember = ({ relayAllow }: RelayContext['config'], peer: string): 
   relayAllow.length === 0 || relayAllow.includes(peer)
 
 export async function serveRelay(peer: Peer, store: RelayStore, { config, clock, scheduler }: RelayContext): Promise<void> {
-  await serveRpc(peer, relayInfo, () => ({ stunPort: config.stunPort ?? null }))
+  await serveRpc(peer, relayInfo, () => ({ stunPort: config.stunPort ?? null, time: clock.now() }))
   await serveRpc(peer, register, async ({ cards }, from) => {
     if (!isMember(config, from)) throw new VivimError('forbidden')
     const contacts = config.relayDirectory ? cards.map((card) => verifyCard(card, clock.now())) : []

@@ -1,0 +1,81 @@
+/** Keeps messages that cannot be opened yet, such as a post whose circle key has not arrived, so that they delay nothing. */
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { createCache } from '../../features/cache/index.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import type { Scheduler } from '../../features/scheduler.ts'
+import { createLocks } from '../../util/lock.ts'
+import { DAY } from './encoding.ts'
+import type { Payload } from './envelope.ts'
+import { isFinal } from './failures.ts'
+
+export const parkingLimits = { messages: 500, perSender: 100, age: 30 * DAY } as const
+
+/** A handler throws this to be called again after `unpark` with the same reason. */
+export class Parked extends VivimError {
+  readonly reason: string
+  constructor(reason: string) {
+    super('message-parked')
+    this.reason = reason
+  }
+}
+
+interface ParkedMessage {
+  from: Did
+  reason: string
+  payload: Payload
+}
+interface ParkingDeps {
+  tasks: Scheduler
+  handle(account: Did, from: Did, payload: Payload): Promise<unknown>
+  /** Called when a parked message was handled or rejected. */
+  finished(account: Did, from: Did, payload: Payload, error?: string): void
+}
+
+export function createParking(context: FeatureContext, { tasks, handle, finished }: ParkingDeps) {
+  const parked = createCache<ParkedMessage>(context, {
+    name: 'delivery.parked',
+    time: () => context.clock.now(),
+    groups: ({ from, reason }) => [from, `for ${reason}`],
+    limits: () => ({ items: parkingLimits.messages, bytes: Infinity, age: parkingLimits.age }),
+  })
+  const exclusive = createLocks()
+  const keyOf = ({ from, payload }: ParkedMessage): string => JSON.stringify([from, payload.type, payload.id])
+
+  async function retry(account: Did, reason: string | undefined): Promise<void> {
+    if (!context.accounts().some(({ did }) => did === account)) return
+    const { items } = await parked.list(account, { group: reason && `for ${reason}`, limit: parkingLimits.messages })
+    for (const message of items.sort((a, b) => a.payload.time - b.payload.time)) {
+      const { from, payload } = message
+      try {
+        await handle(account, from, payload)
+        finished(account, from, payload)
+      } catch (error) {
+        if (!isVivimError(error)) throw error
+        if (!isFinal(error)) continue
+        finished(account, from, payload, error.code)
+      }
+      await parked.delete(account, keyOf(message))
+    }
+  }
+  /** Without a reason, tries every parked message. */
+  const unpark = (account: Did, reason?: string): void => tasks.run(`unpark ${account} ${reason}`, () => retry(account, reason))
+
+  return {
+    unpark,
+    trim: parked.trim,
+    /** Error: `unavailable` if there is no room, so that the sender keeps the message. */
+    park: (account: Did, message: ParkedMessage): Promise<void> =>
+      exclusive(account, async () => {
+        if (await parked.get(account, keyOf(message))) return
+        if (
+          (await parked.count(account)) >= parkingLimits.messages ||
+          (await parked.count(account, { group: message.from })) >= parkingLimits.perSender
+        )
+          throw new VivimError('unavailable')
+        await parked.put(account, keyOf(message), message)
+        // What the handler lacked may have arrived meanwhile.
+        tasks.soon(`unpark ${account} ${message.reason}`, 500, () => retry(account, message.reason))
+      }),
+  }
+}

@@ -1,0 +1,34 @@
+/** Compares this computer's clock with those of relays and contacts. It only reports: no decision depends on it. */
+import { LRUCache } from 'lru-cache'
+import type { Clock } from '../../ports/clock.ts'
+import { DAY, MINUTE } from './encoding.ts'
+
+const TOLERANCE_MS = 5 * MINUTE
+
+export type PeerClocks = ReturnType<typeof createPeerClocks>
+
+export function createPeerClocks(clock: Clock) {
+  const samples = new LRUCache<string, number>({ max: 32, ttl: DAY })
+  /** The monotonic clock stands still during sleep, so a jump between the two clocks makes every sample useless. */
+  let base = clock.now() - clock.monotonic()
+  function dropAfterJump(): void {
+    const current = clock.now() - clock.monotonic()
+    if (Math.abs(current - base) > MINUTE) samples.clear()
+    base = current
+  }
+  return {
+    note(source: string, time: number): void {
+      dropAfterJump()
+      samples.set(source, clock.now() - time)
+    },
+    /** Null unless more than half of the others say that this clock is wrong in the same direction. */
+    problem(): { aheadMs: number; peers: number } | null {
+      dropAfterJump()
+      const all = [...samples.values()].sort((a, b) => a - b)
+      const wrong = [all.filter((one) => one > TOLERANCE_MS), all.filter((one) => one < -TOLERANCE_MS)].find(
+        ({ length }) => 2 * length > all.length,
+      )
+      return wrong ? { aheadMs: Math.round(wrong[wrong.length >> 1] ?? 0), peers: wrong.length } : null
+    },
+  }
+}

@@ -1,0 +1,44 @@
+/**
+ * Confirms messages that came through a mailbox or were parked. Receipts stay out of the log, so strangers cannot grow it.
+ * A lost receipt costs only time: the sender tries again, and is told that the message was already received.
+ */
+import { z } from 'zod'
+import { isVivimError } from '../../contract/errors.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import type { FeatureContext } from '../../features/feature.ts'
+import type { Scheduler } from '../../features/scheduler.ts'
+import { toCbor } from './encoding.ts'
+import { defineMessage } from './message.ts'
+import type { Sender } from './sender.ts'
+
+const BATCH_MS = 50
+const RESULTS_PER_RECEIPT = 1000
+const MAX_WAITING_SENDERS = 5000
+
+const result = z.object({ id: z.string().max(64), error: z.string().max(64).optional() })
+type Result = z.infer<typeof result>
+export const receiptMessage = defineMessage('delivery.receipt', z.object({ results: z.array(result).max(RESULTS_PER_RECEIPT) }))
+
+export function createReceipts({ clock, random }: FeatureContext, tasks: Scheduler, transmit: Sender['transmit']) {
+  const waiting = new Map<string, Result[]>()
+
+  async function send(account: Did, to: Did): Promise<void> {
+    const all = waiting.get(account + to) ?? []
+    waiting.delete(account + to)
+    while (all.length > 0) {
+      const body = toCbor({ results: all.splice(0, RESULTS_PER_RECEIPT) })
+      const payload = { id: toBase32(random(16)), type: receiptMessage.type, time: clock.now(), body }
+      await transmit(account, to, payload, tasks.signal).catch((error: unknown) => {
+        if (!isVivimError(error)) throw error
+      })
+    }
+  }
+
+  return (account: Did, to: Did, one: Result): void => {
+    if (waiting.size >= MAX_WAITING_SENDERS) return
+    const results = waiting.get(account + to) ?? []
+    waiting.set(account + to, results)
+    results.push(one)
+    tasks.soon(`receipt ${account} ${to}`, BATCH_MS, () => send(account, to))
+  }
+}
