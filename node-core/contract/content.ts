@@ -32,6 +32,11 @@ export const sources = [
   'sillytavern',
   'perplexity',
   'transcript',
+  'pi',
+  'antigravity',
+  'cline',
+  'goose',
+  'zed',
 ] as const
 export type Source = (typeof sources)[number]
 

@@ -124,6 +124,7 @@ export const catalogue = {
   'import-bomb': entry(422, 'The archive exceeds the extraction limits.'),
   'import-too-large': entry(422, 'An item in the export is too large.'),
   'import-encrypted': entry(422, 'The archive is encrypted with a password.'),
+  'database-locked': entry(409, 'Another program has locked the database.', true),
   'import-running': entry(409, 'This import is still running.', true),
   'import-not-resumable': entry(409, 'This import cannot be resumed.'),
   // backups

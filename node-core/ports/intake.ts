@@ -45,6 +45,8 @@ export interface Intake {
   personal(record: PersonalRecord): Promise<void>
   /** Visible threads from `source` that have any of these message ids or conversation keys. */
   holding(source: Source, messages: readonly string[]): Promise<ExistingThread[]>
+  /** The structure of a visible conversation. */
+  thread(source: Source, key: string): Promise<ExistingThread | undefined>
   /** Finds a visible conversation and returns the title it was imported with. */
   find(source: Source, key: string): Promise<{ title: string | undefined } | undefined>
   /** Resolves when everything queued is durable. */

@@ -25,5 +25,10 @@ export const sourceNames: Readonly<Record<Source, string>> = {
   'aider': 'Aider',
   'sillytavern': 'SillyTavern',
   'perplexity': 'Perplexity',
+  'pi': 'pi',
+  'antigravity': 'Antigravity',
+  'cline': 'Cline / Roo Code',
+  'goose': 'Goose',
+  'zed': 'Zed',
   'transcript': 'JSON / Markdown',
 }

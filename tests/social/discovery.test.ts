@@ -113,6 +113,15 @@ it('imports Mastodon’s block lists, and applies them to subdomains and redirec
   ].join('\r\n')
   expect(await node.call('domains.import', { csv })).toEqual({ imported: 1, skipped: 2 })
   expect(await node.call('domains.import', { csv: 'bücher.example\n' })).toEqual({ imported: 1, skipped: 0 })
+  for (const saved of [
+    'Blocked domains\n\n#domain,#severity\nzz.example,suspend\nloud.example,silence',
+    '\ufeffsep=;\r\n#domain;#severity\r\nzz.example;Suspend\r\nloud.example;silence\r\n;\r\n',
+    '"#domain"\t"#severity"\nzz.example\tsuspend\nloud.example\tsilence',
+    'zz.example;suspend\nloud.example;silence',
+  ])
+    expect(await node.call('domains.import', { csv: saved }), saved).toEqual({ imported: 1, skipped: 1 })
+  await node.call('domains.remove', { domain: 'zz.example' })
+  expect(await codeOf(node.call('domains.import', { csv: 'name,age\nAda,36' }))).toBe('bad-request')
   expect(await codeOf(node.call('domains.import', { csv: 'new.example\n"open' }))).toBe('bad-request')
   const { items, next } = await node.call('domains.list', { limit: 1 })
   expect(items).toEqual([{ domain: 'spam.example', rule: 'block', comment: 'spam, "lots"' }])

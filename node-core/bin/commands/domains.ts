@@ -66,10 +66,13 @@ const importList = command({
     const found = await stat(file).catch(() => undefined)
     if (!found?.isFile()) throw new VivimError('not-found', `No file: ${file}`)
     if (found.size > 1_000_000) throw new VivimError('too-large', 'Split the list into files of at most 1 MB.')
+    const saved = await readFile(file)
+    // Spreadsheets save “Unicode text” as UTF-16.
+    const encoding = saved[0] === 0xff || saved[1] === 0 ? 'utf-16le' : saved[0] === 0xfe ? 'utf-16be' : 'utf-8'
     await using node = await connect()
     const result = await node.call(
       'domains.import',
-      { csv: await readFile(file, 'utf8'), rule: values.allow ? 'allow' : 'block' },
+      { csv: new TextDecoder(encoding).decode(saved), rule: values.allow ? 'allow' : 'block' },
       signal,
     )
     if (terminal.json) terminal.printJson(result)

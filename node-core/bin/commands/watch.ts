@@ -1,13 +1,11 @@
 /** `vivim watch`: manages auto-import folders. */
 import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
-import type { FolderSuggestion, WatchedFolder } from '../../contract/api/watching.ts'
+import { type FolderSuggestion, programNames, type WatchedFolder } from '../../contract/api/watching.ts'
 import { catalogue, VivimError } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
 import { bytes, oneLine, pluralize } from '../cli/format.ts'
 import type { NodeClient } from '../client/client.ts'
-
-const programs = { 'claude-code': 'Claude Code', 'codex': 'Codex', 'downloads': 'Downloads' } as const
 
 const list = command({
   name: 'watch',
@@ -40,7 +38,7 @@ function linesOf({ path, kind, state, files, pending, trouble, failed }: Watched
 }
 const offerOf = ({ program, path, kind, files, bytes: size }: FolderSuggestion): string =>
   kind === 'sessions'
-    ? `${programs[program]} has ${pluralize(files, 'session')} (${bytes(size)}) in ${oneLine(path)}: “vivim watch add ${program}”`
+    ? `${programNames[program]} has ${pluralize(files, 'session')} (${bytes(size)}) in ${oneLine(path)}: “vivim watch add ${program}”`
     : `New exports in ${oneLine(path)} can be imported automatically: “vivim watch add ${program}”`
 
 const add = command({
@@ -53,7 +51,7 @@ const add = command({
     given: { type: 'boolean', summary: 'also imports exports already in a downloads folder' },
   },
   examples: [
-    ['watch add claude-code', 'the sessions of Claude Code; also: codex, downloads'],
+    ['watch add claude-code', 'the sessions of Claude Code; “vivim watch” lists the other names'],
     ['watch add ~/work/sessions', 'session files in another folder and its subfolders'],
     ['watch add ~/Desktop --exports', 'exports that are saved there'],
   ],
@@ -72,7 +70,7 @@ const add = command({
 })
 
 async function suggested(node: NodeClient, program: string, signal: AbortSignal): Promise<FolderSuggestion | undefined> {
-  if (!Object.hasOwn(programs, program)) return undefined
+  if (!Object.hasOwn(programNames, program)) return undefined
   const { items } = await node.call('watching.suggest', {}, signal)
   const found = items.find((one) => one.program === program)
   if (!found) throw new VivimError('not-found', `This machine has no folder for ${program}.`)

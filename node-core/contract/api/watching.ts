@@ -8,7 +8,7 @@ const path = z.string().min(1).max(4096).describe('An absolute path on the nodeâ
 const kind = z
   .enum(['sessions', 'exports'])
   .describe(
-    'sessions: Claude Code and Codex files, including subfolders, re-imported as they grow. exports: downloads directly ' +
+    'sessions: coding agentsâ€™ files and databases, including subfolders, re-imported as they grow. exports: downloads directly ' +
       'in the folder; unrecognized files are ignored.',
   )
 const code = z.enum(Object.keys(catalogue) as [ErrorCode, ...ErrorCode[]])
@@ -32,12 +32,47 @@ const folder = z
   .meta({ id: 'WatchedFolder' })
 export type WatchedFolder = z.output<typeof folder>
 
+/** The programs whose folders are suggested, in order. */
+export const watchedPrograms = [
+  'claude-code',
+  'codex',
+  'gemini-cli',
+  'qwen-code',
+  'cursor',
+  'github-copilot',
+  'opencode',
+  'goose',
+  'zed',
+  'pi',
+  'antigravity',
+  'cline',
+  'roo-code',
+  'downloads',
+] as const
+
+export const programNames: Readonly<Record<(typeof watchedPrograms)[number], string>> = {
+  'claude-code': 'Claude Code',
+  'codex': 'Codex',
+  'gemini-cli': 'Gemini CLI',
+  'qwen-code': 'Qwen Code',
+  'cursor': 'Cursor',
+  'github-copilot': 'GitHub Copilot',
+  'opencode': 'opencode',
+  'goose': 'Goose',
+  'zed': 'Zed',
+  'pi': 'pi',
+  'antigravity': 'Antigravity',
+  'cline': 'Cline',
+  'roo-code': 'Roo Code',
+  'downloads': 'Downloads',
+}
+
 const suggestion = z
   .object({
     path,
     kind,
-    program: z.enum(['claude-code', 'codex', 'downloads']),
-    files: count.describe('Existing session files. Zero for downloads, where only new files are imported.'),
+    program: z.enum(watchedPrograms),
+    files: count.describe('Existing session files and databases. Zero for downloads, where only new files are imported.'),
     bytes,
     watched: z.boolean(),
   })

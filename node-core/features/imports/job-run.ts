@@ -9,8 +9,8 @@ import type { RunReport } from './run.ts'
 /** `over`: finished. `loose`: finished, but the outcome could not be saved. `gave-way`: preempted, to be resumed. */
 export type JobOutcome = 'over' | 'loose' | 'gave-way'
 
-/** `isClosing` returns true during shutdown. */
-export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
+/** `isClosing` returns true while the node or the job's account is closing. */
+export function createJobRun(parts: ImportJobsDeps, isClosing: (job: Job) => boolean) {
   const { keysOf, write, append, clock, onError } = parts
 
   async function runOne(job: Job): Promise<JobOutcome> {
@@ -22,11 +22,11 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: () => boolean) {
     } catch (error) {
       failure = error
     }
-    if (job.preempted && !found && !job.cancelled && !isClosing() && isVivimError(failure, 'cancelled')) return 'gave-way'
+    if (job.preempted && !found && !job.cancelled && !isClosing(job) && isVivimError(failure, 'cancelled')) return 'gave-way'
     const state = found
       ? 'done'
       : // A database that is away for a moment must not undo the import.
-        (isClosing() || isVivimError(failure, 'unavailable')) && !job.cancelled
+        (isClosing(job) || isVivimError(failure, 'unavailable')) && !job.cancelled
         ? 'interrupted'
         : isVivimError(failure, 'cancelled')
           ? 'cancelled'

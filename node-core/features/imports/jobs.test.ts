@@ -11,6 +11,7 @@ import { fromBase32, type ImportId, toBase32 } from '../../contract/ids.ts'
 import { createDispatch } from '../../dispatch.ts'
 import { archiveOf } from '../export/archive.ts'
 import { importHandlers } from './handlers.ts'
+import { createImportJobs } from './jobs.ts'
 import { sweep } from './staging.ts'
 
 const entry = (id: string, title: string, words: string) => ({
@@ -78,6 +79,38 @@ describe('import jobs', () => {
       open: () => waiting.shift()?.(),
     }
   }
+
+  it('run another account’s import while one account’s imports wait for each other', async () => {
+    const other = { ...store.account, id: store.account.id + 1 }
+    const started: number[] = []
+    const jobs = createImportJobs({
+      reader: store.reader,
+      keysOf: () => store.keyring.keysOf(store.account.id),
+      write: (queries) => store.writer.write(queries.filter(({ parameters }) => parameters?.[0] === store.account.id)),
+      append: async () => {},
+      start({ account }) {
+        started.push(account.id)
+        const { promise, reject } = Promise.withResolvers<never>()
+        return { done: promise, cancel: () => reject(new VivimError('cancelled')) }
+      },
+      staged: { put: async () => ({ name: '', size: 0 }), remove: async () => {} },
+      clock: store.clock,
+      random: store.random,
+      counts: () => Promise.reject(new Error('nothing stored')),
+      isUndone: async () => false,
+      onEnd() {},
+    })
+    const large = await jobs.openPaths(store.account, 'large', ['large'])
+    await jobs.openPaths(store.account, 'next', ['next'])
+    await jobs.openPaths(other, 'small', ['small'])
+    await expect.poll(() => started).toEqual([store.account.id, other.id])
+    expect(jobs.counts(store.account)).toEqual({ running: 1, waiting: 1 })
+    await jobs.interrupt(other)
+    expect(jobs.counts(other)).toEqual({ running: 0, waiting: 0 })
+    await jobs.cancel(store.account, large.id)
+    await expect.poll(() => started).toHaveLength(3)
+    await jobs.close()
+  })
 
   it('take an upload, keep it sealed while it waits, and report', async () => {
     const { gate, begun, open } = gates()

@@ -1,5 +1,5 @@
 /**
- * The serial import queue, with upload, cancel, resume and undo.
+ * The import queue, with upload, cancel, resume and undo. Each account runs one import at a time, and accounts take turns.
  * Invariants: a job's row tracks its current phase. A job stopped by a crash resumes at startup. A failed job leaves no
  * visible content. A job whose outcome could not be saved counts as interrupted and can resume.
  */
@@ -32,11 +32,13 @@ export interface ImportJobs {
   resumeInterrupted(account: ImportOwner): Promise<void>
   /** Interrupts the imports of an account that is closing. They resume when it opens again. */
   interrupt(account: ImportOwner): Promise<void>
-  /** Interrupts the running import, which resumes at the next startup. */
+  /** Interrupts the running imports, which resume at the next startup. */
   close(): Promise<void>
 }
 
 const activeStates: readonly ImportRecord['state'][] = ['receiving', 'waiting', 'checking', 'importing']
+/** Imports of different accounts that run at once. Each has a thread and its own heap. */
+const MAX_RUNNING = 3
 const hex = (id: Uint8Array): string => Buffer.from(id).toString('hex')
 
 export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
@@ -45,12 +47,12 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
   /** Jobs whose outcome could not be saved. Their rows still show them as running. */
   const loose = new Map<string, { account: number; record: ImportRecord }>()
   const queue: Job[] = []
-  let current: Job | undefined
-  let interrupted: Job | undefined
+  /** The running job of each account. */
+  const current = new Map<number, { job: Job; ended: Promise<void> }>()
+  const interrupted = new WeakSet<Job>()
   let closing = false
-  let idle = Promise.resolve()
 
-  const { runOne, isTakenBack, settleFailed } = createJobRun(parts, () => closing || interrupted === current)
+  const { runOne, isTakenBack, settleFailed } = createJobRun(parts, (job) => closing || interrupted.has(job))
   const save = (job: Job): Promise<void> => saveJob(parts, job)
 
   function begin(account: ImportOwner, record: ImportRecord): Job {
@@ -93,8 +95,9 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     loose.delete(hex(job.record.id))
     const behind = job.record.watched ? -1 : queue.findIndex(({ record }) => record.watched)
     queue.splice(behind === -1 ? queue.length : behind, 0, job)
-    if (!job.record.watched && current?.record.watched) giveWay(current)
-    if (!current) idle = work()
+    const running = current.get(job.account.id)?.job
+    if (!job.record.watched && running?.record.watched) giveWay(running)
+    startJobs()
   }
 
   function giveWay(job: Job): void {
@@ -119,22 +122,28 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     notifyListeners(job)
   }
 
-  async function work(): Promise<void> {
-    for (let job = queue.shift(); job; job = queue.shift()) {
+  function startJobs(): void {
+    for (const job of queue.splice(0)) {
       // Jobs still queued at shutdown resume at the next startup.
       if (closing) release(job)
-      else {
-        current = job
-        const left = await runOne(job)
-        if (left === 'gave-way') await putBack(job)
-        else {
-          if (left === 'loose') loose.set(hex(job.record.id), { account: job.account.id, record: job.record })
-          release(job)
-          if (!closing) parts.onEnd(job.account.id)
-        }
-        current = undefined
-      }
+      else if (current.size >= MAX_RUNNING || current.has(job.account.id)) queue.push(job)
+      else current.set(job.account.id, { job, ended: work(job) })
     }
+  }
+
+  async function work(job: Job): Promise<void> {
+    const { id } = job.account
+    const left = await runOne(job)
+    if (left === 'gave-way') await putBack(job)
+    else {
+      if (left === 'loose') loose.set(hex(job.record.id), { account: id, record: job.record })
+      release(job)
+      if (!closing) parts.onEnd(id)
+    }
+    current.delete(id)
+    // The account's other jobs go behind everyone else's.
+    queue.sort((a, b) => Number(a.account.id === id) - Number(b.account.id === id))
+    startJobs()
   }
 
   const get: ImportJobs['get'] = async (account, id) => {
@@ -237,7 +246,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     },
     counts(account) {
       const own = [...live.values()].filter((job) => job.account.id === account.id)
-      const running = own.filter((job) => job === current).length
+      const running = own.filter((job) => job === current.get(account.id)?.job).length
       return { running, waiting: own.length - running }
     },
     async resumeInterrupted(account) {
@@ -250,18 +259,18 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     },
     async interrupt({ id }) {
       for (const job of queue.splice(0)) job.account.id === id ? release(job) : queue.push(job)
-      const job = current
-      if (job?.account.id === id) {
-        interrupted = job
-        giveWay(job)
-        while (live.has(hex(job.record.id))) await new Promise<void>((resolve) => job.listeners.add(resolve))
+      const running = current.get(id)
+      if (running) {
+        interrupted.add(running.job)
+        giveWay(running.job)
+        await running.ended
       }
       for (const [key, { account }] of loose) if (account === id) loose.delete(key)
     },
     async close() {
       closing = true
-      current?.running?.cancel()
-      await idle
+      for (const { job } of current.values()) job.running?.cancel()
+      await Promise.all([...current.values()].map(({ ended }) => ended))
       for (const job of [...live.values()]) release(job)
     },
   }

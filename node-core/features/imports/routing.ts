@@ -7,7 +7,7 @@ import { baseName, dirName, headText } from './formats/detect.ts'
 import { damaged } from './formats/documents.ts'
 import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from './formats/format.ts'
 import { detectFormat, formats } from './formats/index.ts'
-import { isArchiveName, isDataName } from './reading/names.ts'
+import { isArchiveName, isDatabaseName, isDataName } from './reading/names.ts'
 
 export interface Routes {
   /** The formats found, in reading order. */
@@ -22,6 +22,7 @@ const companion = new RegExp(
     '(?:users?|user_settings|message_feedback|model_comparisons|shared_conversations|group_chats|library_files)\\.json',
     '(?:conversation_asset_file_names|export_manifest|manifest[^/]*|projects|memories|sessions-index|prod-mc-[^/]*)\\.json',
     'readme\\.txt|(?:chat|archive_browser)\\.html|(?:session_index|history)\\.jsonl|agent-[^/]*\\.meta\\.json|logs\\.json|workspace\\.(?:json|yaml)',
+    '(?:ui_messages|task_metadata|history_item|context_history)\\.json|[^/]*\\.(?:db|vscdb|sqlite3?)(?:-wal|-shm|-journal|\\.backup)',
   ].join('|')})$`,
   'i',
 )
@@ -33,7 +34,8 @@ export async function routeFiles(source: ExportSource, signal: AbortSignal): Pro
   const owners = new Map<string, Format>()
   for (const file of source.files) {
     signal.throwIfAborted()
-    if (owners.has(file.path) || !isDataName(file.path) || file.path.includes('/tool-results/')) continue
+    if (owners.has(file.path) || !(isDataName(file.path) || isDatabaseName(file.path)) || file.path.includes('/tool-results/'))
+      continue
     const format = await ownerOf(file)
     if (!format) continue
     owners.set(file.path, format)
@@ -93,7 +95,7 @@ export async function* readRoutes(
     }
     // Formats select files by name, so a renamed file needs a run of its own.
     for (const file of format.source === 'vivim' ? [] : source.files)
-      if (owners.get(file.path) === format && !used.has(file.path))
+      if (owners.get(file.path) === format && !used.has(file.path) && !isDatabaseName(file.path))
         for await (const item of readAlone(format, file, context)) yield { item, format }
   }
   if (source.files.length === 1) return

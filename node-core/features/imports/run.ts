@@ -64,12 +64,13 @@ export async function runImport(
   const warn = (ref: string, reason: ImportReason): void => {
     if (tally.warnings.length < WARNINGS) tally.warnings.push(findingOf({ ref, reason }))
   }
-  for (const { ref, reason } of [...source.warnings, ...warnings]) warn(ref, reason)
+  for (const { ref, reason } of [...(saved.skipped ?? []), ...source.warnings, ...warnings]) warn(ref, reason)
   const contextFor = (format: Format): FormatContext => ({
     signal,
     attach: (file: ExportFile) => store((file.original ?? file).stream(signal)),
     holding: (messages) => intake.holding(format.source, messages),
     find: intake.find,
+    thread: intake.thread,
   })
   const unreadable = (ref: string, reason: ImportReason): void => {
     tally.unreadableTotal++

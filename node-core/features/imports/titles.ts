@@ -1,28 +1,59 @@
 /** Names conversations whose source gives no title. */
-import type { Conversation } from '../../contract/content.ts'
+import type { Conversation, Message } from '../../contract/content.ts'
 import { titleFromText } from '../../contract/title.ts'
-import { objects } from './formats/fields.ts'
+import { withoutInjected } from '../../text/injected.ts'
+import { arr, objects, str } from './formats/fields.ts'
 
-/** Context that coding tools put before a prompt, in tags such as `<system-reminder>` and `<ide_selection>`. */
-const injectedBlock = /\s*<([a-z]+[-_][\w-]+)[^<>]{0,200}>[\s\S]*?<\/\1>/gy
-const generated = /^\s*(?:Caveat: The messages below|\[Request interrupted|This session is being continued|Warmup$|\/\w+\s*$)/
-const promptStart = /<user_query>|## My request for Codex:|<command-args>(?!\s*<)/
+/** Blocks in unlisted tags before a prompt. They stay in the message, but make poor titles. */
+const leadingBlock = /\s*<([a-z]+[-_][\w-]+)[^<>]{0,200}>[\s\S]*?<\/\1>/gy
+const command = /^\s*\/[\w:-]+(?:\s+|$)/
 
 /**
  * The user's first own words. A `stored` title wins, since it may come from an index file that this import lacks, unless it
- * is the summary of another Claude Code session.
+ * is injected text or the summary of another Claude Code session.
  */
 export function fallbackTitle({ messages, extra }: Conversation, stored: string | undefined): string | undefined {
-  if (stored && !objects(extra?.['titles']).some((line) => line['summary'] === stored)) return stored
-  for (const { role, hidden, folded, parts } of messages) {
-    if (role !== 'user' || hidden || folded) continue
+  const shown = messages.filter(({ hidden }) => !hidden)
+  const title = firstWords(shown)
+  if (!stored || stored === title) return title
+  return objects(extra?.['titles']).some((line) => line['summary'] === stored) || isInjected(stored, shown)
+    ? (title ?? stored)
+    : stored
+}
+
+function firstWords(messages: readonly Message[]): string | undefined {
+  let firstCommand: string | undefined
+  for (const [at, { role, folded, parts }] of messages.entries()) {
+    if (role !== 'user' || folded) continue
     for (const part of parts) {
-      if (part.type !== 'text') continue
-      const own =
-        part.text.split(promptStart, 2)[1]?.split(/<\/(?:user_query|command-args)>/)[0] ?? part.text.replace(injectedBlock, '')
-      const title = generated.test(own) ? undefined : titleFromText(own)
-      if (title) return title
+      if (part.type !== 'text' || part.text === 'Warmup') continue
+      const own = withoutInjected(part.text).replace(leadingBlock, '')
+      const name = command.exec(own)?.[0].trim()
+      // A command without an answer, such as `/clear` or `/model opus`, only changed a setting.
+      const answered = !name || messages.slice(at + 1, at + 5).find((next) => !next.folded)?.role === 'assistant'
+      const title = titleFromText(own.replace(command, '')) ?? name
+      if (title && answered) return title
+      firstCommand ??= name
     }
   }
-  return undefined
+  return firstCommand
+}
+
+/** Whether the title is a tag, or the start of a line that a program wrote before the first answer. */
+function isInjected(title: string, messages: readonly Message[]): boolean {
+  if (/^<[\w-]+[ >]/.test(title)) return true
+  const start = title.replace(/…$/, '')
+  for (const { role, parts, extra } of messages) {
+    if (role === 'assistant') break
+    const texts = role === 'user' ? (arr(extra?.['injected']) ?? []) : parts.map((part) => ('text' in part ? part.text : ''))
+    if (
+      texts.some((text) =>
+        str(text)
+          ?.split('\n')
+          .some((line) => line.replace(/^[#\s]+/, '').startsWith(start)),
+      )
+    )
+      return true
+  }
+  return false
 }

@@ -4,6 +4,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { FeatureContext } from '../../features/feature.ts'
+import { csvOptions, headerCandidates } from '../../util/csv.ts'
 import { fromText, toText } from './encoding.ts'
 
 interface DomainRule {
@@ -35,29 +36,47 @@ function requireDomain(text: string): string {
   return domain
 }
 
-/** Reads Mastodon's admin export (with a `#domain` header) or its user export (one domain per line). */
+const columnName = (cell: string): string => cell.replace(/["#]/g, '').trim().toLowerCase().replace(/[ -]/g, '_')
+const isHeader = (row: readonly string[]): boolean => row.some((cell) => columnName(cell) === 'domain')
+
+/** The delimiter that splits the header, or else the first domain's row, into the most fields. */
+function delimiterOf(csv: string): string {
+  const rows = headerCandidates(csv.slice(0, 65_536).replace(/^\ufeff/, ''))
+  const headers = rows.filter(({ names }) => isHeader(names))
+  const usable = headers.length > 0 ? headers : rows.filter(({ names }) => parseDomain(columnName(names[0] ?? ''))?.includes('.'))
+  return usable.toSorted((a, b) => b.names.length - a.names.length)[0]?.delimiter ?? ','
+}
+
+/**
+ * Reads Mastodon's admin export (with a `#domain` header) or its user export (one domain per line). Rows above the header are
+ * titles. A row blocks only if nothing in it names a milder severity.
+ */
 async function parseCsv(csv: string, rule: DomainRule['rule']): Promise<{ rules: DomainRule[]; skipped: number }> {
   const { parse } = await import('csv-parse/sync')
   let rows: string[][]
   try {
-    rows = parse(csv, {
-      bom: true,
-      trim: true,
-      skip_empty_lines: true,
-      relax_column_count: true,
-      record_delimiter: ['\r\n', '\n'],
-    })
+    rows = parse(csv, csvOptions(delimiterOf(csv), csv.length + 1))
   } catch (cause) {
     throw new VivimError('bad-request', 'The file is not valid CSV. Nothing was imported.', { cause })
   }
-  const first = (rows[0] ?? []).map((name) => name.replace(/^#/, '').toLowerCase())
-  const [columns, entries] = first.includes('domain') ? [first, rows.slice(1)] : [['domain'], rows]
-  const rules = entries.flatMap((row) => {
-    const cell = (name: string): string => row[columns.indexOf(name)] ?? ''
+  const header = rows.findIndex(isHeader)
+  const columns = rows[header]?.map(columnName) ?? ['domain']
+  const entries = rows
+    .slice(header + 1)
+    .filter((row) => !isHeader(row) && row.some((cell) => cell.trim() !== '') && !/^sep=/i.test(row[0] ?? ''))
+  const listed = entries.flatMap((row) => {
+    const cell = (name: string): string => row[columns.indexOf(name)]?.trim() ?? ''
     const domain = parseDomain(cell('domain'))
-    const applies = domain?.includes('.') && (rule === 'allow' || ['', 'suspend'].includes(cell('severity')))
-    return domain && applies ? [{ domain, rule, comment: cell('public_comment').slice(0, 500) }] : []
+    const suspends = columns.includes('severity')
+      ? ['', 'suspend'].includes(cell('severity').toLowerCase())
+      : !row.some((value) => /^(?:silence|limit|noop)$/i.test(value.trim()))
+    return domain?.includes('.') ? [{ domain, suspends, comment: cell('public_comment').slice(0, 500) }] : []
   })
+  if (header < 0 && listed.length === 0)
+    throw new VivimError('bad-request', 'The file has no “#domain” column and no domain names. Nothing was imported.')
+  const rules = listed
+    .filter(({ suspends }) => suspends || rule === 'allow')
+    .map(({ domain, comment }) => ({ domain, rule, comment }))
   return { rules, skipped: entries.length - rules.length }
 }
 

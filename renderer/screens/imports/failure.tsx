@@ -18,6 +18,7 @@ const remedies: Partial<Record<ErrorCode, MessageId>> = {
   'import-bomb': 'imports.remedy.unsafe',
   'import-too-large': 'imports.remedy.large',
   'import-encrypted': 'imports.remedy.encrypted',
+  'database-locked': 'imports.remedy.locked',
   'storage-full': 'imports.remedy.space',
   'quota-exceeded': 'imports.remedy.quota',
 }
@@ -35,7 +36,7 @@ export function Failure({ run: { error } }: { run: ImportRun }) {
       <Notice kind="danger">
         <p>{text(`error.${code}`)}</p>
         {/* For an unknown format, the list of services below is more useful. */}
-        {error && code !== 'import-unknown-format' && <Where error={error} />}
+        {error && (code !== 'import-unknown-format' || error.finding?.code === 'claude-manifest') && <Where error={error} />}
       </Notice>
       <p>{text(remedies[code] ?? 'imports.remedy.internal', { services })}</p>
       {code === 'import-unknown-format' && <Link href="/import">{text('imports.how')}</Link>}

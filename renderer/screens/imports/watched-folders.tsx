@@ -1,5 +1,6 @@
 import { useId } from 'react'
 import { useIntl } from 'react-intl'
+import { programNames } from '../../../node-core/contract/api/watching.ts'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { formatBytes } from '../../components/bytes.ts'
@@ -17,8 +18,6 @@ import {
 import { OtherFolder } from './other-folder.tsx'
 import css from './watched-folders.module.css'
 
-const programs = { 'claude-code': 'Claude Code', 'codex': 'Codex' } as const
-
 /** Auto-import folders and suggestions. Hidden without permission. */
 export function WatchedFolders() {
   const text = useText()
@@ -32,7 +31,7 @@ export function WatchedFolders() {
   const nameOf = ({ path }: { path: string }): string => {
     const known = suggestions.find((one) => one.path === path)
     if (!known) return path.split(/[/\\]/).findLast(Boolean) ?? path
-    return known.program === 'downloads' ? text('imports.watch.downloads') : programs[known.program]
+    return known.program === 'downloads' ? text('imports.watch.downloads') : programNames[known.program]
   }
   const offered = suggestions.filter(({ path, kind, files }) => {
     const taken = folders.some((folder) => folder.path === path)

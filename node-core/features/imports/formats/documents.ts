@@ -109,6 +109,7 @@ function parsedLine(number: number, text: string): JsonLine {
  * (`alone`).
  */
 export function damaged(alone: boolean, error: unknown): Unreadable {
-  if (alone || !isVivimError(error, 'import-damaged', 'import-too-large', 'import-empty') || !error.fault) throw error
+  if (alone || !isVivimError(error, 'import-damaged', 'import-too-large', 'import-empty', 'database-locked') || !error.fault)
+    throw error
   return { type: 'unreadable', ...error.fault }
 }

@@ -1,10 +1,10 @@
 /**
  * The import format interface. To add a format, export a `Format` from a new subfolder and list it in `index.ts`. Formats
- * have no direct access to the file system, database or network.
+ * have no direct access to the file system, the store or the network.
  */
 
 import type { Conversation, Source } from '../../../contract/content.ts'
-import type { ImportReason } from '../../../contract/import-reasons.ts'
+import type { ImportFault, ImportReason } from '../../../contract/import-reasons.ts'
 import type { ExistingThread, Intake } from '../../../ports/intake.ts'
 
 /** A file of an export: an entry of an archive, a file of a folder, or the single file that was given. */
@@ -17,6 +17,8 @@ export interface ExportFile {
   readonly foreign?: boolean
   /** The file as saved, if this is a copy converted to UTF-8. */
   readonly original?: ExportFile
+  /** The absolute path, if this is a file on this computer. A database is opened there, with its journal. */
+  readonly local?: string
   /** Opens a new stream from the start. Throws `import-damaged` if the file is truncated. */
   stream(signal?: AbortSignal): AsyncIterable<Uint8Array>
   /** The first `n` bytes, for detection. */
@@ -30,6 +32,8 @@ export interface ExportSource {
   readonly files: readonly ExportFile[]
   /** Display name of the selected file or folder. */
   readonly name: string
+  /** Entries that were left out, such as links. */
+  readonly skipped?: readonly ImportFault[]
 }
 
 /** An item yielded by a format, in export order. */
@@ -65,6 +69,8 @@ export interface FormatContext {
   holding?(messages: readonly string[]): Promise<readonly ExistingThread[]>
   /** Looks up a conversation in the library. If absent, assume it is not there. */
   find?: Intake['find']
+  /** Looks up a stored conversation's messages. If absent, assume it is not there. */
+  thread?: Intake['thread']
 }
 
 export interface Format {

@@ -23,7 +23,7 @@ import {
   vouchesOf,
 } from './batch.ts'
 import { countItems, findExisting, findImported } from './reads.ts'
-import { createThreadLookup } from './thread-lookup.ts'
+import { createThreadLookup, findThread } from './thread-lookup.ts'
 
 export interface IntakeDeps {
   account: { id: number; did: Did }
@@ -137,6 +137,7 @@ export function createIntake(parts: IntakeDeps): Intake {
     },
     holding: createThreadLookup(parts),
     find: (source, key) => findImported(reader, account, keys, source, key),
+    thread: (source, key) => findThread(parts, source, key),
     flush: settle,
     counts: () => countItems(reader, account.id, parts.import),
     async abandon() {

@@ -3,11 +3,22 @@ import { type Source, sources } from '../../../contract/content.ts'
 import type { ExistingThread, Intake } from '../../../ports/intake.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
-import type { ConversationState } from '../../library/index.ts'
-import { loadState, messageKeyFor, rowAt, rowColumns, type StoredRow, states, visibleContributions } from '../../library/index.ts'
+import type { AccountRef, ConversationState } from '../../library/index.ts'
+import {
+  conversationHash,
+  conversationIdFor,
+  findRow,
+  loadState,
+  messageKeyFor,
+  rowAt,
+  rowColumns,
+  type StoredRow,
+  states,
+  visibleContributions,
+} from '../../library/index.ts'
 
 interface ThreadLookupDeps {
-  account: { id: number }
+  account: AccountRef
   reader: Reader
   keys: AccountKeys
 }
@@ -32,6 +43,12 @@ export function createThreadLookup(parts: ThreadLookupDeps): Intake['holding'] {
     }
     return threads
   }
+}
+
+export async function findThread(parts: ThreadLookupDeps, source: Source, key: string): Promise<ExistingThread | undefined> {
+  const { account, reader, keys } = parts
+  const row = await findRow(reader, account.id, conversationHash(keys, conversationIdFor(account.did, source, key)))
+  return row && (await loadStoredThread(parts, row.id))
 }
 
 /** Maps message keys to the row ids of the threads containing them. */

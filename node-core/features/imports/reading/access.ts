@@ -7,6 +7,8 @@ import { importError } from './errors.ts'
 export interface RandomAccess {
   /** Total size in bytes. */
   readonly size: number
+  /** The absolute path, if this is a whole file on this computer. */
+  readonly local?: string
   /** Reads `length` bytes at `position`, or fewer at the end. The caller owns the result. */
   read(position: number, length: number): Promise<Uint8Array>
   /** Releases the underlying resource. Idempotent. */

@@ -1,13 +1,14 @@
 /** Validates a whole export before anything is stored, so that damage cannot cause a partial import. */
 import { type ImportFault, importReason } from '../../../contract/import-reasons.ts'
+import { headerCandidates } from '../../../util/csv.ts'
 import type { ExportFile, ExportSource } from '../formats/format.ts'
-import { csvRows, headerCandidates } from './csv.ts'
+import { csvRows } from './csv.ts'
 import { importError } from './errors.ts'
 import { jsonOf } from './json.ts'
 import { JsonScanner } from './json-scanner.ts'
 import { levelLimit } from './limits.ts'
 import { assertText } from './lines.ts'
-import { isAttachment } from './names.ts'
+import { isAttachment, isDatabaseName } from './names.ts'
 import { utf8Check } from './utf8.ts'
 
 /** Files up to this size are parsed directly, because the scanner rejects top-level scalars. */
@@ -31,6 +32,11 @@ export async function validateSource(
   const alone = source.files.length === 1
   const warnings: ImportFault[] = []
   for (const file of source.files) {
+    // A running program changes these files, so SQLite checks them when it reads its snapshot.
+    if (file.local !== undefined && isDatabaseName(file.path, true)) {
+      bytes += file.size
+      continue
+    }
     let text = utf8Check()
     const counted: ExportFile = {
       ...file,

@@ -2,13 +2,12 @@
 import { pipeline, Readable } from 'node:stream'
 import { CsvError, parse } from 'csv-parse'
 import { importReason } from '../../../contract/import-reasons.ts'
+import { csvOptions } from '../../../util/csv.ts'
 import type { ExportFile } from '../formats/format.ts'
 import { importError } from './errors.ts'
 import { elementLimit } from './limits.ts'
 import { assertText } from './lines.ts'
 import { onlyUtf8 } from './utf8.ts'
-
-const MAX_COLUMNS = 16_384
 
 /**
  * Yields non-blank rows, including the header. Strips a byte order mark. Quotes inside unquoted fields are literal.
@@ -21,18 +20,7 @@ export async function* csvRows(
 ): AsyncGenerator<string[], void, undefined> {
   if (file.size === 0) throw importError('import-empty', file.path, importReason('empty'))
   assertText(file.path, await file.head(4096))
-  const parser = parse({
-    // Some writers leave out the space before a quoted field.
-    delimiter: delimiter.length > 1 ? [delimiter, delimiter.trimEnd()] : delimiter,
-    bom: true,
-    record_delimiter: ['\r\n', '\n', '\r'],
-    relax_quotes: true,
-    relax_column_count: true,
-    skip_empty_lines: true,
-    max_record_size: limit,
-    // Later delimiters count as text, so the size limit also bounds a row of empty fields.
-    ignore_last_delimiters: MAX_COLUMNS,
-  })
+  const parser = parse(csvOptions(delimiter, limit))
   try {
     // Pipeline errors surface through the iterator.
     yield* pipeline(Readable.from(onlyUtf8(file.path, file.stream(signal)), { objectMode: false }), parser, () => {})
@@ -44,15 +32,4 @@ export async function* csvRows(
       ? importError('import-too-large', file.path, importReason('row-large', { row, limit }))
       : importError('import-damaged', file.path, importReason('breaks-off-in-quotes', { row }))
   }
-}
-
-/** The rows at the start of a file under each usual delimiter, split naively. Enough to find a header. */
-export function headerCandidates(head: string): { delimiter: string; names: string[] }[] {
-  const declared = /^"?sep=(.)/i.exec(head)?.[1]
-  return head.split(/[\r\n]+/, 30).flatMap((line) =>
-    (line.length > 2000 ? [] : declared ? [declared] : [', ', '; ', ',', ';', '\t', '|']).map((delimiter) => ({
-      delimiter,
-      names: line.split(delimiter),
-    })),
-  )
 }

@@ -23,10 +23,12 @@ export function exportFile(path: string, size: number, open: Open): ExportFile {
 }
 
 /** An uncompressed file backed by `access`. */
-export const plainFile = (path: string, access: RandomAccess): ExportFile =>
-  exportFile(path, access.size, (signal, first) =>
+export const plainFile = (path: string, access: RandomAccess): ExportFile => ({
+  ...exportFile(path, access.size, (signal, first) =>
     readChunks(access, path, 0, Math.min(access.size, first ?? access.size), signal),
-  )
+  ),
+  ...(access.local !== undefined && { local: access.local }),
+})
 
 /** A file that is in memory already. */
 export const memoryFile = (path: string, content: Uint8Array | string): ExportFile =>

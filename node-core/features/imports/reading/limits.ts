@@ -1,6 +1,6 @@
 /** Resource limits for reading exports. */
-import { importReason } from '../../../contract/import-reasons.ts'
-import { importError } from './errors.ts'
+import { type ImportFault, importReason } from '../../../contract/import-reasons.ts'
+import { displayPath, importError } from './errors.ts'
 
 /** Default maximum size of an element or line, in bytes. */
 export const elementLimit = 64 * 1024 * 1024
@@ -28,9 +28,10 @@ export const defaultLimits: SourceLimits = {
   depth: 2,
 }
 
-/** Counts one source's entries and unpacked bytes against its limits. */
+/** Counts one source's entries and unpacked bytes against its limits, and lists the links that it skips. */
 export class Budget {
   readonly limits: SourceLimits
+  readonly skipped: ImportFault[] = []
   #entries = 0
   #unpacked = 0
 
@@ -44,6 +45,11 @@ export class Budget {
     const { entries } = this.limits
     if (this.#entries > entries) throw importError('import-bomb', name, importReason('many-entries', { limit: entries }))
     this.takeBytes(name, bytes)
+  }
+
+  /** Records a link in `archive`. Its target is never read. */
+  skipLink(archive: string, name: string): void {
+    this.skipped.push({ ref: `${displayPath(archive)}!/${displayPath(name)}`, reason: importReason('link-skipped') })
   }
 
   /** Counts uncompressed bytes only. Throws `import-bomb` over the limit. */

@@ -2,7 +2,7 @@
 
 import { constants } from 'node:fs'
 import { lstat, open, readdir, realpath, stat } from 'node:fs/promises'
-import { basename, join, sep } from 'node:path'
+import { basename, join, resolve, sep } from 'node:path'
 import { VivimError } from '../../../contract/errors.ts'
 import { importReason } from '../../../contract/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
@@ -34,6 +34,7 @@ export async function fileAccess(path: string, options: { follow?: boolean } = {
   let closed = false
   return {
     size: facts.size,
+    local: resolve(path),
     read: async (position, length) => {
       const wanted = Math.max(0, Math.min(length, facts.size - position))
       // Large reads bypass the buffer pool so that they can be freed independently.
@@ -86,7 +87,9 @@ export async function folderFiles(path: string, budget: Budget): Promise<FolderF
         budget.take(name, 0)
         await walk(full, `${prefix}${entry.name}/`, depth + 1)
       } else if (entry.isFile() && !isSystemFile(prefix + entry.name)) {
-        const { size } = await lstat(full)
+        // A running program may delete a database's journal at any time.
+        const size = (await lstat(full).catch(() => undefined))?.size
+        if (size === undefined) continue
         budget.take(name, size)
         files.push(folderFile(root, full, prefix + entry.name, size))
       }
@@ -155,7 +158,7 @@ function folderFile(root: string, full: string, path: string, size: number): Fol
       await opened.close()
     }
   }
-  return { file: exportFile(path, size, stream), access }
+  return { file: { ...exportFile(path, size, stream), local: full }, access }
 }
 
 /** Converts a file system error to a user-facing error. */

@@ -21,11 +21,12 @@ export function safeName(archive: string, name: string): string {
   return kept.length > 0 && folder ? `${kept.join('/')}/` : kept.join('/')
 }
 
-/** Throws `import-unsafe-name` for symlinks, devices and other special files. */
-export function assertRegularEntry(archive: string, name: string, mode: number): void {
+/** Whether the entry is a symlink. Throws `import-unsafe-name` for devices and other special files. */
+export function isLinkEntry(archive: string, name: string, mode: number): boolean {
   const kind = mode & 0o170000
-  if (kind === 0 || kind === 0o100000 || kind === 0o040000) return
-  throw importError('import-unsafe-name', { archive, name }, importReason(kind === 0o120000 ? 'link' : 'special'))
+  if (kind === 0 || kind === 0o100000 || kind === 0o040000) return false
+  if (kind === 0o120000) return true
+  throw importError('import-unsafe-name', { archive, name }, importReason('special'))
 }
 
 /** Matches operating system metadata files. */
@@ -33,7 +34,18 @@ export const isSystemFile = (path: string): boolean =>
   /(^|\/)(__MACOSX\/|\._[^/]*$|\.DS_Store$|Thumbs\.db$|desktop\.ini$)/.test(path)
 
 /** Hidden folders and files that are imported because they contain sessions. */
-const sessionFolders = new Set(['.claude', '.codex', '.gemini', '.qwen', '.cursor', '.copilot', '.aider.chat.history.md'])
+const sessionFolders = new Set([
+  '.claude',
+  '.codex',
+  '.gemini',
+  '.qwen',
+  '.cursor',
+  '.copilot',
+  '.pi',
+  '.specstory',
+  '.system_generated',
+  '.aider.chat.history.md',
+])
 
 /** Whether the path is hidden, excepting session folders and their contents. `above` is the path of the selected folder. */
 export function isHiddenPath(above: readonly string[], segments: readonly string[]): boolean {
@@ -74,3 +86,19 @@ const exportName = /^(?:conversations_|takeout|data-|chatgpt|claude|deepseek|gro
 /** Whether the name suggests text that a format may read. Google AI Studio's files have no extension. */
 export const isDataName = (path: string): boolean =>
   !isAttachment(path) && (/\.(?:jsonl?|ndjson|[ct]sv|html?|md|markdown|txt)$/i.test(path) || !/\.\w{1,8}$/.test(path))
+
+export const databaseEndings = ['.db', '.sqlite', '.sqlite3', '.vscdb'] as const
+/** Matches a SQLite database, or with `journals` also the files that SQLite keeps beside it. */
+export const isDatabaseName = (path: string, journals = false): boolean =>
+  !isAttachment(path) &&
+  databaseEndings.some((ending) => (journals ? path.replace(/-(?:wal|shm|journal)$/, '') : path).toLowerCase().endsWith(ending))
+
+const databaseNames = [
+  ['cursor', /^state\.vscdb$/],
+  ['opencode', /^opencode[\w-]*\.db$/],
+  ['goose', /^sessions\.db$/],
+  ['zed', /^threads\.db$/],
+] as const
+/** The program that gives its database this name. */
+export const databaseOwner = (path: string): string | undefined =>
+  databaseNames.find(([, name]) => name.test(baseName(path)))?.[0]

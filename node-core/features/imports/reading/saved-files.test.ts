@@ -44,7 +44,6 @@ it.each([
 
 it.each([
   ['a path that leaves the archive', 'unsafe-name', await tar({ name: '../a' }), {}],
-  ['a link', 'unsafe-name', await tar({ name: 'a', type: 'symlink', linkname: 'b' }), {}],
   ['too many entries', 'bomb', await tar({ name: 'a' }, { name: 'b' }), { entries: 2 }],
   ['too many bytes', 'bomb', gzipSync(plain), { unpacked: 1000 }],
   ['a high ratio', 'bomb', zstdCompressSync(Buffer.alloc(5e5)), {}],
@@ -53,6 +52,11 @@ it.each([
   ['a truncated second zstd frame', 'damaged', Buffer.concat([zstd, zstd.subarray(0, -2)]), {}],
   ['other data after a zstd frame', 'damaged', Buffer.concat([zstd, Buffer.from('more text')]), {}],
 ])('rejects %s', (_, code, bytes, limits) => expect(read('a', bytes, limits)).rejects.toMatchObject({ code: `import-${code}` }))
+
+it('skips a link in a tar archive', async () => {
+  const files = await read('a', await tar({ name: 'link', type: 'symlink', linkname: 'b' }, { name: 'b' }))
+  expect(files).toEqual([expect.stringMatching(/^b: /)])
+})
 
 it('reads every frame of a zstd file, however its bytes arrive', async () => {
   const text = fc.oneof(

@@ -54,7 +54,7 @@ export async function openSource(
     const name = nameOf(inputs)
     if (files.every((file) => file.size === 0)) throw importError('import-empty', name, importReason('empty'))
     assertUniquePaths(files)
-    return { files, name, [Symbol.asyncDispose]: close }
+    return { files, name, skipped: opening.budget.skipped, [Symbol.asyncDispose]: close }
   } catch (error) {
     await close()
     throw error

@@ -58,7 +58,10 @@ async function* regularEntries(file: ExportFile, { budget, signal }: OpenContext
       budget.take(archive, 0)
       if (type === 'directory') entry.resume()
       else if (type === 'file') yield { name, content: parsed(entry as AsyncIterable<Uint8Array>) }
-      else throw importError('import-unsafe-name', { archive, name }, importReason(type?.endsWith('link') ? 'link' : 'special'))
+      else if (type?.endsWith('link')) {
+        budget.skipLink(archive, name)
+        entry.resume()
+      } else throw importError('import-unsafe-name', { archive, name }, importReason('special'))
     }
   } finally {
     input.destroy()

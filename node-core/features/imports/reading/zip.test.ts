@@ -115,7 +115,6 @@ describe('openZip', () => {
   })
 
   it.each([
-    [0o120777, 'a link'],
     [0o060644, 'neither'],
     [0o010644, 'neither'],
     [0o140644, 'neither'],

@@ -10,7 +10,7 @@ import { sliceAccess } from './access.ts'
 import { importError } from './errors.ts'
 import { exportFile } from './export-file.ts'
 import { Budget, defaultLimits } from './limits.ts'
-import { assertRegularEntry, isSystemFile, safeName } from './names.ts'
+import { isLinkEntry, isSystemFile, safeName } from './names.ts'
 import { ArchiveReader } from './zip-reader.ts'
 import type { ZipEntryInfo } from './zip-unpack.ts'
 import { dataStart, unpack } from './zip-unpack.ts'
@@ -30,7 +30,7 @@ export const looksZipped = (head: Uint8Array): boolean =>
 
 /**
  * Lists an archive without extracting it. Files are readable while `access` is open. Any bad entry rejects the archive:
- * `import-unsafe-name` (traversal, absolute path, drive letter, backslash, NUL, symlink, device, duplicate),
+ * `import-unsafe-name` (traversal, absolute path, drive letter, backslash, NUL, device, duplicate),
  * `import-encrypted`, `import-bomb` (count, size, ratio), `import-damaged` (truncated, overlapping, inconsistent),
  * `import-unknown-format` (unsupported compression).
  * Streams throw `import-bomb` above the declared size, and `import-damaged` below it or on a checksum mismatch.
@@ -81,10 +81,13 @@ async function list(access: RandomAccess, name: string, budget: Budget): Promise
 /** The reader's current offset. yauzl's types declare this field incorrectly. */
 const position = (zip: ZipFile): number => Number(zip.readEntryCursor)
 
-/** Checks one entry of the directory; undefined for the root itself. */
+/** Checks one entry of the directory; undefined for a link and for the root itself. */
 function accept(archive: string, entry: Entry, budget: Budget): ZipEntryInfo | undefined {
   const name = safeName(archive, nameOf(entry))
-  assertRegularEntry(archive, name, entry.externalFileAttributes >>> 16)
+  if (isLinkEntry(archive, name, entry.externalFileAttributes >>> 16)) {
+    budget.take(archive, 0)
+    return void budget.skipLink(archive, name)
+  }
   if (entry.isEncrypted() || entry.generalPurposeBitFlag & 0x2040) {
     throw importError('import-encrypted', { archive, name }, importReason('encrypted'))
   }

@@ -13,8 +13,10 @@ export type Recognise = (folder: string, paths: readonly string[]) => Promise<Re
 
 /** Bytes of disk space that auto-import leaves free for the user. */
 const MIN_FREE_BYTES = 1024 ** 3
-/** Formats imported only from session folders. All others are imported only from export folders. */
-const sessions: ReadonlySet<string> = new Set(['claude-code', 'codex'])
+/** Formats that are imported from session folders. */
+const sessions = /^(?:claude-code|codex|gemini-cli|qwen-code|cursor|github-copilot-cli|pi|antigravity|cline|.*-database)$/
+/** Formats that are not imported from export folders. */
+const sessionsOnly = /^(?:claude-code|codex)$/
 
 export interface AutoImportDeps {
   jobs: Pick<ImportJobs, 'openPaths' | 'changed' | 'get'>
@@ -117,7 +119,7 @@ async function filterByFormat(
   const none = new Set(stray)
   for (const [n, file] of strange.entries()) {
     const answer = answers[n]
-    if (!answer || sessions.has(answer.format) !== (folder.kind === 'sessions')) none.add(file)
+    if (!answer || (folder.kind === 'sessions' ? !sessions.test(answer.format) : sessionsOnly.test(answer.format))) none.add(file)
     else if (answer.session !== undefined) sessionOf.set(file.path, answer.session)
   }
   if (none.size > 0) await folder.remember([...none], 'passed')

@@ -1,5 +1,6 @@
 /** Detects the format of a file in a watched folder. */
 import { VivimError } from '../../../contract/errors.ts'
+import { threadIn } from '../formats/codex/codex.ts'
 import { dirName, headText } from '../formats/detect.ts'
 import { lineShapes } from '../formats/heads.ts'
 import { detectFormat } from '../formats/index.ts'
@@ -25,6 +26,7 @@ export async function recogniseFile(folder: string, path: string): Promise<Recog
     if (service === 'transcript') return null
     const [file] = source.files
     if (!file || !isLooseAgent(path)) return { format: name }
+    if (service === 'codex') return { format: name, session: threadIn(await headText(file)).main }
     const session = lineShapes(await headText(file), 1)[0]?.get('sessionId')
     return { format: name, session: session && dirName(path) + session }
   } catch {

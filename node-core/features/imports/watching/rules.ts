@@ -1,5 +1,7 @@
 /** Pure rules for selecting and grouping watched files, and for deciding when writing has finished. */
 
+import { databaseOwner } from '../reading/names.ts'
+
 export type FolderKind = 'sessions' | 'exports'
 
 /** Metadata of a file, or of an extracted export folder treated as one file. */
@@ -24,8 +26,14 @@ export function isCandidate(kind: FolderKind, path: string): boolean {
   // Also skip paths that could escape the folder on Windows.
   if (name.startsWith('.') || unfinished.test(name) || /\\|^[a-z]:/i.test(path)) return false
   if (kind === 'exports') return !path.includes('/') && /\.(?:zip|json|jsonl|ndjson|html?)$/i.test(name)
-  return /\.jsonl$/i.test(name) || /^rollout-[^/]*\.json$/i.test(name) || isToolResult(path)
+  return /\.jsonl$/i.test(name) || sessionJson.test(name) || isToolResult(path) || databaseOwner(name) !== undefined
 }
+
+/** Sessions of Codex, Gemini CLI and Cline that are JSON files. */
+const sessionJson = /^(?:rollout-.*|session-.*|api_conversation_history)\.json$/i
+
+/** The thread id in the name of a Codex file. */
+const threadOf = (path: string): string | undefined => /^rollout-[\dT-]{19}-([\da-f-]{36})/i.exec(baseName(path))?.[1]
 
 /** Top-level file names in ChatGPT, Claude, DeepSeek, Grok, Le Chat and VIVIM exports. */
 const top = /^(?:conversations(?:[-_]\d+)?|prod-grok-backend|chat-[\da-f-]{36}|manifest-.*|vivim-export)\.json$/i
@@ -42,13 +50,13 @@ export const isUnpacked = (folder: string, names: readonly string[]): boolean =>
 /** Whether the path is a session's separately stored tool result. */
 export const isToolResult = (path: string): boolean => /\/tool-results\/[^/]+$/.test(path)
 
-/** Whether the path is a subagent file outside `subagents/`. Only its content identifies its session. */
+/** Whether the path may be a subagent file outside `subagents/`. Only its content identifies its session. */
 export const isLooseAgent = (path: string): boolean =>
-  /^agent-[^/]*\.jsonl$/i.test(baseName(path)) && !path.includes('/subagents/')
+  threadOf(path) !== undefined || (/^agent-[^/]*\.jsonl$/i.test(baseName(path)) && !path.includes('/subagents/'))
 
 /**
  * Expands `changed` to one group of files per session, keeping order. A group has `x.jsonl`, everything under `x/`, and the
- * sibling subagent files for which `sessionOf` returns `x`.
+ * sibling subagent files for which `sessionOf` returns `x`. A Codex group has all files of a thread and its subagents.
  */
 export function groupBySession(
   changed: readonly string[],
@@ -57,10 +65,11 @@ export function groupBySession(
 ): string[][] {
   const files = new Set(all)
   const keyOf = (path: string): string => {
-    if (isLooseAgent(path)) return sessionOf(path) ?? stemOf(path)
+    if (isLooseAgent(path)) return sessionOf(path) ?? threadOf(path) ?? stemOf(path)
     for (let end = path.indexOf('/'); end !== -1; end = path.indexOf('/', end + 1)) {
       const above = path.slice(0, end)
-      if (files.has(`${above}.jsonl`)) return above
+      // Cursor keeps `x.jsonl` inside `x/`.
+      if (files.has(`${above}.jsonl`) || files.has(`${above}/${baseName(above)}.jsonl`)) return above
     }
     return stemOf(path)
   }

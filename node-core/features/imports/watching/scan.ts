@@ -3,6 +3,7 @@ import type { Dirent } from 'node:fs'
 import { lstat, readdir, realpath, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { VivimError } from '../../../contract/errors.ts'
+import { isDatabaseName } from '../reading/names.ts'
 import { type FolderKind, isCandidate, type ScannedFile } from './rules.ts'
 import { scanExtractedExport } from './unpacked.ts'
 
@@ -44,7 +45,7 @@ export async function scanFolder(path: string, kind: FolderKind, signal?: AbortS
       if (++entries > MAX_ENTRIES) throw new VivimError('bad-request', 'There are too many files in the folder.')
       const own = prefix + entry.name
       if (entry.isFile() && isCandidate(kind, own)) found.push(own)
-      else if (entry.isDirectory() && kind === 'sessions' && depth < DEPTH && !entry.name.startsWith('.'))
+      else if (entry.isDirectory() && kind === 'sessions' && depth < DEPTH && !isHidden(entry.name))
         await walk(join(folder, entry.name), `${own}/`, depth + 1)
       else if (entry.isDirectory() && kind === 'exports') inDownloads.push(entry.name)
     }
@@ -75,13 +76,18 @@ export async function scanFolder(path: string, kind: FolderKind, signal?: AbortS
   return { files, folders: [root, ...folders.map(([folder]) => join(root, folder))] }
 }
 
+/** Antigravity keeps its transcripts in `.system_generated`. */
+const isHidden = (name: string): boolean => name.startsWith('.') && name !== '.system_generated'
+
 async function statFile(root: string, path: string): Promise<ScannedFile | undefined> {
   const facts = await lstat(join(root, path), { bigint: true }).catch(() => undefined)
   if (!facts?.isFile()) return undefined
+  // A database's newest changes are only in its write-ahead log. Reading the database can leave an empty log behind.
+  const log = isDatabaseName(path) ? await lstat(join(root, `${path}-wal`), { bigint: true }).catch(() => undefined) : undefined
   return {
     path,
     size: Number(facts.size),
-    modified: Number(facts.mtimeMs),
-    state: `${facts.size}/${facts.mtimeNs}/${facts.ino}`,
+    modified: Math.max(Number(facts.mtimeMs), log?.size ? Number(log.mtimeMs) : 0),
+    state: `${facts.size}/${facts.mtimeNs}/${facts.ino}${log?.size ? `/${log.size}/${log.mtimeNs}` : ''}`,
   }
 }

@@ -1,30 +1,29 @@
 /** Suggests local folders to watch. */
-import type { FolderSuggestion } from '../../../contract/api/watching.ts'
+import { type FolderSuggestion, watchedPrograms } from '../../../contract/api/watching.ts'
 import { scanFolder } from './scan.ts'
 
-export interface KnownFolders {
-  readonly claudeCode: string
-  readonly codex: string
-  readonly downloads: string
-}
+/** Each program's possible folders, the most usual first. */
+export type KnownFolders = Readonly<Record<FolderSuggestion['program'], readonly string[]>>
 
-/** Returns the folders that exist, session folders first. Reads only names and sizes. */
+/** Returns one existing folder per program, session folders first. Reads only names and sizes. */
 export async function suggestFolders(places: KnownFolders, watched: ReadonlySet<string>): Promise<FolderSuggestion[]> {
-  const all = [
-    { path: places.claudeCode, kind: 'sessions', program: 'claude-code' },
-    { path: places.codex, kind: 'sessions', program: 'codex' },
-    { path: places.downloads, kind: 'exports', program: 'downloads' },
-  ] as const
   const found: FolderSuggestion[] = []
-  for (const one of all) {
-    const look = await scanFolder(one.path, one.kind).catch(() => undefined)
-    if (!look) continue
-    // Only future downloads are imported, so existing ones are not counted.
-    const files = one.kind === 'sessions' ? look.files.filter(({ path }) => isSession(path)) : []
-    const bytes = one.kind === 'sessions' ? look.files.reduce((sum, { size }) => sum + size, 0) : 0
-    found.push({ ...one, files: files.length, bytes, watched: watched.has(one.path) })
+  for (const program of watchedPrograms) {
+    const kind = program === 'downloads' ? 'exports' : 'sessions'
+    let best: FolderSuggestion | undefined
+    for (const path of places[program]) {
+      const look = await scanFolder(path, kind).catch(() => undefined)
+      if (!look) continue
+      // Only future downloads are imported, so existing ones are not counted.
+      const all = kind === 'sessions' ? look.files : []
+      const files = all.filter((file) => isSession(file.path)).length
+      if (!best || files > 0)
+        best = { path, kind, program, files, bytes: all.reduce((sum, { size }) => sum + size, 0), watched: watched.has(path) }
+      if (files > 0) break
+    }
+    if (best) found.push(best)
   }
   return found
 }
 
-const isSession = (path: string): boolean => /\.jsonl?$/i.test(path) && !/(^|\/)agent-[^/]*$/i.test(path)
+const isSession = (path: string): boolean => /\.(?:jsonl?|db|vscdb)$/i.test(path) && !/(^|\/)agent-[^/]*$/i.test(path)

@@ -16,6 +16,7 @@ import {
 } from '../fields.ts'
 import { parsedJson } from '../message-builders.ts'
 import { partTypes, pointerPart, textParts } from './parts.ts'
+import { withoutWritingBlocks } from './writing.ts'
 
 /** The message fields needed to interpret its content. */
 interface MessageContext {
@@ -124,7 +125,8 @@ function mixedParts(written: readonly Json[], { recipient, metadata }: MessageCo
         parts.push(canvas(recipient, value, metadata) ?? { type: 'tool-call', name: recipient, input: value })
         continue
       }
-      parts.push(citations?.length ? { type: 'text', text: value, citations } : { type: 'text', text: value })
+      const shown = withoutWritingBlocks(value)
+      parts.push(citations?.length ? { type: 'text', text: shown, citations } : { type: 'text', text: shown })
       citations = undefined
       continue
     }

@@ -2,7 +2,9 @@
 import type { JsonObject, Message, Role } from '../../../../contract/content.ts'
 import { text, time } from '../fields.ts'
 import { emptyMessage, put, uniqueIds } from '../message-builders.ts'
+import { markInjected } from '../shared/injected.ts'
 import { orderTree } from '../tree.ts'
+import { isFromProgram } from './lines.ts'
 
 /** The main thread or a subagent's thread. */
 export interface AgentThread {
@@ -78,11 +80,13 @@ export function createAgentThreads(): AgentThreads {
       const known = written === undefined ? undefined : byLine.get(written)
       linked ||= known !== undefined && strand === main
       // Fall back to file order if the parent line is lost or in another session.
-      const parent = known ?? (written === undefined ? undefined : strand.last)
+      const linkedParent = known ?? (written === undefined ? undefined : strand.last)
+      // A compaction's link can point to before an earlier compaction, which would cut off the turns in between.
+      const parent = line['subtype'] === 'compact_boundary' ? (strand.last ?? linkedParent) : linkedParent
       const message = emptyMessage(unique(text(line['uuid']) ?? `line-${number}`), parent?.id ?? null, role)
       put(message, 'time', time(line['timestamp']))
       if (line['isMeta'] === true) message.hidden = true
-      if (line['isCompactSummary'] === true) message.folded = true
+      if (role === 'user' && (line['isCompactSummary'] === true || isFromProgram(line))) markInjected(message)
       if (strand.agent === undefined) talk.push(message)
       else {
         message.folded = true

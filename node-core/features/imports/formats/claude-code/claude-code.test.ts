@@ -81,7 +81,7 @@ describe('claude code', () => {
     const { conversation } = await readOne(
       user('u1', null, 'Go'),
       answer('a1', 'u1', 'm1', call('t1', 'Edit', {})),
-      user('r1', 'a1', [result('t1', 'refused', { is_error: true }), said('[Request interrupted by user]')]),
+      user('r1', 'a1', [result('t1', 'refused', { is_error: true }), said('Try another way')]),
     )
     expect(conversation.messages.map(({ id, role, parent }) => [id, role, parent])).toEqual([
       ['u1', 'user', null],
@@ -89,7 +89,7 @@ describe('claude code', () => {
       ['r1', 'user', 'a1'],
     ])
     expect(conversation.messages[1]?.parts[1]).toMatchObject({ type: 'tool-result', text: 'refused', error: true })
-    expect(conversation.messages[2]?.parts).toEqual([{ type: 'text', text: '[Request interrupted by user]' }])
+    expect(conversation.messages[2]?.parts).toEqual([{ type: 'text', text: 'Try another way' }])
   })
 
   it('keeps a result whose call is gone as a folded message of the tool', async () => {
@@ -133,7 +133,7 @@ describe('claude code', () => {
     expect(conversation.messages.map(({ role, hidden, folded, parent }) => [role, hidden, folded, parent])).toEqual([
       ['user', true, undefined, null],
       ['system', undefined, true, 'u1'],
-      ['user', undefined, true, 's1'],
+      ['system', undefined, true, 's1'],
       ['assistant', undefined, undefined, 'u2'],
     ])
   })

@@ -107,7 +107,7 @@ async function* readSession(
     if (broken) return yield broken
   }
   for (const output of beside.outputs) await session.output(fileStem(output.path), output)
-  const conversation = session.finish(beside.summaries)
+  const conversation = await session.finish(beside.summaries)
   if (!conversation) return
   yield { type: 'conversation', ref: conversation.title ? `${file.path} “${conversation.title}”` : file.path, conversation }
 }

@@ -11,6 +11,10 @@ export function unqueued(line: JsonObject): JsonObject {
   return { ...line, type: 'user', attachment, message: { role: 'user', content: prompt } }
 }
 
+/** Whether the line's origin is a background task or another agent. A channel relays a person's message. */
+export const isFromProgram = (line: JsonObject): boolean =>
+  !/^(?:human|channel)$/.test(text(obj(line['origin'])?.['kind']) ?? 'human')
+
 /** Bounds the comparisons per line. */
 const MAX_SIMULTANEOUS = 32
 

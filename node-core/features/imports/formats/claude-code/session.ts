@@ -10,10 +10,12 @@ import { type Fields, nonEmptyObject, obj, str, text, time, unmappedFields } fro
 import type { ExportFile, FormatContext } from '../format.ts'
 import { keepLeftovers } from '../leftover.ts'
 import { projectAt, put } from '../message-builders.ts'
+import { separateInjected } from '../shared/injected.ts'
 import { type AgentThread, createAgentThreads } from './agent-threads.ts'
 import { blocksOf, readBlock, readResult } from './blocks.ts'
 import { replayOf, type SeenLine, unqueued } from './lines.ts'
 import { sessionTitles, trackSessionMetadata } from './metadata.ts'
+import { promptQueue } from './queue.ts'
 
 export interface ClaudeCodeSession {
   /** Adds a line from the session file or from the file of subagent `agent`. */
@@ -23,7 +25,7 @@ export interface ClaudeCodeSession {
   /** Attaches the file holding the large result of tool call `call`. */
   output(call: string, file: ExportFile): Promise<void>
   /** Returns the conversation, or undefined if it has no messages. `summaries` is keyed by leaf message id. */
-  finish(summaries: ReadonlyMap<string, string>): Conversation | undefined
+  finish(summaries: ReadonlyMap<string, string>): Promise<Conversation | undefined>
 }
 
 export function claudeCodeSession(context: FormatContext, stem: string): ClaudeCodeSession {
@@ -36,6 +38,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
   const titles = sessionTitles()
   const seen = new Map<string, SeenLine>()
   const kept: Json[] = []
+  const queue = promptQueue()
   const progress = new Map<string, number>()
   /** Each message's raw content, labelled by line number. */
   const raws = new Map<Message, [path: string, raw: JsonObject][]>()
@@ -150,6 +153,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
         (type === 'system' && text(line['content']))
       if (!isMessage) {
         const above = byLine.get(text(line['parentUuid']) ?? '') ?? strand.last
+        if (type === 'queue-operation' && strand.agent === undefined) queue.add(line, strand.last)
         if (uuid && above) byLine.set(uuid, above)
         // Progress lines duplicate tool results and subagent transcripts, so they are only counted.
         if (type !== 'progress') note(line, strand.last)
@@ -182,7 +186,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
       else kept.push({ file: made.pointer, blob: made.blob ?? null })
     },
 
-    finish(summaries) {
+    async finish(summaries) {
       // The session stays reachable while its conversation is stored, so release what only reading needed.
       for (const index of [said, seen, calls]) index.clear()
       const { messages, current } = strands.settle()
@@ -210,6 +214,8 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
       if (kept.length > 0) extra['lines'] = kept
       if (progress.size > 0) extra['progress'] = Object.fromEntries(progress)
       put(conversation, 'extra', nonEmptyObject(extra))
+      separateInjected(conversation, ({ extra }) => obj(extra?.['origin'])?.['kind'] === 'human')
+      await queue.addMissing(conversation, context)
       return conversation
     },
   }

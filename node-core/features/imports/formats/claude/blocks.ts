@@ -36,6 +36,8 @@ const known: Readonly<Record<string, ReadonlySet<string>>> = {
   voice_note: new Set(['type', 'transcript', 'text']),
   // An internal counter. Produces no part; its fields are preserved in `extra`.
   token_budget: new Set(),
+  // Memory and reminders that Claude adds to a prompt. They are not the person's words, so they also stay in `extra`.
+  injected_prompt_block: new Set(),
   image: new Set(['type', 'file_name', 'file_uuid', 'media_type', 'source']),
   document: new Set(['type', 'file_name', 'file_uuid', 'media_type', 'source']),
 }

@@ -50,7 +50,7 @@ export function readConversation(value: Json, projects: ReadonlyMap<string, stri
   const tree = orderTree(nodesOf(objects(list)), text(entry['current_leaf_message_uuid']))
   if ('reason' in tree) return tree
   const conversation: Conversation = { source: 'claude', key, messages: tree.messages }
-  put(conversation, 'title', text(entry['name']))
+  put(conversation, 'title', text(entry['name']) ?? text(entry['snapshot_name']))
   put(conversation, 'created', time(entry['created_at']))
   put(conversation, 'updated', time(entry['updated_at']))
   put(conversation, 'model', text(entry['model']))

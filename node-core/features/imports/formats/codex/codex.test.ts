@@ -66,7 +66,7 @@ describe('codex', () => {
         parts.map(({ type }) => type).join(' '),
       ]),
     ).toEqual([
-      ['line-2', null, 'user', true, 'text'],
+      ['line-2', null, 'system', true, 'text'],
       ['line-4', 'line-2', 'user', undefined, 'text'],
       ['line-6', 'line-4', 'assistant', undefined, 'reasoning tool-call tool-result text tool-call tool-result'],
       ['line-14', 'line-6', 'assistant', undefined, 'text'],

@@ -1,5 +1,5 @@
 /**
- * Imports Codex CLI sessions, one per file. The layouts, newest first: JSONL of `{timestamp, type, payload}`; JSONL of bare
+ * Imports Codex CLI sessions. A thread may span several files. The layouts, newest first: JSONL of `{timestamp, type, payload}`; JSONL of bare
  * items after an `{id, timestamp, instructions}` header; one `{session, items}` object.
  */
 
@@ -11,7 +11,10 @@ import { brokenLine, damaged, jsonLines } from '../documents.ts'
 import { arr, obj, text } from '../fields.ts'
 import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { anyHead, candidates, fileStem, lineShapes, shapeOf } from '../heads.ts'
-import { codexSession } from './session.ts'
+import { put } from '../message-builders.ts'
+import { type SessionLink, withSubagents } from '../shared/subagents.ts'
+import { codexSession, type Rollout } from './session.ts'
+import { joinRollouts } from './thread.ts'
 
 const envelopes = new Set(['session_meta', 'response_item', 'event_msg', 'turn_context', 'compacted'])
 const isLines = (head: string) =>
@@ -38,28 +41,53 @@ export const codex: Format = {
 
   async *read(source, context) {
     const titles = await threadNames(source, context)
+    const threads = new Map<string, SessionLink & { files: ExportFile[] }>()
     for (const file of candidates(source, '.jsonl', '.json')) {
-      try {
-        yield* readFile(file, source, titles, context)
-      } catch (error) {
-        yield damaged(source.files.length === 1, error)
-      }
+      const head = await headText(file)
+      if (isLines(head) || isObject(head) || named.test(baseName(file.path))) {
+        const { id = file.path, parent } = threadIn(head)
+        if (!threads.get(id)?.files.push(file)) threads.set(id, { id, parent, ref: file.path, files: [file] })
+      } else if (source.files.length === 1) yield { type: 'unreadable', ref: file.path, reason: importReason('no-session') }
     }
+    yield* withSubagents(
+      [...threads.values()],
+      async function* ({ files }, main) {
+        const rollouts: Rollout[] = []
+        for (const file of files) {
+          try {
+            const rollout = yield* readFile(file, context)
+            if (rollout) rollouts.push(rollout)
+          } catch (error) {
+            yield damaged(source.files.length === 1, error)
+          }
+        }
+        const conversation = await joinRollouts(rollouts, main, context)
+        if (conversation) put(conversation, 'title', titles.get(conversation.key))
+        return conversation
+      },
+      context,
+    )
   },
 }
 
-async function* readFile(
-  file: ExportFile,
-  source: ExportSource,
-  titles: ReadonlyMap<string, string>,
-  context: FormatContext,
-): AsyncIterable<ImportItem> {
+/** The ids in a rollout's first line: its thread and, for a subagent, the thread that started it and the main thread. */
+export function threadIn(head: string): Record<'id' | 'parent' | 'main', string | undefined> {
+  const [shape] = lineShapes(head, 1)
+  const field = (path: string): string | undefined => {
+    const value = shape?.get('type') === 'session_meta' ? shape.get(`payload.${path}`) : undefined
+    return value === 'null' ? undefined : text(value)
+  }
+  const id = field('id')
+  const isSubagent = field('thread_source') === 'subagent' || shape?.has('payload.source.subagent')
+  const parent = isSubagent
+    ? (field('source.subagent.thread_spawn.parent_thread_id') ?? field('parent_thread_id') ?? field('forked_from_id'))
+    : undefined
+  return { id, parent, main: parent && field('session_id') !== id ? (field('session_id') ?? parent) : parent }
+}
+
+async function* readFile(file: ExportFile, context: FormatContext): AsyncGenerator<ImportItem, Rollout | undefined> {
   const head = await headText(file)
   const old = !isLines(head) && isObject(head)
-  if (!old && !isLines(head) && !named.test(baseName(file.path))) {
-    if (source.files.length === 1) yield { type: 'unreadable', ref: file.path, reason: importReason('no-session') }
-    return
-  }
   const session = codexSession(context, fileStem(file.path))
   if (old) {
     for await (const element of jsonElements(file, { signal: context.signal })) {
@@ -74,13 +102,11 @@ async function* readFile(
         session.keep({ line: line.number, text: line.text })
         yield brokenLine(file, line)
       }
-      // Skip the whole session to avoid a partial import.
-      else return yield { type: 'unreadable', ref: `${file.path} line ${line.number}`, reason: line.error }
+      // Skip the whole file to avoid a partial import.
+      else return void (yield { type: 'unreadable', ref: `${file.path} line ${line.number}`, reason: line.error })
     }
   }
-  const conversation = session.finish(titles)
-  if (!conversation) return
-  yield { type: 'conversation', ref: conversation.title ? `${file.path} “${conversation.title}”` : file.path, conversation }
+  return session.finish()
 }
 
 async function addObject(session: ReturnType<typeof codexSession>, value: JsonObject): Promise<void> {

@@ -30,20 +30,6 @@ export async function codexParts(item: JsonObject, parts: Part[], context: Forma
   } else parts.push({ type: 'unknown', kind, raw: item })
 }
 
-/** Detects user messages injected by Codex, such as environment context and repository instructions. */
-export function isPreamble(parts: readonly Part[]): boolean {
-  return (
-    parts.length > 0 &&
-    parts.every(
-      (part) =>
-        part.type === 'text' &&
-        /^\s*(?:<(?:environment_context|user_instructions|turn_aborted|INSTRUCTIONS|permissions|skill)\b|# AGENTS\.md instructions)/.test(
-          part.text,
-        ),
-    )
-  )
-}
-
 async function contentParts(content: Json | undefined, parts: Part[], context: FormatContext): Promise<void> {
   if (typeof content === 'string' && content) parts.push({ type: 'text', text: content })
   for (const part of arr(content) ?? []) {

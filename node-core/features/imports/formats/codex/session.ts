@@ -1,13 +1,15 @@
 /**
  * Builds a conversation from Codex items. Reasoning, tool calls and results are merged into the current or next assistant
- * message. Line numbers serve as message ids, which is stable because session files are append-only.
+ * message. Line numbers serve as message ids within one file, which is stable because files are append-only.
  */
 import type { Conversation, Json, JsonObject, Message, Role } from '../../../../contract/content.ts'
-import { nonEmptyObject, obj, str, text, time, unmappedFields } from '../fields.ts'
+import { withoutInjected } from '../../../../text/injected.ts'
+import { nonEmptyObject, num, obj, str, text, time, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftovers } from '../leftover.ts'
-import { chain, emptyMessage, projectAt, put, roleOf, uniqueIds } from '../message-builders.ts'
-import { codexParts, isPreamble } from './parts.ts'
+import { emptyMessage, projectAt, put, roleOf, uniqueIds } from '../message-builders.ts'
+import { markInjected, separateInjected } from '../shared/injected.ts'
+import { codexParts } from './parts.ts'
 
 export interface CodexSession {
   /** Adds a line. Call in file order. */
@@ -15,7 +17,19 @@ export interface CodexSession {
   /** Preserves unparseable input with the conversation. */
   keep(raw: Json): void
   /** Returns undefined if the file contained no session. */
-  finish(titles: ReadonlyMap<string, string>): Conversation | undefined
+  finish(): Rollout | undefined
+}
+
+/** One file of a thread. Its messages are not linked yet. */
+export interface Rollout {
+  conversation: Conversation
+  meta: JsonObject
+  /** Each message's position in the thread's history, which later files refer to. */
+  ordinals: ReadonlyMap<Message, number>
+  /** How many turns the person took back after a message, or before the first one for `undefined`. */
+  rollbacks: ReadonlyMap<Message | undefined, number>
+  /** Whether the file may start with a copy of another thread's history. */
+  inherits: boolean
 }
 
 export function codexSession(context: FormatContext, stem: string): CodexSession {
@@ -25,6 +39,13 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
   const unique = uniqueIds()
   const said = new Set<string>()
   const kept: Json[] = []
+  const ordinals = new Map<Message, number>()
+  const rollbacks = new Map<Message | undefined, number>()
+  /** The prompts that Codex recorded as the person's input. */
+  const prompts = new Set<string>()
+  let ordinal = 0
+  let inherits = false
+  let title: string | undefined
   let meta: JsonObject | undefined
   let turn = ''
   let model: string | undefined
@@ -37,6 +58,7 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
     put(message, 'time', at)
     if (role === 'assistant') put(message, 'model', model)
     messages.push(message)
+    ordinals.set(message, ordinal)
     return message
   }
   const notes = new Map<Message, Json[]>()
@@ -67,7 +89,6 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
     await codexParts(item, message.parts, context)
     remember(number, item, message)
     for (const part of message.parts.slice(from)) if (part.type === 'text') said.add(part.text.trim())
-    if (role === 'user' && isPreamble(message.parts)) message.folded = true
     const left = unmappedFields(item, messageFields)
     if (left) message.extra = { ...message.extra, ...left }
   }
@@ -94,6 +115,7 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
   const addMeta = (payload: JsonObject): void => {
     if (meta) note({ type: 'session_meta', payload })
     meta ??= payload
+    inherits ||= payload['id'] !== meta['id'] || text(payload['forked_from_id']) !== undefined
     cwd ??= text(payload['cwd'])
     started ??= time(payload['timestamp'])
   }
@@ -107,9 +129,16 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
   }
 
   const addEvent = (line: JsonObject, payload: JsonObject): void => {
+    const type = str(payload['type'])
     const echo = text(payload['message']) ?? text(payload['text'])
-    if (echo !== undefined && echoing.has(str(payload['type']) ?? ''))
-      echoes.push({ echo: echo.trim(), raw: line, under: messages.at(-1) })
+    if (type === 'user_message' && echo) prompts.add(echo.trim())
+    if (type === 'thread_name_updated' && (payload['thread_id'] ?? meta?.['id']) === meta?.['id'])
+      title = text(payload['thread_name']) ?? title
+    if (type === 'thread_rolled_back') {
+      rollbacks.set(messages.at(-1), (rollbacks.get(messages.at(-1)) ?? 0) + (num(payload['num_turns']) ?? 1))
+      return void kept.push(line)
+    }
+    if (echo !== undefined && echoing.has(type ?? '')) echoes.push({ echo: echo.trim(), raw: line, under: messages.at(-1) })
     else note(line)
   }
 
@@ -121,6 +150,7 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
       if (!line) return void kept.push(value)
       const at = time(line['timestamp'])
       last = at ?? last
+      ordinal = num(line['ordinal']) ?? (num(obj(meta?.['history_base'])?.['end_ordinal_exclusive']) ?? 0) + number - 1
       const payload = obj(line['payload'])
       const type = str(line['type'])
       if (payload && type === 'session_meta') addMeta(payload)
@@ -137,7 +167,7 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
       else note(line)
     },
 
-    finish(titles) {
+    finish() {
       if (!meta && messages.length === 0) return undefined
       for (const { echo, raw, under } of echoes) {
         if (said.has(echo)) continue
@@ -145,10 +175,11 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
         else kept.push(raw)
       }
       for (const [message, items] of raws) keepLeftovers(message, items, handledFields)
-      chain(messages)
+      const typed = ({ parts }: Message): boolean => parts.some((part) => part.type === 'text' && prompts.has(part.text.trim()))
+      markUntyped(messages, typed)
       const key = text(meta?.['id']) ?? /[\da-f]{8}-[\da-f-]{27}$/i.exec(stem)?.[0] ?? stem
       const conversation: Conversation = { source: 'codex', key, messages }
-      put(conversation, 'title', titles.get(key))
+      put(conversation, 'title', title)
       put(conversation, 'created', started ?? messages.find((message) => message.time !== undefined)?.time)
       put(conversation, 'updated', last ?? started)
       put(conversation, 'model', model)
@@ -156,8 +187,20 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
       const extra: Record<string, Json> = { ...(meta && unmappedFields(meta, metaFields)) }
       if (kept.length > 0) extra['lines'] = kept
       put(conversation, 'extra', nonEmptyObject(extra))
-      return conversation
+      return { conversation: separateInjected(conversation, typed), meta: meta ?? {}, ordinals, rollbacks, inherits }
     },
+  }
+}
+
+/** Text that directly precedes a recorded prompt, and was not recorded as one itself, comes from Codex. */
+function markUntyped(messages: readonly Message[], typed: (message: Message) => boolean): void {
+  let beforePrompt = false
+  for (const message of messages.toReversed()) {
+    if (message.role === 'assistant') beforePrompt = false
+    else if (message.role !== 'user') continue
+    else if (typed(message)) beforePrompt = true
+    else if (beforePrompt && message.parts.every((part) => part.type === 'text' && withoutInjected(part.text) === part.text))
+      markInjected(message)
   }
 }
 

@@ -6,7 +6,8 @@
 import { createHash } from 'node:crypto'
 import type { Conversation, Message } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
-import { csvRows, headerCandidates } from '../../reading/csv.ts'
+import { headerCandidates } from '../../../../util/csv.ts'
+import { csvRows } from '../../reading/csv.ts'
 import type { DateOrder } from '../../reading/dates.ts'
 import { headText } from '../detect.ts'
 import { damaged } from '../documents.ts'
@@ -145,8 +146,29 @@ async function* readFile(file: ExportFile, source: ExportSource, signal: AbortSi
     open.delete(title)
     if (gathered.length === 0) continue
     const ref = `${source.files.length > 1 ? `${file.path} ` : ''}“${title}”`
-    yield { type: 'conversation', ref, conversation: conversationOf(title, newestFirst ? gathered.reverse() : gathered, order) }
+    yield { type: 'conversation', ref, conversation: conversationOf(title, oldestFirst(gathered, newestFirst, order), order) }
   }
+}
+
+/**
+ * Orders one conversation's rows. The file may have been sorted in a spreadsheet, so its own direction decides last. Rows are
+ * not sorted by time, because local times repeat when the clocks change.
+ */
+function oldestFirst(rows: Row[], newestFirst: boolean, order: DateOrder): Row[] {
+  const isPrompt = (row: Row | undefined): boolean => roleOf(row?.author) === 'user'
+  const times = rows.flatMap((row) => timeOf(row.time, order) ?? [])
+  const votes = times.slice(1).reduce((sum, at, n) => sum + Math.sign((times[n] ?? at) - at), 0)
+  const opensLast = Number(isPrompt(rows.at(-1))) - Number(isPrompt(rows[0]))
+  if ((votes || opensLast || Number(newestFirst)) > 0) rows.reverse()
+  // A prompt and its answer often have the same time, and sorting leaves such rows in their old order.
+  const ordered: Row[] = []
+  for (let from = 0, to = 0; from < rows.length; from = to) {
+    while (to < rows.length && rows[to]?.time === rows[from]?.time) to++
+    const run = rows.slice(from, to)
+    if (!isPrompt(ordered.at(-1)) && !isPrompt(run[0]) && isPrompt(run.at(-1))) run.reverse()
+    for (const row of run) ordered.push(row)
+  }
+  return ordered
 }
 
 /** Collects values from unrecognized and unnamed columns. */

@@ -1,41 +1,91 @@
-/** Imports Cursor's agent transcripts: JSON Lines of `{role, message}`, named by session id. */
-import type { JsonObject, Message, Part } from '../../../../contract/content.ts'
+/** Imports Cursor's agent transcripts: JSON Lines of `{role, message}`, named by session id. Subagents are in `<id>/subagents/`. */
+import type { Conversation, JsonObject, Message, Part } from '../../../../contract/content.ts'
+import { parseWrittenTime } from '../../reading/dates.ts'
+import { filesByHead } from '../detect.ts'
+import { damaged } from '../documents.ts'
 import { obj, time } from '../fields.ts'
-import type { Format } from '../format.ts'
-import { fileStem, shapeOf } from '../heads.ts'
+import type { ExportFile, Format, FormatContext, ImportItem } from '../format.ts'
+import { anyHead, candidates, fileStem, shapeOf } from '../heads.ts'
 import { roleOf } from '../message-builders.ts'
 import { contentParts } from '../shared/content-parts.ts'
-import { allRecords, fileFormat } from '../shared/file-format.ts'
+import { allRecords } from '../shared/file-format.ts'
+import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
+import { withSubagents } from '../shared/subagents.ts'
 
-export const cursor: Format = fileFormat({
+const isTranscript = (head: string): boolean => shapeOf(head).has('role') && shapeOf(head).has('message.content')
+
+export const cursor: Format = {
   source: 'cursor',
-  endings: ['.jsonl'],
-  matches: (head) => shapeOf(head).has('role') && shapeOf(head).has('message.content'),
-  async *read(file, context) {
-    const messages: Message[] = []
-    const lines: JsonObject[] = []
-    for (const line of yield* allRecords(file, context.signal)) {
-      const content = obj(line['message'])?.['content']
-      if (content === undefined) lines.push(line)
-      else
-        messages.push(
-          buildMessage(
-            roleOf(line['role']) ?? 'assistant',
-            (await contentParts(content, context)).map(unwrapped),
-            { time: time(line['timestamp']) },
-            line,
-          ),
-        )
-    }
-    yield linearConversation('cursor', messages, {
-      key: /^[\da-f-]{36}$/i.exec(fileStem(file.path))?.[0],
-      extra: lines.length > 0 ? { lines } : undefined,
+  name: 'cursor',
+  titleFromPrompt: true,
+  detect: async (source) => ((await anyHead(candidates(source, '.jsonl'), isTranscript)) ? 1 : 0),
+  async *read(source, context) {
+    const sessions = (await filesByHead(candidates(source, '.jsonl'), isTranscript)).map((file) => {
+      const folder = /^(.*?)subagents\/[^/]+$/.exec(file.path)?.[1]
+      // The session file is in the folder that it names, or beside it.
+      const id = file.path.replace(/\.jsonl$/i, '/').replace(/(^|\/)([^/]+\/)\2$/, '$1$2')
+      return { id, parent: folder, ref: file.path, file }
     })
+    // If the session's own folder was selected, its name is not in the paths.
+    const top = sessions.filter(({ ref }) => !ref.includes('/'))
+    for (const session of sessions) if (session.parent === '' && top.length === 1) session.parent = top[0]?.id
+    yield* withSubagents(
+      sessions,
+      async function* ({ file }) {
+        try {
+          return yield* readTranscript(file, context)
+        } catch (error) {
+          return void (yield damaged(source.files.length === 1, error))
+        }
+      },
+      context,
+    )
   },
-})
+}
+
+async function* readTranscript(file: ExportFile, context: FormatContext): AsyncGenerator<ImportItem, Conversation | undefined> {
+  const messages: Message[] = []
+  const lines: JsonObject[] = []
+  for (const line of yield* allRecords(file, context.signal)) {
+    const content = obj(line['message'])?.['content']
+    if (content === undefined) {
+      lines.push(line)
+      continue
+    }
+    const parts = (await contentParts(content, context)).map(unwrapped)
+    messages.push(
+      buildMessage(roleOf(line['role']) ?? 'assistant', parts, { time: time(line['timestamp']) ?? timeIn(parts) }, line),
+    )
+  }
+  const conversation = linearConversation('cursor', messages, {
+    key: /^[\da-f-]{36}$/i.exec(fileStem(file.path))?.[0],
+    extra: lines.length > 0 ? { lines } : undefined,
+  })
+  // Ids are hashes of the parts, so any further cleaning comes after they are assigned.
+  for (const message of messages) if (message.role === 'assistant') message.parts = message.parts.flatMap(withoutRedaction)
+  return separateInjected(conversation)
+}
 
 const unwrapped = (part: Part): Part =>
   part.type === 'text'
     ? { ...part, text: /^<user_query>(.*)<\/user_query>$/s.exec(part.text.trim())?.[1]?.trim() ?? part.text }
     : part
+
+/** Cursor writes `[REDACTED]` where it leaves out the model's reasoning. */
+function withoutRedaction(part: Part): Part[] {
+  if (part.type !== 'text' || !/(?:^|\n)\[REDACTED\]$/.test(part.text.trimEnd())) return [part]
+  const text = part.text.trimEnd().slice(0, -'[REDACTED]'.length).trimEnd()
+  return text ? [{ ...part, text }] : []
+}
+
+/** Reads a prompt's `<timestamp>Tuesday, Sep 8, 2026, 1:11 PM (UTC+3)</timestamp>`. */
+function timeIn(parts: readonly Part[]): number | undefined {
+  const stamp = /^<timestamp>(?:\p{L}+, )?([^<(]{1,60})(?:\(UTC(?:([+-])(\d\d?)(?::?(\d\d))?)?\))?<\/timestamp>/mu
+  for (const part of parts) {
+    const [, written, sign, hours = 0, minutes = 0] = (part.type === 'text' && stamp.exec(part.text)) || []
+    const local = written ? parseWrittenTime(written.trim())?.time : undefined
+    if (local !== undefined) return local - (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000
+  }
+  return undefined
+}

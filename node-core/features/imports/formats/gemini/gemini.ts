@@ -14,6 +14,7 @@ import { kindOf, mimeOf } from '../mime.ts'
 import { type Activity, activitiesOf, isGemini } from './activities.ts'
 import { fitInto, joinThreads, messageIds } from './joins.ts'
 import { surveyLogs } from './survey.ts'
+import { withoutEnding } from './titles.ts'
 
 /** Takeout's HTML begins with its whole style sheet. */
 const htmlHead = 256 * 1024
@@ -48,7 +49,8 @@ export const gemini: Format = {
         const thread = threads.threadOf(place)
         if (thread === undefined) continue
         activity.id = records[place]?.id ?? activity.id
-        activity.prompt = activity.prompt.slice(records[place]?.verb?.length)
+        if (activity.unknownVerb)
+          activity.prompt = withoutEnding(activity.prompt.slice(records[place]?.verb?.length), records[place]?.ending)
         const members = open.get(thread) ?? []
         members.push({ activity, file, place })
         if (members.length < threads.sizeOf(thread)) {

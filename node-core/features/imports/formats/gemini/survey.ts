@@ -5,7 +5,7 @@ import type { ExportFile, FormatContext, ImportItem } from '../format.ts'
 import { type Activity, activitiesOf } from './activities.ts'
 import { messageIds } from './joins.ts'
 import { planThreads, type Threads } from './threads.ts'
-import { inferVerb } from './titles.ts'
+import { hasKnownEnding, inferEnding, inferVerb } from './titles.ts'
 
 interface Surveyed extends Pick<Activity, 'id' | 'time' | 'chat'> {
   /** Key of the stored thread that has this turn. */
@@ -14,8 +14,11 @@ interface Surveyed extends Pick<Activity, 'id' | 'time' | 'chat'> {
   former?: boolean
   /** The start of a title whose verb is not listed. */
   opening: string | undefined
-  /** The inferred verb, to remove from the prompt. */
+  /** The end of such a title. */
+  closing: string | undefined
+  /** The inferred verb, to remove from the start or the end of the prompt. */
   verb?: string
+  ending?: string
   answered: boolean
   follows: boolean
   skip?: boolean
@@ -35,10 +38,11 @@ export async function* surveyLogs(
       if ('error' in activity) continue
       const { id, time, chat, prompt, answers, canvas, unknownVerb } = activity
       zone ??= text(activity.extra?.['zone'])
-      const opening = unknownVerb ? prompt.slice(0, 60) : undefined
+      const unlisted = unknownVerb && !hasKnownEnding(prompt)
+      const [opening, closing] = unlisted ? [prompt.slice(0, 60), prompt.slice(-60)] : []
       // In an undated cell, the response cannot be told from the prompt.
       const answered = answers.length > 0 || time === undefined
-      log.push({ id, time, chat, opening, answered, follows: canvas !== undefined, ...(await findStored(activity)) })
+      log.push({ id, time, chat, opening, closing, answered, follows: canvas !== undefined, ...(await findStored(activity)) })
     }
     applyVerb(log)
     for (const reason of warningsOf(log, zone)) yield { type: 'warning', ref: file.path, reason }
@@ -62,8 +66,10 @@ export async function* surveyLogs(
 /** A record with an unlisted verb is a turn if it has a response or the same verb as those that do. */
 function applyVerb(log: readonly Surveyed[]): void {
   const verb = inferVerb(log.flatMap(({ opening, answered }) => (opening && answered ? [opening] : [])))
+  const ending = inferEnding(log.flatMap(({ closing, answered }) => (closing && answered ? [closing] : [])))
   for (const record of log) {
     if (verb && record.opening?.startsWith(verb)) record.verb = verb
+    else if (ending && record.closing?.endsWith(ending)) record.ending = ending
     else record.skip = record.opening !== undefined && !record.answered
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Parses Gemini activity titles: a localized verb followed by the prompt. Verbs that are not listed here are
+ * Parses Gemini activity titles: a localized verb and the prompt. Verbs that are not listed here are
  * inferred from the whole log.
  */
 
@@ -206,3 +206,21 @@ export function inferVerb(titles: readonly string[]): string | undefined {
   const marked = /^.{2,40}?(?:: |[：\u00a0])/.exec(shared)?.[0]
   return others.length >= 2 ? (marked ?? /^.{2,40}\s/.exec(shared)?.[0]) : others.length === 1 ? marked : undefined
 }
+
+/** Korean logs put the activity after the prompt. A note on the Gem that was used may follow on another line. */
+const knownEnding = /\s?항목을 검색함[ \u00a0]*(?:\n이 채팅에[^\n]*)?\s*$/
+
+/** Infers an unlisted verb that follows the prompt: the last words that all of several different titles share. */
+export function inferEnding(titles: readonly string[]): string | undefined {
+  const [first = '', ...others] = new Set(titles)
+  let shared = first
+  for (const title of others) while (!title.endsWith(shared)) shared = shared.slice(1)
+  // Without the space, the words could be a polite ending of the prompts themselves.
+  return others.length >= 2 ? /\s(?=.*\p{L}{2}).{2,40}$/u.exec(shared)?.[0] : undefined
+}
+
+export const hasKnownEnding = (title: string): boolean => knownEnding.test(title)
+
+/** Removes the activity's wording from the end of a title. */
+export const withoutEnding = (title: string, inferred: string | undefined): string =>
+  (inferred && title.endsWith(inferred) ? title.slice(0, -inferred.length) : title.replace(knownEnding, '')).trimEnd()

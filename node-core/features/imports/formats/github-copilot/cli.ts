@@ -6,6 +6,7 @@ import { shapeOf } from '../heads.ts'
 import { projectAt, roleOf } from '../message-builders.ts'
 import { contentParts, outputText, toolParts } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
+import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 
 export const copilotCli: Format = fileFormat({
@@ -26,13 +27,14 @@ export const copilotCli: Format = fileFormat({
         )
     }
     const start = obj(events.find((event) => event['type'] === 'session.start')?.['data']) ?? {}
-    yield linearConversation('github-copilot', messages, {
+    const conversation = linearConversation('github-copilot', messages, {
       key: text(start['sessionId']),
       created: time(start['startTime']),
       model: text(start['selectedModel']),
       project: projectAt(obj(start['context'])?.['cwd']),
       extra: { events },
     })
+    yield separateInjected(conversation)
   },
 })
 

@@ -16,7 +16,7 @@ export const qwenCode: Format = fileFormat({
     const session = claudeCodeSession(context, fileStem(file.path))
     for (const [index, line] of (yield* allRecords(file, context.signal)).entries())
       await session.add(index + 1, translated(line))
-    const conversation = session.finish(new Map())
+    const conversation = await session.finish(new Map())
     // Earlier versions stored these sessions as Claude Code's. Those are repaired in place, keeping their notes and tags.
     if (conversation && !(await context.find?.('claude-code', conversation.key))) conversation.source = 'qwen-code'
     yield conversation

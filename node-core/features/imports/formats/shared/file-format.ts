@@ -4,7 +4,7 @@ import { importReason } from '../../../../contract/import-reasons.ts'
 import { headText } from '../detect.ts'
 import { brokenLine, damaged, documents, jsonLines } from '../documents.ts'
 import { obj, refOf } from '../fields.ts'
-import type { ExportFile, Format, FormatContext, ImportItem } from '../format.ts'
+import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { anyHead, candidates } from '../heads.ts'
 
 interface FileFormat {
@@ -14,7 +14,7 @@ interface FileFormat {
   endings: readonly string[]
   matches(head: string): boolean
   /** An undefined item stands for a session without messages. */
-  read(file: ExportFile, context: FormatContext): AsyncIterable<ImportItem | Conversation | undefined>
+  read(file: ExportFile, context: FormatContext, from: ExportSource): AsyncIterable<ImportItem | Conversation | undefined>
 }
 
 export const fileFormat = ({ source, name = source, endings, matches, read }: FileFormat): Format => ({
@@ -26,7 +26,7 @@ export const fileFormat = ({ source, name = source, endings, matches, read }: Fi
     for (const file of candidates(from, ...endings)) {
       if (!matches(await headText(file))) continue
       try {
-        for await (const item of read(file, context))
+        for await (const item of read(file, context, from))
           if (item) yield 'type' in item ? item : { type: 'conversation', ref: file.path, conversation: item }
       } catch (error) {
         yield damaged(from.files.length === 1, error)

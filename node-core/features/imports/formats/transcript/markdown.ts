@@ -3,18 +3,20 @@ import type { Message, Role } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/import-reasons.ts'
 import { titleFromText } from '../../../../contract/title.ts'
 import { parseWrittenTime } from '../../reading/dates.ts'
+import { time } from '../fields.ts'
 import type { Format } from '../format.ts'
-import { answerParts } from '../message-builders.ts'
+import { answerParts, put } from '../message-builders.ts'
 import { fileFormat } from '../shared/file-format.ts'
+import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { type MarkdownLine, markdownLines, markdownText } from '../shared/markdown-lines.ts'
 
 const users = 'user|you|me|human|prompt|question'
 const models = String.raw`(?:(?:chat)?gpt|claude|gemini|grok|deepseek|llama|mistral|qwen)(?:[ -](?:v?\d[\w.]{0,8}|opus|sonnet|haiku|pro|flash|mini|turbo)){0,3}`
-const assistants = `assistant|ai|bot|model|response|answer|(?:github )?copilot|cursor|perplexity|${models}`
+const assistants = `assistant|agent|ai|bot|model|response|answer|(?:github )?copilot|cursor|perplexity|${models}`
 /** Labels that name a kind of text instead of a speaker. Answers use the same words as headings. */
 const genericLabel = /^\P{L}*(?:prompt|question|response|answer|model)/iu
-const speaker = String.raw`(?:\p{Extended_Pictographic}\S* )?(?:(${users})|${assistants}|(system))(?: said| asked| says)?(?: \([^)]{1,60}\))?`
+const speaker = String.raw`(?:\p{Extended_Pictographic}\S* )?(?:(${users})|${assistants}|(system))(?: said| asked| says)?(?: \([^)]{1,120}\))?`
 /** Label styles: `## User`, `**User**`, `**User:** text` and `User: text`. `Q` and `A` are styles of their own. */
 const labelStyles = [speaker, '(?:(q)|a)']
   .flatMap((name) => [
@@ -30,18 +32,37 @@ interface Label {
   generic: boolean
   /** The heading level, or 0. */
   level: number
+  /** SpecStory's label, which is also a common heading in answers. */
+  agent: boolean
+  /** The time in the label's brackets. */
+  time: number | undefined
+}
+
+const utcTime = /(\d{4}-\d\d-\d\d)[ _](\d\d)[:-](\d\d)(?:[:-](\d\d))?Z/
+function utcTimeIn(text: string): number | undefined {
+  const [, day, hour, minute, second = '00'] = utcTime.exec(text) ?? []
+  return day ? time(`${day}T${hour}:${minute}:${second}Z`) : undefined
 }
 
 function labelOf({ line, fenced }: MarkdownLine, style: RegExp): Label | undefined {
   const match = fenced ? null : style.exec(line)
   if (!match) return undefined
   const role = match[1] ? 'user' : match[2] ? 'system' : 'assistant'
-  return { role, rest: line.slice(match[0].length), generic: genericLabel.test(line), level: line.search(/[^#]/) }
+  return {
+    role,
+    rest: line.slice(match[0].length),
+    generic: genericLabel.test(line),
+    level: line.search(/[^#]/),
+    agent: /^\P{L}*agent/iu.test(line),
+    time: utcTimeIn(match[0]),
+  }
 }
 
 /** Each line's label. A line whose wording or heading level differs from the file's own labels is part of a message. */
 function labelsOf(lines: readonly MarkdownLine[], style: RegExp): (Label | undefined)[] {
-  const labels = lines.map((line) => labelOf(line, style))
+  const all = lines.map((line) => labelOf(line, style))
+  const named = all.some((label) => label?.role === 'assistant' && !label.agent)
+  const labels = all.map((label) => (named && label?.agent ? undefined : label))
   const user = labels.find((label) => label?.role === 'user')
   const answers = labels.filter((label) => label?.role === 'assistant')
   const alike = answers.filter((label) => label?.generic === user?.generic)
@@ -69,10 +90,11 @@ function styleOf(lines: readonly MarkdownLine[]): RegExp | undefined {
 interface Turn {
   role: Role
   lines: string[]
+  time?: number | undefined
 }
 
 /** Drops the rule that separates turns. */
-const messageOf = ({ role, lines }: Turn): Message =>
+const messageOf = ({ role, lines, time }: Turn): Message =>
   buildMessage(
     role,
     answerParts(
@@ -82,6 +104,7 @@ const messageOf = ({ role, lines }: Turn): Message =>
         .replace(/\n(?:---|\*\*\*)$/, '')
         .trim(),
     ),
+    { time },
   )
 
 export const markdown: Format = fileFormat({
@@ -98,15 +121,18 @@ export const markdown: Format = fileFormat({
     const labels = labelsOf(lines, style)
     for (const [at, line] of lines.entries()) {
       const label = labels[at]
-      if (label) turns.push({ role: label.role, lines: [label.rest] })
+      if (label) turns.push({ role: label.role, lines: [label.rest], time: label.time })
       else (turns.at(-1)?.lines ?? before).push(line.line)
     }
     const preamble = before.join('\n').trim()
-    yield linearConversation(/ from Cursor\b/.test(preamble) ? 'cursor' : 'transcript', turns.map(messageOf), {
-      title: titleFromText(/^(?:#|title:) (.+)/m.exec(preamble)?.[1] ?? ''),
+    const heading = /^(?:#|title:) (.+)/m.exec(preamble)?.[1] ?? ''
+    const conversation = linearConversation(/ from Cursor\b/.test(preamble) ? 'cursor' : 'transcript', turns.map(messageOf), {
+      title: titleFromText(heading.replace(new RegExp(`\\(?${utcTime.source}\\)?\\s*$`), '')),
       created: dateIn(preamble),
       extra: preamble ? { preamble } : undefined,
     })
+    if (conversation) put(conversation, 'created', conversation.created ?? utcTimeIn(heading))
+    yield preamble.includes('Generated by SpecStory') ? separateInjected(conversation) : conversation
   },
 })
 

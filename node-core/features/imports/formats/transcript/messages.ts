@@ -4,17 +4,18 @@
  */
 import type { Conversation, Json, JsonObject, Message, Role } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/import-reasons.ts'
-import { arr, ident, obj, objects, text, time, unmappedFields } from '../fields.ts'
+import { arr, ident, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { shapeOf } from '../heads.ts'
-import { roleOf } from '../message-builders.ts'
+import { put, roleOf } from '../message-builders.ts'
 import { contentParts, toolParts } from '../shared/content-parts.ts'
 import { fileFormat, recordsOf } from '../shared/file-format.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
 
 const listFields = ['messages', 'conversations', 'conversation', 'contents', 'history', 'items']
+const speakerFields = ['role', 'from', 'author', 'sender', 'speaker']
 const contentFields = ['content', 'value', 'parts', 'text', 'say']
-const prefixes = ['', '[].', 'conversations[].', 'chats[].'].flatMap((outer) => [
+const prefixes = ['', '[].', 'conversations[].', 'chats[].', 'history[].'].flatMap((outer) => [
   outer,
   ...listFields.map((list) => `${outer}${list}[].`),
 ])
@@ -22,11 +23,19 @@ const prefixes = ['', '[].', 'conversations[].', 'chats[].'].flatMap((outer) => 
 const speakers = new Map<Json | undefined, Role>([
   ['gpt', 'assistant'],
   ['chatgpt', 'assistant'],
+  ['claude', 'assistant'],
+  ['gemini', 'assistant'],
+  ['you', 'user'],
   ['observation', 'tool'],
-  ['Prompt', 'user'],
-  ['Response', 'assistant'],
+  ['prompt', 'user'],
+  ['response', 'assistant'],
 ])
-const speakerOf = (name: Json | undefined): Role | undefined => roleOf(name) ?? speakers.get(name)
+const speakerOf = (name: Json | undefined): Role | undefined => roleOf(name) ?? speakers.get(str(name)?.toLowerCase())
+
+function speakerIn(raw: JsonObject): Json | undefined {
+  const speaker = speakerFields.map((field) => raw[field]).find(Boolean)
+  return obj(speaker)?.['role'] ?? speaker
+}
 
 export const plainMessages: Format = fileFormat({
   source: 'transcript',
@@ -35,11 +44,14 @@ export const plainMessages: Format = fileFormat({
     const shape = shapeOf(head)
     // Le Chat and Jan also use `role` and `content`.
     if (shape.has('[].chatId') || shape.get('object') === 'thread.message') return false
+    // LibreChat uses `sender` and `text`.
+    if (/"(?:parentMessageId|isCreatedByUser)"\s*:/.test(head) && !/"role"\s*:/.test(head)) return false
     return (
       /^\s*[[{]/.test(head) &&
       prefixes.some(
         (at) =>
-          speakerOf(shape.get(`${at}role`) ?? shape.get(`${at}from`)) && contentFields.some((field) => shape.has(at + field)),
+          [...speakerFields, 'author.role'].some((field) => speakerOf(shape.get(at + field))) &&
+          contentFields.some((field) => shape.has(at + field)),
       )
     )
   },
@@ -53,8 +65,12 @@ export const plainMessages: Format = fileFormat({
       }
       const { ref, record } = found
       const list = listFields.find((field) => arr(record[field]))
+      // Chatbot UI lists whole conversations under `history`.
+      const inner = objects(record['history']).filter((entry) => arr(entry['messages']))
+      for (const entry of inner) yield withDistinctKey(await readConversation(entry, 'messages', context), keys)
+      if (inner.length > 0) continue
       if (list) yield withDistinctKey(await readConversation(record, list, context), keys)
-      else if (record['role'] ?? record['from']) loose.push(await readMessage(record, context))
+      else if (speakerIn(record)) loose.push(await readMessage(record, context))
       else yield { type: 'unreadable', ref, reason: importReason('no-messages', { field: 'messages' }) }
     }
     yield linearConversation('transcript', loose)
@@ -67,9 +83,11 @@ async function readConversation(record: JsonObject, list: string, context: Forma
   const conversation = linearConversation('transcript', messages, {
     title: text(record['title']) ?? text(record['name']),
     created: timeIn(record),
-    model: text(record['model']),
+    model: text(record['model']) ?? text(obj(record['model'])?.['id']),
     extra: unmappedFields(record, new Set([list, 'system', 'title', 'model'])),
   })
+  // Not part of the key, because this may be the date of the export.
+  if (conversation) put(conversation, 'created', conversation.created ?? time(record['date']))
   // Ids such as "1" recur in unrelated files, so an id only narrows the content-based key.
   const id = ident(record['id'])
   if (conversation && id) conversation.key += `/${digestOf(id)}`
@@ -89,8 +107,8 @@ function withDistinctKey(conversation: Conversation | undefined, keys: Set<strin
 const timeIn = (raw: JsonObject): number | undefined =>
   time(raw['timestamp'] ?? raw['created_at'] ?? raw['createdAt'] ?? raw['created'])
 
-async function readMessage(raw: JsonObject, context: FormatContext): Promise<Message> {
-  const name = raw['role'] ?? raw['from']
+export async function readMessage(raw: JsonObject, context: FormatContext): Promise<Message> {
+  const name = speakerIn(raw)
   const parts = await contentParts(contentFields.map((field) => raw[field]).find(Boolean), context)
   const thought = text(raw['reasoning_content'])
   if (thought) parts.unshift({ type: 'reasoning', text: thought })

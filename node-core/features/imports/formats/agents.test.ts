@@ -1,0 +1,258 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { sourceOf } from '../../../../tests/kit/exports.ts'
+import { importInto, jsonLines, shownTurns } from '../../../../tests/kit/importing.ts'
+import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
+import type { Conversation } from '../../../contract/content.ts'
+import { createIntake } from '../intake/intake.ts'
+import { memoryAccess } from '../reading/access.ts'
+import { craftZip } from '../reading/crafted-zip.ts'
+import { openSource } from '../reading/source.ts'
+import { memorySpool } from '../reading/spool.ts'
+
+const folder = join(import.meta.dirname, '../../../../tests/fixtures/agents')
+let store: TestStore
+beforeEach(async () => {
+  store = await testStore()
+})
+afterEach(() => store[Symbol.asyncDispose]())
+
+const read = async (files: Record<string, unknown>) => (await importInto(store, sourceOf(files))).conversations
+const listed = async () => (await store.call('conversations.list', {})).items
+const at = (second: number) => new Date(Date.UTC(2026, 8, 8, 9, 0, second)).toISOString()
+async function storeAsIs(conversation: Conversation) {
+  const intake = createIntake(store.intakeParts(store.random(16)))
+  await intake.add(conversation)
+  await intake.flush()
+}
+
+for (const { file, right, expect: wanted } of JSON.parse(readFileSync(join(folder, 'cases.json'), 'utf8')))
+  it(`${file}: ${right}`, async () => {
+    const { report, conversations } = await importInto(store, join(folder, file))
+    const [conversation] = conversations
+    expect(await listed()).toHaveLength(wanted.conversations)
+    expect([...report.warnings, ...report.conversations.unreadable]).toEqual([])
+    if (wanted.messages) expect(report.messages.total).toBe(wanted.messages)
+    if (wanted.title) expect(conversation?.title).toBe(wanted.title)
+    if (wanted.date) expect(new Date(conversation?.created ?? 0).toISOString()).toContain(wanted.date)
+    const all = JSON.stringify(conversation?.messages.map(({ parts }) => parts))
+    for (const word of wanted.find) expect(all).toContain(word)
+    for (const [word, count] of Object.entries(wanted.hits ?? {})) expect(all.split(word).length - 1).toBe(count)
+    const shown = shownTurns(conversation).join('\n')
+    for (const text of wanted.showHas ?? []) expect(shown).toContain(text)
+    for (const text of wanted.showLacks ?? []) expect(shown).not.toContain(text)
+    for (const text of wanted.showOnce ?? []) expect(shown.split(text)).toHaveLength(2)
+    const again = await importInto(store, join(folder, file))
+    expect(again.report.conversations).toMatchObject({ imported: 0, updated: 0 })
+  })
+
+describe('Codex', () => {
+  const meta = (second: number, more = {}) => ({
+    timestamp: at(second),
+    type: 'session_meta',
+    payload: { id: 't', timestamp: at(second), ...more },
+  })
+  const said = (second: number, role: string, text: string) => ({
+    timestamp: at(second),
+    type: 'response_item',
+    payload: { type: 'message', role, content: [{ type: 'input_text', text }] },
+  })
+  const turn = (second: number, word: string) => [said(second, 'user', word), said(second + 1, 'assistant', `${word}!`)]
+  const turns = (...words: string[]) => words.flatMap((word) => [`user: ${word}`, `assistant: ${word}!`])
+  const base = (end: number) => ({ history_base: { thread_id: 't', end_ordinal_exclusive: end } })
+  const first = jsonLines(meta(0), ...turn(1, 'one'))
+  const second = jsonLines(meta(10, base(3)), ...turn(11, 'two'), ...turn(13, 'three'))
+
+  it('extends the stored thread when a later file is imported alone', async () => {
+    await read({ 'a.jsonl': first })
+    await read({ 'b.jsonl': second })
+    expect(await listed()).toMatchObject([{ title: 'one', messages: 6, branches: 0, created: Date.parse(at(0)) }])
+    const { report } = await importInto(store, sourceOf({ 'a.jsonl': first, 'b.jsonl': second }))
+    expect(report.messages.added).toBe(0)
+  })
+
+  it('restores overwritten turns, and leaves each stored id on the message that it held', async () => {
+    const stored = ['two', 'two!', 'three', 'three!']
+    await storeAsIs({
+      source: 'codex',
+      key: 't',
+      updated: Date.parse(at(14)),
+      messages: stored.map((text, n) => ({
+        id: `line-${n + 2}`,
+        parent: n === 0 ? null : `line-${n + 1}`,
+        role: n % 2 ? 'assistant' : 'user',
+        time: Date.parse(at(11 + n)),
+        parts: [{ type: 'text', text }],
+      })),
+    })
+    const [thread] = await read({ 'a.jsonl': first, 'b.jsonl': second })
+    expect(shownTurns(thread)).toEqual(turns('one', 'two', 'three'))
+    expect(thread?.messages.find(({ id }) => id === 'line-2')?.parts).toEqual([{ type: 'text', text: 'two' }])
+    expect(await listed()).toMatchObject([{ messages: 6, branches: 0 }])
+  })
+
+  it('branches where a later file rewinds, and stores a copied file once', async () => {
+    const whole = jsonLines(meta(0), ...turn(1, 'one'), ...turn(3, 'dropped'))
+    const [thread] = await read({ 'a.jsonl': whole, 'copy/a.jsonl': whole, 'b.jsonl': second })
+    expect(shownTurns(thread)).toEqual(turns('one', 'two', 'three'))
+    expect(thread?.messages).toHaveLength(8)
+  })
+
+  it('takes back several turns at the end, not counting injected messages', async () => {
+    const undo = { type: 'event_msg', payload: { type: 'thread_rolled_back', num_turns: 2 } }
+    const aborted = said(7, 'user', '<turn_aborted>x</turn_aborted>')
+    const [thread] = await read({ 'a.jsonl': first + jsonLines(...turn(3, 'two'), ...turn(5, 'three'), aborted, undo) })
+    expect(shownTurns(thread)).toEqual(turns('one'))
+  })
+
+  it('folds unlisted injected text, but not a wrapper that the person typed', async () => {
+    const own = '<my_data>1</my_data>'
+    const echo = { type: 'event_msg', payload: { type: 'user_message', message: own } }
+    const added = [said(1, 'user', '<new_notice>x</new_notice>'), said(1, 'user', 'Warning: low disk')]
+    const [thread] = await read({ 'a.jsonl': jsonLines(meta(0), ...added, said(2, 'user', own), echo) })
+    expect(shownTurns(thread)).toEqual([`user: ${own}`])
+  })
+
+  it('archives a subagent that is already a conversation instead of storing it twice', async () => {
+    const source = { subagent: { thread_spawn: { parent_thread_id: 't' } } }
+    const child = jsonLines(meta(5, { id: 'c', source }), ...turn(6, 'task'))
+    await read({ 'c.jsonl': child })
+    const { report, conversations } = await importInto(store, sourceOf({ 'a.jsonl': first, 'c.jsonl': child }))
+    expect(conversations).toMatchObject([{ key: 'c', archived: true }, { key: 't' }])
+    expect(report.messages.added).toBe(2)
+  })
+
+  it('replaces a stored title that came from injected text', async () => {
+    const key = '47aa2dba-d9e2-4c8d-809f-001680289e32'
+    await storeAsIs({ source: 'codex', key, title: 'AGENTS.md instructions for /home/mirela/allotment', messages: [] })
+    await importInto(store, join(folder, 'codex-plugins.jsonl'))
+    expect(await listed()).toMatchObject([{ title: 'Add a watering schedule' }])
+  })
+})
+
+describe('Claude Code', () => {
+  const line = (n: number, type: string, content: unknown) => ({
+    type,
+    uuid: `u${n}`,
+    parentUuid: n > 1 ? `u${n - 1}` : null,
+    sessionId: 's',
+    timestamp: at(n),
+    message: { role: type, content },
+  })
+  const queued = (operation: string, content?: string) => ({
+    type: 'queue-operation',
+    operation,
+    content,
+    sessionId: 's',
+    timestamp: at(2),
+  })
+  const start = jsonLines(line(1, 'user', 'one'), line(2, 'assistant', 'working'), queued('enqueue', 'also two'))
+
+  it('imports a prompt that appears only in the queue', async () => {
+    const [session] = await read({ 's.jsonl': start + jsonLines(queued('remove'), line(3, 'assistant', 'done')) })
+    expect(shownTurns(session)).toEqual(['user: one', 'assistant: working', 'user: also two', 'assistant: done'])
+  })
+
+  it('shows a queued prompt once if it was imported before it was delivered', async () => {
+    await read({ 's.jsonl': start })
+    const [session] = await read({ 's.jsonl': start + jsonLines(queued('dequeue'), line(3, 'user', 'also two')) })
+    expect(shownTurns(session)).toEqual(['user: one', 'assistant: working', 'user: also two'])
+    expect(await listed()).toMatchObject([{ branches: 0 }])
+  })
+
+  it('leaves out a queued prompt that was taken back', async () => {
+    const [session] = await read({ 's.jsonl': start + jsonLines(queued('popAll', 'also two')) })
+    expect(session?.messages).toHaveLength(2)
+  })
+
+  it('keeps only the prompt in a message that also has context and an unlisted wrapper', async () => {
+    const blocks = ['<ide_selection>a</ide_selection>', '<new_notice>b</new_notice>', 'Fix it'].map((text) => ({
+      type: 'text',
+      text,
+    }))
+    const clear = '<command-name>/clear</command-name>\n<command-args></command-args>'
+    const [session] = await read({ 's.jsonl': jsonLines(line(1, 'user', clear), line(2, 'user', blocks)) })
+    expect(shownTurns(session)).toEqual(['user: /clear', 'user: Fix it'])
+    expect(session?.title).toBe('Fix it')
+    expect(JSON.stringify(session)).toMatch(/new_notice.*ide_selection/)
+  })
+})
+
+it('converts the time zone of a Cursor timestamp', async () => {
+  const { conversations } = await importInto(store, join(folder, 'cursor-timestamp.jsonl'))
+  expect(conversations[0]?.created).toBe(Date.UTC(2026, 8, 8, 10, 11))
+})
+
+it('tells Cline’s tool results from the person’s feedback', async () => {
+  const user = (...texts: string[]) => ({ role: 'user', content: texts.map((text) => ({ type: 'text', text })) })
+  const [task] = await read({
+    'history.json': [
+      user('<task>\nFix it\n</task>'),
+      user("[read_file for 'a.xml'] Result:", 'a file with <answer>42</answer>', '<environment_details>x</environment_details>'),
+      user('[attempt_completion] Result:', 'The user has provided feedback.\n<feedback>\nAgain\n</feedback>'),
+    ],
+  })
+  expect(task?.messages.map(({ role }) => role)).toEqual(['user', 'tool', 'user'])
+  expect(task?.messages[2]?.parts.filter(({ type }) => type === 'text')).toEqual([{ type: 'text', text: 'Again' }])
+})
+
+it('follows pi’s branches through entries that are not messages', async () => {
+  const entry = (id: string, parentId: string | null, role: string) => ({
+    type: 'message',
+    id,
+    parentId,
+    message: { role, content: id },
+  })
+  const header = { type: 'session', id: 's', cwd: '/a' }
+  const change = { type: 'model_change', id: 'm', parentId: 'a' }
+  const [session] = await read({
+    's.jsonl': jsonLines(header, entry('a', null, 'user'), entry('b', 'a', 'assistant'), change, entry('c', 'm', 'assistant')),
+  })
+  expect(shownTurns(session)).toEqual(['user: a', 'assistant: c'])
+})
+
+it.each([
+  [' 항목을 검색함', ['날씨']],
+  [' için arama yapıldı', ['elma', 'armut', 'kiraz']],
+])('removes the activity “%s” from the end of Gemini prompts', async (ending, prompts) => {
+  const records = prompts.map((prompt, n) => ({
+    header: 'Gemini Apps',
+    products: ['Gemini Apps'],
+    title: prompt + ending,
+    time: at(50 - n),
+    safeHtmlItem: [{ html: '<p>ok</p>' }],
+  }))
+  const [thread] = await read({ 'MyActivity.json': records })
+  expect(shownTurns(thread)).toEqual(prompts.toReversed().flatMap((prompt) => [`user: ${prompt}`, 'assistant: ok']))
+  expect(thread?.title).toBe(prompts.at(-1))
+})
+
+it.each([
+  ['conversation', ['A,01,AI,2', 'A,01,Human,1', 'B,04,AI,4', 'B,04,Human,3', 'B,03,AI,2', 'B,03,Human,1']],
+  ['time', ['A,01,AI,2', 'A,01,Human,1', 'B,03,AI,2', 'B,03,Human,1', 'B,04,AI,4', 'B,04,Human,3']],
+])('puts questions first in a Copilot CSV sorted by %s', async (_, rows) => {
+  const csv = ['Conversation,Time,Author,Message', ...rows.map((row) => row.replace(/,(\d\d),/, ',2026-09-$1T10:00:00,'))].join(
+    '\n',
+  )
+  const wanted = ['user: 1', 'assistant: 2', 'user: 3', 'assistant: 4']
+  expect((await read({ 'a.csv': csv })).map(shownTurns)).toEqual([wanted.slice(0, 2), wanted])
+})
+
+it('says to download the ZIPs when given only Claude’s manifest', async () => {
+  const manifest = { data_files: [{ filename: 'conversations-000.zip', export_url: 'https://claude.ai/export/1' }] }
+  await expect(read({ 'manifest-1.json': manifest })).rejects.toMatchObject({ fault: { reason: { code: 'claude-manifest' } } })
+})
+
+it('skips and reports a link in an archive, and imports the rest', async () => {
+  const zip = craftZip([
+    { name: 'pi.jsonl', data: readFileSync(join(folder, 'pi-session.jsonl'), 'utf8') },
+    { name: 'latest.jsonl', data: 'pi.jsonl', mode: 0o120777 },
+  ])
+  await using source = await openSource([{ kind: 'file', name: 'a.zip', access: memoryAccess(zip) }], memorySpool(1000))
+  const { report } = await importInto(store, source)
+  expect(report).toMatchObject({
+    conversations: { imported: 1 },
+    warnings: [{ ref: 'a.zip!/latest.jsonl', code: 'link-skipped' }],
+  })
+})

@@ -1,0 +1,81 @@
+/**
+ * Imports the Cursor editor's `state.vscdb`. A chat is the row `composerData:<chat>`. It lists its messages, which are the
+ * rows `bubbleId:<chat>:<message>`; older versions hold them inline.
+ */
+import type { JsonObject, Message, Part } from '../../../../contract/content.ts'
+import { jsonIn } from '../../reading/database.ts'
+import { arr, obj, objects, str, text, time } from '../fields.ts'
+import type { Format } from '../format.ts'
+import { toolParts } from '../shared/content-parts.ts'
+import { brokenRow, databaseFormat } from '../shared/database-format.ts'
+import { separateInjected } from '../shared/injected.ts'
+import { buildMessage, linearConversation } from '../shared/linear.ts'
+import { withSubagents } from '../shared/subagents.ts'
+
+export const cursorDatabase: Format = databaseFormat({
+  source: 'cursor',
+  tables: { cursorDiskKV: ['key', 'value'] },
+  async *read(database, path, context) {
+    const rowsAt = database.rowsBy('cursorDiskKV', 'key', 'rowid')
+    const valueAt = (key: string) => rowsAt(key).at(-1)?.['value'] ?? undefined
+    const ids: string[] = []
+    const parents = new Map<string, string>()
+    for (const { key } of database.all("SELECT key FROM cursorDiskKV WHERE key GLOB 'composerData:*'")) {
+      const value = valueAt(String(key))
+      const chat = obj(jsonIn(value))
+      const id = String(key).slice('composerData:'.length)
+      // A deleted chat leaves a null.
+      if (!chat && value !== undefined) yield brokenRow(path, String(key))
+      if (chat) ids.push(id)
+      const parent = text(obj(chat?.['subagentInfo'])?.['parentComposerId'])
+      if (parent) parents.set(id, parent)
+      for (const child of arr(chat?.['subagentComposerIds']) ?? []) parents.set(String(child), id)
+    }
+    yield* withSubagents(
+      ids.map((id) => ({ id, parent: parents.get(id), ref: path })),
+      async function* ({ id }) {
+        const chat = obj(jsonIn(valueAt(`composerData:${id}`))) ?? {}
+        const headers = objects(chat['fullConversationHeadersOnly'])
+        const bubbles = headers.length > 0 ? [] : objects(chat['conversation'])
+        for (const header of headers) {
+          const name = str(header['bubbleId']) ?? ''
+          const value = valueAt(`bubbleId:${id}:${name}`)
+          const bubble = obj(value === undefined ? obj(chat['conversationMap'])?.[name] : jsonIn(value))
+          if (bubble) bubbles.push({ ...header, ...bubble })
+          else if (value !== undefined) yield brokenRow(path, `bubbleId:${id}:${name}`)
+        }
+        const messages = bubbles.map(readBubble).filter(({ parts }) => parts.length > 0)
+        return separateInjected(
+          linearConversation('cursor', messages, {
+            key: id,
+            title: text(chat['name']),
+            created: time(chat['createdAt']),
+            updated: Math.max(time(chat['lastUpdatedAt']) ?? 0, messages.at(-1)?.time ?? 0) || undefined,
+            model: text(obj(chat['modelConfig'])?.['modelName']),
+          }),
+          () => true,
+        )
+      },
+      context,
+    )
+  },
+})
+
+/** The other fields are the editor's state, often with whole files, and are not kept. */
+function readBubble(bubble: JsonObject): Message {
+  const parts: Part[] = []
+  const [thought, said] = [text(obj(bubble['thinking'])?.['text']), str(bubble['text'])]
+  if (thought) parts.push({ type: 'reasoning', text: thought })
+  if (said?.trim()) parts.push({ type: 'text', text: said })
+  for (const block of objects(bubble['codeBlocks'])) {
+    const code = text(block['content'])
+    if (code && !said?.includes(code.trim())) parts.push({ type: 'code', text: code, language: str(block['languageId']) ?? '' })
+  }
+  const tool = obj(bubble['toolFormerData'])
+  if (tool?.['name']) parts.push(...toolParts(tool['name'], tool['rawArgs'] || tool['params'], tool['result'] ?? tool['error']))
+  return buildMessage(bubble['type'] === 1 ? 'user' : 'assistant', parts, {
+    id: text(bubble['bubbleId']),
+    time: time(bubble['createdAt'] ?? obj(bubble['timingInfo'])?.['clientRpcSendTime']),
+    model: text(obj(bubble['modelInfo'])?.['modelName']),
+  })
+}

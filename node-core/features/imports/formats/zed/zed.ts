@@ -1,0 +1,89 @@
+/**
+ * Imports Zed's `threads.db`. Each row holds a thread as JSON, usually compressed with zstd. Messages are `{User}` and
+ * `{Agent}` objects, or `{role, segments}` before thread version 0.3.
+ */
+import { zstdDecompressSync } from 'node:zlib'
+import type { Json, JsonObject, Message, Part } from '../../../../contract/content.ts'
+import { fieldsOf, jsonIn, type Row } from '../../reading/database.ts'
+import { elementLimit } from '../../reading/limits.ts'
+import { arr, obj, objects, str, text, time } from '../fields.ts'
+import type { Format, FormatContext } from '../format.ts'
+import { roleOf } from '../message-builders.ts'
+import { contentParts, outputText, toolParts } from '../shared/content-parts.ts'
+import { brokenRow, databaseFormat } from '../shared/database-format.ts'
+import { markInjected } from '../shared/injected.ts'
+import { buildMessage, linearConversation } from '../shared/linear.ts'
+import { withSubagents } from '../shared/subagents.ts'
+
+export const zed: Format = databaseFormat({
+  source: 'zed',
+  tables: { threads: ['id', 'summary', 'updated_at', 'data_type', 'data'] },
+  read(database, path, context) {
+    const rowsOf = database.rowsBy('threads', 'id', 'rowid')
+    const parent = database.tables.get('threads')?.includes('parent_id') ? 'parent_id' : 'NULL'
+    const threads = database.all(`SELECT id, ${parent} AS parent FROM threads`).map(fieldsOf)
+    return withSubagents(
+      threads.map((row) => ({ id: String(row['id']), parent: text(row['parent']), ref: path })),
+      async function* ({ id }) {
+        const [row = {}] = rowsOf(id)
+        const thread = threadIn(row)
+        if (!thread) return void (yield brokenRow(path, id))
+        const messages: Message[] = []
+        for (const raw of objects(thread['messages'])) messages.push(await readMessage(raw, context))
+        const { summary, created_at, updated_at } = fieldsOf(row)
+        return linearConversation('zed', messages, {
+          key: id,
+          title: text(summary) === 'New Thread' ? undefined : text(summary),
+          created: time(created_at ?? obj(thread['initial_project_snapshot'])?.['timestamp'] ?? updated_at),
+          updated: time(updated_at),
+          model: text(obj(thread['model'])?.['model']),
+        })
+      },
+      context,
+    )
+  },
+})
+
+function threadIn({ data, data_type }: Row): JsonObject | undefined {
+  if (data_type !== 'zstd' || !Buffer.isBuffer(data)) return obj(jsonIn(data))
+  try {
+    return obj(jsonIn(zstdDecompressSync(data, { maxOutputLength: elementLimit })))
+  } catch {
+    return undefined
+  }
+}
+
+async function readMessage(raw: JsonObject, context: FormatContext): Promise<Message> {
+  const body = obj(raw['User']) ?? obj(raw['Agent']) ?? raw
+  const parts: Part[] = []
+  for (const block of objects(body['content'])) parts.push(...blockParts(block))
+  for (const segment of objects(body['segments']))
+    parts.push(...(await contentParts(segment['type'] === 'thinking' ? { ...segment, type: 'reasoning' } : segment, context)))
+  parts.push(...(await contentParts(str(body['text']), context)))
+  for (const call of objects(body['tool_uses'])) parts.push(...toolParts(call['name'], call['input']))
+  for (const result of objects(arr(body['tool_results']) ?? Object.values(obj(body['tool_results']) ?? {})))
+    parts.push({ type: 'tool-result', text: resultText(result['content']), ...(result['is_error'] === true && { error: true }) })
+  const role = raw['User'] ? 'user' : raw['Agent'] ? 'assistant' : (roleOf(raw['role']) ?? 'system')
+  if (role === 'system' && parts.length === 0) parts.push({ type: 'unknown', kind: 'message', raw })
+  const message = buildMessage(role, parts)
+  if (raw['is_hidden'] === true) markInjected(message)
+  return message
+}
+
+const resultText = (content: Json | undefined): string =>
+  (arr(content) ?? [content]).map((piece) => outputText(obj(piece)?.['Text'] ?? piece)).join('\n')
+
+function blockParts(block: JsonObject): Part[] {
+  const [said, thinking, call, mention] = [
+    str(block['Text']),
+    obj(block['Thinking']),
+    obj(block['ToolUse']),
+    obj(block['Mention']),
+  ]
+  if (said !== undefined) return said === '' ? [] : [{ type: 'text', text: said }]
+  if (thinking) return [{ type: 'reasoning', text: str(thinking['text']) ?? '' }]
+  if (call) return toolParts(call['name'], call['input'])
+  // The content of a file or symbol that the prompt refers to.
+  if (mention) return toolParts('mention', mention['uri'], mention['content'])
+  return block['RedactedThinking'] ? [] : [{ type: 'unknown', kind: Object.keys(block)[0] ?? 'block', raw: block }]
+}

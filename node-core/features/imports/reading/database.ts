@@ -1,0 +1,160 @@
+/** Reads another program's SQLite database from one consistent snapshot, without changing it. */
+import Database from 'better-sqlite3'
+import type { Json, JsonObject } from '../../../contract/content.ts'
+import { isVivimError } from '../../../contract/errors.ts'
+import { importReason } from '../../../contract/import-reasons.ts'
+import type { ExportFile } from '../formats/format.ts'
+import { importError } from './errors.ts'
+
+/** A row. Blobs are buffers. */
+export type Row = Readonly<Record<string, string | number | Buffer | null | undefined>>
+
+export interface Snapshot extends Disposable {
+  /** The stored columns of each ordinary table. Views and virtual tables run the file's own SQL, so they are left out. */
+  readonly tables: ReadonlyMap<string, readonly string[]>
+  /** Runs a query. Error: `import-damaged`. */
+  all(sql: string, ...parameters: (string | number)[]): Row[]
+  /** Returns a function that loads the rows with a given value in `column`. Linear even if the table has no index. */
+  rowsBy(table: string, column: string, order: string): (value: string) => Row[]
+}
+
+/** The largest database that is read into memory. SQLite makes a second copy. */
+const MEMORY_BYTES = 128 * 1024 * 1024
+/** Milliseconds to wait for the program's write to finish. */
+const BUSY_MS = 3000
+
+export const looksLikeDatabase = async (file: ExportFile): Promise<boolean> =>
+  Buffer.from(await file.head(16)).toString('latin1') === 'SQLite format 3\0'
+
+/**
+ * A local file is read in place, in one transaction. An uploaded or archived one is read in memory, with its write-ahead log
+ * `wal`, so that no unencrypted copy reaches the disk.
+ * Errors: `import-damaged`, `import-too-large`, `database-locked`.
+ */
+export async function openSnapshot(file: ExportFile, wal?: ExportFile): Promise<Snapshot> {
+  let opened: Database.Database | undefined
+  try {
+    const database = (file.local === undefined ? undefined : inPlace(file.local, file.size)) ?? (await inMemory(file, wal))
+    opened = database
+    return snapshotOf(database, file)
+  } catch (error) {
+    opened?.close()
+    throw toImportError(file, error)
+  }
+}
+
+/** Undefined if SQLite cannot open the file where it is, as in a read-only folder. */
+function inPlace(path: string, size: number): Database.Database | undefined {
+  let database: Database.Database | undefined
+  try {
+    database = new Database(path, { readonly: true, fileMustExist: true, timeout: BUSY_MS })
+    database.exec('BEGIN; SELECT count(*) FROM sqlite_schema')
+    if (size > MEMORY_BYTES || database.pragma('journal_mode', { simple: true }) === 'wal') return database
+    // Without a write-ahead log, a reader blocks the program's writes, so hold the lock only for a copy.
+    const copy = new Database(database.serialize(), { readonly: true })
+    database.close()
+    return copy
+  } catch (error) {
+    database?.close()
+    if (/^SQLITE_(?:CANTOPEN|READONLY_(?:DIRECTORY|CANTINIT))/.test(codeOf(error))) return undefined
+    throw error
+  }
+}
+
+async function inMemory(file: ExportFile, wal: ExportFile | undefined): Promise<Database.Database> {
+  if (file.size + (wal?.size ?? 0) > MEMORY_BYTES)
+    throw importError('import-too-large', file.path, importReason('database-large', { limit: MEMORY_BYTES }))
+  const load = async (one: ExportFile): Promise<Buffer> => {
+    const { buffer, byteOffset, byteLength } = await one.bytes(MEMORY_BYTES)
+    return Buffer.from(buffer, byteOffset, byteLength)
+  }
+  const bytes = wal ? withLog(await load(file), await load(wal)) : await load(file)
+  // An in-memory database cannot be in WAL mode, which these two header bytes declare.
+  if (bytes.length >= 20) bytes.fill(1, 18, 20)
+  return new Database(bytes, { readonly: true })
+}
+
+const WAL_HEADER = 32
+const FRAME_HEADER = 24
+
+/** Applies the committed frames of a write-ahead log (sqlite.org/fileformat2.html, section 4). */
+function withLog(database: Buffer, log: Buffer): Buffer {
+  if (log.length < WAL_HEADER) return database
+  const pageSize = log.readUInt32BE(8)
+  const step = FRAME_HEADER + pageSize
+  const salt = log.subarray(16, 24)
+  let end = 0
+  let pages = 0
+  // Frames left from before the last checkpoint have another salt.
+  for (let at = WAL_HEADER; at + step <= log.length && salt.equals(log.subarray(at + 8, at + 16)); at += step)
+    if (log.readUInt32BE(at + 4) > 0) [end, pages] = [at + step, log.readUInt32BE(at + 4)]
+  if (end === 0) return database
+  const merged = Buffer.alloc(Math.min(pages * pageSize, database.length + log.length))
+  database.copy(merged)
+  for (let at = WAL_HEADER; at < end; at += step) {
+    const to = (log.readUInt32BE(at) - 1) * pageSize
+    if (to >= 0 && to < merged.length) log.copy(merged, to, at + FRAME_HEADER, at + step)
+  }
+  return merged
+}
+
+function snapshotOf(database: Database.Database, file: ExportFile): Snapshot {
+  database.pragma('trusted_schema = OFF')
+  database.pragma('cell_size_check = ON')
+  const statements = new Map<string, Database.Statement<unknown[], Row>>()
+  const all: Snapshot['all'] = (sql, ...parameters) => {
+    try {
+      const statement = statements.get(sql) ?? database.prepare<unknown[], Row>(sql)
+      statements.set(sql, statement)
+      return statement.all(...parameters)
+    } catch (error) {
+      throw toImportError(file, error)
+    }
+  }
+  const tables = new Map<string, string[]>()
+  for (const { name } of all(
+    "SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0 AND sql LIKE 'CREATE TABLE%'",
+  )) {
+    const columns = all('SELECT name, hidden FROM pragma_table_xinfo(?)', String(name))
+    // A generated column also runs the file's SQL.
+    if (columns.every(({ hidden }) => hidden === 0))
+      tables.set(
+        String(name),
+        columns.map((column) => String(column['name'])),
+      )
+  }
+  return {
+    tables,
+    all,
+    rowsBy(table, column, order) {
+      const groups = Map.groupBy(all(`SELECT rowid AS at, ${column} AS value FROM ${table}`), ({ value }) => String(value))
+      const sql = `SELECT * FROM ${table} WHERE rowid IN (SELECT value FROM json_each(?)) ORDER BY ${order}`
+      return (value) => all(sql, JSON.stringify((groups.get(value) ?? []).map(({ at }) => at)))
+    },
+    [Symbol.dispose]: () => void database.close(),
+  }
+}
+
+const codeOf = (error: unknown): string => (error instanceof Database.SqliteError ? error.code : '')
+
+function toImportError(file: ExportFile, error: unknown): unknown {
+  if (isVivimError(error) || !codeOf(error)) return error
+  return /^SQLITE_(?:BUSY|LOCKED|PROTOCOL|READONLY_ROLLBACK)/.test(codeOf(error))
+    ? importError('database-locked', file.path, importReason('database-locked'), error)
+    : importError('import-damaged', file.path, importReason('database-damaged'), error)
+}
+
+/** A row's text and numbers. */
+export const fieldsOf = (row: Row): JsonObject =>
+  Object.fromEntries(
+    Object.entries(row).filter((entry): entry is [string, string | number] => /^(?:string|number)$/.test(typeof entry[1])),
+  )
+
+/** Parses a column that holds JSON as text or as a blob. Undefined if it does not. */
+export function jsonIn(value: Row[string]): Json | undefined {
+  try {
+    return JSON.parse(String(value))
+  } catch {
+    return undefined
+  }
+}
