@@ -75,7 +75,7 @@ export const features = featureList<Core>()
     },
   })
   .add('delivery', {
-    hosted: ['delivery.invite', 'delivery.status', 'delivery.retry', 'delivery.set-home'],
+    hosted: ['delivery.status', 'delivery.retry', 'delivery.set-home'],
     tables: { 18: streamsMigration },
     create: async (context, { cluster, outbound }) =>
       (await import('../network/delivery/delivery.ts')).createDelivery(context, cluster.member?.outbound(outbound) ?? outbound),
@@ -117,6 +117,16 @@ export const features = featureList<Core>()
       const { createCircles } = await import('../features/circles/circles.ts')
       return createCircles(context, { delivery, people, notifications, forwarder, host })
     },
+  })
+  .add('invites', {
+    hosted: ['invites', 'delivery.invite'],
+    create: async (context, { delivery, people, circles, hosting, peer }) =>
+      (await import('./invites.ts')).createInvitesFeature(context, { delivery, people, circles, hosting, host: peer.host }),
+  })
+  .add('helping', {
+    hosted: ['help-offers.list'],
+    create: async (context, { delivery, people, peer: { host }, p2p: { applySettings } }) =>
+      (await import('./helping.ts')).createHelping(context, { delivery, people, host, applySettings }),
   })
   .add('timeline', {
     create: async (context, { people }) => ({

@@ -18,7 +18,7 @@ import { createPeerHost, type PeerHost } from '../network/p2p/host.ts'
 import { serveForwarding } from '../network/relay/forward.ts'
 import { createIngress } from '../network/relay/ingress.ts'
 import { isMember, serveRelay } from '../network/relay/server.ts'
-import { createRelayStore, relayMigrations } from '../network/relay/store.ts'
+import { createRelayStore, type RelayStore, relayMigrations } from '../network/relay/store.ts'
 import { findStunServers } from '../network/relay/stun.ts'
 import { serveTurn } from '../network/turn/index.ts'
 import type { Peer } from '../ports/p2p.ts'
@@ -66,11 +66,15 @@ async function openIngress(config: Config, closing: CleanupStack): Promise<((pee
   return (peer) => ingress.serve(peer, config.ingressPublicPort ?? port)
 }
 
+export async function openRelayStore({ config, clock }: RoleContext, closing: CleanupStack): Promise<RelayStore> {
+  const storage = await openSqliteStorage({ directory: relayDirectory(config), migrations: relayMigrations })
+  closing.push(() => storage[Symbol.asyncDispose]())
+  return createRelayStore(storage, clock, config)
+}
+
 /** Opens the relay's database. Returns a function that adds every relay service to a peer. */
 export async function openRelayServices(context: RoleContext, closing: CleanupStack): Promise<(peer: Peer) => Promise<void>> {
-  const storage = await openSqliteStorage({ directory: relayDirectory(context.config), migrations: relayMigrations })
-  closing.push(() => storage[Symbol.asyncDispose]())
-  const store = createRelayStore(storage, context.clock, context.config)
+  const store = await openRelayStore(context, closing)
   const serveIngress = await openIngress(context.config, closing)
   return async (peer) => {
     await serveIngress?.(peer)

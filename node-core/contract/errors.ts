@@ -77,6 +77,12 @@ export const catalogue = {
   // delivery
   'profile-needed': entry(409, 'Create a profile first, for example with “vivim profile set”.'),
   'network-off': entry(503, 'Networking is off. Turn it on, or give this node a public URL.', true),
+  'invite-incomplete': entry(400, 'The invite link is cut off. Copy the whole link.'),
+  'invite-damaged': entry(400, 'The invite link was changed on the way. Ask your friend to send it again.'),
+  'invite-unknown': entry(404, 'Your friend’s VIVIM does not know this invite. Ask for a new one.'),
+  'invite-used': entry(410, 'This invite has already been used. Ask for a new one.'),
+  'invite-expired': entry(410, 'This invite has expired. Ask for a new one.'),
+  'invite-revoked': entry(410, 'This invite was cancelled. Ask for a new one.'),
   'peer-stalled': entry(504, 'The other node stopped responding.', true),
   'message-parked': entry(409, 'The recipient has the message, but cannot open it yet.', true),
   'no-receipt': entry(504, 'The recipient never confirmed the message.'),

@@ -14,13 +14,17 @@ export interface PeerOptions {
   /** Addresses that the user configured. They may be dialled even if they are private. */
   readonly trusted?: readonly string[]
   readonly allowLoopback?: boolean
+  /** Whether other people's addresses may lead into this machine's subnets. True by default. */
+  dialsSubnets?(): boolean
   readonly mdns?: boolean
   /** UPnP and AutoNAT. */
   readonly portMapping?: boolean
-  /** Joins the IPFS DHT as a client, and reserves a slot on one of its relays. */
+  /** Joins the IPFS DHT as a client, and keeps reservations on three of its relays. */
   readonly ipfs?: boolean
   /** Serves as a circuit relay for the peers that it accepts. */
-  readonly relayFor?: ((peer: string) => boolean) | undefined
+  readonly relayFor?: ((peer: string) => boolean | Promise<boolean>) | undefined
+  /** Limits the relay's reservations, and the bytes and time of each connection through it. */
+  readonly relayQuota?: { members: number; bytes: number; milliseconds: number }
   /** STUN URLs for hole punching. */
   stunServers?(): Promise<string[]>
   readonly records: RecordRules
@@ -75,14 +79,17 @@ export interface Peer {
   readonly gossip: Gossip
   /** Each ends in the peer id. */
   addresses(): string[]
-  /** Whether one of the addresses is public and needs no relay. */
-  hasPublicAddress(): boolean
+  /** The public addresses that need no relay. An IPv6 address counts once a connection has come in over IPv6. */
+  publicAddresses(): string[]
+  /** Whether a multiaddr starts with a public IP address. */
+  isPublic(address: string): boolean
   /** The best connection to each connected peer. */
   connections(): PeerConnection[]
   isConnected(id: string): boolean
   /** Error: `peer-unreachable`. */
   connect(target: PeerTarget, signal?: AbortSignal): Promise<void>
-  /** Connects and opens a stream with back-pressure. `signal` covers only the opening. Error: `peer-unreachable`. */
+  /** Connects and opens a stream with back-pressure, which resumes by itself when a limited relay ends the connection.
+   * `signal` covers only the opening. Error: `peer-unreachable`. */
   open(target: PeerTarget, protocol: string, signal?: AbortSignal): Promise<Duplex>
   /** `from` is authenticated. `maxStreams` applies per connection and defaults to 32. */
   handle(protocol: string, handler: (stream: Duplex, from: string) => void, maxStreams?: number): Promise<void>

@@ -22,6 +22,8 @@ export interface Host {
 export interface Home {
   readonly router: Host
   host(): Host
+  /** Gives the router a new public address and forgets its connections, as after a reconnect. Returns the address. */
+  renumber(): string
 }
 export interface Internet extends AsyncDisposable {
   publicHost(): Host
@@ -40,7 +42,7 @@ const ip = (namespace: string, ...commands: string[]): void =>
 /** Drops unsolicited packets as home routers do. If they reached the router itself, they would take the port of a punched hole. */
 const firewall = (nat: string): string => `table ip home {
   chain outgoing { type nat hook postrouting priority 100; oifname "eth0" masquerade ${nat === 'symmetric' ? 'fully-random' : ''}; }
-  chain incoming { type filter hook prerouting priority 0; iifname "eth0" ct state new drop; }
+  chain incoming { type filter hook prerouting priority 0; iifname "eth0" ct status dnat accept; iifname "eth0" ct state new drop; }
 }\n`
 
 const HOST_FIREWALL = `table inet host {
@@ -112,7 +114,16 @@ export function newInternet(): Internet {
       ip(router.name, `addr add ${subnet}.1/24 dev switch`)
       const setup = ['sh', '-c', 'echo 1 > /proc/sys/net/ipv4/ip_forward && nft "$0"', firewall(nat)]
       execFileSync('ip', router.place(setup).slice(1))
-      return { router, host: () => newHost(router.name, `${subnet}.${names.length}`, `${subnet}.1`) }
+      let moves = 0
+      return {
+        router,
+        host: () => newHost(router.name, `${subnet}.${names.length}`, `${subnet}.1`),
+        renumber() {
+          const address = router.address.replace('11.0.0.', `11.0.${++moves}.`)
+          ip(router.name, 'addr flush dev eth0', `addr add ${address}/32 dev eth0`, 'route replace default dev eth0')
+          return address
+        },
+      }
     },
     async [Symbol.asyncDispose]() {
       await Promise.all(children.filter((child) => child.kill('SIGKILL')).map((child) => once(child, 'exit')))

@@ -2,6 +2,7 @@
 import { lookup } from 'node:dns/promises'
 import { BlockList, isIP } from 'node:net'
 import { networkInterfaces } from 'node:os'
+import { LRUCache } from 'lru-cache'
 import type { PeerOptions } from '../../ports/p2p.ts'
 import { isPublicAddress } from '../web/addresses.ts'
 
@@ -10,6 +11,8 @@ export interface AddressPolicy {
   mayAccept(address: string): boolean
   /** Whether the address is on this machine or one of its subnets. */
   isLocal(address: string): boolean
+  /** Notes an address on the local network that announced itself, so that it may be dialled even without `dialsSubnets`. */
+  addNeighbour(address: string): void
   /** The permitted forms of an address. An untrusted host name is replaced by its IP addresses, so it cannot be rebound. */
   pin(address: string): Promise<string[]>
 }
@@ -39,7 +42,8 @@ export function createAddressPolicy(
     trusted = [],
     allowLoopback,
     listen,
-  }: Pick<PeerOptions, 'internet' | 'trusted' | 'allowLoopback' | 'listen'>,
+    dialsSubnets = () => true,
+  }: Pick<PeerOptions, 'internet' | 'dialsSubnets' | 'trusted' | 'allowLoopback' | 'listen'>,
   machine: Machine = thisMachine,
 ): AddressPolicy {
   const loopback = allowLoopback === true || listen.some(isLoopback)
@@ -48,6 +52,8 @@ export function createAddressPolicy(
   const zones = trusted.filter((address) => address.startsWith('/dnsaddr/')).map((address) => `.${hostOf(address)}`)
   const isTrusted = (address: string): boolean =>
     sockets.has(socketOf(address)) || (address.startsWith('/dns') && zones.some((zone) => hostOf(address).endsWith(zone)))
+
+  const neighbours = new LRUCache<string, true>({ max: 1024 })
 
   function isOnLink(address: string): boolean {
     const host = hostOf(address)
@@ -58,13 +64,15 @@ export function createAddressPolicy(
     return subnets.check(host, familyOf(host))
   }
   const isLocal = (address: string): boolean => isLoopback(address) || isOnLink(address)
-  const isPermitted = (address: string): boolean => (internet && isPublic(address)) || isOnLink(address)
+  const isPermitted = (address: string): boolean =>
+    isOnLink(address) ? dialsSubnets() || neighbours.has(socketOf(address)) : internet && isPublic(address)
   const mayDial = (address: string): boolean =>
     isTrusted(address) || (isLoopback(address) ? loopback : !isForBrowsers(address) && isPermitted(address))
 
   return {
     mayDial,
     isLocal,
+    addNeighbour: (address) => void neighbours.set(socketOf(address), true),
     mayAccept: (address) => internet || isLocal(address),
     async pin(address) {
       if (mayDial(address)) return [address]

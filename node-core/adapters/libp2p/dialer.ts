@@ -19,7 +19,7 @@ const LOOKUP_TIMEOUT_MS = 5000
 const IPFS_LOOKUP_TIMEOUT_MS = 20_000
 const UPGRADE_TIMEOUT_MS = 20_000
 const UPGRADE_RETRY_MS = 120_000
-const UPGRADE_WAIT_MS = 2000
+const CLOSE_WAIT_MS = 100
 const STAGGER_MS = 300
 const MAX_ADDRESSES = 16
 const MAX_PENDING_DIALS = 128
@@ -41,7 +41,7 @@ export function createDialer(
 ): Dialer {
   const { transports } = stack.services.internals
   const pending = new Map<string, Promise<Connection>>()
-  const upgrades = new LRUCache<string, Promise<unknown>>({ max: 256, ttl: UPGRADE_RETRY_MS })
+  const upgrades = new LRUCache<string, true>({ max: 256, ttl: UPGRADE_RETRY_MS })
   const within = (milliseconds: number): AbortSignal => AbortSignal.any([stopped, AbortSignal.timeout(milliseconds)])
 
   const best = (id: string): Connection | undefined =>
@@ -49,6 +49,15 @@ export function createDialer(
       .getConnections(peerIdFromString(id))
       .filter(({ status }) => status === 'open')
       .sort((a, b) => Number(b.direct) - Number(a.direct) || b.timeline.open - a.timeline.open)[0]
+
+  // At its limit, a go-libp2p relay stops reading. libp2p would then wait to send its backlog before it closes the connection.
+  stack.addEventListener('connection:open', ({ detail: connection }) => {
+    if (!connection.limits) return
+    const transport: EventTarget | undefined = Reflect.get(connection, 'maConn')
+    transport?.addEventListener('remoteCloseWrite', () =>
+      setTimeout(() => connection.abort(new VivimError('peer-unreachable')), CLOSE_WAIT_MS).unref(),
+    )
+  })
 
   async function dial(id: string, address: string, signal: AbortSignal): Promise<Connection> {
     // TCP ties the socket to its dial's signal for life, so a timeout must stop applying once the dial is over.
@@ -108,18 +117,15 @@ export function createDialer(
   }
 
   /** Punches a hole with WebRTC, signalled over the relay. On failure the relayed connection stays in use. */
-  function upgrade(relayed: Connection): Promise<unknown> {
+  function upgrade(relayed: Connection): void {
     const id = `${relayed.remotePeer}`
     const [relay] = `${relayed.remoteAddr}`.split('/p2p-circuit')
-    const known = upgrades.get(id)
-    if (known) return known
-    const attempt = dial(id, `${relay}/p2p-circuit/webrtc/p2p/${id}`, within(UPGRADE_TIMEOUT_MS)).then(
+    if (upgrades.has(id)) return
+    upgrades.set(id, true)
+    dial(id, `${relay}/p2p-circuit/webrtc/p2p/${id}`, within(UPGRADE_TIMEOUT_MS)).then(
       () => upgrades.delete(id),
       () => {},
     )
-    const briefly = Promise.race([attempt, delay(UPGRADE_WAIT_MS, undefined, { ref: false })])
-    upgrades.set(id, briefly)
-    return briefly
   }
 
   function findOnce(target: PeerTarget): Promise<Connection> {
@@ -140,11 +146,8 @@ export function createDialer(
         stopped.throwIfAborted()
         if (stack.peerId.equals(target.id)) throw new VivimError('bad-request', 'That is this node.')
         const connection = best(target.id) ?? (await findOnce(target))
-        if (connection.direct || !hasWebRtc) return connection
-        const upgraded = upgrade(connection)
-        // Public relays allow only 128 KiB per connection, so the direct path is worth a short wait.
-        if (connection.limits) await upgraded
-        return best(target.id) ?? connection
+        if (!connection.direct && hasWebRtc) upgrade(connection)
+        return connection
       } catch (cause) {
         throw new VivimError('peer-unreachable', undefined, { cause })
       }

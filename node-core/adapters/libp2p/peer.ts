@@ -1,7 +1,7 @@
 /** The peer port on js-libp2p. Import this module lazily: it is large. */
 import { addAbortListener, setMaxListeners } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Connection, Listener } from '@libp2p/interface'
+import type { Connection, Listener, Stream } from '@libp2p/interface'
 import { multiaddr } from '@multiformats/multiaddr'
 import { VivimError } from '../../contract/errors.ts'
 import type { Peer, PeerConnection, PeerOptions, PeerTarget } from '../../ports/p2p.ts'
@@ -10,17 +10,22 @@ import { createDht } from './dht.ts'
 import { createDialer } from './dialer.ts'
 import { toDuplex } from './duplex.ts'
 import { createGossip } from './gossip.ts'
+import { keepAddressesMapped } from './mapped-addresses.ts'
+import { keepPublicRelays } from './public-relays.ts'
+import { acceptResumable, openResumable, RESUMABLE_PROTOCOL } from './resumable.ts'
 import { createStack } from './stack.ts'
 
 /** A stuck connection must not keep the node from closing its store. */
 const STOP_TIMEOUT_MS = 10_000
 const NEGOTIATION_TIMEOUT_MS = 10_000
+const LIMITED_OPEN_MS = 15_000
 /** Discovered peers are not dialled once this many are connected. */
 const ENOUGH_PEERS = 64
 
 export async function startPeer(options: PeerOptions): Promise<Peer> {
   const policy = createAddressPolicy(options)
-  const { stack, missing, hasWebRtc } = await createStack(options, policy)
+  let mapped: string[] = []
+  const { stack, missing, hasWebRtc } = await createStack(options, policy, () => mapped)
   const { transports } = stack.services.internals
   const stopping = new AbortController()
   const stopped = stopping.signal
@@ -31,8 +36,17 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
   // mDNS only reports peers, so they are dialled here.
   stack.services.mdns?.addEventListener('peer', ({ detail: { id, multiaddrs } }) => {
     const addresses = multiaddrs.map(String).filter(policy.isLocal)
+    addresses.forEach(policy.addNeighbour)
     if (addresses.length > 0 && stack.getPeers().length < ENOUGH_PEERS) dialer.connect({ id: `${id}`, addresses }).catch(() => {})
   })
+  const handlers = new Map<string, Parameters<Peer['handle']>[1]>()
+  const handle: Peer['handle'] = (protocol, handler, maxInboundStreams = 32) =>
+    stack.handle(protocol, (stream, { remotePeer }) => handler(toDuplex(stream), `${remotePeer}`), {
+      maxInboundStreams,
+      maxOutboundStreams: 1024,
+      runOnLimitedConnection: true,
+    })
+  await handle(RESUMABLE_PROTOCOL, acceptResumable(handlers, stopped), 128)
   await stack.start()
   if (options.listen.length > 0 && transports.getAddrs().length === 0) {
     await stack.stop()
@@ -48,6 +62,61 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
   const addresses = (): string[] => stack.getMultiaddrs().map(String)
   const on = { signal: stopped }
 
+  async function openStream(target: PeerTarget, protocol: string, signal: AbortSignal) {
+    for (const deadline = performance.now() + LIMITED_OPEN_MS; ; ) {
+      const connection = await connect(target, signal)
+      // Older nodes have no resumable streams, and get the plain protocol.
+      const protocols = connection.limits ? [...new Set([RESUMABLE_PROTOCOL, protocol])] : [protocol]
+      try {
+        return { connection, stream: await newStream(connection, protocols, signal) }
+      } catch (error) {
+        // Other streams may have just used up the relay's limit.
+        if (!connection.limits || connection.status === 'open' || performance.now() > deadline) throw error
+      }
+    }
+  }
+
+  async function reserve(relay: string, slot: string): Promise<void> {
+    await connect({ id: relay.slice(relay.lastIndexOf('/') + 1), addresses: [relay] })
+    const circuit = multiaddr(`${relay}/p2p-circuit`)
+    // libp2p neither restores a lost reservation nor frees a failed listener, so each slot's listener is reused.
+    let listening = relayListeners.get(slot)?.listen(circuit)
+    if (!listening) {
+      const before = new Set(transports.getListeners())
+      listening = transports.listen([circuit])
+      relayListeners.set(
+        slot,
+        transports.getListeners().find((listener) => !before.has(listener)),
+      )
+    }
+    const cause = await listening.catch((error: unknown) => error)
+    if (!holds(slot)) throw new VivimError('forbidden', 'The relay gave no reservation.', { cause })
+  }
+  const holds = (slot: string): boolean => Boolean(relayListeners.get(slot)?.getAddrs().length)
+  if (options.ipfs) void keepPublicRelays(stack, { reserve, holds, stopped })
+
+  const addressListeners: (() => void)[] = []
+  const addressesChanged = (): void => {
+    for (const listener of addressListeners) listener()
+  }
+  stack.addEventListener('self:peer:update', addressesChanged, on)
+  function setMapped(addresses: string[]): void {
+    mapped = addresses
+    addressesChanged()
+  }
+  const mapping = options.portMapping && keepAddressesMapped(transports.getAddrs().map(String), setMapped, stopped)
+
+  // Home routers block incoming IPv6 by default, so a global address proves nothing until someone has come in through it.
+  let acceptsIpv6 = false
+  stack.addEventListener('connection:open', ({ detail: { direction, remoteAddr } }) => {
+    const from = `${remoteAddr}`
+    if (direction === 'inbound' && /^\/ip6\/[^/]+\/tcp\//.test(from) && !from.includes('/p2p-circuit'))
+      acceptsIpv6 ||= isPublic(from) && !policy.isLocal(from)
+  })
+  const isVerified = (address: string): boolean =>
+    !address.startsWith('/ip6/') || acceptsIpv6 || options.announce?.some((one) => address.startsWith(one)) === true
+  const isOnInternet = (address: string): boolean => isPublic(address) || address.startsWith('/dns')
+
   return {
     id: `${stack.peerId}`,
     stopped,
@@ -55,7 +124,8 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
     dht: createDht(stack.services.dht, options.records),
     gossip: createGossip(stack.services.pubsub),
     addresses,
-    hasPublicAddress: () => addresses().some((one) => (isPublic(one) || one.startsWith('/dns')) && !one.includes('/p2p-circuit')),
+    publicAddresses: () => addresses().filter((one) => isOnInternet(one) && isVerified(one) && !one.includes('/p2p-circuit')),
+    isPublic,
     connections: () =>
       stack
         .getPeers()
@@ -64,48 +134,38 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
     isConnected: (id) => dialer.best(id) !== undefined,
     connect: async (target, signal) => void (await connect(target, signal)),
     async open(target, protocol, signal = stopped) {
-      const connection = await connect(target, signal)
-      const timeout = AbortSignal.timeout(NEGOTIATION_TIMEOUT_MS)
-      try {
-        const limits = { runOnLimitedConnection: true, maxOutboundStreams: 1024 }
-        return toDuplex(await connection.newStream(protocol, { ...limits, signal: AbortSignal.any([signal, timeout]) }))
-      } catch (cause) {
-        const error = new VivimError('peer-unreachable', undefined, { cause })
-        // A connection can look open after sleep or a network change. Dropping it makes the next attempt dial again.
-        if (timeout.aborted) connection.abort(error)
-        throw error
-      }
+      const { connection, stream } = await openStream(target, protocol, signal)
+      if (stream.protocol === protocol) return toDuplex(stream)
+      // The relay that worked is tried again, even if the caller did not know it.
+      const again = { id: target.id, addresses: [`${connection.remoteAddr}`, ...(target.addresses ?? [])] }
+      const reopen = async () => toDuplex((await openStream(again, RESUMABLE_PROTOCOL, stopped)).stream)
+      return openResumable(protocol, toDuplex(stream), reopen)
     },
-    handle: (protocol, handler, maxInboundStreams = 32) =>
-      stack.handle(protocol, (stream, { remotePeer }) => handler(toDuplex(stream), `${remotePeer}`), {
-        maxInboundStreams,
-        maxOutboundStreams: 1024,
-        runOnLimitedConnection: true,
-      }),
-    async reserve(relay) {
-      await connect({ id: relay.slice(relay.lastIndexOf('/') + 1), addresses: [relay] })
-      const circuit = multiaddr(`${relay}/p2p-circuit`)
-      // libp2p neither restores a lost reservation nor frees a failed listener, so one listener per relay is reused.
-      let listening = relayListeners.get(relay)?.listen(circuit)
-      if (!listening) {
-        const before = new Set(transports.getListeners())
-        listening = transports.listen([circuit])
-        relayListeners.set(
-          relay,
-          transports.getListeners().find((listener) => !before.has(listener)),
-        )
-      }
-      const cause = await listening.catch((error: unknown) => error)
-      if (!relayListeners.get(relay)?.getAddrs().length)
-        throw new VivimError('forbidden', 'The relay gave no reservation.', { cause })
+    handle(protocol, handler, maxStreams) {
+      handlers.set(protocol, handler)
+      return handle(protocol, handler, maxStreams)
     },
+    reserve: (relay) => reserve(relay, relay),
     onConnect: (listener) => stack.addEventListener('peer:identify', ({ detail }) => listener(`${detail.peerId}`), on),
     onDisconnect: (listener) => stack.addEventListener('connection:close', ({ detail }) => listener(`${detail.remotePeer}`), on),
-    onAddresses: (listener) => stack.addEventListener('self:peer:update', listener, on),
+    onAddresses: (listener) => void addressListeners.push(listener),
     async stop() {
       stopping.abort()
-      await Promise.race([stack.stop(), delay(STOP_TIMEOUT_MS, undefined, { ref: false })])
+      await Promise.race([Promise.all([stack.stop(), mapping]), delay(STOP_TIMEOUT_MS, undefined, { ref: false })])
     },
+  }
+}
+
+async function newStream(connection: Connection, protocols: string[], signal: AbortSignal): Promise<Stream> {
+  const timeout = AbortSignal.timeout(NEGOTIATION_TIMEOUT_MS)
+  try {
+    const limits = { runOnLimitedConnection: true, maxOutboundStreams: 1024 }
+    return await connection.newStream(protocols, { ...limits, signal: AbortSignal.any([signal, timeout]) })
+  } catch (cause) {
+    const error = new VivimError('peer-unreachable', undefined, { cause })
+    // A connection can look open after sleep or a network change. Dropping it makes the next attempt dial again.
+    if (timeout.aborted || (cause instanceof Error && cause.name === 'ConnectionClosedError')) connection.abort(error)
+    throw error
   }
 }
 

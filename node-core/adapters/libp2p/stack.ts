@@ -13,7 +13,7 @@ import { type Ping, ping } from '@libp2p/ping'
 import { tcp } from '@libp2p/tcp'
 import { webSockets } from '@libp2p/websockets'
 import { yamux } from '@libp2p/yamux'
-import type { Multiaddr } from '@multiformats/multiaddr'
+import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p, type Libp2pOptions } from 'libp2p'
 import type { PeerOptions } from '../../ports/p2p.ts'
 import { type AddressPolicy, isLinkLocal, isLoopback } from './address-policy.ts'
@@ -30,7 +30,13 @@ interface TransportManager {
   getListeners(): Listener[]
   getAddrs(): Multiaddr[]
 }
-export type Stack = Libp2p<{ dht: KadDHT; pubsub: GossipSub; mdns?: PeerDiscovery; internals: { transports: TransportManager } }>
+export type Stack = Libp2p<{
+  dht: KadDHT
+  pubsub: GossipSub
+  ipfs?: KadDHT
+  mdns?: PeerDiscovery
+  internals: { transports: TransportManager }
+}>
 
 /** Loads QUIC and WebRTC. The peer works without them, because their native modules may not load on every system. */
 async function nativeTransports({ key, listen, stunServers }: PeerOptions) {
@@ -65,22 +71,22 @@ async function nativeTransports({ key, listen, stunServers }: PeerOptions) {
   return { transports, services, missing, hasWebRtc }
 }
 
-/** Returns a stack that is not started yet. */
+/** Returns a stack that is not started yet. `mapped` gives the addresses on the home router. */
 export async function createStack(
   options: PeerOptions,
   policy: AddressPolicy,
+  mapped: () => readonly string[],
 ): Promise<{ stack: Stack; missing: string[]; hasWebRtc: boolean }> {
   const { relayFor, listen } = options
   const { transports, services, missing, hasWebRtc } = await nativeTransports(options)
-  const upnp = options.portMapping ? await import('@libp2p/upnp-nat') : undefined
   const announcesLoopback = options.allowLoopback === true || listen.some(isLoopback)
 
   /** libp2p withholds public listening addresses until AutoNAT confirms them, which takes more peers than a small network has. */
   function announceFilter(confirmed: Multiaddr[]): Multiaddr[] {
     const own = `/p2p/${stack.peerId}`
-    const listening = stack.services.internals.transports
-      .getAddrs()
-      .map((one) => (`${one}`.endsWith(own) ? one : one.encapsulate(own)))
+    const listening = [...stack.services.internals.transports.getAddrs(), ...mapped().map((one) => multiaddr(one))].map((one) =>
+      `${one}`.endsWith(own) ? one : one.encapsulate(own),
+    )
     return [...new Map([...confirmed, ...listening].map((one) => [`${one}`, one]))]
       .filter(([text]) => !isLinkLocal(text) && (announcesLoopback || !isLoopback(text)))
       .map(([, address]) => address)
@@ -90,6 +96,11 @@ export async function createStack(
   const isSecondCircuit = (address: string): boolean =>
     address.includes('/p2p-circuit') && stack.getPeers().some((peer) => address.endsWith(`/p2p/${peer}`))
 
+  const { relayQuota: quota } = options
+  const reservations = quota
+    ? { maxReservations: quota.members, defaultDataLimit: BigInt(quota.bytes), defaultDurationLimit: quota.milliseconds }
+    : { maxReservations: 1024, applyDefaultLimit: false }
+
   // libp2p's types cannot express optional services.
   const stack = (await createLibp2p({
     start: false,
@@ -97,7 +108,7 @@ export async function createStack(
     nodeInfo: { userAgent: 'vivim' },
     datastore: new BoundedDatastore(),
     addresses: {
-      listen: [...listen.map(withUnusedWebRtcPort), ...(options.ipfs ? ['/p2p-circuit'] : [])],
+      listen: listen.map(withUnusedWebRtcPort),
       appendAnnounce: [...(options.announce ?? [])],
       announceFilter,
     },
@@ -106,10 +117,11 @@ export async function createStack(
     // Electron's BoringSSL lacks the cipher that Noise uses for frames of 1,200 bytes and more.
     connectionEncrypters: [noise(crypto.getCiphers().includes('chacha20-poly1305') ? {} : { crypto: pureJsCrypto })],
     // A larger window would overflow the read buffer of a paused stream.
-    streamMuxers: [yamux({ streamOptions: { maxStreamWindowSize: 1 << 20 } })],
+    // All resumable streams reopen at once on a new connection, and more than `maxEarlyStreams` would end it.
+    streamMuxers: [yamux({ maxEarlyStreams: 128, streamOptions: { maxStreamWindowSize: 1 << 20 } })],
     peerStore: { maxAddresses: 64 },
     connectionManager: {
-      maxConnections: relayFor ? 2048 : 200,
+      maxConnections: relayFor && !quota ? 2048 : 200,
       // Counted per IP address and second. Many peers can share a NAT or a relay.
       inboundConnectionThreshold: 64,
       maxIncomingPendingConnections: 64,
@@ -117,7 +129,7 @@ export async function createStack(
     connectionGater: {
       denyDialMultiaddr: (address) => !policy.mayDial(`${address}`) || isSecondCircuit(`${address}`),
       denyInboundConnection: ({ remoteAddr }) => !policy.mayAccept(`${remoteAddr}`),
-      denyInboundRelayReservation: (peer) => !relayFor?.(`${peer}`),
+      denyInboundRelayReservation: async (peer) => !(await relayFor?.(`${peer}`)),
     },
     services: {
       internals: ({ transportManager }: { transportManager: TransportManager }) => ({ transports: transportManager }),
@@ -129,12 +141,11 @@ export async function createStack(
       dht: dhtService(options.records),
       pubsub: gossipService(),
       ...(options.mdns ? { mdns: mdns({ serviceTag: '_vivim._udp.local' }) } : {}),
-      ...(upnp ? { upnp: upnp.uPnPNAT({ autoConfirmAddress: true, portMappingDescription: 'VIVIM' }) } : {}),
-      ...(upnp || relayFor ? { autoNat: autoNatService } : {}),
+      ...(options.portMapping || relayFor ? { autoNat: autoNatService } : {}),
       ...(options.ipfs
         ? { ipfs: kadDHT({ clientMode: true, datastorePrefix: '/ipfs', peerInfoMapper: passthroughMapper }) }
         : {}),
-      ...(relayFor ? { relay: circuitRelayServer({ reservations: { maxReservations: 1024, applyDefaultLimit: false } }) } : {}),
+      ...(relayFor ? { relay: circuitRelayServer({ reservations }) } : {}),
     },
   } as Libp2pOptions<{ ping: Ping }>)) as unknown as Stack
   return { stack, missing, hasWebRtc }

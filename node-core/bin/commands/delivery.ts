@@ -1,23 +1,7 @@
-/** `vivim invite`, `home`, `delivery` and `doctor federation`. */
+/** `vivim home`, `delivery` and `doctor federation`. */
 import { errorOf } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
 import { formatDateTime, number, oneLine } from '../cli/format.ts'
-
-const invite = command({
-  name: 'invite',
-  summary: 'prints a link by which others can find you',
-  examples: [['invite', 'a friend then runs “vivim follow LINK”']],
-  more: 'The link holds your DID, public key, addresses and this device’s name. It grants no access.',
-  async run({ context: { terminal, signal, connect } }) {
-    await using node = await connect()
-    const result = await node.call('delivery.invite', {}, signal)
-    if (terminal.json) terminal.printJson(result)
-    else terminal.print(result.link)
-    if (!result.reachable)
-      terminal.say('The link holds no address. Run “vivim serve” with --network or --public-url, then make a new one.')
-    return 0
-  },
-})
 
 const home = command({
   name: 'home',
@@ -107,4 +91,4 @@ const doctor = command({
   },
 })
 
-export const deliveryCommands = [invite, home, setHome, status, retry, doctor]
+export const deliveryCommands = [home, setHome, status, retry, doctor]

@@ -16,6 +16,7 @@ import { feedCommands } from './feed.ts'
 import { hostingCommands } from './hosting.ts'
 import { importCommand } from './import.ts'
 import { importsCommands } from './imports.ts'
+import { inviteCommands } from './invites.ts'
 import { linkCommand } from './link.ts'
 import { listCommand } from './list.ts'
 import { mcpCommand } from './mcp.ts'
@@ -67,6 +68,7 @@ export const commands: readonly Command[] = [
   ...rootCommands,
   ...deviceCommands,
   ...nodeCommands,
+  ...inviteCommands,
   peersCommand,
   ...tunnelCommands,
   ...deliveryCommands,

@@ -1,4 +1,4 @@
-/** `vivim profile`, `people`, `follow` and the other commands about people. */
+/** `vivim profile`, `people` and the other commands about people. */
 import { readFile } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import {
@@ -22,7 +22,7 @@ const profileLines = (profile: Profile): string[] => [
   `${pluralize(profile.followers, 'follower')}, ${profile.following} following${profile.approveFollowers ? '; follows need approval' : ''}`,
 ]
 
-function personLine(person: PersonDetails): string {
+export function personLine(person: PersonDetails): string {
   const states = [
     { none: 'not following', pending: 'follow requested', accepted: 'following' }[person.following],
     { none: '', pending: 'asks to follow you', accepted: 'follows you' }[person.follower],
@@ -112,7 +112,6 @@ const changes = (
   [
     ['people find', 'people.lookup', 'looks up a person'],
     ['people remove', 'people.remove-follower', 'removes a follower'],
-    ['follow', 'people.follow', 'follows a person'],
     ['unfollow', 'people.unfollow', 'stops following a person'],
     ['mute', 'people.mute', 'hides a person’s posts and notifications'],
     ['unmute', 'people.unmute', 'shows a muted person again'],

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { defineMethods } from '../method.ts'
 import { person } from '../person.ts'
 import { count, cursor, did, limitOf, nothing, pageOf, time } from './fields.ts'
+import { reach } from './network.ts'
 
 export const MAX_OUTSTANDING_LISTED = 20
 const undelivered = z.enum(['waiting', 'on-its-way', 'failed'])
@@ -32,15 +33,23 @@ const domainRule = z.object({ domain: z.string(), rule, comment })
 const reads = { kind: 'json', callers: 'session', capability: 'read' } as const
 const administers = { kind: 'json', callers: 'session', capability: 'admin', scope: 'node' } as const
 
-export const delivery = defineMethods({
+export const inviteLinks = defineMethods({
   'delivery.invite': {
     ...reads,
     http: 'GET /api/v1/invite',
-    summary: 'An invite link with the account’s DID, encryption key and addresses. It grants no access.',
+    summary: 'Invite links by which anyone can find the account. They grant no access.',
     input: z.strictObject({}),
-    output: z.object({ link: z.string(), reachable: z.boolean().describe('Whether the link holds any address.') }),
+    output: z.object({
+      link: z.string().describe('Holds the whole contact card. Every version of VIVIM reads it.'),
+      shortLink: z.string().describe('At most 250 characters. The card is fetched from this node.'),
+      reachable: z.boolean().describe('Whether people outside the local network can reach the account.'),
+      reach,
+    }),
     errors: ['profile-needed'],
   },
+})
+
+export const delivery = defineMethods({
   'delivery.status': {
     ...reads,
     http: 'GET /api/v1/delivery',

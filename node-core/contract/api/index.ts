@@ -9,11 +9,12 @@ import { calls } from './calls.ts'
 import { chats } from './chats.ts'
 import { circles } from './circles.ts'
 import { conversations } from './conversations.ts'
-import { delivery } from './delivery.ts'
+import { delivery, inviteLinks } from './delivery.ts'
 import { devices } from './devices.ts'
 import { feed } from './feed.ts'
 import { hosting } from './hosting.ts'
 import { imports } from './imports.ts'
+import { helpOffers, invites } from './invites.ts'
 import { live } from './live.ts'
 import { liveNotes } from './live-notes.ts'
 import { network } from './network.ts'
@@ -59,6 +60,9 @@ export const api = {
   ...sync,
   ...syncStream,
   ...delivery,
+  ...inviteLinks,
+  ...invites,
+  ...helpOffers,
   ...notifications,
   ...people,
   ...presence,

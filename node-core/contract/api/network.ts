@@ -6,6 +6,10 @@ import { did, time } from './fields.ts'
 
 const mode = z.enum(['off', 'lan', 'internet'])
 
+export const reach = z
+  .enum(['none', 'lan', 'internet'])
+  .describe('Who can connect, by any route. Private addresses and unverified IPv6 addresses count as lan.')
+
 const relayStatus = z.object({
   address: z.string(),
   state: z.enum(['connecting', 'connected', 'unreachable', 'refused', 'unused']),
@@ -44,9 +48,13 @@ const networkStatus = z
     reachability: z
       .enum(['none', 'lan', 'relay', 'public'])
       .describe('public: has a public address, which a firewall may block.'),
+    reach,
     peers: z.int().nonnegative(),
     relays: z.array(relayStatus),
     ipfs: z.boolean(),
+    publicStun: z.boolean(),
+    portMapping: z.boolean(),
+    helpFriends: z.boolean(),
     listed: z.boolean(),
     torOnly: z.boolean().describe('Whether all outbound traffic goes through Tor.'),
     torOnlyAtNextStart: z.boolean(),
@@ -67,6 +75,9 @@ const connectedPeer = z
     contacts: z.array(did).describe('The account’s contacts whose home node this is.'),
   })
   .meta({ id: 'ConnectedPeer' })
+
+/** The settings behind “Connect over the internet”. */
+export const overInternet = { mode: 'internet', ipfs: true, publicStun: true, portMapping: true } as const
 
 export const network = defineMethods({
   'network.status': {
@@ -100,6 +111,9 @@ export const network = defineMethods({
       mode: mode.optional(),
       relays: z.array(peerAddress).max(4).optional(),
       ipfs: z.boolean().optional().describe('Use the public IPFS network to find peers, in internet mode.'),
+      publicStun: z.boolean().optional().describe('Use well-known public STUN servers to find direct paths.'),
+      portMapping: z.boolean().optional().describe('Ask the router to open ports (UPnP), in internet mode.'),
+      helpFriends: z.boolean().optional().describe('Be a relay and mailbox for the people you follow, while reachable.'),
       listed: z.boolean().optional().describe('List this node’s contact cards in its relays’ directories.'),
       torOnly: z.boolean().optional().describe('Send all traffic through Tor. Takes effect at the next start.'),
     }),

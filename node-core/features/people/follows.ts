@@ -61,6 +61,19 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     await directory.keep(batch, account, id)
   }
 
+  /** Follows `id`, and approves their follow whether it has arrived or not. */
+  const befriend = (account: Did, id: string): Promise<void> =>
+    exclusive(`${account} ${id}`, async () => {
+      await records(account).update(async (batch) => {
+        await follow(batch, account, id)
+        if (!(await batch.get(followers, id))) batch.put(followers, id, { follow: '' })
+      })
+      const waiting = await queue.get(account, id, '')
+      if (waiting === undefined) return
+      await accept(account, id, waiting)
+      await queue.withdraw(account, id, '')
+    })
+
   async function unfollow(batch: RecordBatch, account: Did, id: string): Promise<void> {
     const current = await batch.get(following, id)
     if (current) delivery.send(batch, account, unfollowMessage, { follow: current.follow }, [id])
@@ -144,6 +157,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
 
   return {
     follow,
+    befriend,
     unfollow,
     removeFollower,
     isWaiting: async (account: Did, id: string): Promise<boolean> => (await queue.get(account, id, '')) !== undefined,

@@ -9,6 +9,7 @@ export {
   moveMessage,
   profileMessage,
   rejectMessage,
+  remoteProfile,
   reportMessage,
   unfollowMessage,
 } from './messages.ts'

@@ -12,6 +12,7 @@ import type { Profiles } from './profiles.ts'
 import { relationHandlers } from './relations.ts'
 import { reportHandlers } from './reports.ts'
 import { createRequests } from './requests.ts'
+import { publicProfile } from './rules.ts'
 import type { People } from './types.ts'
 
 /** A block must not stop a withdrawal, a report, or the key changes of a circle that both people belong to. */
@@ -29,6 +30,9 @@ export function createPeople(
   const media = createMedia(deps, directory)
   const requests = createRequests(deps, directory)
   const follows = createFollows(deps, directory, requests)
+
+  const followListeners: Parameters<People['beforeFollow']>[0][] = []
+  const relations = relationHandlers(deps, directory, follows, requests)
 
   const isBlocked = (account: Did, id: string) => has(account, blocked, id)
   /** A block made on one node wins over a follow that another node stored concurrently. */
@@ -64,11 +68,19 @@ export function createPeople(
     },
     fetchMedia: media.fetchMedia,
     defineRequest: requests.define,
+    follow: (account, id) => records(account).update((batch) => follows.follow(batch, account, id)),
+    befriend: follows.befriend,
+    beforeFollow: (listener) => void followListeners.push(listener),
+    introduction: async (account) => publicProfile(await requireProfile(records(account)), delivery.publicUrl()),
     onFollower: follows.onFollower,
     handlers: {
       ...profile.handlers,
       ...requests.handlers,
-      ...relationHandlers(deps, directory, follows, requests),
+      ...relations,
+      async 'people.follow'(input, call) {
+        for (const listener of followListeners) await listener(call.account, input.who)
+        return await relations['people.follow'](input, call)
+      },
       ...reportHandlers(deps, directory),
       'people.avatar': ({ person }, { account }) => media.avatar(account, person),
     },

@@ -82,6 +82,13 @@ export interface People {
   /** Stops treating a person as a stranger. */
   trust(batch: RecordBatch, id: string): void
   defineRequest<T>(kind: RequestKind<T>): RequestQueue<T>
+  /** The account's profile as it is sent to others. Error: `profile-needed`. */
+  introduction(account: Did): Promise<RemoteProfile>
+  follow(account: Did, id: string): Promise<void>
+  /** Follows `id`, and accepts them as a follower without asking the user. */
+  befriend(account: Did, id: string): Promise<void>
+  /** Calls `listener` with what the user typed, before `people.follow` resolves it. An error stops the follow. */
+  beforeFollow(listener: (account: Did, who: string) => Promise<void>): void
   /** Calls `listener` after a follower is accepted. */
   onFollower(listener: (account: Did, id: string) => Promise<void>): void
 }

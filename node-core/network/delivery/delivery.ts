@@ -172,6 +172,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
     ...{ on: inbox.on, answer: inbox.answer, receive: inbox.receive, accept: inbox.accept },
     ...{ resolve: discovery.resolve, verifiedHost: discovery.verifiedHost, contact: contacts.get, contacts: contacts.saved },
     learn: async (account, card) => await contacts.learn(account, verifyCard(card, clock.now())),
+    longInvite: identities.invite,
     addFilter: (filter) => void filters.push(filter),
     addTransport: (transport) => void transports.push(transport),
     addResolver: (resolver) => void resolvers.push(resolver),
@@ -202,7 +203,6 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
     }),
     handlers: {
       ...domains.handlers,
-      'delivery.invite': (_input, { account }) => identities.invite(account),
       'delivery.diagnose': ({ host }, { signal }) =>
         diagnose(context, { http, handshake, enabled, publicUrl, allowsHost }, host, signal),
       'delivery.status': async (_input, { account }) => ({

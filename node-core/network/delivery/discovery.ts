@@ -4,14 +4,16 @@ import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { findInvite } from '../../contract/invite-text.ts'
 import { isOverlayHost } from '../../contract/tunnel.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import { type HttpClient, isLoopbackHost, type TxtLookup } from '../../ports/web.ts'
-import { type Card, cardInInvite, INVITE_PREFIX, MAX_CARD_BYTES, verifyCard } from './card.ts'
+import { type Card, cardInInvite, MAX_CARD_BYTES, verifyCard } from './card.ts'
 import type { Contacts } from './contacts.ts'
 import { fromText, HOUR, MINUTE, parseObject } from './encoding.ts'
 import { responseError } from './failures.ts'
 import { type ActorId, isDid } from './message.ts'
+import { readShortInvite, type ShortInvite } from './short-invite.ts'
 import type { Resolved, Resolver } from './types.ts'
 
 export const CONTACTS_PATH = '/.well-known/vivim/contacts'
@@ -83,12 +85,18 @@ export function createDiscovery({ clock, config }: FeatureContext, deps: Discove
   }
 
   /** Asks `origins`, the resolvers and the directories in turn, and returns the first card that is news. */
-  async function refresh(account: Did, who: Did, origins: readonly string[], outer: AbortSignal): Promise<Card | undefined> {
+  async function refresh(
+    account: Did,
+    who: Did,
+    origins: readonly string[],
+    outer: AbortSignal,
+    home?: ShortInvite,
+  ): Promise<Card | undefined> {
     if (!deps.enabled()) throw new VivimError('network-off')
     const known = await contacts.get(account, who)
     const at = (origin: string) => () => fetchCard(origin, who, outer)
     const by = (resolver: Resolver) => async () =>
-      checked(who, await resolver(who, AbortSignal.any([outer, AbortSignal.timeout(LOOKUP_TIMEOUT_MS)])))
+      checked(who, await resolver(who, AbortSignal.any([outer, AbortSignal.timeout(LOOKUP_TIMEOUT_MS)]), home))
     for (const source of [...origins.map(at), ...deps.resolvers.map(by), ...config.directories.map(at)]) {
       const best = await source()
         .then((card) => contacts.learn(account, card))
@@ -96,6 +104,24 @@ export function createDiscovery({ clock, config }: FeatureContext, deps: Discove
       if (best && (!known || Buffer.compare(best.bytes, known.bytes) !== 0)) return best
     }
     return undefined
+  }
+
+  async function resolveInvite(
+    account: Did,
+    found: NonNullable<ReturnType<typeof findInvite>>,
+    signal: AbortSignal,
+  ): Promise<Did> {
+    const short = readShortInvite(found)
+    if (!short) return (await contacts.learn(account, verifyCard(cardInInvite(found.link).bytes, clock.now()))).account
+    const who = short.account
+    // A known card is good enough, unless the link names addresses that it lacks.
+    const known = await contacts.get(account, who)
+    const isCurrent =
+      known?.instance === short.instance &&
+      short.urls.every((url) => known.urls.includes(url)) &&
+      short.peers.every((address) => known.peers.includes(address) || known.relays.includes(address.replace('/p2p-circuit', '')))
+    if (isCurrent || (await refresh(account, who, short.urls, signal, short)) || known) return who
+    throw new VivimError('peer-unreachable', 'The person who made the invite seems to be offline.')
   }
 
   /** A VIVIM actor resolves to its DID only if the account's own card names that origin. */
@@ -173,8 +199,8 @@ export function createDiscovery({ clock, config }: FeatureContext, deps: Discove
     },
     async resolve(account: Did, text: string, signal = stopping): Promise<Resolved> {
       const who = text.trim()
-      if (who.startsWith(INVITE_PREFIX))
-        return { id: (await contacts.learn(account, verifyCard(cardInInvite(who).bytes, clock.now()))).account }
+      const invite = findInvite(who)
+      if (invite) return { id: await resolveInvite(account, invite, signal) }
       if (isDid(who)) {
         if ((await contacts.get(account, who)) ?? (await refresh(account, who, [], signal))) return { id: who }
         throw new VivimError('not-found', 'No address is known for that DID. Ask for an invite link.')

@@ -149,11 +149,11 @@ export function createIdentities(context: FeatureContext, addresses: () => Promi
       const { device } = identity.home
       return { device, name: (await credentialsOf(account)).devices.get(device)?.name ?? null, here: identity.here }
     },
-    async invite(account: Did): Promise<{ link: string; reachable: boolean }> {
+    async invite(account: Did): Promise<string> {
       const { fields, key } = await signer(account)
       // Revocations would overflow a QR code. The full card replaces this one with the first message.
       const card = signCard({ ...fields, revocations: [], sequence: Math.max(0, fields.sequence - 1) }, key)
-      return { link: inviteLink(card), reachable: fields.urls.length + fields.peers.length + fields.relays.length > 0 }
+      return inviteLink(card)
     },
   }
 }

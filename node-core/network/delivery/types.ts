@@ -38,8 +38,12 @@ export interface Transport {
    */
   send(to: Contact, envelope: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined>
 }
-/** Looks up a contact card, which the caller verifies. */
-export type Resolver = (account: Did, signal: AbortSignal) => Promise<Uint8Array | undefined>
+/** Looks up a contact card, which the caller verifies. `home` is where an invite link says that the account lives. */
+export type Resolver = (
+  account: Did,
+  signal: AbortSignal,
+  home?: Pick<Contact, 'instance' | 'peers'>,
+) => Promise<Uint8Array | undefined>
 
 /** Returns false to refuse a message or request. */
 export type Filter = (traffic: {
@@ -166,6 +170,8 @@ export interface Cryptography {
 export interface Network {
   /** The SSRF-guarded client. It enforces the domain lists and the opt-in: errors `domain-blocked`, `network-off`. */
   readonly http: HttpClient
+  /** The invite link that holds a whole card. Error: `profile-needed`. */
+  longInvite(account: Did): Promise<string>
   /** The node's public origin. */
   publicUrl(): string | undefined
   /** Overrides the configured public URL, for a tunnel. `undefined` restores it. */

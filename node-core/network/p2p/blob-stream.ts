@@ -14,7 +14,9 @@ import { within } from './within.ts'
 
 const PROTOCOL = '/vivim/blob/1.0.0'
 const HEADER_BYTES = 512
-const MAX_RESUMES = 8
+/** A download may be resumed this often, and once more for each `BYTES_PER_RESUME` that arrived. */
+const FREE_RESUMES = 8
+const BYTES_PER_RESUME = 32 << 10
 const LOOKUP_TIMEOUT_MS = 5000
 
 const blobRequest = z.object({ id: z.string(), ticket: z.string(), offset: z.int().nonnegative() })
@@ -75,7 +77,7 @@ export async function* fetchBlob(
   let failure: unknown
   for await (const source of sources()) {
     // A source is asked again only while it makes progress.
-    for (let resumes = 0, before = -1; offset > before && resumes <= MAX_RESUMES; resumes++) {
+    for (let resumes = 0, before = -1; offset > before && resumes <= FREE_RESUMES + offset / BYTES_PER_RESUME; resumes++) {
       before = offset
       try {
         return yield* download(source)

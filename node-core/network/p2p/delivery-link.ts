@@ -1,7 +1,9 @@
 /** Plugs the peer into delivery: envelopes over streams, addresses on contact cards, and cards in the DHT. */
 import { LRUCache } from 'lru-cache'
+import { did } from '../../contract/api/fields.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { targetOf } from '../../contract/multiaddr.ts'
 import { instanceOfPeer, peerIdOf } from '../../crypto/peer-id.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import type { Clock } from '../../ports/clock.ts'
@@ -13,14 +15,15 @@ import { activeRelays } from './settings.ts'
 import { within } from './within.ts'
 
 const deliver = defineRpc('deliver', bytes, bytes.nullable(), ENVELOPE_FRAME_BYTES)
+/** For anyone who knows the DID, like the card in the DHT. */
+const getCard = defineRpc('card', did, bytes.nullable(), 36 << 10)
 
 const DHT_TIMEOUT_MS = 10_000
 /** How long after a failed dial messages go straight to the mailbox, so that a backlog does not pay for one dial each. */
 const OFFLINE_MS = 3000
 const REPUBLISH_MS = 3_600_000
 const RECONNECT_MS = 300_000
-/** Few enough for an invite link to fit in a QR code. */
-const MAX_CARD_ADDRESSES = 6
+const MAX_CARD_ADDRESSES = 8
 const MAX_CONTACTS_DIALLED = 48
 /** While it has no more peers than this, a node stores its cards again whenever one connects. */
 const FEW_PEERS = 3
@@ -33,23 +36,32 @@ export const cardRules = (clock: Clock): RecordRules => ({
   compare: (a, b) => compareCards(verifyCard(a, clock.now()), verifyCard(b, clock.now())),
 })
 
-export const targetOfContact = ({ instance, peers, relays }: Contact): PeerTarget => ({
-  id: peerIdOf(instance),
-  addresses: [...peers, ...relays.map((relay) => `${relay}/p2p-circuit`)],
-})
+export const targetOfContact = ({ instance, peers, relays }: Pick<Contact, 'instance' | 'peers' | 'relays'>): PeerTarget => {
+  const id = peerIdOf(instance)
+  // A node that helps its friends lists itself as a relay.
+  return { id, addresses: [...peers, ...relays.map((relay) => (relay.endsWith(id) ? relay : `${relay}/p2p-circuit`))] }
+}
 
-/** A short list of the peer's addresses without its id: one per host, and one for a relay that it discovered. */
+/** A short list of the peer's addresses without its id, the most useful first: one per host, and one per public relay. */
 export function shortAddresses(host: PeerHost): string[] {
-  const isTcp = (address: string): number => Number(/\/tcp\/\d+(\/p2p\/|$)/.test(address))
-  const all = (host.current()?.addresses() ?? [])
+  const peer = host.current()
+  if (!peer) return []
+  const verified = new Set(peer.publicAddresses())
+  const configured = activeRelays(host.settings()).map((relay) => targetOf(relay).id)
+  const isRelayed = (address: string): boolean => address.includes('/p2p-circuit')
+  const relayOf = (address: string): string => /\/p2p\/(\w+)\/p2p-circuit/.exec(address)?.[1] ?? ''
+  const rankOf = (address: string): number =>
+    (verified.has(address) ? 0 : isRelayed(address) ? (peer.isPublic(address) ? 4 : 8) : 12) +
+    (/\/tcp\/\d+\/p2p\//.test(address) ? 0 : 2) +
+    Number(!address.startsWith('/ip4/'))
+  const all = peer
+    .addresses()
+    .filter((address) => !configured.includes(relayOf(address)) && !address.includes('/p2p-circuit/webrtc'))
+    .sort((a, b) => rankOf(a) - rankOf(b) || a.localeCompare(b))
+  return [...Map.groupBy(all, (address) => relayOf(address) || address.split('/')[2]).values()]
+    .flatMap((group) => group.slice(0, 1))
     .map((address) => address.replace(`/p2p/${host.id}`, ''))
-    // libp2p lists announced and port-mapped addresses after those of the interfaces.
-    .reverse()
-    .sort((a, b) => isTcp(b) - isTcp(a))
-  const { direct = [], relayed = [] } = Object.groupBy(all, (one) => (one.includes('/p2p-circuit') ? 'relayed' : 'direct'))
-  const perHost = [...Map.groupBy(direct, (address) => address.split('/')[2]).values()].flatMap((group) => group.slice(0, 1))
-  const discovered = activeRelays(host.settings()).length === 0 ? relayed.slice(0, 1) : []
-  return [...discovered, ...perHost].slice(0, MAX_CARD_ADDRESSES).sort()
+    .slice(0, MAX_CARD_ADDRESSES)
 }
 
 export function linkDelivery(
@@ -95,13 +107,19 @@ export function linkDelivery(
       }
     },
   })
-  delivery.addResolver(async (account, signal) => {
+  delivery.addResolver(async (account, signal, home) => {
     const peer = await host.settled()
-    return await peer?.dht.get(account, within(peer, DHT_TIMEOUT_MS, signal))
+    if (!peer) return undefined
+    const fromHome =
+      home && (await callRpc(peer, targetOfContact({ ...home, relays: [] }), getCard, account, signal).catch(() => null))
+    return fromHome ?? (await peer.dht.get(account, within(peer, DHT_TIMEOUT_MS, signal)))
   })
 
   host.use(async (peer) => {
     await serveRpc(peer, deliver, async (envelope) => (await delivery.receive(envelope)) ?? null)
+    await serveRpc(peer, getCard, async (account) =>
+      (await delivery.isHome(account)) ? (await delivery.card(account)).bytes : null,
+    )
     const tasks = scheduler.scope('announcing this node to peers', peer.stopped)
     const publish = tasks.repeat('publish', { everyMs: REPUBLISH_MS, gapMs: 1000 }, async () => {
       for (const account of cards.keys())
@@ -127,7 +145,7 @@ export function linkDelivery(
     let announced: string | undefined
     peer.onAddresses(
       tasks.repeat('addresses', { everyMs: 30_000 }, async () => {
-        const current = shortAddresses(host).join()
+        const current = [...shortAddresses(host), ...peer.publicAddresses()].join()
         if (current === announced) return
         announced = current
         delivery.addressesChanged()

@@ -1,7 +1,7 @@
 /** Explains the state of the network, with a remedy for each finding. */
 import type { NetworkFinding, NetworkStatus } from '../../contract/api/network.ts'
 
-interface Facts extends Pick<NetworkStatus, 'mode' | 'state' | 'reachability' | 'peers' | 'relays' | 'torOnly'> {
+interface Facts extends Pick<NetworkStatus, 'mode' | 'state' | 'reachability' | 'peers' | 'relays' | 'torOnly' | 'ipfs'> {
   readonly relayedPeers: number
   readonly missingTransports: readonly string[]
   readonly failure: string
@@ -24,6 +24,7 @@ export function diagnose({
   missingTransports,
   failure,
   torOnly,
+  ipfs,
 }: Facts): NetworkFinding[] {
   if (torOnly)
     return [finding('tor-only', 'info', 'Tor-only mode is on, so peer-to-peer is off.', 'Use the Tor tunnel to be reachable.')]
@@ -43,8 +44,10 @@ export function diagnose({
       finding(
         'not-reachable',
         'warning',
-        'People outside your network cannot connect to you.',
-        'Add a relay, turn on UPnP on your router, or use the IPFS network.',
+        'Friends outside your home can’t reach you yet.',
+        ipfs
+          ? 'VIVIM keeps trying. Check your internet connection.'
+          : 'Choose “Connect over the internet”, or run “vivim connect”.',
       ),
     missingTransports.length > 0 &&
       finding(
@@ -61,13 +64,18 @@ export function diagnose({
     mode === 'internet' &&
       !connecting &&
       !relays.some((relay) => relay.mailbox) &&
-      finding('no-mailbox', 'info', 'Messages arrive only while you and the sender are both online.', 'Add a VIVIM relay.'),
+      finding(
+        'no-mailbox',
+        'info',
+        'Messages arrive only while you and the sender are both online.',
+        'A friend who is always online can hold them for you: “Help my friends”.',
+      ),
     relayedPeers > 0 &&
       finding(
         'relayed-peers',
         'info',
         'Some traffic goes through a relay. It is encrypted, but slower.',
-        'Turn on UPnP on your router, or use a relay that offers STUN.',
+        'Turning on UPnP on your router may allow a direct connection.',
       ),
   ].filter((one) => one !== false)
 }

@@ -6,30 +6,31 @@ import type { Handlers } from '../../contract/method.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
 import { peerUrlOf } from '../../contract/peer-url.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
-import type { Peer } from '../../ports/p2p.ts'
 import type { Delivery } from '../delivery/index.ts'
 import { shortAddresses } from './delivery-link.ts'
 import { diagnose } from './diagnosis.ts'
 import type { PeerHost } from './host.ts'
+import { reachabilityOf, reachOf } from './reach.ts'
 import { activeRelays, modeOf, type PeerSettings } from './settings.ts'
 
 interface NetworkDeps {
   readonly host: PeerHost
-  readonly delivery: Pick<Delivery, 'addressesChanged' | 'contacts' | 'setMode'>
+  readonly delivery: Pick<Delivery, 'contacts' | 'publicUrl'>
   /** The account that may change settings for the whole node. */
   readonly owner: Did
   relays(): RelayStatus[]
   saveSettings(changes: Partial<PeerSettings>): Promise<void>
+  applySettings(changes: Partial<PeerSettings>): Promise<void>
 }
 
-function reachabilityOf(peer: Peer | undefined, mode: NetworkStatus['mode']): NetworkStatus['reachability'] {
-  if (!peer?.addresses().length) return 'none'
-  if (mode === 'lan') return 'lan'
-  if (peer.hasPublicAddress()) return 'public'
-  return peer.addresses().some((address) => address.includes('/p2p-circuit')) ? 'relay' : 'lan'
-}
-
-export function networkHandlers({ host, delivery, owner, relays, saveSettings }: NetworkDeps): Handlers<typeof network> {
+export function networkHandlers({
+  host,
+  delivery,
+  owner,
+  relays,
+  saveSettings,
+  applySettings,
+}: NetworkDeps): Handlers<typeof network> {
   let torOnlyAtNextStart = host.settings().torOnly
 
   async function status(): Promise<NetworkStatus> {
@@ -41,7 +42,7 @@ export function networkHandlers({ host, delivery, owner, relays, saveSettings }:
     const facts = {
       mode,
       state: host.state(),
-      reachability: reachabilityOf(peer, mode),
+      reachability: reachabilityOf(host),
       peers: connections.length,
       relays: relays(),
     }
@@ -53,13 +54,18 @@ export function networkHandlers({ host, delivery, owner, relays, saveSettings }:
       peerUrl: peer
         ? peerUrlOf(host.id, [...shortAddresses(host), ...activeRelays(settings).map((relay) => `${relay}/p2p-circuit`)])
         : null,
+      reach: reachOf(host, delivery.publicUrl()),
       ipfs: settings.ipfs,
+      publicStun: settings.publicStun,
+      portMapping: settings.portMapping,
+      helpFriends: settings.helpFriends,
       listed: settings.listed,
       torOnly: settings.torOnly,
       torOnlyAtNextStart,
       diagnosis: diagnose({
         ...facts,
         torOnly: settings.torOnly,
+        ipfs: settings.ipfs,
         relayedPeers: connections.filter(({ path }) => path === 'relay').length,
         missingTransports: peer?.missingTransports ?? [],
         failure: isVivimError(failure) ? failure.message : 'The peer could not start.',
@@ -80,7 +86,7 @@ export function networkHandlers({ host, delivery, owner, relays, saveSettings }:
       const seesAll = caller === 'local' || account === owner
       return { items: peers.filter((peer) => seesAll || peer.isRelay || peer.contacts.length > 0), next: null }
     },
-    async 'network.configure'({ mode, relays, ipfs, listed, torOnly }, { account, caller }) {
+    async 'network.configure'({ mode, relays, torOnly, ...switches }, { account, caller }) {
       if (caller !== 'local' && account !== owner)
         throw new VivimError('forbidden', 'Only the node’s owner can change its network.')
       if (host.settings().torOnly && mode && mode !== 'off')
@@ -93,15 +99,10 @@ export function networkHandlers({ host, delivery, owner, relays, saveSettings }:
       const changes: Partial<PeerSettings> = {
         ...(mode === undefined ? {} : { network: mode }),
         ...(relays === undefined ? {} : { relays: [...new Set(relays)] }),
-        ...(ipfs === undefined ? {} : { ipfs }),
-        ...(listed === undefined ? {} : { listed }),
+        ...Object.fromEntries(Object.entries(switches).filter(([, value]) => value !== undefined)),
       }
       if (Object.keys(changes).length === 0) return await status()
-      await saveSettings(changes)
-      const restarted = host.reconfigure(changes)
-      if (mode) delivery.setMode(mode)
-      await restarted
-      delivery.addressesChanged()
+      await applySettings(changes)
       return await status()
     },
   }

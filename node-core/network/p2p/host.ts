@@ -22,6 +22,8 @@ export interface PeerHost {
   peer(): Promise<Peer>
   /** Calls `attach` for each peer that starts later. It must not wait for the network. Clean up on `peer.stopped`. */
   use(attach: (peer: Peer) => void | Promise<void>): void
+  /** Calls `amend` before each start of the peer, and applies the options that it returns. */
+  configure(amend: (settings: PeerSettings) => Partial<PeerOptions>): void
   /** Resolves even if the start fails; see `failure`. */
   start(): Promise<void>
   reconfigure(changes: Partial<PeerSettings>): Promise<void>
@@ -36,6 +38,7 @@ interface HostDeps extends Pick<FeatureContext, 'instance' | 'failed' | 'schedul
 
 export function createPeerHost({ instance, failed, scheduler, startPeer, options, settings: initial }: HostDeps): PeerHost {
   const attachments: Parameters<PeerHost['use']>[0][] = []
+  const amendments: Parameters<PeerHost['configure']>[0][] = []
   let settings = initial
   let serving = false
   let peer: Peer | undefined
@@ -53,7 +56,8 @@ export function createPeerHost({ instance, failed, scheduler, startPeer, options
     await stopPeer()
     if (!isWanted()) return
     try {
-      const started = await startPeer({ ...peerOptionsOf(settings, instance.did), ...options, key: instance.privateKey })
+      const base = { ...peerOptionsOf(settings, instance.did), ...options, key: instance.privateKey }
+      const started = await startPeer(Object.assign(base, ...amendments.map((amend) => amend(settings))))
       peer = started
       for (const attach of attachments) await attach(started)
       // An unreachable bootstrap peer is common, so it is not logged.
@@ -81,6 +85,7 @@ export function createPeerHost({ instance, failed, scheduler, startPeer, options
       return peer
     },
     use: (attach) => void attachments.push(attach),
+    configure: (amend) => void amendments.push(amend),
     start() {
       serving = true
       // Loading libp2p blocks the event loop, so the node first gets a moment to report that it is ready.
@@ -89,7 +94,7 @@ export function createPeerHost({ instance, failed, scheduler, startPeer, options
     },
     reconfigure(changes) {
       settings = { ...settings, ...changes }
-      return apply()
+      return Object.keys(changes).every((key) => key === 'declinedHelpers') ? Promise.resolve() : apply()
     },
     stop() {
       serving = false

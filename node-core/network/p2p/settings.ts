@@ -14,6 +14,10 @@ export type PeerSettings = Pick<
   | 'bootstrap'
   | 'relays'
   | 'stunServers'
+  | 'publicStun'
+  | 'portMapping'
+  | 'helpFriends'
+  | 'declinedHelpers'
   | 'ipfs'
   | 'ipfsBootstrap'
   | 'listed'
@@ -30,6 +34,9 @@ const IPFS_BOOTSTRAP = [
   'QmcZf59bWwK5XFi76CZX8cbJ4BhTzzA3gU1ZjYZcYW3dwt',
 ].map((id) => `/dnsaddr/bootstrap.libp2p.io/p2p/${id}`)
 
+/** Two of js-libp2p's default STUN servers. */
+const PUBLIC_STUN = ['stun.cloudflare.com:3478', 'stun.l.google.com:19302']
+
 /** libp2p cannot run through Tor, so Tor-only mode overrides every other setting. */
 export const modeOf = ({ network, p2pListen, roles, torOnly }: PeerSettings): NetworkStatus['mode'] =>
   torOnly ? 'off' : (network ?? (p2pListen.length > 0 || roles.includes('relay') ? 'manual' : 'off'))
@@ -38,6 +45,14 @@ const usesInternet = (settings: PeerSettings): boolean => ['internet', 'manual']
 const usesIpfs = (settings: PeerSettings): boolean => settings.ipfs && usesInternet(settings)
 
 export const activeRelays = (settings: PeerSettings): readonly string[] => (usesInternet(settings) ? settings.relays : [])
+
+/** The configured STUN servers, or else the public ones if the user chose them. */
+export const stunServersOf = (settings: PeerSettings): readonly string[] =>
+  settings.stunServers.length === 0 && settings.publicStun && usesInternet(settings) ? PUBLIC_STUN : settings.stunServers
+
+/** A relay already serves its members, so it makes no separate offer. */
+export const isHelping = (settings: PeerSettings): boolean =>
+  settings.helpFriends && usesInternet(settings) && !settings.roles.includes('relay')
 
 export function bootstrapPeers(settings: PeerSettings): string[] {
   const ipfs = settings.ipfsBootstrap.length > 0 ? settings.ipfsBootstrap : IPFS_BOOTSTRAP
@@ -62,7 +77,7 @@ export function peerOptionsOf(settings: PeerSettings, instance: Did): Omit<PeerO
     trusted: usesInternet(settings) ? [...bootstrapPeers(settings), ...settings.relays] : [],
     allowLoopback: settings.allowLoopbackPeers,
     mdns: mode === 'lan' || mode === 'internet',
-    portMapping: mode === 'internet',
+    portMapping: mode === 'internet' && settings.portMapping,
     ipfs: usesIpfs(settings),
   }
 }

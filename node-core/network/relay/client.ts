@@ -89,7 +89,8 @@ export function createRelayClient(
     const peer = await host.peer()
     const request = { to: peerIdOf(to.instance), message: await sealMail(envelope, to.instance) }
     let cause: unknown
-    for (const relay of to.relays) {
+    // A node that helps its friends lists itself, but is no mailbox for itself.
+    for (const relay of to.relays.filter((one) => !one.endsWith(request.to))) {
       try {
         await callRpc(peer, targetOf(relay), deposit, request, signal)
         return

@@ -14,10 +14,15 @@ type RelayContext = Pick<FeatureContext, 'config' | 'clock' | 'scheduler'>
 export const isMember = ({ relayAllow }: RelayContext['config'], peer: string): boolean =>
   relayAllow.length === 0 || relayAllow.includes(peer)
 
-export async function serveRelay(peer: Peer, store: RelayStore, { config, clock, scheduler }: RelayContext): Promise<void> {
+export async function serveRelay(
+  peer: Peer,
+  store: RelayStore,
+  { config, clock, scheduler }: RelayContext,
+  serves: (peer: string) => boolean | Promise<boolean> = (id) => isMember(config, id),
+): Promise<void> {
   await serveRpc(peer, relayInfo, () => ({ stunPort: config.stunPort ?? null, time: clock.now() }))
   await serveRpc(peer, register, async ({ cards }, from) => {
-    if (!isMember(config, from)) throw new VivimError('forbidden')
+    if (!(await serves(from))) throw new VivimError('forbidden')
     const contacts = config.relayDirectory ? cards.map((card) => verifyCard(card, clock.now())) : []
     // Every contact holds a copy of a card, but only its home node may list it.
     if (contacts.some(({ instance }) => peerIdOf(instance) !== from)) throw new VivimError('forbidden')
@@ -25,7 +30,7 @@ export async function serveRelay(peer: Peer, store: RelayStore, { config, clock,
     return null
   })
   await serveRpc(peer, deposit, async ({ to, message }, from) => {
-    if (!isMember(config, to)) throw new VivimError('not-found')
+    if (!(await serves(to))) throw new VivimError('not-found')
     await store.deposit(to, from, message)
     // Members also poll, so a lost notification only causes a delay.
     if (peer.isConnected(to)) callRpc(peer, { id: to }, notify, null).catch(() => {})

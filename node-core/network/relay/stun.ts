@@ -1,11 +1,12 @@
-/** Finds STUN servers for hole punching. No third-party server is used unless the user configures one. */
-import { callRpc, type PeerHost, within } from '../p2p/index.ts'
+/** Finds STUN servers for hole punching. No third-party server is used unless the user chose one. */
+import { callRpc, type PeerHost, stunServersOf, within } from '../p2p/index.ts'
 import { relayInfo } from './protocol.ts'
 
 /** Asks the relays that carry a connection now, so that a node without a relay can use its contact's. */
 export async function findStunServers(host: PeerHost): Promise<string[]> {
   const peer = await host.peer()
-  const { stunServers, relays } = host.settings()
+  const { relays } = host.settings()
+  const stunServers = stunServersOf(host.settings())
   if (stunServers.length > 0) return stunServers.map((server) => `stun:${server}`)
   const connections = peer.connections()
   const routes = [

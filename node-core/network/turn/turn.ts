@@ -6,7 +6,7 @@ import { VivimError } from '../../contract/errors.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import type { Peer } from '../../ports/p2p.ts'
-import { activeRelays, callRpc, defineRpc, type PeerHost, serveRpc, within } from '../p2p/index.ts'
+import { activeRelays, callRpc, defineRpc, type PeerHost, serveRpc, stunServersOf, within } from '../p2p/index.ts'
 
 const CREDENTIAL_SECONDS = 6 * 3600
 const RELAY_TIMEOUT_MS = 3000
@@ -47,7 +47,7 @@ async function serversOfRelay(peer: Peer, address: string): Promise<IceServer[]>
 /** The configured servers, or else those of the node's relays. */
 export async function findIceServers({ config, clock }: TurnContext, host: PeerHost, account: string): Promise<IceServer[]> {
   const settings = host.settings()
-  const stun = settings.stunServers.map((server) => ({ urls: [`stun:${server}`] }))
+  const stun = stunServersOf(settings).map((server) => ({ urls: [`stun:${server}`] }))
   if (config.turnServers.length > 0 && config.turnSecret)
     return [...stun, { urls: [...config.turnServers], ...credentialsFor(config.turnSecret, account, clock.now()) }]
   const relays = activeRelays(settings)

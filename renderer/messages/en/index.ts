@@ -8,6 +8,7 @@ import connection from './connection.json' with { type: 'json' }
 import content from './content.json' with { type: 'json' }
 import devices from './devices.json' with { type: 'json' }
 import errors from './errors.json' with { type: 'json' }
+import friends from './friends.json' with { type: 'json' }
 import help from './help.json' with { type: 'json' }
 import hosting from './hosting.json' with { type: 'json' }
 import imports from './imports.json' with { type: 'json' }
@@ -39,6 +40,7 @@ export default {
   ...devices,
   ...errors,
   ...places,
+  ...friends,
   ...help,
   ...hosting,
   ...imports,

@@ -15,7 +15,8 @@ import css from '../../components/social/social.module.css'
 import { useRole } from '../../queries/hosting.ts'
 import { useRead } from '../../queries/social.ts'
 import { checked } from './checked.ts'
-import { NetworkMode } from './network-mode.tsx'
+import { ConnectOverInternet } from './connect.tsx'
+import { HelpOffers, HelpSwitch } from './help.tsx'
 import { PublicAddress, TorOnly, TunnelSection, useTunnel } from './tunnel.tsx'
 
 const watched = { watch: true }
@@ -28,9 +29,10 @@ export default function NetworkScreen() {
   const tunnel = useTunnel(isOperator)
   return (
     <Page title={text('social.nav.network')}>
-      {isOperator && !status?.torOnly && <NetworkMode />}
+      {isOperator && <ConnectOverInternet />}
+      <HelpOffers />
       {status?.diagnosis
-        .filter(({ code }) => isOperator && code !== 'off')
+        .filter(({ code }) => isOperator && !['off', 'not-reachable', 'lan-only'].includes(code))
         .map(({ code, severity, text: finding, remedy }) => (
           <Notice key={code + finding} kind={severity === 'info' ? 'note' : 'warning'}>
             <p lang="en" dir="ltr">
@@ -38,6 +40,7 @@ export default function NetworkScreen() {
             </p>
           </Notice>
         ))}
+      {isOperator && status && status.mode !== 'off' && status.mode !== 'lan' && <HelpSwitch status={status} />}
       {status && tunnel && <TunnelSection status={tunnel} peer={status} />}
       <Deliveries tunnelUrl={tunnel?.url} />
       <PageSection title={text('social.network.peers')}>
@@ -115,7 +118,6 @@ function Advanced({ status }: { status: NetworkStatus }) {
           action={(call, field, data) =>
             call(network['network.configure'], {
               relays: (field('relays').match(/\S+/g) ?? []).map((address) => checked(peerAddress, address)),
-              ipfs: data.has('ipfs'),
               listed: data.has('listed'),
             })
           }
@@ -126,7 +128,6 @@ function Advanced({ status }: { status: NetworkStatus }) {
             defaultValue={status.relays.map(({ address }) => address).join('\n')}
           />
           <Checkbox label={text('social.network.listed')} name="listed" defaultChecked={status.listed} />
-          <Checkbox label={text('social.network.ipfs')} name="ipfs" defaultChecked={status.ipfs} />
         </Form>
       </Fold>
       <Fold title={text('tunnel.provider.tor')}>

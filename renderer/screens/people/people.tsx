@@ -1,11 +1,9 @@
 import { useState } from 'react'
-import { Link, useLocation, useSearch } from 'wouter'
-import { delivery } from '../../../node-core/contract/api/delivery.ts'
+import { useLocation, useSearch } from 'wouter'
 import type { PersonDetails } from '../../../node-core/contract/api/people.ts'
 import { people } from '../../../node-core/contract/api/people.ts'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { CopyButton } from '../../components/copy-button.tsx'
 import { CallButtons } from '../../components/realtime/call-buttons.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
 import { ActionButton, Field, Fold, Form, PagedList, Pending } from '../../components/social/controls.tsx'
@@ -17,11 +15,10 @@ import { ReportForm } from '../../components/social/report-form.tsx'
 import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
 import { usePages, useProfile, useRead } from '../../queries/social.ts'
-import { QrCode } from '../settings/qr-code.tsx'
+import { AddFriendButton } from '../network/add-friend.tsx'
+import { HelpOffers } from '../network/help.tsx'
 
 const relations = ['following', 'followers', 'muted', 'blocked'] as const
-/** Longer links do not fit a QR code. */
-const MAX_QR_LENGTH = 2300
 
 export default function PeopleScreen() {
   const text = useText()
@@ -38,6 +35,10 @@ function Overview() {
   const pages = usePages(people['people.list'], { relation })
   return (
     <>
+      <div>
+        <AddFriendButton key={invite} invite={invite ? `vivim://invite/${invite}` : undefined} />
+      </div>
+      <HelpOffers />
       {profile && (
         <div className={css.card}>
           <PersonRow person={profile} />
@@ -51,9 +52,6 @@ function Overview() {
                 />
               )}
             </Fold>
-            <Fold title={text('social.invite.link')}>
-              <Invite />
-            </Fold>
           </div>
         </div>
       )}
@@ -63,14 +61,7 @@ function Overview() {
           navigate(`/people?${new URLSearchParams({ id: (await call(people['people.lookup'], { who: field('who') })).id })}`)
         }
       >
-        <Field
-          label={text('social.who')}
-          name="who"
-          required
-          autoCapitalize="none"
-          defaultValue={invite ? `vivim://invite/${invite}` : ''}
-          key={invite}
-        />
+        <Field label={text('social.who')} name="who" required autoCapitalize="none" />
       </Form>
       <div className={css.row}>
         {relations.map((one) => (
@@ -92,29 +83,6 @@ function Overview() {
           </PersonRow>
         )}
       </PagedList>
-    </>
-  )
-}
-
-function Invite() {
-  const text = useText()
-  const { data, error } = useRead(delivery['delivery.invite'], {})
-  if (!data) return <Pending error={error} />
-  if (!data.reachable)
-    return (
-      <p>
-        {text('social.invite.unreachable')} <Link href="/network">{text('social.off.link')}</Link>
-      </p>
-    )
-  return (
-    <>
-      <p>{text('social.invite.text')}</p>
-      {data.link.length <= MAX_QR_LENGTH && (
-        <div className={css.qr}>
-          <QrCode content={data.link} label={text('social.invite.link')} />
-        </div>
-      )}
-      <CopyButton content={data.link} wide />
     </>
   )
 }

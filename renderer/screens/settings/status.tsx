@@ -12,6 +12,7 @@ import { TimeAgo } from '../../components/time-ago.tsx'
 import { useIsHostedUser } from '../../queries/hosting.ts'
 import { useOtherNodes } from '../../queries/nodes.ts'
 import { type Status, useStatus } from '../../queries/status.ts'
+import { useNetworkStatus } from '../network/connect.tsx'
 import { useKeychainName } from './keychain-name.ts'
 import { Maintenance, Redate } from './maintenance.tsx'
 import { PhraseSteps } from './phrase-steps.tsx'
@@ -103,9 +104,11 @@ function StatusFacts({ status }: { status: Status }) {
   const intl = useIntl()
   const keychain = useKeychainName(status.keychain)
   const { data: nodes } = useOtherNodes()
+  const { data: friends } = useNetworkStatus()
   const { account, imports, integrity, reach, address, version, started } = status
   return (
     <Facts>
+      {friends && <Fact name={text('friends.reach')}>{text(`friends.reach.${friends.reach}`)}</Fact>}
       <Fact
         name={text('settings.status.reach')}
         more={

@@ -35,7 +35,7 @@ interface Head {
   image?: FileView | undefined
 }
 
-function page({ title, description, url, type, author, object, image }: Head, body: Markup): string {
+export function page({ title, description, url, type, author, object, image }: Head, body: Markup): string {
   const picture = image?.url ?? author?.avatar
   return markup`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">

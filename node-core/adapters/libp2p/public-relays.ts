@@ -1,0 +1,94 @@
+/**
+ * Keeps reservations on several relays of the IPFS network. libp2p's own search never returns to a relay that it lost, so
+ * a node would get new addresses after every sleep, and its contacts would have to look for it.
+ */
+import { setTimeout as delay } from 'node:timers/promises'
+import { RELAY_V2_HOP_CODEC } from '@libp2p/circuit-relay-v2'
+import { LRUCache } from 'lru-cache'
+import { backoff } from '../../contract/backoff.ts'
+import { isPublic } from './address-policy.ts'
+import type { Stack } from './stack.ts'
+
+const WANTED = 3
+const IPFS_DHT = '/ipfs/kad/1.0.0'
+const RETRY_DELAYS = { first: 1000, most: 30_000 }
+const SEARCH_DELAYS = { first: 5000, most: 600_000 }
+const SEARCH_TIMEOUT_MS = 30_000
+const REFUSAL_MS = 300_000
+
+interface Deps {
+  /** Reserves on `relay` with the listener named `slot`. */
+  reserve(relay: string, slot: string): Promise<void>
+  holds(slot: string): boolean
+  readonly stopped: AbortSignal
+}
+
+export async function keepPublicRelays(stack: Stack, { reserve, holds, stopped }: Deps): Promise<void> {
+  const slots = Array.from({ length: WANTED }, (_, index) => ({ name: `public ${index}`, relay: '' }))
+  const refused = new LRUCache<string, true>({ max: 1024, ttl: REFUSAL_MS })
+  const idOf = (relay: string): string => relay.slice(relay.lastIndexOf('/') + 1)
+  let wake = (): void => {}
+  for (const event of ['peer:identify', 'peer:disconnect'] as const)
+    stack.addEventListener(event, () => wake(), { signal: stopped })
+
+  /** Only DHT servers count as public, so a friend's helping node is never used unasked. */
+  async function candidates(): Promise<string[]> {
+    const found = new Map<string, string>()
+    for (const { remotePeer, remoteAddr, direct } of stack.getConnections()) {
+      const [id, address] = [`${remotePeer}`, `${remoteAddr}`]
+      if (!direct || refused.has(id) || slots.some(({ relay }) => idOf(relay) === id)) continue
+      if (!isPublic(address) && !address.startsWith('/dns')) continue
+      const { protocols = [] } = (await stack.peerStore.get(remotePeer).catch(() => undefined)) ?? {}
+      if (protocols.includes(RELAY_V2_HOP_CODEC) && protocols.includes(IPFS_DHT))
+        found.set(id, address.endsWith(id) ? address : `${address}/p2p/${id}`)
+    }
+    return [...found.values()]
+  }
+  const tryRelay = (relay: string, slot: string): Promise<boolean> =>
+    reserve(relay, slot).then(
+      () => true,
+      () => false,
+    )
+  async function fill(): Promise<void> {
+    const isOpen = ({ name }: { name: string }): boolean => !holds(name)
+    await Promise.all(slots.filter(isOpen).map(({ name, relay }) => relay && tryRelay(relay, name)))
+    const relays = slots.some(isOpen) ? await candidates() : []
+    // Slots that never had a relay come first, so that a lost relay can still come back.
+    for (const slot of slots.filter(isOpen).sort((a, b) => a.relay.length - b.relay.length))
+      for (let relay = relays.pop(); relay && !stopped.aborted; relay = relays.pop()) {
+        if (await tryRelay(relay, slot.name)) {
+          slot.relay = relay
+          break
+        }
+        refused.set(idOf(relay), true)
+      }
+  }
+  /** Connects to the peers nearest to this one. They are candidates, and a look-up of this peer ends at them. */
+  async function search(): Promise<void> {
+    const signal = AbortSignal.any([stopped, AbortSignal.timeout(SEARCH_TIMEOUT_MS)])
+    try {
+      for await (const _event of stack.services.ipfs?.getClosestPeers(stack.peerId.toMultihash().bytes, { signal }) ?? []);
+    } catch {
+      // The next search tries again.
+    }
+  }
+
+  let searches = 0
+  let nextSearch = 0
+  for (let failures = 1; !stopped.aborted; failures++) {
+    const woken = new Promise<void>((resolve) => {
+      wake = resolve
+    })
+    await fill()
+    const held = slots.filter(({ name }) => holds(name)).length
+    if (held > 0) failures = 0
+    if (held === WANTED) searches = 0
+    else if (performance.now() >= nextSearch && stack.getPeers().length > 0) {
+      nextSearch = performance.now() + backoff(SEARCH_DELAYS, ++searches)
+      void search()
+    }
+    await Promise.race([woken, delay(held > 0 ? RETRY_DELAYS.most : backoff(RETRY_DELAYS, failures), undefined, { ref: false })])
+    // Bounds the work that other peers can cause by connecting.
+    await delay(200, undefined, { ref: false })
+  }
+}

@@ -1,0 +1,14 @@
+import { z } from 'zod'
+import { inviteFailures } from '../../contract/api/invites.ts'
+import { defineRequest } from '../../network/delivery/index.ts'
+import { remoteProfile } from '../people/index.ts'
+
+/** Uses a one-time invite. The same person may repeat it, because a reply can be lost. */
+export const redeemRequest = defineRequest(
+  'invites.redeem',
+  z.object({ secret: z.instanceof(Uint8Array), profile: remoteProfile }),
+  z.union([
+    z.object({ error: z.enum(inviteFailures) }),
+    z.object({ profile: remoteProfile, circle: z.string().max(64).nullable() }),
+  ]),
+)

@@ -1,0 +1,55 @@
+import { network, overInternet } from '../../../node-core/contract/api/network.ts'
+import { useText } from '../../app/language.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
+import { ActionButton, Checkbox, Fold } from '../../components/social/controls.tsx'
+import css from '../../components/social/social.module.css'
+import { useIsHostedUser } from '../../queries/hosting.ts'
+import { useAction, useRead } from '../../queries/social.ts'
+import { NetworkMode } from './network-mode.tsx'
+
+export const useNetworkStatus = () => useRead(network['network.status'], {}, { watch: true })
+
+const parts = ['portMapping', 'ipfs', 'publicStun'] as const
+
+/** The one recommended way to become reachable, then who can reach the user. */
+export function ConnectOverInternet({ advanced = true }: { advanced?: boolean }) {
+  const text = useText()
+  const { data: status } = useNetworkStatus()
+  const { mutate, error } = useAction()
+  if (useIsHostedUser() || !status || status.torOnly) return null
+  const { mode, ipfs, reach, state } = status
+  const isTrying = mode === 'internet' && ipfs && state !== 'failed'
+  const isConnected = reach === 'internet'
+  return (
+    <div className={css.stack}>
+      <p role="status">{text(isTrying && !isConnected ? 'friends.connect.trying' : `friends.reach.${reach}`)}</p>
+      {!isTrying && !(isConnected && mode !== 'off') && (
+        <>
+          <div>
+            <ActionButton
+              kind={isConnected ? 'plain' : 'primary'}
+              label={text('friends.connect')}
+              action={(call) => call(network['network.configure'], overInternet)}
+            />
+          </div>
+          <p className={css.soft}>{text('friends.connect.privacy')}</p>
+        </>
+      )}
+      {advanced && (
+        <Fold title={text('friends.advanced')}>
+          <NetworkMode />
+          {mode === 'internet' &&
+            parts.map((part) => (
+              <Checkbox
+                key={part}
+                label={text(`friends.part.${part}`)}
+                defaultChecked={status[part]}
+                onChange={({ target: { checked } }) => mutate((call) => call(network['network.configure'], { [part]: checked }))}
+              />
+            ))}
+          {error && <ErrorNotice error={error} />}
+        </Fold>
+      )}
+    </div>
+  )
+}

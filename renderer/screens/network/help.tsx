@@ -1,0 +1,48 @@
+/** Help between friends: a reachable computer passes on and holds messages for the others. */
+import { helpOffers } from '../../../node-core/contract/api/invites.ts'
+import { type NetworkStatus, network } from '../../../node-core/contract/api/network.ts'
+import { useText } from '../../app/language.tsx'
+import { useCapability } from '../../app/session-context.tsx'
+import { ErrorNotice, Notice } from '../../components/notice.tsx'
+import { ActionButton, Checkbox } from '../../components/social/controls.tsx'
+import css from '../../components/social/social.module.css'
+import { useAction, useItems } from '../../queries/social.ts'
+
+/** Asks once about each friend's offer. Renders nothing if there is none. */
+export function HelpOffers() {
+  const text = useText()
+  const { data: offers } = useItems(helpOffers['help-offers.list'], { enabled: useCapability('admin') })
+  return offers?.map(({ id, person: { name } }) => (
+    <Notice key={id}>
+      <p>{text('friends.offer', { name })}</p>
+      <div className={css.row}>
+        {[true, false].map((accept) => (
+          <ActionButton
+            key={`${accept}`}
+            kind={accept ? 'primary' : 'plain'}
+            label={text(accept ? 'friends.offer.accept' : 'friends.offer.decline')}
+            action={(call) => call(helpOffers['help-offers.answer'], { id, accept })}
+          />
+        ))}
+      </div>
+    </Notice>
+  ))
+}
+
+export function HelpSwitch({ status: { helpFriends, reachability } }: { status: NetworkStatus }) {
+  const text = useText()
+  const { mutate, error } = useAction()
+  const isReachable = reachability === 'public'
+  return (
+    <div>
+      <Checkbox
+        label={text('friends.help')}
+        defaultChecked={helpFriends}
+        disabled={!isReachable && !helpFriends}
+        onChange={({ target: { checked } }) => mutate((call) => call(network['network.configure'], { helpFriends: checked }))}
+      />
+      <p className={css.soft}>{text(isReachable ? 'friends.help.more' : 'friends.help.unreachable')}</p>
+      {error && <ErrorNotice error={error} />}
+    </div>
+  )
+}

@@ -1,0 +1,99 @@
+import { useState } from 'react'
+import { useIntl } from 'react-intl'
+import { circles } from '../../../node-core/contract/api/circles.ts'
+import { delivery, inviteLinks } from '../../../node-core/contract/api/delivery.ts'
+import { invites } from '../../../node-core/contract/api/invites.ts'
+import type { NetworkStatus } from '../../../node-core/contract/api/network.ts'
+import { useText } from '../../app/language.tsx'
+import { CopyButton } from '../../components/copy-button.tsx'
+import { ActionButton, Fold, Form, Pending, Select } from '../../components/social/controls.tsx'
+import css from '../../components/social/social.module.css'
+import { useItems, useProfile, useRead } from '../../queries/social.ts'
+import { QrCode } from '../settings/qr-code.tsx'
+import own from './send-invite.module.css'
+
+/** Makes a one-time invite, and shows when it is used. */
+export function SendInvite({ circle, reach }: { circle: string | undefined; reach: NetworkStatus['reach'] | undefined }) {
+  const text = useText()
+  const intl = useIntl()
+  const name = useProfile().data?.profile?.name ?? ''
+  const owned = useItems(circles['circles.list']).data?.filter(({ role }) => role === 'owner') ?? []
+  const { data: all = [] } = useItems(invites['invites.list'], { watch: true })
+  // On another device, the invite leads to the home node, whatever this one's network is.
+  const isHome = useRead(delivery['delivery.status'], {}).data?.home.here !== false
+  const [made, setMade] = useState<{ id: string; link: string; reachable: boolean }>()
+  const current = all.find(({ id }) => id === made?.id)
+  const open = all.filter(({ state }) => state === 'open')
+  if (reach === undefined || (reach === 'none' && isHome)) return null
+  return (
+    <div className={css.card}>
+      {made && (current?.state ?? 'open') === 'open' && (made.reachable || reach !== 'internet') ? (
+        <>
+          <p>{text(made.reachable ? 'friends.invite.send' : 'friends.invite.nearby')}</p>
+          <InviteLink link={made.link} message={text('friends.invite.message', { name, link: made.link })} />
+        </>
+      ) : (
+        <Form
+          submit={text('friends.invite.create')}
+          action={async (call, field) => setMade(await call(invites['invites.create'], { circle: field('circle') || undefined }))}
+        >
+          <p>{text('friends.invite.about')}</p>
+          {owned.length > 0 && (
+            <Select
+              label={text('friends.invite.circle')}
+              name="circle"
+              defaultValue={circle}
+              options={[['', text('friends.invite.no-circle')], ...owned.map(({ id, name }) => [id, name] as const)]}
+            />
+          )}
+        </Form>
+      )}
+      <div role="status">{current?.usedBy && text('friends.progress.connected', { name: current.usedBy.name })}</div>
+      <div>
+        {open.length > 0 && (
+          <Fold title={text('friends.invite.open', { count: open.length })}>
+            {open.map(({ id, created }) => (
+              <div key={id} className={css.row}>
+                <span>{intl.formatDate(created, { dateStyle: 'medium', timeStyle: 'short' })}</span>
+                <ActionButton label={text('friends.invite.revoke')} action={(call) => call(invites['invites.revoke'], { id })} />
+              </div>
+            ))}
+          </Fold>
+        )}
+        <Fold title={text('friends.link')}>
+          <LinkForAnyone />
+        </Fold>
+      </div>
+    </div>
+  )
+}
+
+function InviteLink({ link, message }: { link: string; message: string }) {
+  const text = useText()
+  return (
+    <div className={own.invite}>
+      <QrCode content={link} label={text('friends.invite.qr')} />
+      <div className={css.stack}>
+        <code dir="ltr">{link}</code>
+        <div>
+          <CopyButton content={message} what={text('friends.invite.copy')} wide />
+        </div>
+      </div>
+    </div>
+  )
+}
+
+function LinkForAnyone() {
+  const text = useText()
+  const { data, error } = useRead(inviteLinks['delivery.invite'], {}, { watch: true })
+  if (!data) return <Pending error={error} />
+  return (
+    <>
+      <p>{text('friends.link.about')}</p>
+      <InviteLink link={data.shortLink} message={data.shortLink} />
+      <div>
+        <CopyButton content={data.link} what={text('friends.link.long')} wide />
+      </div>
+    </>
+  )
+}

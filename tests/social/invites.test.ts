@@ -1,0 +1,119 @@
+import { afterEach, expect, it, vi } from 'vitest'
+import { findInvite } from '../../node-core/contract/invite-text.ts'
+import { readShortInvite, shortLink } from '../../node-core/network/delivery/index.ts'
+import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+
+afterEach(() => void vi.restoreAllMocks())
+
+const relation = (node: SocialNode, other: SocialNode) => node.call('people.get', { person: other.did })
+const mutual = { following: 'accepted', follower: 'accepted' }
+const strangers = { following: 'none', follower: 'none' }
+function parse(link: string) {
+  const found = findInvite(link)
+  const invite = found && readShortInvite(found)
+  if (!invite) throw new Error(`Not a short invite: ${link}`)
+  return invite
+}
+const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 20_000 })
+
+it('makes both people follow each other and joins the circle, even if both approve their followers', async () => {
+  await using ada = await socialNode({ handle: 'ada' })
+  await using bo = await socialNode({ handle: 'bo' })
+  for (const node of [ada, bo]) await node.call('profile.set', { approveFollowers: true })
+  const { id: circle } = await ada.call('circles.create', { name: 'Family' })
+  const { id, link } = await ada.call('invites.create', { circle })
+  expect(link.length).toBeLessThanOrEqual(250)
+
+  const text = `Hi! Try this (${link}). See you`
+  expect(await bo.call('invites.accept', { text })).toMatchObject({ state: 'connected', person: { handle: /^ada/ } })
+  await eventually(() => bo.call('circles.get', { circle })).toMatchObject({ state: 'active' })
+  await settled(ada, bo)
+  expect(await relation(ada, bo)).toMatchObject(mutual)
+  expect(await relation(bo, ada)).toMatchObject(mutual)
+  for (const node of [ada, bo]) expect((await node.call('requests.list', {})).items).toEqual([])
+  expect((await ada.call('invites.list', {})).items).toMatchObject([{ id, state: 'used', usedBy: { id: bo.did } }])
+
+  // Pasting it again is harmless, and does not undo a removal.
+  await ada.call('people.remove-follower', { who: bo.did })
+  await ada.call('circles.remove', { circle, who: bo.did })
+  await settled(ada, bo)
+  await bo.call('people.follow', { who: link })
+  await settled(ada, bo)
+  expect(await relation(ada, bo)).toMatchObject({ follower: 'pending' })
+  expect((await ada.call('circles.get', { circle })).members).toHaveLength(1)
+  expect([...ada.errors, ...bo.errors]).toEqual([])
+})
+
+it('gives each kind of bad invite its own error, and changes nothing', async () => {
+  await using ada = await socialNode({ handle: 'ada' })
+  await using bo = await socialNode({ handle: 'bo' })
+  await using cy = await socialNode({ handle: 'cy' })
+  const create = () => ada.call('invites.create', { days: 1 })
+  const [used, revoked, { link, expires }] = [await create(), await create(), await create()]
+  await bo.call('people.follow', { who: used.link })
+  await ada.call('invites.revoke', { id: revoked.id })
+  const parsed = parse(link)
+  const refuses = (text: string, code: string) => expect(cy.call('invites.accept', { text })).rejects.toMatchObject({ code })
+
+  await refuses(used.link, 'invite-used')
+  await refuses(revoked.link, 'invite-revoked')
+  await refuses(link.slice(0, -9), 'invite-incomplete')
+  await refuses(link.slice(0, 40) + (link[40] === 'A' ? 'B' : 'A') + link.slice(41), 'invite-damaged')
+  await refuses(shortLink({ ...parsed, once: { expires, secret: new Uint8Array(12) } }), 'invite-unknown')
+  await refuses('see you tomorrow', 'bad-request')
+  await expect(ada.call('invites.accept', { text: link })).rejects.toMatchObject({ code: 'bad-request' })
+  await settled(ada, bo, cy)
+  const later = expires + 1
+  for (const { context } of [ada, cy]) vi.spyOn(context.clock, 'now').mockReturnValue(later)
+  await refuses(link, 'invite-expired')
+  // The inviter does not rely on the date in the link.
+  await refuses(shortLink({ ...parsed, once: parsed.once && { ...parsed.once, expires: expires + 600_000 } }), 'invite-expired')
+  vi.restoreAllMocks()
+
+  expect(await relation(ada, cy)).toMatchObject(strangers)
+  expect(await relation(cy, ada)).toMatchObject(strangers)
+  expect((await cy.call('invites.connections', {})).items).toEqual([])
+  expect((await ada.call('invites.list', {})).items.map(({ state }) => state).sort()).toEqual(['open', 'revoked', 'used'])
+})
+
+it('does not accept another account’s card for the DID in a link', async () => {
+  await using ada = await socialNode({ handle: 'ada' })
+  await using bo = await socialNode({ handle: 'bo' })
+  const { shortLink: link } = await ada.call('delivery.invite', {})
+  const card = await bo.delivery.card(bo.did)
+  bo.delivery.addDirectory(async () => card.bytes)
+  const who = shortLink({ ...parse(link), urls: [bo.url] })
+  await using cy = await socialNode({ handle: 'cy' })
+  await expect(cy.call('people.lookup', { who })).rejects.toMatchObject({ code: 'peer-unreachable' })
+  expect(await cy.call('people.follow', { who: link })).toMatchObject({ id: ada.did })
+})
+
+it('waits for an inviter who is offline, across a restart', async () => {
+  await using ada = await socialNode({ handle: 'ada' })
+  await using bo = await socialNode({ handle: 'bo' })
+  const { link } = await ada.call('invites.create', {})
+  await ada.stop()
+  expect(await bo.call('invites.accept', { text: link })).toMatchObject({ state: 'waiting' })
+  await bo.stop()
+  await ada.start()
+  await bo.start()
+  await eventually(() => relation(bo, ada)).toMatchObject(mutual)
+  expect((await bo.call('invites.connections', {})).items).toMatchObject([{ id: ada.did, state: 'connected' }])
+})
+
+it('links to a page that names the inviter when the node has a public URL', async () => {
+  await using ada = await socialNode({ handle: 'ada', settings: { publicUrl: 'https://ada.example.org' } })
+  await ada.call('profile.set', { name: 'Ada <b>' })
+  const { link } = await ada.call('invites.create', {})
+  expect(link).toMatch(/^https:\/\/ada\.example\.org\/invite\/ada#[\w-]+$/)
+  const page = await (await fetch(`${ada.url}/invite/ada`)).text()
+  expect(page).toMatch(/<bdi>Ada &(lt|#60);b&(gt|#62);<\/bdi> invites you/)
+  expect((await fetch(`${ada.url}/invite/nobody`)).status).toBe(404)
+})
+
+it('does not call a node reachable that has only a private address', async () => {
+  const settings = { allowLoopbackPeers: false, p2pListen: ['/ip4/127.0.0.1/tcp/0'] }
+  await using ada = await socialNode({ handle: 'ada', settings })
+  expect(await ada.call('network.status', {})).toMatchObject({ reach: 'lan' })
+  expect(await ada.call('delivery.invite', {})).toMatchObject({ reachable: false, reach: 'lan' })
+})
