@@ -6,6 +6,8 @@ const test = '\\.test\\.tsx?$'
 const layers = {
   'text': ['contract'],
   'contract': ['text'],
+  'view': ['contract', 'text'],
+  'render': ['contract', 'text', 'view', 'util'],
   'util': ['contract', 'ports'],
   'ports': ['contract'],
   'crypto': ['contract', 'ports'],
@@ -52,7 +54,7 @@ export default {
       severity: 'error',
       comment: 'main/keys holds the system’s keychain for the node, by the node’s own code: one place knows its traps.',
       from: { path: '^(main|preload|renderer)/', pathNot: ['^main/keys/', test] },
-      to: { path: '^node-core/', pathNot: ['^node-core/(contract|text)/', '^node-core/util/lock\\.ts$'] },
+      to: { path: '^node-core/', pathNot: ['^node-core/(contract|text|view)/', '^node-core/util/lock\\.ts$'] },
     },
     {
       name: 'keys-know-the-keychain-only',
@@ -80,7 +82,7 @@ export default {
       name: 'pages-without-node',
       severity: 'error',
       comment: 'The renderer and the contract run in browsers.',
-      from: { path: '^(renderer|node-core/contract|node-core/text)/', pathNot: test },
+      from: { path: '^(renderer|node-core/(contract|text|view))/', pathNot: test },
       to: { dependencyTypes: ['core'] },
     },
     ...Object.entries(layers).map(([folder, allowed]) => ({
@@ -101,7 +103,7 @@ export default {
           '^node-core/$1/',
           '^node-core/(features|network)/[^/]+/index\\.ts$',
           '^node-core/features/[^/]+\\.ts$',
-          ...within(['log', 'ports', 'crypto', 'contract', 'text', 'util']),
+          ...within(['log', 'ports', 'crypto', 'contract', 'text', 'util', 'render']),
           // File helpers without a port, used for backups and account records.
           ...within([
             'adapters/(durable-file|rename)',

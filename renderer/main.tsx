@@ -19,7 +19,8 @@ import type { PendingPairing } from './device/pairing.ts'
 import { createWorkerInstaller } from './offline/install.ts'
 import { createOffline } from './offline/offline.ts'
 import { storeInIndexedDb } from './stored-value.ts'
-import './styles/base.css'
+import '../node-core/view/styles/tokens.css'
+import '../node-core/view/styles/base.css'
 
 // Schemas are compiled with `new Function` otherwise, which the page's content policy forbids.
 z.config({ jitless: true })

@@ -138,7 +138,16 @@ export const features = featureList<Core>()
     async create(context, { delivery, people, notifications, circles, p2p: { transfer }, library, notes, timeline: { posts } }) {
       const { createSharing } = await import('../features/sharing/sharing.ts')
       const reads = { ...library.handlers, ...notes.handlers }
-      return createSharing(context, { delivery, people, notifications, circles, transfer, posts, library: reads })
+      return createSharing(context, {
+        delivery,
+        people,
+        notifications,
+        circles,
+        transfer,
+        posts,
+        library: reads,
+        invite: delivery.handlers['delivery.invite'],
+      })
     },
   })
   .add('messages', {

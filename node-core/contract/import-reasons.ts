@@ -48,6 +48,9 @@ export const importReasons = {
   'page-entry-large': 'an entry before character {character, number} has more than {limit, number} characters',
   'no-manifest': 'it has no valid export manifest',
   'newer-version': 'it is from a newer version of VIVIM ({version, number})',
+  'share-altered': 'it was changed or cut short after it was saved: ask for the original file',
+  'share-encrypted':
+    'it has a passphrase: open it in a browser, choose “Save an unencrypted copy” at the end of the page, and import that',
   'no-format': 'it matches no supported format: {formats}',
   'claude-manifest': 'it only lists the parts of a Claude export: download the ZIP files that it links to, and import those',
   'database-damaged': 'the database is corrupt or incomplete',

@@ -23,6 +23,8 @@ export const postUnit = z
     language: shortText.optional(),
     name: shortText.optional().describe('The name of the tool or artifact.'),
     title: shortText.optional(),
+    call: z.string().max(64).optional().describe('Pairs a tool call with its result.'),
+    error: z.boolean().optional().describe('True if the tool reported an error.'),
     first: z.boolean().optional().describe('True at the first shared unit of a message.'),
     model: shortText.optional(),
     attachment: count.optional().describe('For attachment units: an index into `attachments`.'),

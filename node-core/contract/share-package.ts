@@ -15,7 +15,7 @@ const BOX_OVERHEAD = NONCE_BYTES + 16
 const WRAPPED_KEY_BYTES = 32 + BOX_OVERHEAD
 const MIN_PACKAGE_BYTES = 4096
 
-const manifest = z.object({
+export const manifest = z.object({
   content: postContent,
   author: z.object({ name: z.string().max(500), handle: z.string().max(500) }).optional(),
   published: z.int().min(0).max(8.64e15),

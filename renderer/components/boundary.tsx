@@ -5,7 +5,7 @@ interface Props {
   readonly fallback: ReactNode
   /** The current location. Changing it resets the boundary. */
   readonly at?: string
-  readonly children: ReactNode
+  readonly children?: ReactNode
 }
 
 /** An error boundary. React requires a class for this. */

@@ -5,6 +5,7 @@ import { globSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { build as buildApp } from 'electron-vite'
 import { build } from 'vite'
+import { styles } from '../../node-core/render/styles.ts'
 import { natives } from '../package/product.mjs'
 import { bundleWorker } from './bundle-worker.mjs'
 
@@ -19,12 +20,20 @@ const input = Object.fromEntries(
   globSync(programs, { cwd: root, exclude: ['**/*.test.ts'] }).map((path) => [basename(path, '.ts'), join(root, path)]),
 )
 
+/** From source, this module reads the stylesheets. The bundle holds their text. */
+const inlineStyles = {
+  name: 'inline-styles',
+  /** @param {string} id */
+  load: (id) => (id.endsWith('/node-core/render/styles.ts') ? `export const styles = ${JSON.stringify(styles)}` : undefined),
+}
+
 await buildApp({ root, logLevel: 'warn', build: { outDir: out } })
 await bundleWorker(root, join(out, 'renderer'))
 await build({
   root,
   configFile: false,
   logLevel: 'warn',
+  plugins: [inlineStyles],
   // Bundle everything except native modules, for faster startup.
   ssr: { noExternal: true, external: natives },
   build: {
@@ -34,6 +43,8 @@ await build({
     sourcemap: true,
     rolldownOptions: {
       input,
+      // React libraries mark their modules "use client", which means nothing here.
+      onwarn: (warning, warn) => (warning.code === 'MODULE_LEVEL_DIRECTIVE' ? undefined : warn(warning)),
       // Keep the output flat, because workers are resolved relative to the chunk that starts them.
       output: { format: 'es', entryFileNames: '[name].js', chunkFileNames: '[name]-[hash].js' },
     },

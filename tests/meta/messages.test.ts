@@ -70,7 +70,9 @@ function unsaid(message: string, locale: string): string[] {
 function saidInCode(): { exact: Set<string>; patterns: RegExp[] } {
   const exact = new Set<string>()
   const patterns: RegExp[] = []
-  const files = globSync('renderer/**/*.{ts,tsx}', { cwd: root }).filter((path) => !/\.test\.|[\\/]messages[\\/]/.test(path))
+  const files = globSync(['renderer/**/*.{ts,tsx}', 'node-core/{view,render,features/sharing/file}/**/*.ts'], {
+    cwd: root,
+  }).filter((path) => !/\.test\.|[\\/]messages[\\/]/.test(path))
   for (const path of files) {
     const source = ts.createSourceFile(path, readFileSync(join(root, path), 'utf8'), ts.ScriptTarget.Latest, true)
     const visit = (node: ts.Node): void => {

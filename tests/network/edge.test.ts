@@ -51,6 +51,9 @@ it('serves verified posts and media, drops a revoked post, and keeps the rest wh
   const edge = await serveRole(machine, 'edge', ['--origin', alice.url])
   const revoked = await publish(alice, 'Withdrawn', { public: true }, { items })
   const kept = await publish(alice, 'Lasting <script>alert(1)</script>', { public: true }, { items })
+  const linked = await publish(alice, 'Linked', { public: true }, { items })
+  expect((await read(`${edge.url}/acu/${linked}`)).status).toBe(200)
+  expect((await read(`${edge.url}/acu/${linked}`, { headers: { accept: 'application/activity+json' } })).status).toBe(307)
   const pathsOf = (id: string) => [`/@alice/${id}`, `/actor/${alice.did}/posts/${id}`, `/actor/${alice.did}/posts/${id}/files/0`]
 
   const page = await read(`${edge.url}/@alice/${kept}`)
@@ -72,7 +75,9 @@ it('serves verified posts and media, drops a revoked post, and keeps the rest wh
   await eventually(async () => expect((await read(`${edge.url}/@alice`)).text).not.toContain('Withdrawn'))
   await alice.stop()
   try {
-    for (const path of pathsOf(revoked)) expect((await read(edge.url + path)).status).toBe(502)
+    for (const path of [...pathsOf(revoked), `/acu/${revoked}`]) expect((await read(edge.url + path)).status).toBe(502)
+    for (const path of [`/acu/${kept}`, `/acu/${linked}`, `/@alice/${linked}`])
+      expect(await read(edge.url + path)).toMatchObject({ status: 200, text: expect.stringContaining('Explain the tides') })
     for (const url of [...pathsOf(kept).map((path) => edge.url + path), ...images]) expect((await read(url)).status).toBe(200)
   } finally {
     await alice.start()

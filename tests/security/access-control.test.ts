@@ -62,6 +62,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'anonymous-posts.create': 'share',
   'anonymous-posts.delete': 'share',
   'shares.preview': 'share',
+  'shares.file': 'share',
   'shares.create': 'share',
   'shares.list': 'read',
   'shares.of-conversations': 'read',

@@ -74,7 +74,7 @@ describe('posts', () => {
 
   it('keeps text behind a content warning out of previews and feeds', async () => {
     const html = await read(`/acu/${await publish('The butler', { title: 'The butler', warning: 'Spoiler' })}`)
-    expect(html.split('<details>').map((part) => part.includes('butler'))).toEqual([false, true])
+    expect(html.split('<details').map((part) => part.includes('butler'))).toEqual([false, true])
     expect(await read(`${me}/feed.atom`)).not.toContain('butler')
   })
 
@@ -135,7 +135,7 @@ describe('posts', () => {
     const activity = await read(`${me}/posts/${id}/activity`)
     expect(Buffer.byteLength(activity)).toBeLessThan(64 * 1024)
     const { content, attachment } = JSON.parse(activity).object
-    expect(content).toMatch(/Explain.*<pre><code class="language-js">a &lt; b.*Read the whole conversation/s)
+    expect(content).toMatch(/Read the whole conversation.*Explain.*<pre><code class="language-js">a &lt; b/s)
     expect(attachment).toMatchObject([{ type: 'Image', name: 'A chart' }])
     const html = await read(`/acu/${id}`)
     expect(html).toContain('The end')

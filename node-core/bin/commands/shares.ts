@@ -7,6 +7,7 @@ import { type Command, command } from '../cli/arguments.ts'
 import type { Context } from '../cli/context.ts'
 import { escapeControls, oneLine, truncate } from '../cli/format.ts'
 import { parseTarget } from '../cli/ids.ts'
+import { checkFileOptions, saveAsFile } from '../cli/share-file.ts'
 import { ifAny, namesAudience, policyOf, type ShareValues, shareOptions, sourceOf } from '../cli/share-options.ts'
 import { indented, nameOf, pageLines, pageOptions, printResult, readPages } from '../cli/social.ts'
 import type { NodeClient } from '../client/client.ts'
@@ -41,7 +42,11 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
   const preview = async (node: NodeClient): Promise<SharePreview> =>
     node.call('shares.preview', { ...(await withEarlier(node)).content, share }, signal)
   if (values.preview) return printResult(context, preview, previewLines)
-  if (!share && !namesAudience(values)) throw new VivimError('bad-request', 'Choose --public, --circle, --to or --link.')
+  checkFileOptions(values, share !== undefined)
+  // Saving a file sends nothing, so a script needs no --yes.
+  if (values.file !== undefined)
+    return saveAsFile(context, values, source, async (node) => (values.yes || !terminal.interactive ? undefined : confirm(node)))
+  if (!share && !namesAudience(values)) throw new VivimError('bad-request', 'Choose --public, --circle, --to, --link or --file.')
   if (!values.yes && !terminal.interactive)
     throw new VivimError('bad-request', 'Check the share with --preview, then confirm with --yes.')
 
@@ -90,6 +95,7 @@ export const shareCommands: readonly Command[] = [
     examples: [
       ['share ID --circle Family --comment "Worth a read"', 'shows a preview and asks'],
       ['share ID --link --expires 7d --yes', 'prints a secret link'],
+      ['share ID --file out.html', 'saves one page that opens anywhere'],
     ],
     run: async ({ words, values, context }) =>
       send(context, values, { items: ifAny(words.map(parseTarget)), ...sourceOf(values) }),

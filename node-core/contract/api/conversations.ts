@@ -126,6 +126,7 @@ export const unit = z
     title: z.string().optional(),
     url: z.string().optional(),
     data: z.unknown().optional().describe('Raw tool input or output, or a part of unknown type.'),
+    call: z.string().optional().describe('Pairs a tool call with its result, if the provider gave an id.'),
     error: z.boolean().optional().describe('True if the tool reported an error.'),
     file: z
       .object({

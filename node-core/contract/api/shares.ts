@@ -4,6 +4,7 @@ import { defineMethods } from '../method.ts'
 import { person, who } from '../person.ts'
 import { actions, circleId, consentAnswer, consentRule, decision, permissions, policy } from '../policy.ts'
 import { postContent, postId, postLimits } from '../post.ts'
+import { fileLanguages, MIN_FILE_PASSPHRASE } from '../share-file.ts'
 import { deliveryState } from './delivery.ts'
 import { conversationId, count, cursor, limitOf, messageId, nothing, pageOf, targetId, time, unitId } from './fields.ts'
 
@@ -162,6 +163,23 @@ export const shares = defineMethods({
     input: z.strictObject({ ...shareSource.shape, share: postId.optional().describe('Previews an edit of this share.') }),
     output: sharePreview,
     errors: ['not-found', 'conflict', 'too-large'],
+  },
+  'shares.file': {
+    http: 'POST /api/v1/shares/file',
+    summary: 'Returns the previewed content as one self-contained HTML file. Stores and sends nothing.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({
+      ...shareSource.shape,
+      digest: digest.optional(),
+      passphrase: z.string().trim().min(MIN_FILE_PASSPHRASE).max(1000).optional().describe('Encrypts the file.'),
+      withName: z.boolean().optional().describe('Adds your name and signs the file. Needs a profile.'),
+      withInvite: z.boolean().optional().describe('Adds your invite link too, which holds your network addresses.'),
+      language: z.enum(fileLanguages).optional().describe('Of the page’s own text. Default: English.'),
+    }),
+    output: z.object({ name: z.string().describe('A suggested file name.'), html: z.string() }),
+    errors: ['not-found', 'conflict', 'too-large', 'profile-needed'],
   },
   'shares.create': {
     http: 'POST /api/v1/shares',

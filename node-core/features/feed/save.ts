@@ -1,11 +1,12 @@
 /** "Save to library": copies a post into a conversation that names its author. */
 import { Readable } from 'node:stream'
 import { conversationId } from '../../contract/api/fields.ts'
-import type { Message, Part } from '../../contract/content.ts'
+import type { Part } from '../../contract/content.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { ConversationId, Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/person.ts'
-import type { PostContent, PostUnit, StoredPost } from '../../contract/post.ts'
+import type { PostContent, StoredPost } from '../../contract/post.ts'
+import { escapeMarkdown, messagesOf } from '../../contract/post-messages.ts'
 import { conversationEvent } from '../library/index.ts'
 import { unreachable } from '../people/index.ts'
 import { defineCollection } from '../records/index.ts'
@@ -65,40 +66,13 @@ export async function savePost(deps: FeedDeps, account: Did, post: StoredPost): 
   return id
 }
 
-function attribution({ url }: StoredPost, { name, handle }: Person, { warning, comment }: PostContent): Part[] {
-  const credit = `Shared by ${name} (@${handle})`.replace(/[\\`*_[\]<>$~|]/g, '\\$&')
-  const texts = [credit, url, warning && `Content warning: ${warning}`, comment]
-  return texts.flatMap((text) => (text ? [{ type: 'text', text }] : []))
-}
-
-function messagesOf({ units, model: usualModel }: PostContent, attachments: Part[], credit: Part[]): Message[] {
-  const loose = attachments.filter((_, n) => !units.some(({ attachment }) => attachment === n))
-  let current: Message = { id: 'source', parent: null, role: 'user', parts: [...credit, ...loose] }
-  const messages = [current]
-  for (const [n, unit] of units.entries()) {
-    if (n === 0 || unit.first || unit.role !== current.role) {
-      const model = unit.role === 'assistant' && (unit.model ?? usualModel)
-      current = { id: `m${n}`, parent: current.id, role: unit.role, parts: [], ...(model && { model }) }
-      messages.push(current)
-    }
-    current.parts.push(attachments[unit.attachment ?? -1] ?? partOf(unit, n))
-  }
-  return messages
-}
-
-function partOf({ kind, text, code, language = '', name = '', title }: PostUnit, index: number): Part {
-  switch (kind) {
-    case 'code':
-      return code === text ? { type: 'code', text, language } : { type: 'text', text }
-    case 'reasoning':
-      return { type: 'reasoning', text }
-    case 'tool-call':
-      return { type: 'tool-call', name, input: text }
-    case 'tool-result':
-      return { type: 'tool-result', name, text }
-    case 'artifact':
-      return { type: 'artifact', id: `a${index}`, kind: 'text/plain', title: title ?? name, language, text }
-    default:
-      return { type: 'text', text }
-  }
-}
+const attribution = (
+  { url }: StoredPost,
+  { name, handle }: Person,
+  { warning, comment }: PostContent,
+): (string | undefined)[] => [
+  escapeMarkdown(`Shared by ${name} (@${handle})`),
+  url,
+  warning && `Content warning: ${warning}`,
+  comment,
+]

@@ -40,7 +40,7 @@ export async function routeFiles(source: ExportSource, signal: AbortSignal): Pro
     if (!format) continue
     owners.set(file.path, format)
     // A VIVIM export also renders each conversation as Markdown, which must not be imported as a transcript.
-    if (format.source === 'vivim')
+    if (format.name === 'vivim')
       for (const { path } of source.files)
         if (path.startsWith(dirName(file.path)) && (owners.get(path)?.source ?? 'transcript') === 'transcript')
           owners.set(path, format)
@@ -94,7 +94,7 @@ export async function* readRoutes(
       yield { item, format }
     }
     // Formats select files by name, so a renamed file needs a run of its own.
-    for (const file of format.source === 'vivim' ? [] : source.files)
+    for (const file of format.name === 'vivim' ? [] : source.files)
       if (owners.get(file.path) === format && !used.has(file.path) && !isDatabaseName(file.path))
         for await (const item of readAlone(format, file, context)) yield { item, format }
   }

@@ -1,3 +1,5 @@
+import type { Api } from '../../contract/api/index.ts'
+import type { Handlers } from '../../contract/method.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { BlobTransfer } from '../../network/p2p/index.ts'
 import type { Circles } from '../circles/index.ts'
@@ -31,6 +33,7 @@ export interface SharingServices {
   transfer: BlobTransfer
   library: LibraryReads
   posts: StoredPosts
+  invite: Handlers<Api>['delivery.invite']
 }
 
 /** Shared by the modules of this feature. */

@@ -55,7 +55,7 @@ export async function privateQuoteOf(deps: SharingDeps, account: Did, id: string
 }
 
 /** Builds the content for `given`, or for an edit of `old`. An edit keeps the same units unless it selects again. */
-async function prepare(
+export async function prepare(
   deps: SharingDeps,
   call: AccountCall,
   given: ShareSource,

@@ -104,6 +104,7 @@ export function shareHandlers(
       await setWords(deps, account, words)
       return { words: await wordsOf(deps, account) }
     },
+    'shares.file': async (input, call) => (await import('./file/export.ts')).exportShare(deps, input, call),
     'shares.create': ({ draft = false, ...change }, call) => save(call, { ...change, draft }),
     async 'shares.edit'({ share, ...change }, call) {
       const old = await editable(call.account, share)

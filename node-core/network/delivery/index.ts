@@ -1,6 +1,7 @@
 /** Authenticated, encrypted, at-least-once messages between accounts. See docs/delivery.md. */
 
 export { compareCards, verifyCard } from './card.ts'
+export { createCredentials } from './credentials.ts'
 export { responseError } from './failures.ts'
 export { type ActorId, defineMessage, defineRequest, type Incoming, isDid, type MessageKind } from './message.ts'
 export { Parked } from './parking.ts'

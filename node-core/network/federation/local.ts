@@ -2,15 +2,14 @@
 
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { PostUnit, StoredPost } from '../../contract/post.ts'
+import type { StoredPost } from '../../contract/post.ts'
 import type { PostRef, ReplyBody } from '../../features/feed/index.ts'
 import type { OwnProfile } from '../../features/people/index.ts'
 import { postIdOf } from '../../features/sharing/index.ts'
-import { fenceFor } from '../../text/html-to-markdown.ts'
 import { isDid } from '../delivery/index.ts'
 import type { BridgeDeps } from './deps.ts'
 import { originsOf } from './moves.ts'
-import type { PostView, ProfileView, TurnView } from './pages/view.ts'
+import type { PostView, ProfileView } from './pages/view.ts'
 import { actorUrl, type ObjectKind, objectUrl, parseUrl } from './urls.ts'
 import { webUrl } from './vocabulary.ts'
 
@@ -92,7 +91,8 @@ export async function postView(deps: BridgeDeps, { account, view }: Author, post
     title: content.title ?? '',
     comment: content.comment ?? '',
     warning: content.warning ?? '',
-    turns: turnsOf(content.units, content.model),
+    model: content.model,
+    units: content.units,
     truncated: post.truncated,
     files: content.attachments.map(({ name, mime, alt = '' }, index) => ({
       url: `${id}/files/${index}`,
@@ -115,33 +115,9 @@ export async function replyView(deps: BridgeDeps, { account, view }: Author, rep
     title: '',
     comment: reply.text,
     warning: reply.warning ?? '',
-    turns: [],
+    units: [],
     files: [],
     published: reply.published,
     inReplyTo: parent ?? (await urlOfPost(deps, account, reply.post)),
   }
-}
-
-/** Joins consecutive units of one message. */
-function turnsOf(units: readonly PostUnit[], model = 'Assistant'): TurnView[] {
-  const turns: TurnView[] = []
-  let role: string | undefined
-  for (const unit of units) {
-    if (unit.attachment !== undefined) continue
-    const label = { user: 'Prompt', assistant: unit.model ?? model, system: 'System', tool: unit.name ?? 'Tool' }[unit.role]
-    const before = unit.role === role && !unit.first ? turns.pop() : undefined
-    const markdown = markdownOf(unit)
-    turns.push(
-      before ? { ...before, markdown: `${before.markdown}\n\n${markdown}` } : { prompt: unit.role === 'user', label, markdown },
-    )
-    role = unit.role
-  }
-  return turns
-}
-
-function markdownOf({ kind, text, code, language = '' }: PostUnit): string {
-  if (!['code', 'artifact', 'tool-call', 'tool-result'].includes(kind)) return text.trimEnd()
-  if (code === undefined && /^(?:```|~~~)/.test(text)) return text.trimEnd()
-  const fence = fenceFor(code ?? text, 3)
-  return `${fence}${language.replace(/\W/g, '')}\n${(code ?? text).trimEnd()}\n${fence}`
 }

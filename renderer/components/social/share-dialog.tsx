@@ -13,6 +13,7 @@ import { useThrottled } from '../use-throttled.ts'
 import { ActionButton, Field, Fold, Modal, Select, TextArea } from './controls.tsx'
 import { NeedsProfile } from './profile-form.tsx'
 import { ShareChecks } from './share-checks.tsx'
+import { ShareAsFile } from './share-file.tsx'
 import { ShareLink } from './share-link.tsx'
 import { Audience, PeopleField, PolicyFields } from './share-policy.tsx'
 import { ContentOptions, Preview } from './share-preview.tsx'
@@ -116,6 +117,7 @@ export default function ShareDialog({
       <div className={`${dialog.actions} ${css.footer}`}>
         <p className={css.soft}>{text('social.share.keep')}</p>
         <Button onClick={close}>{text('app.cancel')}</Button>
+        {Boolean(source.items?.length) && <ShareAsFile source={{ ...source, stakeholders: undefined }} />}
         <ActionButton
           kind="primary"
           disabled={!ready}

@@ -1,3 +1,4 @@
+import content from '../../../node-core/view/messages/en.json' with { type: 'json' }
 import anonymous from './anonymous.json' with { type: 'json' }
 import app from './app.json' with { type: 'json' }
 import capture from './capture.json' with { type: 'json' }
@@ -5,9 +6,9 @@ import chat from './chat.json' with { type: 'json' }
 import commands from './commands.json' with { type: 'json' }
 import computer from './computer.json' with { type: 'json' }
 import connection from './connection.json' with { type: 'json' }
-import content from './content.json' with { type: 'json' }
 import devices from './devices.json' with { type: 'json' }
 import errors from './errors.json' with { type: 'json' }
+import file from './file.json' with { type: 'json' }
 import friends from './friends.json' with { type: 'json' }
 import help from './help.json' with { type: 'json' }
 import hosting from './hosting.json' with { type: 'json' }
@@ -41,6 +42,7 @@ export default {
   ...errors,
   ...places,
   ...friends,
+  ...file,
   ...help,
   ...hosting,
   ...imports,

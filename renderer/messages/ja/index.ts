@@ -1,3 +1,4 @@
+import content from '../../../node-core/view/messages/ja.json' with { type: 'json' }
 import type { Messages } from '../shape.ts'
 import anonymous from './anonymous.json' with { type: 'json' }
 import app from './app.json' with { type: 'json' }
@@ -6,9 +7,9 @@ import chat from './chat.json' with { type: 'json' }
 import commands from './commands.json' with { type: 'json' }
 import computer from './computer.json' with { type: 'json' }
 import connection from './connection.json' with { type: 'json' }
-import content from './content.json' with { type: 'json' }
 import devices from './devices.json' with { type: 'json' }
 import errors from './errors.json' with { type: 'json' }
+import file from './file.json' with { type: 'json' }
 import friends from './friends.json' with { type: 'json' }
 import help from './help.json' with { type: 'json' }
 import hosting from './hosting.json' with { type: 'json' }
@@ -42,6 +43,7 @@ export default {
   ...errors,
   ...places,
   ...friends,
+  ...file,
   ...help,
   ...hosting,
   ...imports,

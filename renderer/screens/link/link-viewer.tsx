@@ -1,15 +1,16 @@
 import { QueryClient, QueryClientProvider, useQuery } from '@tanstack/react-query'
 import type { ComponentProps } from 'react'
-import { useState } from 'react'
+import { useEffect, useState } from 'react'
 import { isVivimError, VivimError } from '../../../node-core/contract/errors.ts'
 import { symmetricKey } from '../../../node-core/contract/post.ts'
 import { openLinkPackage } from '../../../node-core/contract/share-package.ts'
+import { KitContext } from '../../../node-core/view/kit.ts'
+import { Article, Frame } from '../../../node-core/view/page.ts'
 import { LanguageProvider, useText } from '../../app/language.tsx'
 import type { Fetch } from '../../client.ts'
-import { Page, PageHead } from '../../components/page.tsx'
+import { appKit } from '../../components/content/kit.ts'
 import { Pending } from '../../components/social/controls.tsx'
-import { PostBody } from '../../components/social/post-body.tsx'
-import css from '../../components/social/social.module.css'
+import { filesOf } from '../../components/social/post-body.tsx'
 
 /** Shows a link share without a session. The key stays in the URL fragment, and the browser decrypts. */
 export function LinkViewer({
@@ -25,9 +26,11 @@ export function LinkViewer({
   return (
     <LanguageProvider language={language}>
       <QueryClientProvider client={queries}>
-        <main className={css.viewer}>
-          <Shared id={id} fetch={fetch} />
-        </main>
+        <KitContext value={appKit}>
+          <Frame>
+            <Shared id={id} fetch={fetch} />
+          </Frame>
+        </KitContext>
       </QueryClientProvider>
     </LanguageProvider>
   )
@@ -49,18 +52,18 @@ function Shared({ id, fetch }: { id: string; fetch: Fetch }) {
       return openLinkPackage(id, key.data, new Uint8Array(await response.arrayBuffer()))
     },
   })
+  const title = (!data?.content.warning && data?.content.title) || text('content.page.shared')
+  useEffect(() => {
+    document.title = `${title} · VIVIM`
+  }, [title])
+  if (!data) return isVivimError(error, 'not-found') ? <h1>{text('social.link.gone')}</h1> : <Pending error={error} />
+  const { content, files, author, published } = data
   return (
-    <Page>
-      <PageHead title={data?.author ? text('social.notice.share', { name: data.author.name }) : 'VIVIM'} />
-      {data ? (
-        <article className={css.card}>
-          <PostBody content={data.content} loadFile={async (index) => new Blob([new Uint8Array(data.files[index] ?? [])])} />
-        </article>
-      ) : isVivimError(error, 'not-found') ? (
-        <p>{text('social.link.gone')}</p>
-      ) : (
-        <Pending error={error} />
-      )}
-    </Page>
+    <Article
+      content={content}
+      author={author && { name: author.name || author.handle, address: author.handle }}
+      published={published}
+      file={filesOf(content, async (index) => new Blob([new Uint8Array(files[index] ?? [])]))}
+    />
   )
 }

@@ -1,5 +1,6 @@
 import { ChevronRight } from 'lucide-react'
 import { useIntl } from 'react-intl'
+import { runSummary } from '../../../node-core/view/tools/call.ts'
 import { useText } from '../../app/language.tsx'
 import { useRowActions } from './actions.ts'
 import css from './fold-line.module.css'
@@ -14,7 +15,9 @@ export function FoldLine({ fold, index, total }: { fold: Fold; index: number; to
   const intl = useIntl()
   const { toggleFold, focused } = useRowActions()
   const names = fold.names.slice(0, most)
-  const words = text(fold.system ? 'reader.fold.system' : 'reader.fold.steps', { count: fold.messages.length })
+  const words = fold.run
+    ? runSummary(fold.run, intl)
+    : text(fold.system ? 'reader.fold.system' : 'reader.fold.steps', { count: fold.messages.length })
   return (
     <article className={css.line} aria-posinset={index + 1} aria-setsize={total} aria-label={words}>
       <button
@@ -27,7 +30,9 @@ export function FoldLine({ fold, index, total }: { fold: Fold; index: number; to
       >
         <ChevronRight size={14} strokeWidth={1.75} aria-hidden />
         <span>{words}</span>
-        {!fold.system && names.length > 0 && <span className={css.names}>{intl.formatList(names, { type: 'unit' })}</span>}
+        {!fold.system && !fold.run && names.length > 0 && (
+          <span className={css.names}>{intl.formatList(names, { type: 'unit' })}</span>
+        )}
       </button>
     </article>
   )

@@ -6,6 +6,7 @@ import buttons from '../../components/button.module.css'
 import type { OutlineEntry } from '../../queries/conversation.ts'
 import type { Target } from '../../queries/notes.ts'
 import type { UnitPath } from '../../queries/units.ts'
+import { ChangedFiles } from './changed-files.tsx'
 import { NoteList } from './note-list.tsx'
 import { Outline } from './outline.tsx'
 import css from './panel.module.css'
@@ -76,7 +77,10 @@ export function Panel(props: {
       </div>
       <TabPanel tabId={tab} className={css.content} focusable={false}>
         {tab === 'outline' ? (
-          <Outline conversation={path.conversation} leaf={path.leaf} top={top} go={away(go)} />
+          <>
+            <ChangedFiles conversation={path.conversation} leaf={path.leaf} />
+            <Outline conversation={path.conversation} leaf={path.leaf} top={top} go={away(go)} />
+          </>
         ) : (
           <NoteList go={away(goTo)} />
         )}

@@ -1,7 +1,7 @@
 import { useMemo } from 'react'
 import { useIntl } from 'react-intl'
+import { Sources } from '../../../node-core/view/markdown/elements.ts'
 import { useText } from '../../app/language.tsx'
-import { Sources } from '../../components/content/markdown/sources.tsx'
 import { UnitContent } from '../../components/content/unit-content.tsx'
 import { sourceNames } from '../../components/source-name.ts'
 import type { Conversation } from '../../queries/conversation.ts'

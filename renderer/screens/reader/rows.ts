@@ -1,5 +1,6 @@
 /** Maps each unit to a row: content, a collapsed group, nothing or a placeholder. */
 import type { MessageId } from '../../../node-core/contract/ids.ts'
+import { isTool } from '../../../node-core/view/tools/steps.ts'
 import type { Unit } from '../../queries/units.ts'
 
 export interface RowSource {
@@ -19,6 +20,8 @@ export interface Fold {
   /** Unique tool and author names. */
   readonly names: readonly string[]
   readonly system: boolean
+  /** The calls and results, if there are several calls. */
+  readonly run: readonly Unit[] | undefined
   readonly open: boolean
 }
 export type Row =
@@ -93,28 +96,55 @@ export function rowsOf(source: RowSource, { opened, showHidden }: RowChoices): R
     return undefined
   }
 
-  function foldAt(index: number): Fold {
-    const known = folds.get(index)
-    if (known) return known
-    let start = index - numberOf(source.at(index) as Unit)
-    for (let first = before(start); first !== undefined && source.at(first)?.folded; first = before(start)) start = first
-    const messages: MessageId[] = []
+  /** Whether the unit can be part of a run: folded by its provider, hidden, a tool call or result, or reasoning. */
+  function joinsRun(index: number): boolean {
+    const unit = source.at(index)
+    const head = headAt(source, index)
+    // A branch switch must stay visible.
+    return (
+      !!unit &&
+      !!head &&
+      (head.folded === true || hidden(head) || (!unit.siblings && (isTool(unit) || unit.kind === 'reasoning')))
+    )
+  }
+
+  /** The range around `index` in which `test` holds, without hidden messages at its start. */
+  function rangeOf(index: number, test: (index: number) => boolean): [start: number, end: number] {
+    let [start, end] = [index, index + 1]
+    while (start > 0 && test(start - 1)) start--
+    while (end < total && test(end)) end++
+    while (start < index && hidden(headAt(source, start))) start++
+    return [start, end]
+  }
+
+  function foldOver([start, end]: [number, number]): Fold {
+    const messages = new Set<MessageId>()
     const names = new Set<string>()
+    const tools: Unit[] = []
     let system = true
-    let end = start
-    for (; end < total; end++) {
-      const unit = source.at(end)
-      const head = unit && headAt(source, end)
-      if (!unit || !head || (!head.folded && !hidden(head))) break
-      if (hidden(head)) continue
-      if (unit.first) messages.push(unit.message)
+    for (let at = start; at < end; at++) {
+      const unit = source.at(at)
+      const head = headAt(source, at) ?? unit
+      if (!unit || !head || hidden(head)) continue
+      messages.add(unit.message)
+      if (isTool(unit)) tools.push(unit)
       if (head.role !== 'system') system = false
       const name = head.author ?? unit.name
       if (name) names.add(name)
     }
-    const fold = { start, messages, names: [...names], system, open: messages.some((message) => opened.has(message)) }
-    for (let at = start; at < end; at++) folds.set(at, fold)
-    folds.set(index, fold)
+    const run = tools.filter(({ kind }) => kind === 'tool-call').length > 1 ? tools : undefined
+    return { start, messages: [...messages], names: [...names], system, run, open: [...messages].some((one) => opened.has(one)) }
+  }
+
+  /** A run of several tool calls is one fold. Otherwise only what the provider folded is. */
+  function foldAt(index: number): Fold | undefined {
+    if (folds.has(index)) return folds.get(index)
+    const wide = rangeOf(index, joinsRun)
+    const run = foldOver(wide)
+    if (!run.run && !headAt(source, index)?.folded) return undefined
+    const range = run.run ? wide : rangeOf(index, (at) => headAt(source, at)?.folded === true || hidden(headAt(source, at)))
+    const fold = run.run ? run : foldOver(range)
+    for (let at = range[0]; at < range[1]; at++) folds.set(at, fold)
     return fold
   }
 
@@ -147,7 +177,7 @@ export function rowsOf(source: RowSource, { opened, showHidden }: RowChoices): R
     if (!unit) return missing
     const head = headAt(source, index) ?? unit
     if (hidden(head)) return none
-    const fold = head.folded ? foldAt(index) : undefined
+    const fold = joinsRun(index) ? foldAt(index) : undefined
     if (fold && !fold.open) return fold.start === index ? { kind: 'fold', fold } : none
     const previous = unit.first ? before(index) : undefined
     const spoke = previous === undefined ? undefined : source.at(previous)
@@ -157,7 +187,7 @@ export function rowsOf(source: RowSource, { opened, showHidden }: RowChoices): R
       unit,
       head,
       last: next ? next.first === true : index + 1 === total,
-      named: unit.first === true && (!spoke || !sameSpeaker(spoke, unit) || unit.siblings !== undefined),
+      named: unit.first === true && !fold?.run && (!spoke || !sameSpeaker(spoke, unit) || unit.siblings !== undefined),
       before: spoke?.time,
       fold: fold?.start === index ? fold : undefined,
       folded: fold !== undefined,

@@ -32,6 +32,7 @@ import { opencode } from './opencode/opencode.ts'
 import { openwebui } from './openwebui/openwebui.ts'
 import { pi } from './pi/pi.ts'
 import { qwenCode } from './qwen-code/qwen-code.ts'
+import { shareFile } from './share-file/share-file.ts'
 import { sillytavern } from './sillytavern/sillytavern.ts'
 import { markdown, perplexity } from './transcript/markdown.ts'
 import { plainMessages } from './transcript/messages.ts'
@@ -41,6 +42,7 @@ import { zed } from './zed/zed.ts'
 /** Earlier entries win ties in {@link detectFormat}. */
 export const formats: readonly Format[] = [
   vivim,
+  shareFile,
   chatgpt,
   claude,
   gemini,

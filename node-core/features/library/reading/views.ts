@@ -94,11 +94,12 @@ const firstFields = (entry: TreeEntry, message: Message, siblings: UnitView['sib
 function partFields(part: Part | undefined): Partial<UnitView> {
   switch (part?.type) {
     case 'tool-call':
-      return { name: part.name, data: part.input }
+      return { name: part.name, data: part.input, ...(part.id ? { call: part.id } : {}) }
     case 'tool-result':
       return {
         ...(part.name ? { name: part.name } : {}),
         ...(part.raw !== undefined ? { data: part.raw } : {}),
+        ...(part.id ? { call: part.id } : {}),
         ...(part.error ? { error: true } : {}),
       }
     case 'artifact':

@@ -47,7 +47,7 @@ function fieldOf<Key extends string>(
   ]
 }
 
-function postUnitOf({ role, kind, text, code, language, name, title, data }: Unit): PostUnit {
+function postUnitOf({ role, kind, text, code, language, name, title, data, call, error }: Unit): PostUnit {
   const shown = text || (data === undefined ? '' : JSON.stringify(data, null, 2))
   return {
     role,
@@ -57,6 +57,9 @@ function postUnitOf({ role, kind, text, code, language, name, title, data }: Uni
     language,
     name,
     title,
+    // The provider's own id would link the share to a session.
+    call: call && createHash('sha256').update(call).digest('base64url').slice(0, 8),
+    error,
   }
 }
 

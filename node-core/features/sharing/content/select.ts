@@ -18,7 +18,7 @@ export type LibraryReads = Pick<
 export type AccountCall = Call<Api['units.get']>
 type Note = Output<Api['notes.list']>['items'][number]
 
-const decoded = <T>(answer: T | Encoded): T =>
+export const decoded = <T>(answer: T | Encoded): T =>
   answer instanceof Encoded ? JSON.parse(Buffer.from(answer.json).toString()) : answer
 const conversationOf = (id: string): ConversationId => id.slice(0, 26) as ConversationId
 

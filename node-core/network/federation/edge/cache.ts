@@ -92,6 +92,12 @@ export function createEdgeCache({ origin, clock, maxBytes, staleMs, base, onFail
       usableUntil: Math.min(expires, now + Math.max(staleMs, MAX_AGE_SECONDS * 1000)),
     }
     entries.set(path, entry)
+    // A post's page has two paths. Either may be asked for first while the origin sleeps.
+    if (statement.resource.kind === 'post') {
+      const page = new URL(statement.resource.post.url).pathname
+      const id = path.slice(-26)
+      if (/^\/@[^/]+\/\w{26}$/.test(page) && page.endsWith(id)) entries.set(path.startsWith('/acu/') ? page : `/acu/${id}`, entry)
+    }
     failing = false
     return entry
   }

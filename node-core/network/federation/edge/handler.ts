@@ -17,13 +17,15 @@ interface HandlerDeps {
 
 const PROFILE = /^\/@\w[\w.-]{0,63}$/
 const POST = /^\/@\w[\w.-]{0,63}\/\w{26}$/
+/** The link that VIVIM prints for a public post. */
+const SHORT_LINK = /^\/acu\/\w{26}$/
 const OBJECT = /^\/actor\/did:key:\w{1,64}\/(?:posts\/\w{26}(?:\/files\/\d{1,2})?|avatar\/[\w-]{1,100})$/
 const CURSOR = /^[\w-]{1,100}$/
 
 /** The cache key of a public URL. It drops tracking parameters, which would each cause a miss. */
 function publicPath(url: string): string | undefined {
   const [path = ''] = url.split('?', 1)
-  if (POST.test(path) || OBJECT.test(path)) return path
+  if (POST.test(path) || SHORT_LINK.test(path) || OBJECT.test(path)) return path
   if (!PROFILE.test(path)) return undefined
   const page = new URLSearchParams(url.slice(path.length)).get('page')
   return page && CURSOR.test(page) ? `${path}?page=${page}` : path
@@ -53,6 +55,8 @@ export function createEdgeHandler({ cache, originUrl, commonHeaders, base }: Han
   async function sendMiss(request: IncomingMessage, response: ServerResponse, path: string): Promise<void> {
     try {
       const found = await cache.load(path)
+      // An origin of the first release signs no short links, so it answers them itself.
+      if (!found && SHORT_LINK.test(path)) return send(response, 307, { location: originUrl + path })
       if (!found) return send(response, 404, { 'content-type': HTML, 'content-security-policy': pagePolicy }, missingPage(base()))
       sendContent(request, response, found.content, headersOf(found.content, found.stale ? 'hit; detail=stale' : 'fwd=miss'))
     } catch (error) {
@@ -65,6 +69,8 @@ export function createEdgeHandler({ cache, originUrl, commonHeaders, base }: Han
     const { method, url = '/' } = request
     if (method !== 'GET' && method !== 'HEAD')
       return sendError(response, new VivimError('method-not-allowed'), { allow: 'GET, HEAD', connection: 'close' })
+    if (url.startsWith('/acu/') && request.headers.accept?.includes('json'))
+      return send(response, 307, { location: originUrl + url })
     // Most hits name their cache key exactly, and need no parsing.
     let content = cache.fresh(url)
     const path = content ? url : publicPath(url)

@@ -15,7 +15,7 @@ export interface Origin {
   file(path: string, sha256: string): Promise<Buffer>
 }
 
-const MAX_STATEMENT_BYTES = 4 << 20
+const MAX_STATEMENT_BYTES = 8 << 20
 
 /** `authors` lists the accounts to serve. Empty means all. */
 export const createOrigin = (get: GetFromOrigin, clock: Clock, authors: readonly string[]): Origin => ({

@@ -1,4 +1,4 @@
-/** Turns a verified resource into a response, with its pages and files addressed at the edge. Pure. */
+/** Turns a verified resource into a response, with its pages and files addressed at the edge. */
 import { pagePolicy, postPage, profilePage } from '../pages/pages.ts'
 import type { PostView, ProfileView } from '../pages/view.ts'
 import { HTML, publicHeaders } from '../site/responses.ts'
@@ -10,19 +10,29 @@ export interface Content {
   readonly body: Buffer
 }
 
-export function renderResource(
+export async function renderResource(
   resource: Extract<Resource, { kind: 'note' | 'post' | 'profile' }>,
   base: string,
   seconds: number,
-): Content {
+): Promise<Content> {
   if (resource.kind === 'note')
     return { headers: publicHeaders(ACTIVITY_JSON, resource.json, seconds), body: Buffer.from(resource.json) }
   const here = (url: string): string => {
     const { pathname, search } = new URL(url)
     return base + pathname + search
   }
-  const localPost = (post: PostView): PostView => ({
+  const localPost = (post: Extract<Resource, { kind: 'post' }>['post']): PostView => ({
     ...post,
+    units:
+      post.units ??
+      post.turns.map(({ prompt, label, markdown }) => ({
+        role: prompt ? 'user' : 'assistant',
+        kind: 'prose',
+        text: markdown,
+        first: true,
+        model: label,
+      })),
+    truncated: post.units ? post.unitsTruncated : post.truncated,
     url: here(post.url),
     files: post.files.map((file) => ({ ...file, url: here(file.url) })),
   })
@@ -30,11 +40,11 @@ export function renderResource(
   const author: ProfileView = { ...resource.author, url: here(url), avatar: avatar && here(avatar) }
   const html =
     resource.kind === 'post'
-      ? postPage(author, localPost(resource.post), {
+      ? await postPage(author, localPost(resource.post), {
           ...resource.thread,
           replies: resource.thread.replies.map((reply) => (reply.author.url === url ? { ...reply, author } : reply)),
         })
-      : profilePage(author, resource.counts, {
+      : await profilePage(author, resource.counts, {
           posts: resource.posts.map((post) => ({ author, post: localPost(post) })),
           older: resource.older && here(resource.older),
         })

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { count } from '../../../contract/api/fields.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
+import { postLimits, postUnit } from '../../../contract/post.ts'
 import { verifyDocument } from '../../delivery/index.ts'
 
 export const STATEMENT_PREFIX = '/edge'
@@ -20,6 +21,10 @@ const post = z.object({
   title: text,
   comment: text,
   warning: text,
+  /** An origin of the first release sends only `turns`. */
+  units: z.array(postUnit).max(postLimits.units).readonly().optional(),
+  unitsTruncated: z.boolean().optional(),
+  model: text.optional(),
   turns: z.array(z.object({ prompt: z.boolean(), label: text, markdown: text })).readonly(),
   truncated: z.boolean().optional(),
   files: z.array(z.object({ url, name: text, mediaType: text, alt: text })).readonly(),

@@ -1,12 +1,13 @@
 /** Actors, Notes and Create activities, the same whether delivered or fetched. */
 import type { ReplyBody } from '../../../features/feed/index.ts'
+import { isImage } from '../../../render/job.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { type Author, type OwnPost, postView, replyView, urlOfActor } from '../local.ts'
 import { excerpt } from '../markup/html.ts'
 import { namesIn } from '../markup/to-html.ts'
 import { originsOf } from '../moves.ts'
 import { hashtagUrl, portableHtml, textToHtml } from '../pages/content.ts'
-import { isImage, type PostView } from '../pages/view.ts'
+import type { PostView } from '../pages/view.ts'
 import { actorUrl, keyUrl } from '../urls.ts'
 import { ACTIVITY_STREAMS, type Document, isoTime, PUBLIC } from '../vocabulary.ts'
 

@@ -1,12 +1,44 @@
 import { expect, it } from 'vitest'
-import { portableHtml } from './content.ts'
+import type { PostUnit } from '../../../contract/post.ts'
+import { portableHtml, summaryOf } from './content.ts'
 
-const post = { id: 'https://a.example/1', url: 'https://a.example/@a/1', title: '', warning: '', files: [], published: 0 }
+const post = {
+  id: 'https://a.example/1',
+  url: 'https://a.example/@a/1',
+  title: '',
+  comment: '',
+  warning: '',
+  files: [],
+  published: 0,
+}
+const prompt = (text: string): PostUnit => ({ role: 'user', kind: 'prose', text })
+const answer = (text: string): PostUnit => ({ role: 'assistant', kind: 'prose', text })
+const firstLink = (html: string) => /href="([^"]*)"/.exec(html)?.[1]
 
 it.each(['word ', '"', '𝒳', '#a ', 'www.a.example '])('cuts a long post of %s to an excerpt with a link', (piece) => {
   const text = piece.repeat(10_000)
-  const html = portableHtml({ ...post, comment: text, turns: [{ prompt: false, label: 'Model', markdown: text }] })
+  const html = portableHtml({ ...post, comment: text, units: [answer(text)] })
   expect(Buffer.byteLength(JSON.stringify(html))).toBeLessThanOrEqual(24 * 1024)
-  expect(html).toContain(`<a href="${post.url}">`)
+  expect(firstLink(html)).toBe(post.url)
   expect(html.isWellFormed()).toBe(true)
+})
+
+it('sends the comment, the title, the link and an excerpt that ends at a paragraph', () => {
+  const paragraphs = Array.from({ length: 30 }, (_, n) => answer(`See https://b.example/${n} ${'word '.repeat(30)}end.`))
+  const html = portableHtml({ ...post, comment: 'Look', title: 'Tides', units: [prompt('Why?'), ...paragraphs] })
+  expect(html).toMatch(
+    /^<p>Look<\/p><p><strong>Tides<\/strong><\/p><p><a href="https:\/\/a.example\/@a\/1">.*Why\?.*end\.<\/p>$/s,
+  )
+  expect(html.replace(/<[^>]*>/g, '').length).toBeLessThan(800)
+})
+
+it('puts its link before those of a short answer and of the comment', () => {
+  const units = [answer('See https://b.example')]
+  for (const comment of ['', 'From https://c.example'])
+    expect(firstLink(portableHtml({ ...post, comment, units }))).toBe(post.url)
+})
+
+it('describes a post by its question and answer, without tool calls', () => {
+  const units = [prompt('Why **tides**?'), { ...answer('{"a":1}'), kind: 'tool-call' as const }, answer('The Moon.')]
+  expect(summaryOf({ ...post, units, model: 'gpt-5' }, 'Ada').description).toBe('“Why tides?” gpt-5: The Moon.')
 })

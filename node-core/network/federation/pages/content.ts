@@ -1,51 +1,122 @@
-/** A post's text as shown on pages, in link previews and to other servers. */
+/** A post's text as shown in link previews and to other servers. */
+import type { PostUnit } from '../../../contract/post.ts'
+import { fenceFor } from '../../../text/html-to-markdown.ts'
 import { htmlToText } from '../markup/from-html.ts'
 import { excerpt, Markup, markup } from '../markup/html.ts'
 import { markdownToHtml, renderComment, withoutTables } from '../markup/to-html.ts'
 import type { PostView, TurnView } from './view.ts'
 
 const MAX_PORTABLE_BYTES = 24 * 1024
-/** Counted per turn, so that a budget also bounds the number of turns. */
-const TURN_COST = 100
+/** In characters. A longer conversation becomes an excerpt of at most `EXCERPT`. */
+const WHOLE = 2000
+const EXCERPT = 700
+/** Mastodon folds a post at about this many characters. */
+const ABOVE_FOLD = 400
+/** Counted per unit, so that a budget also bounds their number. */
+const UNIT_COST = 20
 
-/** The first turns of a post, within `budget` characters. */
-export function leadingTurns(post: PostView, budget: number): { turns: TurnView[]; cut: boolean } {
-  const turns: TurnView[] = []
+/** The first units, within `budget` as measured by `sizeOf`. Only a unit that alone exceeds the budget is cut. */
+export function leadingUnits(
+  units: readonly PostUnit[],
+  budget: number,
+  sizeOf = ({ text }: PostUnit): number => text.length + UNIT_COST,
+): { units: PostUnit[]; cut: boolean } {
   let left = budget
-  for (const turn of post.turns) {
-    if (left < TURN_COST) return { turns, cut: true }
-    turns.push({ ...turn, markdown: excerpt(turn.markdown, left) })
-    if (turn.markdown.length > left) return { turns, cut: true }
-    left -= turn.markdown.length + TURN_COST
-  }
-  return { turns, cut: post.truncated === true }
+  const end = units.findIndex((unit) => {
+    left -= sizeOf(unit)
+    return left < 0
+  })
+  const next = units[end]
+  if (!next) return { units: [...units], cut: false }
+  const kept = units.slice(0, end)
+  const room = Math.floor((next.text.length * (left + sizeOf(next))) / sizeOf(next))
+  if (sizeOf(next) > budget && room > budget / 8)
+    kept.push({ ...next, text: opening(next.text, room), code: next.code && opening(next.code, room) })
+  return { units: kept, cut: true }
 }
+
+/** Ends at a paragraph, or else at a line or a sentence, if one ends within `limit`. */
+function opening(text: string, limit: number): string {
+  const start = text.slice(0, limit)
+  const end = [start.lastIndexOf('\n\n'), start.lastIndexOf('\n'), start.lastIndexOf('. ') + 1].find((at) => at > limit / 4)
+  return end === undefined ? excerpt(text, limit) : start.slice(0, end)
+}
+
+/** Joins consecutive units of one message. */
+export function turnsOf(units: readonly PostUnit[], model = 'Assistant'): TurnView[] {
+  const turns: TurnView[] = []
+  let role: string | undefined
+  for (const unit of units) {
+    if (unit.attachment !== undefined) continue
+    const label = { user: 'Prompt', assistant: unit.model ?? model, system: 'System', tool: unit.name ?? 'Tool' }[unit.role]
+    const before = unit.role === role && !unit.first ? turns.pop() : undefined
+    const markdown = markdownOf(unit)
+    turns.push(
+      before ? { ...before, markdown: `${before.markdown}\n\n${markdown}` } : { prompt: unit.role === 'user', label, markdown },
+    )
+    role = unit.role
+  }
+  return turns
+}
+
+function markdownOf({ kind, text, code, language = '' }: PostUnit): string {
+  if (!['code', 'artifact', 'tool-call', 'tool-result'].includes(kind)) return text.trimEnd()
+  if (code === undefined && /^(?:```|~~~)/.test(text)) return text.trimEnd()
+  const fence = fenceFor(code ?? text, 3)
+  return `${fence}${language.replace(/\W/g, '')}\n${(code ?? text).trimEnd()}\n${fence}`
+}
+
+/** What was asked and answered, without tool calls, reasoning and system prompts. */
+const spoken = ({ units }: PostView): PostUnit[] =>
+  units.filter(
+    ({ role, kind }) =>
+      (role === 'user' || role === 'assistant') &&
+      !['tool-call', 'tool-result', 'reasoning', 'unknown', 'attachment'].includes(kind),
+  )
 
 export const hashtagUrl = (post: PostView, name: string): string | undefined =>
   name.startsWith('#') ? new URL(`/hashtag/${encodeURIComponent(name.slice(1).toLowerCase())}`, post.url).href : undefined
 
-/** Title and description for previews. A content warning replaces both. */
+/** Title and description for previews: the comment, the question and the start of the answer. A content warning replaces both. */
 export function summaryOf(post: PostView, author: string): { title: string; description: string } {
   const untitled = `Post by ${author}`
   if (post.warning) return { title: untitled, description: `Content warning: ${post.warning}` }
-  const opening = markdownToHtml((post.comment || (post.turns[0]?.markdown ?? '')).slice(0, 600))
-  return { title: post.title || untitled, description: excerpt(htmlToText(opening.text).replace(/\s+/g, ' '), 200) }
+  const plain = (markdown = ''): string =>
+    htmlToText(markdownToHtml(markdown.slice(0, 600)).text)
+      .replace(/\s+/g, ' ')
+      .trim()
+  const [question, answer] = ['user', 'assistant'].map((who) =>
+    plain(spoken(post).find(({ role, kind }) => role === who && kind === 'prose')?.text),
+  )
+  const pieces = [plain(post.comment), question && `“${excerpt(question, 90)}”`, answer && `${post.model ?? 'Answer'}: ${answer}`]
+  return { title: post.title || untitled, description: excerpt(pieces.filter(Boolean).join(' '), 200) }
 }
 
-/** HTML in the subset that Fediverse servers and feed readers keep. A long post becomes an excerpt with a link. */
+/**
+ * HTML in the subset that Fediverse servers and feed readers keep: the comment, the title, the link, and the conversation or
+ * its start. The link precedes every other one, because Mastodon builds its card from the first.
+ */
 export function portableHtml(post: PostView, mentions: ReadonlyMap<string, string> = new Map()): string {
+  const said = spoken(post)
+  const long = post.truncated || leadingUnits(said, WHOLE).cut
   for (let budget = 3000; ; budget = Math.floor(budget / 2)) {
-    const { turns, cut } = leadingTurns(post, budget)
+    const { units, cut } = leadingUnits(said, Math.min(budget, long ? EXCERPT : WHOLE))
+    while (cut && units.at(-1)?.kind === 'heading') units.pop()
     const comment = excerpt(post.comment, budget * 2)
+    const commentHtml = renderComment(comment, (name) => mentions.get(name) ?? hashtagUrl(post, name))
+    const label = post.units.length > 0 ? 'Read the whole conversation' : 'Read the whole post'
+    const link = (post.units.length > 0 || comment !== post.comment) && markup`<p><a href="${post.url}">${label}</a></p>`
+    const linkLeads = comment.length > ABOVE_FOLD || commentHtml.text.includes(' rel="nofollow')
     const pieces = [
-      renderComment(comment, (name) => mentions.get(name) ?? hashtagUrl(post, name)),
-      post.title && markup`<p><strong>${excerpt(post.title, budget)}</strong></p>`,
-      turns.map(({ prompt, label, markdown }) => {
+      linkLeads && link,
+      commentHtml,
+      post.title && markup`<p><strong>${excerpt(post.title, Math.min(budget, 200))}</strong></p>`,
+      !linkLeads && link,
+      turnsOf(units, post.model).map(({ prompt, label, markdown }) => {
         const body = markdownToHtml(markdown)
         return markup`<p><em>${label}:</em></p>${prompt ? markup`<blockquote>${body}</blockquote>` : body}`
       }),
       post.quote && budget > 0 && markup`<p class="quote-inline">RE: <a href="${post.quote}">${post.quote}</a></p>`,
-      (cut || comment !== post.comment) && markup`<p><a href="${post.url}">Read the whole conversation</a></p>`,
     ]
     const { text } = withoutTables(markup`${pieces}`)
     if (Buffer.byteLength(JSON.stringify(text)) <= MAX_PORTABLE_BYTES) return text

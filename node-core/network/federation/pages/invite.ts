@@ -2,7 +2,7 @@
 import type { FastifyPluginAsync } from 'fastify'
 import { VivimError } from '../../../contract/errors.ts'
 import { markup } from '../markup/html.ts'
-import { page, pagePolicy } from './pages.ts'
+import { noticePage, pagePolicy } from './pages.ts'
 
 /** `nameOf` gives the display name for a handle whose profile is public. */
 export const invitePageRoute =
@@ -13,15 +13,15 @@ export const invitePageRoute =
       const name = origin && (await nameOf(handle))
       if (!name) throw new VivimError('not-found')
       const description = 'VIVIM is a private app for keeping your AI conversations and sharing them with friends.'
-      const body = markup`<div class="card"><h1><bdi>${name}</bdi> invites you to VIVIM</h1><p>${description}</p>
+      const body = markup`<h1><bdi>${name}</bdi> invites you to VIVIM</h1><p>${description}</p>
 <ol><li>Install VIVIM on your computer and open it. If you don’t have it, ask <bdi>${name}</bdi> where to get it.</li>
 <li>Copy the whole address of this page, including the part after the # sign.</li>
 <li>In VIVIM, choose <b>Add a friend</b> and paste it.</li></ol>
-<p class="soft">Opening this page does not use up the invite.</p></div>`
+<p class="v-soft">Opening this page does not use up the invite.</p>`
       const url = `${origin}/invite/${encodeURIComponent(handle)}`
       return reply
         .headers({ 'content-security-policy': pagePolicy, 'x-robots-tag': 'noindex' })
         .type('text/html; charset=utf-8')
-        .send(page({ title: `${name} invites you`, description, url, type: 'website' }, body))
+        .send(noticePage({ title: `${name} invites you`, description, url, type: 'website' }, body))
     })
   }

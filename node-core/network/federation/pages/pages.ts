@@ -1,28 +1,34 @@
 /** Public pages. They have no script and read neither the clock nor the request, so any cache may reuse them. */
 import { hash } from 'node:crypto'
+import type { PostUnit } from '../../../contract/post.ts'
+import { type Block, isImage, type PostBlock } from '../../../render/job.ts'
+import { renderPage } from '../../../render/render-page.ts'
+import { styles } from '../../../render/styles.ts'
 import { excerpt, Markup, markup } from '../markup/html.ts'
-import { markdownToHtml, renderComment } from '../markup/to-html.ts'
 import { ACTIVITY_JSON, isoTime } from '../vocabulary.ts'
-import { hashtagUrl, leadingTurns, summaryOf } from './content.ts'
-import { style } from './style.ts'
-import {
-  type AuthorView,
-  type FileView,
-  isImage,
-  type PostView,
-  type ProfileView,
-  type ThreadView,
-  type TimelineView,
-} from './view.ts'
+import { leadingUnits, summaryOf } from './content.ts'
+import type { AuthorView, FileView, PostView, ProfileView, ThreadView, TimelineView } from './view.ts'
 
 export const pagePolicy =
-  `default-src 'none'; img-src 'self'; style-src 'sha256-${hash('sha256', style, 'base64')}'; ` +
+  `default-src 'none'; img-src 'self'; style-src 'sha256-${hash('sha256', styles, 'base64')}'; ` +
   "base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-export const PAGE_CHARACTERS = 200_000
-const CARD_CHARACTERS = 700
+/** Of the units as JSON. It keeps an edge's statement within its limit. */
+const PAGE_BYTES = 1_500_000
+const CARD_CHARACTERS = 900
 const REPLY_CHARACTERS = 2000
-const REPLY_DELIMITERS = 60
+
+/** The part of a post that its page shows. */
+export function forPage(post: PostView): PostView {
+  const { units, cut } = leadingUnits(post.units, PAGE_BYTES, (unit: PostUnit) => Buffer.byteLength(JSON.stringify(unit)))
+  return { ...post, units, truncated: cut || post.truncated }
+}
+
+/** The part of a post that a list shows. */
+export function forCard(post: PostView): PostView {
+  const { units, cut } = leadingUnits(post.units, CARD_CHARACTERS)
+  return { ...post, units, truncated: cut || post.truncated }
+}
 
 interface Head {
   title: string
@@ -35,7 +41,7 @@ interface Head {
   image?: FileView | undefined
 }
 
-export function page({ title, description, url, type, author, object, image }: Head, body: Markup): string {
+function page({ title, description, url, type, author, object, image }: Head, body: string): string {
   const picture = image?.url ?? author?.avatar
   return markup`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
@@ -48,109 +54,103 @@ ${image?.alt && markup`<meta property="og:image:alt" content="${image.alt}">`}
 ${object && markup`<link rel="alternate" type="${ACTIVITY_JSON}" href="${object}">`}
 ${author && markup`<link rel="alternate" type="application/atom+xml" href="${author.atom}">`}
 ${author && markup`<meta name="fediverse:creator" content="@${author.address}">`}
-<style>${new Markup(style)}</style></head>
-<body><header><a class="brand" href="/public">VIVIM</a><span class="soft">${new URL(url).host}</span></header>
-<main>${body}</main>
-<footer class="soft">Shared with VIVIM, a decentralized network for AI conversations.</footer></body></html>`.text
+<style>${new Markup(styles)}</style></head>
+<body>${new Markup(body)}</body></html>`.text
 }
 
-const avatar = ({ avatar, name }: AuthorView): Markup =>
-  avatar
-    ? markup`<img class="avatar" src="${avatar}" alt="">`
-    : markup`<span class="avatar" aria-hidden="true">${[...name][0]?.toUpperCase()}</span>`
+const rendered = async (head: Head, blocks: readonly Block[]): Promise<string> =>
+  page(head, await renderPage({ language: 'en', home: '/public', blocks }))
 
-const date = (time: number): Markup =>
-  markup`<time datetime="${isoTime(time)}">${new Date(time).toUTCString().slice(5, 16).replace(/^0/, '')}</time>`
+const html = ({ text }: Markup): Block => ({ kind: 'html', html: text })
 
 const count = (amount: number, one: string, many = `${one}s`): Markup =>
   markup`<span><b>${amount}</b> ${amount === 1 ? one : many}</span>`
 
-function byline(author: AuthorView, when: Markup): Markup {
-  const name = markup`<b dir="auto">${author.name}</b>`
-  return markup`<div class="byline">${avatar(author)}<div>${author.url ? markup`<a href="${author.url}">${name}</a>` : name}
-<span class="soft when">${when}</span><div class="soft">@${author.address}</div></div></div>`
+function postBlock(kind: PostBlock['kind'], author: AuthorView, post: PostView): PostBlock {
+  const { title, comment, warning, model, units, files, published, url } = post
+  const attachments = files.map(({ name, mediaType, alt }) => ({ kind: 'file' as const, name, mime: mediaType, alt, size: 0 }))
+  return {
+    kind,
+    author,
+    published,
+    content: { title, comment, warning, model, units: [...units], attachments },
+    files: files.slice(0, kind === 'card' ? 1 : undefined).map((file) => file.url),
+    hashtags: new URL('/hashtag/', url).href,
+  }
 }
 
-const file = ({ url, name, alt, mediaType }: FileView): Markup =>
-  isImage(mediaType)
-    ? markup`<figure><img src="${url}" alt="${alt || name}" loading="lazy"></figure>`
-    : markup`<p><a href="${url}" download="${name}">${name}</a></p>`
+const references = ({ inReplyTo, quote }: PostView): Markup =>
+  markup`${inReplyTo && markup`<p class="v-soft">In reply to <a href="${inReplyTo}">this post</a></p>`}${
+    quote && markup`<p class="v-soft">Quoting <a href="${quote}">this post</a></p>`
+  }`
 
-function content(post: PostView, whole: boolean): Markup {
-  const { turns, cut } = leadingTurns(post, whole ? PAGE_CHARACTERS : CARD_CHARACTERS)
-  const heading = whole
-    ? markup`<h1 dir="auto">${post.title}</h1>`
-    : markup`<h2 dir="auto"><a href="${post.url}">${post.title}</a></h2>`
-  const more = whole
-    ? markup`<p class="soft">This conversation is too long to show in full. Open it in VIVIM to read the rest.</p>`
-    : markup`<p><a href="${post.url}">Read the whole conversation</a></p>`
-  const body = markup`${post.title && heading}
-${post.inReplyTo && markup`<p class="soft">In reply to <a href="${post.inReplyTo}">this post</a></p>`}
-<div dir="auto">${renderComment(post.comment, (name) => hashtagUrl(post, name))}</div>
-${post.quote && markup`<p class="soft">Quoting <a href="${post.quote}">this post</a></p>`}
-${turns.map(
-  ({ prompt, label, markdown }) => markup`<div class="turn${prompt && ' prompt'}"><h2 class="label">${label}</h2>
-<div dir="auto">${markdownToHtml(markdown)}</div></div>`,
-)}${(whole ? post.files : post.files.slice(0, 1)).map(file)}${cut && more}`
-  return post.warning ? markup`<details><summary>Content warning: <bdi>${post.warning}</bdi></summary>${body}</details>` : body
-}
-
-function timeline({ posts, older }: TimelineView): Markup {
-  const cards = posts.map(
-    ({
-      author,
-      post,
-    }) => markup`<article class="card">${byline(author, markup`<a href="${post.url}">${date(post.published)}</a>`)}
-${content(post, false)}</article>`,
-  )
-  return markup`${cards}${posts.length === 0 && markup`<p class="card soft">No public posts yet.</p>`}
-${older && markup`<nav><a rel="next" href="${older}">Older posts</a></nav>`}`
+function timeline({ posts, older }: TimelineView): Block[] {
+  const cards = posts.map(({ author, post }) => {
+    const more = post.units.length > 0 && markup`<a href="${post.url}">Read the whole conversation</a>`
+    return { ...postBlock('card', author, forCard(post)), url: post.url, after: markup`${references(post)}${more}`.text }
+  })
+  const empty = posts.length === 0 && markup`<p class="v-card v-soft">No public posts yet.</p>`
+  return [...cards, html(markup`${empty}${older && markup`<nav><a rel="next" href="${older}">Older posts</a></nav>`}`)]
 }
 
 export function profilePage(
   author: ProfileView,
   counts: { posts: number; followers: number; following: number },
   view: TimelineView,
-): string {
+): Promise<string> {
   const title = `${author.name} (@${author.address})`
   const description = excerpt(author.bio, 200) || `AI conversations shared by ${author.name}.`
-  return page(
-    { title, description, url: author.url, type: 'profile', author, object: author.actor },
-    markup`<section class="card profile">${avatar(author)}<h1><bdi>${author.name}</bdi></h1>
-<p class="bio" dir="auto">${author.bio}</p>
-<p class="soft">To follow, search for <code class="address">@${author.address}</code> in VIVIM or Mastodon.</p>
-<div class="counts soft">${count(counts.posts, 'post')}${count(counts.followers, 'follower')}
-${count(counts.following, 'following', 'following')}<a href="${author.atom}">Atom feed</a></div></section>${timeline(view)}`,
-  )
+  const avatar = author.avatar
+    ? markup`<img class="v-avatar" src="${author.avatar}" alt="">`
+    : markup`<span class="v-avatar" aria-hidden="true">${[...author.name][0]?.toUpperCase()}</span>`
+  return rendered({ title, description, url: author.url, type: 'profile', author, object: author.actor }, [
+    html(markup`<section class="v-profile">${avatar}<h1><bdi>${author.name}</bdi></h1>
+<p dir="auto">${author.bio}</p>
+<p class="v-soft">To follow, search for <code class="v-address">@${author.address}</code> in VIVIM or Mastodon.</p>
+<div class="v-stats v-soft">${count(counts.posts, 'post')}${count(counts.followers, 'follower')}
+${count(counts.following, 'following', 'following')}<a href="${author.atom}">Atom feed</a></div></section>`),
+    ...timeline(view),
+  ])
 }
 
-export function postPage(author: ProfileView, post: PostView, { likes, reshares, replies }: ThreadView): string {
+export function postPage(author: ProfileView, whole: PostView, { likes, reshares, replies }: ThreadView): Promise<string> {
+  const post = forPage(whole)
   const image = post.warning ? undefined : post.files.find(({ mediaType }) => isImage(mediaType))
-  return page(
-    { ...summaryOf(post, author.name), url: post.url, type: 'article', author, object: post.id, image },
-    markup`${(post.warning || !post.title) && markup`<h1 class="unseen">Post by ${author.name}</h1>`}
-<article class="card">${byline(author, date(post.published))}${content(post, true)}
-<div class="counts soft">${count(likes, 'like')}${count(reshares, 'reshare')}
-${post.updated !== undefined && markup`<span>Edited ${date(post.updated)}</span>`}
-<span>To reply, follow <span class="address">@${author.address}</span></span></div></article>
-${replies.length > 0 && markup`<h2>Replies</h2>`}${replies.map(
-  (reply) => markup`<article class="card">${byline(reply.author, date(reply.published))}
-<div dir="auto">${markdownToHtml(excerpt(reply.text, REPLY_CHARACTERS), REPLY_DELIMITERS)}</div></article>`,
-)}`,
-  )
+  const edited = post.updated === undefined ? undefined : isoTime(post.updated)
+  return rendered({ ...summaryOf(post, author.name), url: post.url, type: 'article', author, object: post.id, image }, [
+    postBlock('article', author, post),
+    html(markup`${references(post)}
+${post.truncated && markup`<p class="v-soft">This conversation is too long to show in full. Open it in VIVIM to read the rest.</p>`}
+<div class="v-stats v-soft">${count(likes, 'like')}${count(reshares, 'reshare')}
+${edited && markup`<span>Edited <time datetime="${edited}">${edited.slice(0, 10)}</time></span>`}
+<span>To reply, follow <span class="v-address">@${author.address}</span></span></div>${replies.length > 0 && markup`<h2>Replies</h2>`}`),
+    ...replies.map(
+      ({ author, published, text }): Block => ({
+        kind: 'card',
+        author,
+        published,
+        content: { comment: excerpt(text, REPLY_CHARACTERS), units: [], attachments: [] },
+        files: [],
+      }),
+    ),
+  ])
 }
 
-export const timelinePage = (title: string, url: string, view: TimelineView): string =>
+export const timelinePage = (title: string, url: string, view: TimelineView): Promise<string> =>
+  rendered({ title, description: 'AI conversations shared on this node.', url, type: 'website' }, [
+    html(markup`<h1>${title}</h1>`),
+    ...timeline(view),
+  ])
+
+/** A short page that needs no render thread. */
+export const noticePage = (head: Head, body: Markup): string =>
   page(
-    { title, description: 'AI conversations shared on this node.', url, type: 'website' },
-    markup`<h1>${title}</h1>${timeline(view)}`,
+    head,
+    markup`<div class="v-page"><main class="v-notice"><a class="v-brand" href="/public">VIVIM</a>${body}</main></div>`.text,
   )
 
 export function missingPage(origin: string): string {
   const title = 'This page isn’t available'
   const description = 'The link may be wrong, or the post may have expired or been removed.'
-  return page(
-    { title, description, url: origin, type: 'website' },
-    markup`<div class="card"><h1>${title}</h1><p>${description}</p></div>`,
-  )
+  return noticePage({ title, description, url: origin, type: 'website' }, markup`<h1>${title}</h1><p>${description}</p>`)
 }

@@ -1,4 +1,5 @@
 /** The input of the public pages and feeds. Rendering is a pure function of these values. */
+import type { PostUnit } from '../../../contract/post.ts'
 
 export interface AuthorView {
   readonly name: string
@@ -31,7 +32,8 @@ export interface PostView {
   readonly title: string
   readonly comment: string
   readonly warning: string
-  readonly turns: readonly TurnView[]
+  readonly model?: string | undefined
+  readonly units: readonly PostUnit[]
   readonly truncated?: boolean | undefined
   readonly files: readonly FileView[]
   readonly published: number
@@ -55,6 +57,3 @@ export interface TimelineView {
   /** The URL of the next page. */
   readonly older?: string | undefined
 }
-
-/** Raster formats that are safe to show inline. */
-export const isImage = (mediaType: string): boolean => /^image\/(?:png|jpeg|gif|webp|avif)$/.test(mediaType)

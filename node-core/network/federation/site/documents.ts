@@ -1,10 +1,9 @@
 /** ActivityPub documents. None needs a signature, so servers that require signed fetches can always get our keys. */
 import type { BridgeDeps } from '../deps.ts'
-import { homeAccounts } from '../local.ts'
 import { actorDocument, createActivity, postNote, proved, replyNote, withContext } from '../outbound/objects.ts'
 import { actorUrl, objectUrl } from '../urls.ts'
 import { ACTIVITY_JSON, type Document } from '../vocabulary.ts'
-import { authorAt, authorOf, type Entry, nodeTimeline, PAGE_SIZE, postOrReply, validId } from './lookup.ts'
+import { authorAt, authorOf, type Entry, nodeTimeline, ownerOfPost, PAGE_SIZE, postOrReply, validId } from './lookup.ts'
 import { missing } from './pages.ts'
 import { cacheable, json, lifetime, type RenderCache, redirect } from './responses.ts'
 import { type Endpoint, type Site, type SiteResponse, wantsHtml } from './routes.ts'
@@ -93,13 +92,11 @@ export function documentEndpoints(deps: BridgeDeps, render: RenderCache): Pick<S
     creation: object('Create'),
     async unit({ params, headers }) {
       const id = validId(params.id)
-      for (const account of await homeAccounts(deps)) {
-        if (!(await deps.sharing.publicPost(account, id))) continue
-        // Link-preview crawlers accept any type, and need the page.
-        if (!headers.accept?.includes('json')) return redirect(`${(await authorOf(deps, { did: account })).view.url}/${id}`)
-        return redirect(objectUrl(actorUrl(deps.origin(), account), 'posts', id))
-      }
-      return missing(deps)
+      const account = await ownerOfPost(deps, id)
+      if (!account) return missing(deps)
+      // Link-preview crawlers accept any type, and need the page.
+      if (!headers.accept?.includes('json')) return redirect(`${(await authorOf(deps, { did: account })).view.url}/${id}`)
+      return redirect(objectUrl(actorUrl(deps.origin(), account), 'posts', id))
     },
     nodeOutbox: async ({ headers }) => (wantsHtml(headers) ? redirect('/public') : timeline('/outbox')),
     inbox,

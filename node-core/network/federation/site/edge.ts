@@ -6,9 +6,10 @@ import type { BridgeDeps } from '../deps.ts'
 import { type Resource, STATEMENT_PREFIX, type Statement } from '../edge/statement.ts'
 import { type Author, found, replyView } from '../local.ts'
 import { postNote, proved } from '../outbound/objects.ts'
-import { leadingTurns } from '../pages/content.ts'
-import { PAGE_CHARACTERS } from '../pages/pages.ts'
-import { authorOf, postOrReply, validId } from './lookup.ts'
+import { leadingUnits, turnsOf } from '../pages/content.ts'
+import { forCard, forPage } from '../pages/pages.ts'
+import type { PostView } from '../pages/view.ts'
+import { authorOf, ownerOfPost, postOrReply, validId } from './lookup.ts'
 import { MAX_AGE_SECONDS } from './responses.ts'
 import type { Endpoint, Site, SiteRequest } from './routes.ts'
 import { avatarOf, cardsOf, NO_THREAD, postFile, profileData, threadOf, wholePostView } from './views.ts'
@@ -18,6 +19,14 @@ type Description = Pick<Statement, 'resource' | 'versions' | 'expires'>
 
 /** An edge drops older posts at each poll, so it cannot serve them while the node is offline. */
 const MAX_INDEXED_POSTS = 500
+
+const TURN_CHARACTERS = 200_000
+
+/** Adds the fields that edges of the first release render. */
+function withTurns(post: PostView): Extract<Resource, { kind: 'post' }>['post'] {
+  const { units, cut } = leadingUnits(post.units, TURN_CHARACTERS)
+  return { ...post, turns: turnsOf(units, post.model), truncated: cut || post.truncated, unitsTruncated: post.truncated }
+}
 
 const versionsOf = (posts: readonly StoredPost[]): Statement['versions'] =>
   Object.fromEntries(posts.map(({ id, revision }) => [id, String(revision)]))
@@ -57,7 +66,8 @@ export function edgeEndpoints(deps: BridgeDeps): Pick<Site, Names> {
     async (request) => {
       // Taken first, so that a statement never claims to be newer than its data.
       const issued = context.clock.now()
-      const author = await authorOf(deps, request.params)
+      const { did, handle, id } = request.params
+      const author = await authorOf(deps, did || handle ? request.params : { did: found(await ownerOfPost(deps, validId(id))) })
       const path = request.url.slice(STATEMENT_PREFIX.length)
       const statement: Statement = { path, issued, ...(await describe(author, request)) }
       const document = await deps.delivery.prove(author.account, { edgeStatement: JSON.stringify(statement) })
@@ -75,19 +85,23 @@ export function edgeEndpoints(deps: BridgeDeps): Pick<Site, Names> {
         deps,
         items.map((post) => ({ author, post })),
       )
-      return showing(items, { kind: 'profile', author: author.view, counts, posts: cards.map(({ post }) => post), older })
+      return showing(items, {
+        kind: 'profile',
+        author: author.view,
+        counts,
+        posts: cards.map(({ post }) => withTurns(forCard(post))),
+        older,
+      })
     }),
     edgePost: signed(async (author, { params }) => {
       const id = validId(params.id)
       const item = await postOrReply(deps, author, id)
       if (!('content' in item)) {
-        const post = await replyView(deps, author, item)
+        const post = withTurns(await replyView(deps, author, item))
         // The index lists no replies, so the edge drops this page at its next poll.
         return { resource: { kind: 'post', author: author.view, post, thread: NO_THREAD }, versions: { [id]: 'reply' } }
       }
-      const whole = await wholePostView(deps, author, item)
-      const { turns, cut } = leadingTurns(whole, PAGE_CHARACTERS)
-      const post = { ...whole, turns, truncated: cut }
+      const post = withTurns(forPage(await wholePostView(deps, author, item)))
       return showing([item], { kind: 'post', author: author.view, post, thread: await threadOf(deps, author, id) })
     }),
     edgeNote: signed(async (author, { params }) => {

@@ -40,3 +40,9 @@ export async function nodeTimeline(deps: BridgeDeps, matches: (post: StoredPost)
   }
   return entries.sort((a, b) => b.post.published - a.post.published).slice(0, PAGE_SIZE)
 }
+
+/** The account whose public post this is. */
+export async function ownerOfPost(deps: BridgeDeps, id: string): Promise<string | undefined> {
+  for (const account of await homeAccounts(deps)) if (await deps.sharing.publicPost(account, id)) return account
+  return undefined
+}

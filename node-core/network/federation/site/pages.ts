@@ -63,7 +63,7 @@ export function pageEndpoints(deps: BridgeDeps, render: RenderCache): Pick<Site,
       const id = validId(request.params.id)
       const item = await postOrReply(deps, author, id)
       if (wantsActivity(request)) return redirect(objectUrl(author.view.actor, 'content' in item ? 'posts' : 'replies', id))
-      if (!('content' in item)) return html(postPage(author.view, await replyView(deps, author, item), NO_THREAD))
+      if (!('content' in item)) return html(await postPage(author.view, await replyView(deps, author, item), NO_THREAD))
       const thread = await threadOf(deps, author, id)
       const body = await render(['post', author.view, item, thread], async () =>
         postPage(author.view, await wholePostView(deps, author, item), thread),

@@ -1,7 +1,7 @@
 /** Public responses. Each URL has one cacheable form and redirects to the other, because many CDNs ignore `Vary`. */
 import { hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
-import { isImage } from '../pages/view.ts'
+import { isImage } from '../../../render/job.ts'
 import { ACTIVITY_JSON } from '../vocabulary.ts'
 import type { SiteResponse } from './routes.ts'
 

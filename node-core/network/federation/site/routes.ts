@@ -33,7 +33,7 @@ const paths = {
   edgeFile: ['/edge/actor/:did/posts/:id/files/:index'],
   edgeAvatar: ['/edge/actor/:did/avatar/:version'],
   edgeProfile: ['/edge/@:handle'],
-  edgePost: ['/edge/@:handle/:id'],
+  edgePost: ['/edge/@:handle/:id', '/edge/acu/:id'],
 } as const
 
 export interface SiteRequest {

@@ -1,11 +1,11 @@
 import { useIntl } from 'react-intl'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
+import type { Unit } from '../../../../node-core/view/unit.ts'
 import { useText } from '../../../app/language.tsx'
 import { Button } from '../../button.tsx'
 import { formatBytes } from '../../bytes.ts'
 import { DotSeparated } from '../../dotted.tsx'
 import { ErrorNotice, Notice } from '../../notice.tsx'
-import type { Unit } from '../unit.ts'
 import css from './attachment.module.css'
 
 /** Explains why an attachment is unavailable. A file that is still syncing is not an error. */

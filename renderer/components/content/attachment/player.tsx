@@ -1,9 +1,9 @@
 import { Play } from 'lucide-react'
 import { useState } from 'react'
+import type { Unit } from '../../../../node-core/view/unit.ts'
 import { useText } from '../../../app/language.tsx'
 import { type InertType, useBlobUrl } from '../../../queries/blobs.ts'
 import { Button } from '../../button.tsx'
-import type { Unit } from '../unit.ts'
 import css from './attachment.module.css'
 import { FileError } from './file-error.tsx'
 

@@ -1,6 +1,7 @@
 /** Client for the syntax highlighting worker, which starts on first use. */
 import { startTransition, useEffect, useState } from 'react'
-import type { Run } from './runs.ts'
+import { LONGEST_HIGHLIGHTED } from '../../../../node-core/view/code/frame.ts'
+import type { Run } from '../../../../node-core/view/code/runs.ts'
 
 export interface HighlightRequest {
   readonly id: number
@@ -13,8 +14,6 @@ export interface HighlightResponse {
   readonly runs: Run[] | undefined
 }
 
-/** Longer code stays plain. In UTF-16 code units. */
-const maxLength = 200_000
 /** Number of cached results. */
 const cacheSize = 60
 
@@ -46,7 +45,7 @@ function requestHighlight(code: string, language: string): Promise<Run[] | undef
 export function useHighlight(code: string, language: string | undefined): readonly Run[] | undefined {
   const [found, setFound] = useState<{ code: string; runs: readonly Run[] | undefined }>()
   useEffect(() => {
-    if (!language || code.length > maxLength) return
+    if (!language || code.length > LONGEST_HIGHLIGHTED) return
     let current = true
     void requestHighlight(code, language.toLowerCase()).then((runs) => {
       if (current) startTransition(() => setFound({ code, runs }))

@@ -1,20 +1,7 @@
 /** Highlights code off the main thread. */
-import { common, createLowlight } from 'lowlight'
+import { highlight } from '../../../../node-core/view/code/highlight.ts'
 import type { HighlightRequest, HighlightResponse } from './highlight.ts'
-import { type Run, runsOf } from './runs.ts'
-
-const lowlight = createLowlight(common)
 
 self.addEventListener('message', ({ data }: MessageEvent<HighlightRequest>) => {
-  const answer: HighlightResponse = { id: data.id, runs: runs(data) }
-  self.postMessage(answer)
+  self.postMessage({ id: data.id, runs: highlight(data.code, data.language) } satisfies HighlightResponse)
 })
-
-function runs({ code, language }: HighlightRequest): Run[] | undefined {
-  try {
-    return lowlight.registered(language) ? runsOf(lowlight.highlight(language, code)) : undefined
-  } catch {
-    // Fall back to plain text if the grammar throws.
-    return undefined
-  }
-}

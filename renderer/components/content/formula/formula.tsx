@@ -1,13 +1,12 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
 import { useText } from '../../../app/language.tsx'
-import css from './formula.module.css'
 
 type Typeset = typeof import('./typeset.ts').typeset
 let typeset: Typeset | undefined
 let loading: Promise<Typeset> | undefined
 
 /** Renders TeX. Shows the source while loading or on error. */
-export function Formula({ source, display = false }: { source: string; display?: boolean }) {
+export function Formula({ source, display = false }: { source: string; display?: boolean | undefined }) {
   const text = useText()
   const place = useRef<HTMLSpanElement>(null)
   const [ready, setReady] = useState(typeset !== undefined)
@@ -30,10 +29,10 @@ export function Formula({ source, display = false }: { source: string; display?:
   }, [ready, source, display])
 
   return (
-    <span className={display ? css.display : css.inline} dir="ltr">
+    <span className={display ? 'v-display' : 'v-formula'} dir="ltr">
       <span ref={place} hidden={!done} />
       {!done && (
-        <code className={css.source} title={done === false ? text('content.formula.failed') : undefined}>
+        <code className="v-tex" title={done === false ? text('content.formula.failed') : undefined}>
           {source}
         </code>
       )}

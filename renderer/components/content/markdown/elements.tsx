@@ -1,49 +1,21 @@
-/** Components used by the Markdown renderer. */
+/** The interactive forms of footnotes and tables. */
 import { Popover, PopoverDisclosure, PopoverProvider } from '@ariakit/react'
-import { ImageOff } from 'lucide-react'
-import { type ReactNode, useLayoutEffect, useRef, useState } from 'react'
+import { useLayoutEffect, useRef, useState } from 'react'
+import type { FootnoteProps, TableProps } from '../../../../node-core/view/kit.ts'
 import { useText } from '../../../app/language.tsx'
-import { safeHref } from './links.ts'
-import css from './markdown.module.css'
-
-/** An external link, or plain text if the URL is unsafe. */
-export function ExternalLink({ address, children }: { address: string; children: ReactNode }) {
-  const href = safeHref(address)
-  return href === undefined ? (
-    <span className={css.unlinked}>{children}</span>
-  ) : (
-    <a href={href} target="_blank" rel="noopener noreferrer">
-      {children}
-    </a>
-  )
-}
-
-/** Links to a remote image. Loading it would reveal the reader to that site. */
-export function ImageLink({ address, alt }: { address: string; alt: string }) {
-  const text = useText()
-  const name = alt.trim() || text('content.image')
-  const hint = text(safeHref(address) === undefined ? 'content.image.missing' : 'content.image.outside')
-  return (
-    <span className={css.image}>
-      <ImageOff size={16} strokeWidth={1.75} aria-hidden />
-      <ExternalLink address={address}>{name}</ExternalLink>
-      <small>{hint}</small>
-    </span>
-  )
-}
 
 /** A footnote number with a popover. */
-export function Footnote({ label, children }: { label: string; children: ReactNode }) {
+export function Footnote({ label, children }: FootnoteProps) {
   const text = useText()
   if (!children) return <sup>{label}</sup>
   return (
     <PopoverProvider>
       <sup>
-        <PopoverDisclosure className={css.reference} aria-label={text('content.footnote', { label })}>
+        <PopoverDisclosure className="v-reference" aria-label={text('content.footnote', { label })}>
           {label}
         </PopoverDisclosure>
       </sup>
-      <Popover className={css.popover} gutter={4} portal aria-label={text('content.footnote', { label })}>
+      <Popover className="v-popover" gutter={4} portal aria-label={text('content.footnote', { label })}>
         {children}
       </Popover>
     </PopoverProvider>
@@ -51,7 +23,7 @@ export function Footnote({ label, children }: { label: string; children: ReactNo
 }
 
 /** A table wrapper that scrolls horizontally and is focusable when it overflows. */
-export function TableBox({ dir, children }: { dir: 'ltr' | 'rtl' | undefined; children: ReactNode }) {
+export function TableBox({ dir, children }: TableProps) {
   const text = useText()
   const box = useRef<HTMLDivElement>(null)
   const [wide, setWide] = useState(false)
@@ -65,14 +37,8 @@ export function TableBox({ dir, children }: { dir: 'ltr' | 'rtl' | undefined; ch
   }, [])
   const scrollable = wide ? { tabIndex: 0, role: 'region', 'aria-label': text('content.table') } : {}
   return (
-    <div ref={box} className={css.tableBox} dir={dir} data-wide={wide || undefined} {...scrollable}>
+    <div ref={box} className="v-table" dir={dir} data-wide={wide || undefined} {...scrollable}>
       <table>{children}</table>
     </div>
   )
-}
-
-/** A read-only task checkbox. */
-export function TaskMark({ done }: { done: boolean }) {
-  const text = useText()
-  return <input type="checkbox" checked={done} disabled aria-label={text(done ? 'content.task.done' : 'content.task.open')} />
 }

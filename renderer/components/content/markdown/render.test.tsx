@@ -3,11 +3,13 @@ import type { ReactNode } from 'react'
 import { renderToStaticMarkup } from 'react-dom/server'
 import { IntlProvider } from 'react-intl'
 import { describe, expect, it, vi } from 'vitest'
+import { KitContext } from '../../../../node-core/view/kit.ts'
+import { markCitations } from '../../../../node-core/view/markdown/citation-marks.ts'
+import { safeHref } from '../../../../node-core/view/markdown/links.ts'
+import { definitionsIn, formulaIn, missingNotes, parseMarkdown } from '../../../../node-core/view/markdown/parse.ts'
+import { renderTree } from '../../../../node-core/view/markdown/render.ts'
 import english from '../../../messages/en/index.ts'
-import { markCitations } from './citation-marks.ts'
-import { safeHref } from './links.ts'
-import { definitionsIn, formulaIn, missingNotes, parseMarkdown } from './parse.ts'
-import { renderTree } from './render.tsx'
+import { appKit } from '../kit.ts'
 
 // What was unfolded is remembered by the entry of the history.
 vi.stubGlobal('window', {})
@@ -16,7 +18,7 @@ vi.stubGlobal('location', { pathname: '/' })
 const html = (content: ReactNode): string =>
   renderToStaticMarkup(
     <IntlProvider locale="en" messages={english}>
-      {content}
+      <KitContext value={appKit}>{content}</KitContext>
     </IntlProvider>,
   )
 function shown(text: string, definitions?: string): string {

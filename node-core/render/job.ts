@@ -1,0 +1,26 @@
+/** What the render thread turns into HTML. */
+import type { PostContent } from '../contract/post.ts'
+import type { BylineProps, FrameProps } from '../view/page.ts'
+import type { PageLanguage } from './language.ts'
+
+export interface PostBlock extends BylineProps {
+  /** The page's subject, or one of a list. */
+  readonly kind: 'article' | 'card'
+  readonly content: PostContent
+  /** The URL of each attachment. */
+  readonly files: readonly string[]
+  readonly hashtags?: string | undefined
+  /** Trusted HTML that ends a card. */
+  readonly after?: string | undefined
+}
+export type Block = PostBlock | { readonly kind: 'html'; readonly html: string }
+
+export interface RenderJob extends Omit<FrameProps, 'children'> {
+  readonly language: PageLanguage
+  readonly blocks: readonly Block[]
+  /** Shows text as written, without parsing Markdown or TeX. */
+  readonly plain?: boolean
+}
+
+/** Raster formats that are safe to show inline. */
+export const isImage = (mediaType: string): boolean => /^image\/(?:png|jpeg|gif|webp|avif)$/.test(mediaType)

@@ -1,0 +1,60 @@
+import { DomUtils, parseDocument } from 'htmlparser2'
+import { expect, it } from 'vitest'
+import { unitKinds } from '../contract/api/conversations.ts'
+import type { PostUnit } from '../contract/post.ts'
+import type { RenderJob } from './job.ts'
+import { createPageThread } from './render-page.ts'
+import { staticPage } from './static-page.ts'
+
+const jobOf = (units: PostUnit[], text?: string): RenderJob => ({
+  language: 'en',
+  blocks: [
+    { kind: 'article', published: 0, files: [], content: { title: text, comment: text, model: text, units, attachments: [] } },
+  ],
+})
+const unit = (kind: PostUnit['kind'], text: string, more = {}): PostUnit => ({ role: 'assistant', kind, text, ...more })
+const call = (name: string, input: unknown) => unit('tool-call', JSON.stringify(input), { name })
+
+it('renders maths as MathML, and highlights code', () => {
+  const html = staticPage(
+    jobOf([unit('prose', '$\\mathbb{R}^n \\mathbf{v}$ $\\nope$'), unit('code', 'def f(): pass', { language: 'python' })]),
+  )
+  expect(html).toMatch(/<math.*ℝ.*𝐯.*<\/math>.*class="v-tex".*\\nope.*class="t-keyword">def</su)
+})
+
+it('folds a run of calls into one line, and lists the changed files', () => {
+  const edit = call('Edit', { file_path: '/app/a.txt', old_string: 'old', new_string: 'new' })
+  const html = staticPage(
+    jobOf([call('Read', { path: 'a' }), edit, call('Bash', { command: 'pytest' }), call('Other', { q: 'a\nb' })]),
+  )
+  expect(html).toMatch(
+    /1 changed file.*Read 1 file, edited 1 file, ran tests, made 1 tool call.*<del>old<\/del><ins>new<\/ins>.*>a\nb<\/dd>/s,
+  )
+})
+
+it('keeps markup as text in every kind of unit', () => {
+  const text = '"></script></style><script>alert(1)</script><img src=x onerror=alert(1)>'
+  const fields = {
+    path: text,
+    old_string: '',
+    new_string: text,
+    command: text,
+    todos: [{ content: text }],
+    prompt: text,
+    [text]: text,
+  }
+  const units = [
+    ...unitKinds.map((kind) => unit(kind, text, { name: text, title: text, language: text })),
+    ...['Edit', 'Bash', 'TodoWrite', 'Task', text].map((name) => call(name, fields)),
+    unit('prose', `$\\text{${text}}$ $\\href{javascript:alert(1)}{x}$ [x](javascript:alert(1))`),
+  ]
+  const elements = DomUtils.findAll(() => true, parseDocument(staticPage(jobOf(units, text))))
+  expect(
+    elements.filter(({ name, attribs }) => /^(?:script|style|img)$/.test(name) || 'onerror' in attribs || 'href' in attribs),
+  ).toEqual([])
+})
+
+it('shows a page as plain text when rendering it takes too long', async () => {
+  const text = '**bold** [a] '.repeat(50_000)
+  expect(await createPageThread(1)(jobOf([unit('prose', text)]))).toContain(`class="v-plain" dir="auto">${text}`)
+})

@@ -1,0 +1,94 @@
+/** Renders the shared components to HTML that works without script. Slow, so only the render thread calls it. */
+import { createElement as h, type ReactNode, Suspense } from 'react'
+import { renderToStaticMarkup } from 'react-dom/server'
+import { IntlProvider } from 'react-intl'
+import type { PostAttachment } from '../contract/post.ts'
+import { CodeFrame, coloured, countLines, LONG_CODE_LINES, LONGEST_HIGHLIGHTED } from '../view/code/frame.ts'
+import { highlight } from '../view/code/highlight.ts'
+import { type CodeProps, type FormulaProps, type Kit, KitContext, useKit, useText } from '../view/kit.ts'
+import { Article, Byline, Frame } from '../view/page.ts'
+import { Post } from '../view/post.ts'
+import { type Block, isImage, type RenderJob } from './job.ts'
+import { pageMessages } from './language.ts'
+import { mathml } from './mathml.ts'
+
+function Code({ code, language, name, wrapped = false }: CodeProps): ReactNode {
+  const text = useText()
+  const runs = useKit().useHighlight(code, language)
+  const count = countLines(code)
+  const labels = [h('span', null, text('content.code.more', { count })), h('span', null, text('content.code.less'))]
+  return h(
+    CodeFrame,
+    { label: name ?? language ?? '' },
+    // Without script nothing can measure overflow, so every block that may scroll takes the focus.
+    h('pre', { 'className': 'v-code', 'data-wrap': wrapped, 'dir': 'ltr', 'tabIndex': 0 }, h('code', null, coloured(code, runs))),
+    count > LONG_CODE_LINES && h('details', { className: 'v-more' }, h('summary', null, ...labels)),
+  )
+}
+
+const TexSource = ({ source }: FormulaProps): ReactNode => h('code', { className: 'v-tex', dir: 'ltr' }, source)
+
+function Formula({ source, display = false }: FormulaProps): ReactNode {
+  const html = mathml(source, display)
+  if (!html) return h(TexSource, { source })
+  const props = display ? { className: 'v-display', tabIndex: 0 } : { className: 'v-formula' }
+  return h('span', { ...props, dir: 'ltr', dangerouslySetInnerHTML: { __html: html } })
+}
+
+const fullKit: Kit = {
+  Code,
+  Formula,
+  Footnote: ({ label }) => h('sup', null, label),
+  TableBox: ({ dir, children }) => h('div', { className: 'v-table', dir, tabIndex: 0 }, h('table', null, children)),
+  // On a server, React shows the fallback of the nearest `Suspense` for a component that throws.
+  Guard: Suspense,
+  longestMarkdown: 1_000_000,
+  useHighlight: (code, language) =>
+    language && code.length <= LONGEST_HIGHLIGHTED ? highlight(code, language.toLowerCase()) : undefined,
+  useOpen: (_id, initial) => [initial],
+}
+const plainKit: Kit = { ...fullKit, Formula: TexSource, longestMarkdown: 0, useHighlight: () => undefined }
+
+/** An import finds a shared file's attachments by `data-file`, which directly follows their URL. */
+function File({ file: { name, mime, alt }, url, index }: { file: PostAttachment; url: string; index: number }): ReactNode {
+  const text = useText()
+  return isImage(mime)
+    ? h('img', { 'className': 'v-picture', 'alt': alt || name, 'loading': 'lazy', 'src': url, 'data-file': index })
+    : h('p', null, h('a', { 'download': name, 'href': url, 'data-file': index }, text('content.file.save', { name })))
+}
+
+// biome-ignore lint/security/noDangerouslySetInnerHtml: callers build this HTML with a template that escapes every value.
+const raw = (html: string): ReactNode => h('div', { dangerouslySetInnerHTML: { __html: html } })
+
+function BlockView({ block }: { block: Block }): ReactNode {
+  if (block.kind === 'html') return raw(block.html)
+  const { kind, content, files, hashtags, after, ...byline } = block
+  function file(index: number): ReactNode {
+    const [attachment, url] = [content.attachments[index], files[index]]
+    return attachment && url && h(File, { file: attachment, url, index })
+  }
+  if (kind === 'article') return h(Article, { ...byline, content, file, hashtags })
+  return h(
+    'article',
+    { className: 'v-card' },
+    h(Byline, { ...byline, model: content.model }),
+    h(Post, { content, file, hashtags, limit: content.units.length }),
+    after && raw(after),
+  )
+}
+
+/** The content of the page's `body`. */
+export function staticPage({ language, blocks, plain, home, invite }: RenderJob): string {
+  const page = h(
+    Frame,
+    { home, invite },
+    blocks.map((block, key) => h(BlockView, { key, block })),
+  )
+  return renderToStaticMarkup(
+    h(
+      IntlProvider,
+      { locale: language, messages: pageMessages[language], timeZone: 'UTC' },
+      h(KitContext, { value: plain ? plainKit : fullKit }, page),
+    ),
+  )
+}

@@ -1,0 +1,37 @@
+/** Markers that preserve citation positions through Markdown parsing. */
+import { withoutMarkers } from '../../contract/inline-markers.ts'
+import type { Unit } from '../unit.ts'
+
+export type Citation = NonNullable<Unit['citations']>[number]
+
+/** A citation index between two Unicode noncharacters. */
+const mark = /\ufdd0(\d{1,4})\ufdd1/g
+const stray = /[\ufdd0\ufdd1]/g
+
+/** A provider's own citation marker, which is replaced by a number. */
+const marker = /^(?!\ue200\w*entity)[\ue000-\uf8ff\u3010]/
+
+/** Inserts a marker after each cited passage. */
+export function markCitations(text: string, citations: readonly Citation[] | undefined): string {
+  if (!citations?.length) return withoutMarkers(text).replace(stray, '')
+  let marked = ''
+  let from = 0
+  citations
+    .map((citation, index) => ({ ...citation, index }))
+    .filter(({ start, end }) => start !== undefined && end !== undefined && end <= text.length)
+    .sort((a, b) => (a.end ?? 0) - (b.end ?? 0))
+    .forEach(({ start = 0, end = 0, index }) => {
+      const passage = text.slice(Math.max(from, start), end)
+      const before = marker.test(passage) ? Math.max(from, start) : end
+      if (before > from) marked += text.slice(from, before).replace(stray, '')
+      marked += `\ufdd0${index}\ufdd1`
+      from = Math.max(from, end)
+    })
+  return withoutMarkers(marked + text.slice(from).replace(stray, ''))
+}
+
+/** Strips markers, for code, formulas and URLs. */
+export const unmarked = (text: string): string => text.replace(mark, '').replace(stray, '')
+
+/** Splits into alternating text and citation indexes, starting and ending with text. */
+export const splitAtMarks = (text: string): string[] => text.split(mark)

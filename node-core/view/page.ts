@@ -1,0 +1,82 @@
+/** The page around a share, for people without VIVIM: the link page, the public page and a shared file. */
+import { createElement as h, type ReactNode } from 'react'
+import { useIntl } from 'react-intl'
+import { useText } from './kit.ts'
+import { Post, type PostProps } from './post.ts'
+
+export interface BylineProps {
+  author?: { name: string; address?: string | undefined; url?: string | undefined; avatar?: string | undefined } | undefined
+  published: number
+  model?: string | undefined
+  /** Makes the date a link. */
+  url?: string | undefined
+}
+
+export interface FrameProps {
+  /** Makes the brand a link. */
+  home?: string | undefined
+  /** The author's invite link. */
+  invite?: { name: string; link: string } | undefined
+  children?: ReactNode
+}
+
+export function Frame({ home, invite, children }: FrameProps): ReactNode {
+  const text = useText()
+  return h(
+    'div',
+    { className: 'v-page' },
+    h('header', null, h(home ? 'a' : 'span', { className: 'v-brand', href: home }, 'VIVIM')),
+    h('main', null, children),
+    h(
+      'footer',
+      null,
+      h('p', null, text('content.page.about')),
+      invite &&
+        h('p', null, h('a', { href: invite.link, rel: 'noreferrer' }, text('content.page.invite', { name: invite.name }))),
+    ),
+  )
+}
+
+/** Author, date and model. */
+export function Byline({ author, published, model, url }: BylineProps): ReactNode {
+  const text = useText()
+  const date = h(
+    'time',
+    { dateTime: new Date(published).toISOString() },
+    useIntl().formatDate(published, { dateStyle: 'medium' }),
+  )
+  const name = h('b', { dir: 'auto' }, author?.name ?? text('content.page.shared'))
+  return h(
+    'div',
+    { className: 'v-byline' },
+    author &&
+      (author.avatar
+        ? h('img', { className: 'v-avatar', src: author.avatar, alt: '', loading: 'lazy' })
+        : h('span', { 'className': 'v-avatar', 'aria-hidden': true }, [...author.name][0]?.toUpperCase())),
+    h(
+      'div',
+      null,
+      h(
+        'p',
+        null,
+        author?.url ? h('a', { href: author.url }, name) : name,
+        ' ',
+        author?.address && h('bdi', null, `@${author.address}`),
+      ),
+      h('p', null, url ? h('a', { href: url }, date) : date, model && ' · ', model && h('bdi', null, model)),
+    ),
+  )
+}
+
+/** A whole share under its byline. */
+export function Article({ author, published, ...post }: Pick<BylineProps, 'author' | 'published'> & PostProps): ReactNode {
+  const text = useText()
+  const { title, warning, model } = post.content
+  return h(
+    'article',
+    { className: 'v-article' },
+    (warning || !title) && h('h1', { className: 'visually-hidden' }, text('content.page.shared')),
+    h(Byline, { author, published, model }),
+    h(Post, { ...post, main: true }),
+  )
+}

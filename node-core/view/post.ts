@@ -1,0 +1,173 @@
+/** A post's content, the same in the preview, the feed, the link page, the public page and a shared file. */
+import { FilePen, List } from 'lucide-react'
+import { Fragment, createElement as h, type ReactNode, useId, useMemo } from 'react'
+import type { MessageId, UnitId } from '../contract/ids.ts'
+import type { PostContent, PostUnit } from '../contract/post.ts'
+import { Fold } from './fold.ts'
+import { useText } from './kit.ts'
+import { Markdown } from './markdown/markdown.ts'
+import { ToolRun } from './tools/call.ts'
+import { totalChanges } from './tools/changes.ts'
+import { ChangedFiles, Counts } from './tools/diff.ts'
+import { changesIn, isTool, pairResults } from './tools/steps.ts'
+import { firstLine } from './tools/summary.ts'
+import type { Unit } from './unit.ts'
+import { UnitContent } from './unit-content.ts'
+
+/** Some services use a summary of several sentences as the title. */
+const LONG_TITLE = 80
+/** A conversation with this many prompts gets an outline. */
+const OUTLINE_PROMPTS = 4
+
+type SharedUnit = Unit & Pick<PostUnit, 'attachment'>
+/** Consecutive units of one speaker. Tool results belong to the assistant's turn. */
+interface Turn {
+  readonly role: Exclude<PostUnit['role'], 'tool'>
+  readonly units: [SharedUnit, ...SharedUnit[]]
+}
+
+export interface PostProps {
+  content: PostContent
+  /** Renders the attachment with this index. */
+  file(index: number): ReactNode
+  /** Shows the content despite a content warning. */
+  expanded?: boolean | undefined
+  /** Caps the number of units, and leaves out the outline and the changed files. */
+  limit?: number | undefined
+  /** The post is the page's subject, so its title is the main heading. */
+  main?: boolean | undefined
+  /** Links each hashtag in the comment to this URL followed by the tag. */
+  hashtags?: string | undefined
+}
+
+function turnsOf(units: readonly PostUnit[], prefix: string): Turn[] {
+  const turns: Turn[] = []
+  let message = ''
+  for (const [index, shared] of units.entries()) {
+    if (shared.first) message = `${prefix}${index}`
+    const unit = { ...shared, id: `${prefix}-${index}` as UnitId, message: message as MessageId, part: 0 }
+    const role = unit.role === 'tool' || isTool(unit) ? 'assistant' : unit.role
+    const last = turns.at(-1)
+    const newSpeaker =
+      unit.first && (role === 'user' || (unit.model && last?.units[0].model && unit.model !== last.units[0].model))
+    if (last?.role === role && !newSpeaker) last.units.push(unit)
+    else turns.push({ role, units: [unit] })
+  }
+  return turns
+}
+
+export function Post({ content, file, expanded, limit, main, hashtags }: PostProps): ReactNode {
+  const text = useText()
+  const id = useId()
+  const { title, comment, warning, model, attachments, quote, units } = content
+  const turns = useMemo(() => turnsOf(units.slice(0, limit), id), [units, limit, id])
+  const heading =
+    title &&
+    h(main ? 'h1' : 'h2', { 'className': 'v-title', 'data-long': title.length > LONG_TITLE || undefined, 'dir': 'auto' }, title)
+  const loose = [...attachments.keys()].filter((index) => !units.some(({ attachment }) => attachment === index))
+  const body = (): ReactNode =>
+    h(
+      'div',
+      { className: 'v-post' },
+      main && heading,
+      comment && h('div', { className: 'v-comment' }, h(Markdown, { text: comment, id, hashtags })),
+      quote && h('blockquote', { className: 'v-prompt', dir: 'auto' }, quote.text),
+      !main && heading,
+      limit === undefined && h(Overview, { turns, id }),
+      turns.map((turn) => h(TurnView, { key: turn.units[0].id, turn, model, file, main })),
+      loose.map((index) => h(Fragment, { key: index }, file(index))),
+    )
+  if (!warning) return body()
+  return h(Fold, {
+    id: `${id} warning`,
+    title: text('content.warning', { warning }),
+    startsOpen: expanded === true,
+    inside: body,
+  })
+}
+
+function Overview({ turns, id }: { turns: readonly Turn[]; id: string }): ReactNode {
+  const text = useText()
+  const files = useMemo(() => totalChanges(changesIn(turns.flatMap(({ units }) => units))), [turns])
+  const prompts = turns.filter(({ role }) => role === 'user')
+  const entry = ({ units }: Turn): ReactNode => {
+    const label = firstLine(units.find((unit) => unit.text.trim())?.text ?? '') ?? text('content.file')
+    // A link page keeps its key in the fragment, so the app scrolls without following the link.
+    const onClick = (event: { preventDefault(): void; currentTarget: unknown }): void => {
+      event.preventDefault()
+      ;(event.currentTarget as Anchor).ownerDocument.getElementById(units[0].id)?.scrollIntoView()
+    }
+    return h('li', { key: units[0].id }, h('a', { href: `#${units[0].id}`, dir: 'auto', onClick }, label))
+  }
+  if (prompts.length < OUTLINE_PROMPTS && files.length === 0) return null
+  return h(
+    'div',
+    { className: 'v-overview' },
+    prompts.length >= OUTLINE_PROMPTS &&
+      h(Fold, {
+        id: `${id} outline`,
+        icon: List,
+        title: text('content.outline', { count: prompts.length }),
+        inside: () => h('ol', { className: 'v-outline' }, prompts.map(entry)),
+      }),
+    files.length > 0 &&
+      h(Fold, {
+        id: `${id} files`,
+        icon: FilePen,
+        title: text('content.changed', { count: files.length }),
+        badge: h(Counts, { files }),
+        inside: () => h(ChangedFiles, { files }),
+      }),
+  )
+}
+
+/** The node compiles this file without the DOM's types. */
+interface Anchor {
+  readonly ownerDocument: { getElementById(id: string): { scrollIntoView(): void } | null }
+}
+
+/** Groups tool calls, their results and the reasoning between them. Any other unit is a group of one. */
+function groupsOf(units: readonly SharedUnit[]): SharedUnit[][] {
+  const groups: SharedUnit[][] = []
+  const works = (unit: SharedUnit | undefined): boolean => unit !== undefined && (isTool(unit) || unit.kind === 'reasoning')
+  for (const unit of units) {
+    const last = groups.at(-1)
+    if (last && works(unit) && works(last[0])) last.push(unit)
+    else groups.push([unit])
+  }
+  return groups
+}
+
+function TurnView({
+  turn: { role, units },
+  model,
+  file,
+  main,
+}: { turn: Turn; model: string | undefined } & Pick<PostProps, 'file' | 'main'>): ReactNode {
+  const text = useText()
+  const results = pairResults(units)
+  const paired = new Set(results.values())
+  const definitions = Map.groupBy(
+    units.filter((unit) => !isTool(unit) && unit.text.includes(']:')),
+    ({ message }) => message,
+  )
+  const show = (unit: SharedUnit): ReactNode => {
+    if (unit.kind === 'attachment') return h(Fragment, { key: unit.id }, file(unit.attachment ?? -1))
+    return (
+      !paired.has(unit) &&
+      h(UnitContent, { key: unit.id, unit, result: results.get(unit), around: definitions.get(unit.message) })
+    )
+  }
+  const blocks = groupsOf(units).map((group) => {
+    const id = group[0]?.id ?? ''
+    if (group.filter(({ kind }) => kind === 'tool-call').length < 2) return group.map(show)
+    return h(ToolRun, { key: id, id, units: group, inside: () => group.map(show) })
+  })
+  const speaker = (role === 'assistant' && (units[0].model ?? model)) || text(`content.speaker.${role}`)
+  return h(
+    'div',
+    { id: units[0].id, className: role === 'user' ? 'v-turn v-prompt' : 'v-turn' },
+    h(main ? 'h2' : 'p', { className: 'v-speaker' }, speaker),
+    blocks.flat(),
+  )
+}

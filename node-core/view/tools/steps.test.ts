@@ -1,0 +1,63 @@
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { replacementLines, totalChanges } from './changes.ts'
+import { changesIn, pairResults, stepOf, tallyOf } from './steps.ts'
+
+const call = (name: string, data: unknown, id?: string) => ({ kind: 'tool-call', text: '', name, data, call: id })
+const result = (text: string, id?: string, error = false) => ({ kind: 'tool-result', text, call: id, error })
+const patch = '*** Begin Patch\n*** Update File: a.ts\n@@\n keep\n-old\n+new\n*** End Patch'
+const [before, after] = ['keep\nold', 'keep\nnew']
+
+it.each([
+  ['Claude Code', 'Edit', { file_path: 'a.ts', old_string: before, new_string: after }],
+  ['Claude Code', 'MultiEdit', { file_path: 'a.ts', edits: [{ old_string: before, new_string: after }] }],
+  ['Codex', 'apply_patch', patch],
+  ['Codex', 'shell', { command: ['apply_patch', patch] }],
+  ['Codex', 'exec_command', { cmd: `apply_patch <<'EOF'\n${patch}\nEOF` }],
+  ['Gemini CLI', 'replace', { file_path: 'a.ts', old_string: before, new_string: after }],
+  ['opencode', 'edit', { filePath: 'a.ts', oldString: before, newString: after }],
+  ['opencode', 'patch', { patchText: '--- a/a.ts\n+++ b/a.ts\n@@ -1,2 +1,2 @@\n keep\n-old\n+new\n' }],
+  ['Cursor', 'StrReplace', { path: 'a.ts', old_string: before, new_string: after }],
+])('shows %s’s %s as a diff, in the library and in a share', (_agent, name, data) => {
+  for (const unit of [call(name, data), { kind: 'tool-call', name, text: JSON.stringify(data, null, 2) }])
+    expect(stepOf(unit)).toMatchObject({ kind: 'edit', changes: [{ path: 'a.ts', lines: [' keep', '-old', '+new'] }] })
+})
+
+it.each([
+  ['Write', { path: 'a.py', contents: 'x = 1' }, { kind: 'edit', changes: [{ written: 'x = 1' }] }],
+  ['shell', { command: ['bash', '-lc', 'ls -l'] }, { kind: 'shell', command: 'ls -l' }],
+  ['local_shell', { command: ['echo', 'a b'] }, { kind: 'shell', command: "echo 'a b'" }],
+  ['run_shell_command', { command: 'ls' }, { kind: 'shell', command: 'ls' }],
+  ['update_plan', { plan: [{ step: 'A', status: 'completed' }] }, { kind: 'plan', items: [{ text: 'A', state: 'done' }] }],
+  ['TodoWrite', { todos: [{ content: 'A', status: 'in_progress' }] }, { kind: 'plan', items: [{ text: 'A', state: 'active' }] }],
+  ['Task', { description: 'Look', prompt: 'Find it' }, { kind: 'agent', task: 'Look', prompt: 'Find it' }],
+  ['Edit', { file_path: 7 }, { kind: 'other' }],
+  ['mcp__db__query', { sql: 'select 1' }, { kind: 'other' }],
+])('recognises %s', (name, data, step) => expect(stepOf(call(name, data))).toMatchObject(step))
+
+it('accepts any input for any tool', () => {
+  const names = fc.constantFrom('Edit', 'apply_patch', 'shell', 'Read', 'TodoWrite', 'Task', 'Delete')
+  const input = fc.dictionary(fc.constantFrom('path', 'edits', 'command', 'todos', 'paths', 'patch', 'prompt'), fc.jsonValue())
+  fc.assert(
+    fc.property(names, fc.oneof(input, fc.jsonValue()), (name, data) => void expect(stepOf(call(name, data)).kind).toBeTruthy()),
+  )
+})
+
+it('pairs parallel results by id, and others in order', () => {
+  const [a, b, c, d] = [call('Read', {}, 'a'), call('Read', {}, 'b'), call('Read', {}), call('Read', {})]
+  const pairs = pairResults([a, b, result('B', 'b'), result('A', 'a'), c, d, result('C'), result('D')])
+  expect([a, b, c, d].map((one) => pairs.get(one)?.text)).toEqual(['A', 'B', 'C', 'D'])
+})
+
+it('counts each file once, and no failed edit', () => {
+  const edit = (path: string, id: string) => call('Edit', { path, old_string: before, new_string: after }, id)
+  const shell = ['cd app && npm test', 'cat pytest.ini'].map((command) => call('Bash', { command }))
+  const units = [edit('a', '1'), edit('a', '2'), edit('b', '3'), result('No match', '3', true), ...shell]
+  expect(totalChanges(changesIn(units))).toEqual([{ path: 'a', added: 2, removed: 2 }])
+  expect(tallyOf(units)).toMatchObject({ edited: 1, tests: 1, commands: 1, others: 1 })
+})
+
+it('shows every line of a rewrite that is too large to diff', () => {
+  const lines = (prefix: string) => Array.from({ length: 2000 }, (_, n) => prefix + n).join('\n')
+  expect(replacementLines(lines('a'), lines('b'))).toHaveLength(4000)
+})

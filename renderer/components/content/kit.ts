@@ -1,0 +1,23 @@
+/** The app's interactive forms of the shared content components, and their styles. */
+import type { Kit } from '../../../node-core/view/kit.ts'
+import { useEntryState } from '../../app/entry-state.ts'
+import { ErrorBoundary } from '../boundary.tsx'
+import { CodeBlock } from './code/code-block.tsx'
+import { useHighlight } from './code/highlight.ts'
+import { Formula } from './formula/formula.tsx'
+import { Footnote, TableBox } from './markdown/elements.tsx'
+import '../../../node-core/view/styles/markdown.css'
+import '../../../node-core/view/styles/code.css'
+import '../../../node-core/view/styles/parts.css'
+import '../../../node-core/view/styles/post.css'
+
+/** Needs no session, so the link page uses it too. */
+export const appKit: Kit = {
+  Code: CodeBlock,
+  Formula,
+  Footnote,
+  TableBox,
+  Guard: ErrorBoundary,
+  useHighlight,
+  useOpen: useEntryState,
+}

@@ -1,0 +1,143 @@
+/** "As a file": saves a share as one HTML file. It needs no profile and no network. */
+import { useQuery } from '@tanstack/react-query'
+import { FileDown } from 'lucide-react'
+import { useState } from 'react'
+import { useIntl } from 'react-intl'
+import { type ShareSource, shares } from '../../../node-core/contract/api/shares.ts'
+import { fileLanguages, MIN_FILE_PASSPHRASE, suggestPassphrase } from '../../../node-core/contract/share-file.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language.tsx'
+import { type Action, useProfile } from '../../queries/social.ts'
+import { Button } from '../button.tsx'
+import { CopyButton } from '../copy-button.tsx'
+import dialog from '../dialog.module.css'
+import { downloadBlob } from '../save-file.ts'
+import { useThrottled } from '../use-throttled.ts'
+import { ActionButton, Checkbox, Field, Modal, Pending } from './controls.tsx'
+import { ShareChecks } from './share-checks.tsx'
+import { toggled } from './share-policy.tsx'
+import { Preview } from './share-preview.tsx'
+import css from './social.module.css'
+
+/** The content to save, or an existing share whose selection to save. */
+type Subject = { source: ShareSource } | { share: string }
+
+export function ShareAsFile({ disabled, ...subject }: Subject & { disabled?: boolean }) {
+  const text = useText()
+  const [open, setOpen] = useState(false)
+  const close = (): void => setOpen(false)
+  return (
+    <>
+      <Button disabled={disabled} onClick={() => setOpen(true)}>
+        <FileDown size={16} strokeWidth={1.75} aria-hidden />
+        {text('file.open')}
+      </Button>
+      {open && (
+        <Modal title={text('file.title')} close={close}>
+          {'share' in subject ? (
+            <SharedBefore share={subject.share} close={close} />
+          ) : (
+            <FileForm initial={subject.source} close={close} />
+          )}
+        </Modal>
+      )}
+    </>
+  )
+}
+
+function SharedBefore({ share, close }: { share: string; close: () => void }) {
+  const { call } = useClient()
+  const { data, error } = useQuery({
+    queryKey: ['share-source', share],
+    queryFn: ({ signal }) => call(shares['shares.get'], { share }, signal),
+    gcTime: 0,
+  })
+  return data ? <FileForm initial={data.source} close={close} /> : <Pending error={error} />
+}
+
+function FileForm({ initial, close }: { initial: ShareSource; close: () => void }) {
+  const text = useText()
+  const { locale } = useIntl()
+  const client = useClient()
+  const hasProfile = Boolean(useProfile().data?.profile)
+  const [source, setSource] = useState(initial)
+  const [withName, setWithName] = useState(false)
+  const [withInvite, setWithInvite] = useState(false)
+  const [encrypt, setEncrypt] = useState(false)
+  const [passphrase, setPassphrase] = useState('')
+  const [saved, setSaved] = useState<string>()
+  const previewed = useThrottled(source, 400)
+  const preview = useQuery({
+    queryKey: ['share-file-preview', previewed],
+    queryFn: ({ signal }) => client.call(shares['shares.preview'], previewed, signal),
+    placeholderData: (before) => before,
+    gcTime: 0,
+  })
+  const tooShort = encrypt && passphrase.trim().length < MIN_FILE_PASSPHRASE
+  const ready = preview.isSuccess && !preview.isPlaceholderData && previewed === source && !tooShort
+  const save: Action = async (call) => {
+    const { name, html } = await call(shares['shares.file'], {
+      ...source,
+      digest: preview.data?.digest,
+      passphrase: encrypt ? passphrase : undefined,
+      withName,
+      withInvite: withName && withInvite,
+      language: fileLanguages.find((language) => locale.startsWith(language)),
+    })
+    downloadBlob(new Blob([html], { type: 'application/octet-stream' }), name)
+    setSaved(name)
+  }
+  function toggleEncryption(on: boolean): void {
+    setEncrypt(on)
+    if (on) void suggestPassphrase().then((suggested) => setPassphrase((typed) => typed || suggested))
+  }
+  const change = (more: ShareSource): void => setSource((current) => ({ ...current, ...more }))
+  const tools = source.include?.includes('tools') ?? false
+  return (
+    <>
+      <p>{text('file.about')}</p>
+      {preview.data && <Preview preview={preview.data} source={source} change={change} />}
+      {preview.data && <ShareChecks preview={preview.data} source={source} change={change} policy={{ link: true }} />}
+      {!preview.isSuccess && <Pending error={preview.error} />}
+      <div>
+        {(tools || Boolean(preview.data?.omitted)) && (
+          <Checkbox
+            label={text('social.include.tools')}
+            checked={tools}
+            onChange={() => change({ include: toggled(source.include, 'tools') })}
+          />
+        )}
+        {hasProfile && (
+          <Checkbox label={text('file.name')} checked={withName} onChange={({ target }) => setWithName(target.checked)} />
+        )}
+        {withName && (
+          <Checkbox label={text('file.invite')} checked={withInvite} onChange={({ target }) => setWithInvite(target.checked)} />
+        )}
+        <Checkbox label={text('file.encrypt')} checked={encrypt} onChange={({ target }) => toggleEncryption(target.checked)} />
+      </div>
+      {encrypt && (
+        <>
+          <Field
+            label={text('content.locked.passphrase')}
+            value={passphrase}
+            maxLength={1000}
+            spellCheck={false}
+            aria-invalid={tooShort}
+            onChange={({ target }) => setPassphrase(target.value)}
+          />
+          <div className={css.row}>
+            <CopyButton content={passphrase} wide />
+            <span className={css.soft}>{text(tooShort ? 'file.short' : 'file.apart', { count: MIN_FILE_PASSPHRASE })}</span>
+          </div>
+        </>
+      )}
+      <div className={`${dialog.actions} ${css.footer}`}>
+        <p className={css.soft}>
+          {text('file.permanent')} <b role="status">{saved && text('file.saved', { name: saved })}</b>
+        </p>
+        <Button onClick={close}>{text(saved ? 'app.done' : 'app.cancel')}</Button>
+        <ActionButton kind="primary" disabled={!ready} label={text('file.save')} action={save} />
+      </div>
+    </>
+  )
+}

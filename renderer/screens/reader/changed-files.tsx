@@ -1,0 +1,46 @@
+import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { conversations } from '../../../node-core/contract/api/conversations.ts'
+import type { ConversationId, Cursor, MessageId } from '../../../node-core/contract/ids.ts'
+import { totalChanges } from '../../../node-core/view/tools/changes.ts'
+import { ChangedFiles as FileList } from '../../../node-core/view/tools/diff.ts'
+import { changesIn, isTool, type ToolUnit } from '../../../node-core/view/tools/steps.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language.tsx'
+import { Loading } from '../../components/loading.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
+import { useConversation } from '../../queries/conversation.ts'
+import css from './outline.module.css'
+
+const agents: readonly string[] = ['claude-code', 'codex', 'gemini-cli', 'qwen-code', 'opencode', 'cursor', 'vivim']
+
+/** The files that an agent changed. Listing them reads the whole session, so that waits until the list is opened. */
+export function ChangedFiles({ conversation, leaf }: { conversation: ConversationId; leaf: MessageId | undefined }) {
+  const text = useText()
+  const { call } = useClient()
+  const [open, setOpen] = useState(false)
+  const source = useConversation(conversation).data?.source ?? ''
+  const { data, error } = useQuery({
+    queryKey: ['conversations', 'changed-files', conversation, leaf ?? null],
+    enabled: open,
+    async queryFn({ signal }) {
+      const tools: ToolUnit[] = []
+      let cursor: Cursor | undefined
+      do {
+        const page = await call(conversations['conversations.units'], { conversation, leaf, cursor, limit: 200 }, signal)
+        tools.push(
+          ...page.items.filter(isTool).map((unit) => (unit.kind === 'tool-call' ? unit : { ...unit, text: '', data: null })),
+        )
+        cursor = page.next ?? undefined
+      } while (cursor)
+      return totalChanges(changesIn(tools))
+    },
+  })
+  if (!agents.includes(source)) return null
+  return (
+    <details className={`v-fold ${css.files}`} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+      <summary className="v-line">{data ? text('content.changed', { count: data.length }) : text('file.changed')}</summary>
+      {data ? <FileList files={data} /> : error ? <ErrorNotice error={error} /> : open && <Loading />}
+    </details>
+  )
+}

@@ -1,0 +1,92 @@
+/** A share as one HTML file, and its import. */
+import { Readable } from 'node:stream'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import { DomUtils, parseDocument } from 'htmlparser2'
+import { afterAll, expect, it } from 'vitest'
+import { readShareFile } from '../../node-core/features/sharing/file/plain.ts'
+import { eventually } from '../kit/federated.ts'
+import { exportOf, image, richAnswer } from '../kit/share-samples.ts'
+import { type SocialNode, socialNode } from '../kit/social.ts'
+
+const [ada, reader] = await Promise.all([socialNode({ handle: 'ada' }), socialNode()])
+afterAll(() => Promise.all([ada.close(), reader.close()]))
+
+async function importInto(node: SocialNode, name: string, bytes: Uint8Array | string) {
+  const { id } = await node.client().upload('imports.upload', { name }, Readable.from([Buffer.from(bytes)]))
+  await eventually(async () => expect((await node.call('imports.get', { import: id })).finished).not.toBeNull())
+  return node.call('imports.report', { import: id })
+}
+const conversationsOf = async (node: SocialNode) => (await node.call('conversations.list', {})).items.map(({ id }) => id)
+
+const hostile = '</script></style><script>alert(1)</script>'
+const prompt = [image, { type: 'text', text: `Explain tides to me@private-mail.net ${hostile}` }]
+await importInto(ada, 'export.zip', await exportOf('Tides', [prompt, richAnswer()]))
+const items = await conversationsOf(ada)
+const save = async (options = {}) => (await ada.call('shares.file', { items, ...options })).html
+const dataBlock = /(?<=data-signature="[^"]*">)[^<]+/
+const manifestOf = (html: string) => gunzipSync(Buffer.from(dataBlock.exec(html)?.[0] ?? '', 'base64')).toString()
+
+it('holds the previewed content and nothing that was redacted, loads nothing and runs nothing', async () => {
+  const { content, digest } = await ada.call('shares.preview', { items })
+  const html = await save({ digest })
+  expect(readShareFile(html)).toMatchObject({ content, author: undefined, signer: undefined })
+  expect(html + manifestOf(html)).not.toMatch(/private-mail|did:key/)
+  const elements = DomUtils.findAll(() => true, parseDocument(await save({ title: `</title>${hostile}` })))
+  expect(elements.filter(({ name }) => name === 'script').map(({ attribs }) => attribs['type'])).toEqual([
+    'application/vnd.vivim.share',
+  ])
+  expect(elements.flatMap(({ attribs }) => attribs['src']?.slice(0, 14) ?? attribs['href'] ?? [])).toEqual(['data:image/png'])
+  expect(html).toMatch(/content="default-src 'none'; img-src data:; style-src 'sha256-[^']+'; base-uri/)
+  await expect(save({ digest: 'other' })).rejects.toMatchObject({ code: 'conflict' })
+})
+
+it('imports a signed file once, with its author and picture', async () => {
+  const html = await save({ withName: true })
+  for (const copy of [html, html.replaceAll('\n', '\r\n')]) await importInto(reader, 'tides.html', copy)
+  const [conversation, ...others] = await conversationsOf(reader)
+  expect(others).toEqual([])
+  const units = (await reader.call('conversations.units', { conversation: conversation ?? expect.unreachable() })).items
+  expect(units.map(({ text }) => text).join()).toMatch(
+    new RegExp(`Signature verified: ${ada.did}.*@ada.*Explain tides.*def tidal`, 's'),
+  )
+  expect(units.find(({ file }) => file)?.file).toMatchObject({ kind: 'image', blob: expect.any(String) })
+  // A node without a profile can save a file too, but cannot sign it.
+  const again = { items: await conversationsOf(reader) }
+  expect(readShareFile((await reader.call('shares.file', again)).html)?.files).toEqual(readShareFile(html)?.files)
+  await expect(reader.call('shares.file', { ...again, withName: true })).rejects.toMatchObject({ code: 'profile-needed' })
+})
+
+it('includes the invite and its addresses only on request', async () => {
+  const html = await save({ withName: true })
+  const signature = Buffer.from(/data-signature="([^"]+)/.exec(html)?.[1] ?? '', 'base64').toString('latin1')
+  expect(html + manifestOf(html) + signature).not.toMatch(/127\.0\.0\.1|<a /)
+  expect(await save({ withInvite: true })).toMatch(/<a href="[^"]+"[^>]*>Add \w+ as a friend/)
+})
+
+it('rejects a file whose page, data or signature was altered', async () => {
+  const html = await save({ withName: true })
+  expect(readShareFile(html)?.signer).toBe(ada.did)
+  const signature = /data-signature="[^"]+"/
+  const altered = [
+    html.replace('spring tides', 'neap tides'),
+    html.replace(dataBlock, gzipSync(manifestOf(html).replace('spring tides', 'neap tides')).toString('base64')),
+    html.replace(signature, signature.exec(await save({ withName: true, comment: 'Other' }))?.[0] ?? ''),
+    html.slice(0, -200),
+    `${html}<p>More</p>`,
+  ]
+  expect(altered.map(readShareFile)).toEqual(altered.map(() => undefined))
+  expect(JSON.stringify(await importInto(reader, 'a.html', altered[0] ?? ''))).toContain('changed or cut short')
+})
+
+it('hides the title and author of an encrypted file, and says how to import it', async () => {
+  const { name, html } = await ada.call('shares.file', { items, passphrase: 'correct horse', withName: true })
+  expect(name + html).not.toMatch(/Tides|spring tides|@ada/)
+  expect(JSON.stringify(await importInto(reader, name, html))).toContain('Save an unencrypted copy')
+})
+
+it('keeps 20 turns of code and maths under 150 kB', async () => {
+  const turns = Array.from({ length: 20 }, (_, n) => [`Question ${n}`, richAnswer(n)]).flat()
+  await importInto(ada, 'long.zip', await exportOf('Long', turns))
+  const long = (await conversationsOf(ada)).filter((id) => !items.includes(id))
+  expect(Buffer.byteLength(await save({ items: long, withName: true }))).toBeLessThan(150_000)
+})
