@@ -1,0 +1,83 @@
+/** A shared file, written by the CLI without a profile or a running node, and opened from disk. */
+import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { axeFindings } from '../kit/axe.ts'
+import { launchChromium } from '../kit/chromium.ts'
+import { firefox, type Tab, webkit } from '../kit/other-browsers.ts'
+import { newMachine } from '../kit/product.ts'
+import { leaveOut, requires } from '../kit/requires.ts'
+import { exportOf, image, richAnswer } from '../kit/share-samples.ts'
+import { soak } from '../kit/soak.ts'
+
+const machine = await newMachine()
+const path = (name: string) => join(machine.folder, name)
+const url = (name: string) => pathToFileURL(path(name)).href
+let passphrase: string
+
+beforeAll(async () => {
+  const prompt = [image, { type: 'text', text: 'Why? `</script></style><script>document.title = 1</script>`' }]
+  await writeFile(path('export.zip'), await exportOf('Tides', [prompt, richAnswer()]))
+  await machine.done(['import', path('export.zip')])
+  const [{ id }] = (await machine.done(['list', '--json'])).json().items
+  await machine.done(['share', id, '--file', path('plain.html')])
+  passphrase = (await machine.done(['share', id, '--file', path('locked.html'), '--encrypt', '--json'])).json().passphrase
+  await writeFile(path('cut.html'), (await readFile(path('locked.html'))).subarray(0, -500))
+})
+afterAll(() => machine[Symbol.asyncDispose]())
+
+/** The title, and whether the picture, the formula and the colours are really drawn. */
+const drawn = `[
+  document.title,
+  document.querySelector('img')?.naturalWidth,
+  document.querySelector('.v-display mfrac')?.getBoundingClientRect().height > 25,
+  new Set([...document.querySelectorAll('pre span')].map((span) => getComputedStyle(span).color)).size > 3,
+].join()`
+
+async function opensBoth({ goto, evaluate }: Tab) {
+  const submit = (text: string) =>
+    evaluate(`(document.querySelector('input').value = '${text}', document.querySelector('button').click(), 0)`)
+  const status = () => evaluate(`document.querySelector('[role=status]').textContent`)
+  await goto(url('plain.html'))
+  await expect.poll(() => evaluate(drawn)).toBe('Tides · VIVIM,128,true,true')
+  await goto(url('cut.html'))
+  await submit(passphrase)
+  await expect.poll(status).toContain('changed or cut short')
+  await goto(url('locked.html'))
+  await submit('another passphrase')
+  await expect.poll(status).toContain('passphrase is wrong')
+  await submit(passphrase)
+  await expect.poll(() => evaluate(drawn)).toBe('Tides · VIVIM,128,true,true')
+}
+
+it('opens offline in Chromium, also without script, and requests nothing', async (context) => {
+  await requires(context, 'chromium')
+  await using browser = await launchChromium()
+  const page = await browser.newPage({ offline: true, viewport: { width: 390, height: 844 } })
+  const requests: string[] = []
+  page.on('request', (request) => requests.push(request.url()))
+  await opensBoth({ goto: (address) => page.goto(address), evaluate: (expression) => page.evaluate(expression) })
+  expect(requests.filter((address) => !/^(?:file|data):/.test(address))).toEqual([])
+  expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390)
+  expect(await axeFindings(page)).toEqual([])
+  const [copy] = await Promise.all([page.waitForEvent('download'), page.getByText('Save an unencrypted copy').click()])
+  await copy.saveAs(path('copy.html'))
+  expect((await machine.done(['import', path('copy.html')])).stdout).toContain('1 new')
+
+  const preview = await browser.newPage({ javaScriptEnabled: false })
+  await preview.goto(url('plain.html'))
+  expect(await preview.getByRole('cell', { name: '384,400' }).isVisible()).toBe(true)
+  await preview.goto(url('locked.html'))
+  expect(await preview.getByRole('status').textContent()).toContain('Open it in a web browser')
+})
+
+it.for([
+  ['firefox', firefox],
+  ['webkit', webkit],
+] as const)('opens in %s', async ([name, start], context) => {
+  if (!soak) leaveOut(context, 'runs in the soak suite')
+  await requires(context, name)
+  await using cleanup = new AsyncDisposableStack()
+  await opensBoth(await start(await mkdtemp(path(name)), cleanup))
+})
