@@ -135,7 +135,10 @@ export const features = featureList<Core>()
   })
   .add('sharing', {
     hosted: ['shares', 'posts', 'consents'],
-    async create(context, { delivery, people, notifications, circles, p2p: { transfer }, library, notes, timeline: { posts } }) {
+    async create(
+      context,
+      { delivery, people, notifications, circles, invites, p2p: { transfer }, library, notes, timeline: { posts } },
+    ) {
       const { createSharing } = await import('../features/sharing/sharing.ts')
       const reads = { ...library.handlers, ...notes.handlers }
       return createSharing(context, {
@@ -146,7 +149,7 @@ export const features = featureList<Core>()
         transfer,
         posts,
         library: reads,
-        invite: delivery.handlers['delivery.invite'],
+        invite: invites.handlers['delivery.invite'],
       })
     },
   })

@@ -76,7 +76,10 @@ async function open(url: string, selector: string) {
 }
 const times = []
 for (let round = 0; round < rounds; round++)
-  times.push({ file: await open(pathToFileURL(file).href, '.v-turn'), reader: await open(`${node.origin}/c/${items[0]}`, '[data-unit]') })
+  times.push({
+    file: await open(pathToFileURL(file).href, '.v-turn'),
+    reader: await open(`${node.origin}/c/${items[0]}`, '[data-unit]'),
+  })
 const [ours, limit] = [median(times.map(({ file }) => file.painted)), median(times.map(({ reader }) => reader.painted))]
 const slowest = Math.max(...health)
 printFigures({
