@@ -7,7 +7,7 @@ import { type PostContent, textOf } from '../../contract/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { resolveVivimAccount } from '../circles/index.ts'
 import { mayShareTo } from './access.ts'
-import { mentionAddress } from './content/detect.ts'
+import { mentionAddress } from './content/mentions.ts'
 import type { SharingDeps } from './deps.ts'
 import { canonicalPolicy, mapActions } from './rules.ts'
 

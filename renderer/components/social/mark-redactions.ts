@@ -5,7 +5,7 @@ export function markRedactions(root: HTMLElement): (() => void) | undefined {
     const highlight = new Highlight()
     const texts = document.createTreeWalker(root, NodeFilter.SHOW_TEXT)
     for (let node = texts.nextNode(); node; node = texts.nextNode())
-      for (const { 0: marker, index } of node.textContent?.matchAll(/\[redacted[ a-z]*\]/g) ?? [])
+      for (const { 0: marker, index } of node.textContent?.matchAll(/\[redacted[ a-z\d]*\]/g) ?? [])
         highlight.add(
           new StaticRange({ startContainer: node, startOffset: index, endContainer: node, endOffset: index + marker.length }),
         )

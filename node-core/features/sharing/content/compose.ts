@@ -5,7 +5,8 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { BlobId } from '../../../contract/ids.ts'
 import { type PostAttachment, type PostContent, type PostUnit, postContent, postLimits } from '../../../contract/post.ts'
 import { prepareFile, stripEmbeddedImages } from './attachments.ts'
-import { type Field, redact } from './redact.ts'
+import type { Field } from './redact.ts'
+import { redactFields } from './redactor.ts'
 import type { Unit } from './select.ts'
 
 export interface Composed extends Pick<SharePreview, 'content' | 'digest' | 'redactions' | 'uncertain' | 'files'> {
@@ -115,23 +116,23 @@ export async function compose(material: Material, source: ShareSource): Promise<
     attachments: attached.map(({ attachment }) => attachment),
     quote: material.quote && { ...material.quote },
   }
-  const redactions = await redact(
-    [
-      ...fieldOf(draft, 'title'),
-      ...fieldOf(draft, 'comment', { hasMentions: true }),
-      ...fieldOf(draft, 'warning'),
-      ...(draft.quote ? fieldOf(draft.quote, 'text') : []),
-      ...units.flatMap((unit) => fieldOf(unit, 'text', { continues: !unit.first })),
-      ...units.flatMap((unit) => fieldOf(unit, 'code', { isCopy: true })),
-      ...units.flatMap((unit) => (['name', 'title', 'language', 'model'] as const).flatMap((key) => fieldOf(unit, key))),
-      ...attached.flatMap(({ attachment, report }) => [
-        ...fieldOf(attachment, 'name'),
-        ...fieldOf(attachment, 'alt'),
-        ...fieldOf(report, 'text'),
-      ]),
-    ],
-    { ...source, redact: [...(source.redact ?? []), ...material.words] },
-  )
+  const fields = [
+    ...fieldOf(draft, 'title'),
+    ...fieldOf(draft, 'comment', { hasMentions: true }),
+    ...fieldOf(draft, 'warning'),
+    ...(draft.quote ? fieldOf(draft.quote, 'text') : []),
+    ...units.flatMap((unit) => fieldOf(unit, 'text', { continues: !unit.first })),
+    ...units.flatMap((unit) => fieldOf(unit, 'code', { isCopy: true })),
+    ...units.flatMap((unit) => (['name', 'title', 'language', 'model'] as const).flatMap((key) => fieldOf(unit, key))),
+    ...attached.flatMap(({ attachment, report }) => [
+      ...fieldOf(attachment, 'name'),
+      ...fieldOf(attachment, 'alt'),
+      ...fieldOf(report, 'text'),
+    ]),
+  ]
+  const { keep, accept, redact, region } = source
+  const { texts, redactions, uncertain } = await redactFields(fields, { keep, accept, redact, region, words: material.words })
+  for (const [index, field] of fields.entries()) field.text = texts[index] ?? ''
   draft.model = units.findLast(({ model }) => model)?.model
   const bodies = attached.map(({ attachment, report, bytes = Buffer.from(report.text ?? '') }) => {
     attachment.size = bytes.length
@@ -141,5 +142,5 @@ export async function compose(material: Material, source: ShareSource): Promise<
   const parsed = postContent.safeParse(JSON.parse(json))
   if (!parsed.success) throw new VivimError('too-large', 'The redacted text is too long.')
   const digest = bodies.reduce((hash, body) => hash.update(body), createHash('sha256').update(json)).digest('base64url')
-  return { content: parsed.data, digest, redactions, uncertain: [], files, bodies }
+  return { content: parsed.data, digest, redactions, uncertain, files, bodies }
 }

@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest'
 import { redact } from './redact.ts'
+import { redactFields } from './redactor.ts'
 
 async function redacted(text: string, options = {}) {
-  const field = { text }
-  await redact([field], { region: 'US', ...options })
-  return field.text
+  return (await redact([{ text }], { region: 'US', ...options })).texts[0]
 }
 const filler = (length: number) => 'aB3dE6gH9'.repeat(20).slice(0, length)
 
@@ -70,20 +69,52 @@ it.each([
   expect(await redacted(label + number, { region })).toBe(`${label}[redacted phone]`)
 })
 
-it('finds every phone number in a long text, and lets other work run meanwhile', async () => {
-  await redacted('Loads the libraries')
-  let ran = false
-  setImmediate(() => {
-    ran = true
+it('redacts a long text in another thread', async () => {
+  const text = 'at +44 20 7946 0958\n'.repeat(3000)
+  await redacted('Loads the rules')
+  const events: string[] = []
+  setImmediate(() => events.push('other work'))
+  const { texts } = await redactFields([{ text }], {})
+  expect([...events, texts[0]]).toEqual(['other work', 'at [redacted phone]\n'.repeat(3000)])
+  await expect(redactFields([{ text }], { region: 'ZZ' })).rejects.toMatchObject({ code: 'bad-request' })
+})
+
+it('does not count the copy of a code block against the size limit', async () => {
+  const text = 'let a\n'.repeat(200_000)
+  expect((await redactFields([{ text }, { text, isCopy: true }], {})).texts).toHaveLength(2)
+  await expect(redactFields([{ text }, { text }], {})).rejects.toMatchObject({ code: 'too-large' })
+})
+
+it('keeps tool input valid JSON, and keeps the line after a password', async () => {
+  const content = `sk-proj-${filler(48)}\nDB_PASSWORD=hunter22\nPORT=80\n`
+  const input = { file_path: 'C:\\Users\\nina\\.env', content, card: 4111111111111111, lines: ['a', 'b'] }
+  expect(JSON.parse((await redacted(JSON.stringify(input, null, 2), { redact: ['a", "b', '{'] })) ?? '')).toEqual({
+    file_path: '~\\.env',
+    content: '[redacted secret]\nDB_PASSWORD=[redacted secret]\nPORT=80\n',
+    card: '[redacted card 1]',
+    lines: ['[redacted]', '[redacted]'],
   })
-  expect(await redacted('at +44 20 7946 0958\n'.repeat(3).concat('x ').repeat(700))).toBe(
-    'at [redacted phone]\n'.repeat(3).concat('x ').repeat(700),
+})
+
+it('gives each person and address one stand-in', async () => {
+  expect(await redacted('/home/mirela/shop /Users/tomas/a mirela@box 81.2.69.142 81.2.69.160 81.2.69.142')).toBe(
+    '~/shop ~user2/a user@box [redacted ip 1] [redacted ip 2] [redacted ip 1]',
   )
-  expect(ran).toBe(true)
+})
+
+it('lists an unlabelled random string, and redacts it once the user accepts', async () => {
+  const text = 'Try Zk3vQ9xLm2Rt7WbN4cYh8JdP5sGf again'
+  const { texts, uncertain } = await redact([{ text }], {})
+  expect([texts[0], uncertain.length]).toEqual([text, 1])
+  expect(await redacted(text, { accept: uncertain.map(({ id }) => id) })).toBe('Try [redacted secret] again')
+})
+
+it('redacts the user’s words, short ones only as whole words', async () => {
+  expect(await redacted('AcmeCorp pays Al always', { words: ['acme', 'al'] })).toBe('[redacted]Corp pays [redacted] always')
 })
 
 it('undoes and adds redactions', async () => {
   const text = 'Ask Dr. Who at a@example.org'
-  const keep = (await redact([{ text }], {})).map(({ id }) => id)
+  const keep = (await redact([{ text }], {})).redactions.map(({ id }) => id)
   expect(await redacted(text, { keep, redact: ['dr. who'] })).toBe('Ask [redacted] at a@example.org')
 })

@@ -1,94 +1,138 @@
 /** Redacts all texts of a share together, so that a secret is found even if it spans units or recurs without context. */
-import type { Redaction, ShareSource } from '../../../contract/api/shares.ts'
-import { VivimError } from '../../../contract/errors.ts'
-import { postLimits } from '../../../contract/post.ts'
+import type { Redaction, SharePreview, ShareSource } from '../../../contract/api/shares.ts'
 import { scopedId } from '../../../crypto/scoped-id.ts'
-import { detect, matchSpans, type Span } from './detect.ts'
+import { countUpTo, type Range } from './detect/decode.ts'
+import { type DetectOptions, detect } from './detect/detect.ts'
+import { disjoint, type Span } from './detect/spans.ts'
 
 export interface Field {
   text: string
   /** Continues the previous field, as the units of one message do. */
-  continues?: boolean
-  /** Repeats another field, so its redactions are not counted. */
-  isCopy?: boolean
+  continues?: boolean | undefined
+  /** Repeats another field, so neither its size nor its redactions are counted. */
+  isCopy?: boolean | undefined
   /** `@name@host` is a deliberate mention here, and not an email address. */
-  hasMentions?: boolean
+  hasMentions?: boolean | undefined
 }
+export type RedactOptions = DetectOptions & Pick<ShareSource, 'keep' | 'accept'>
+export interface Redacted extends Pick<SharePreview, 'redactions' | 'uncertain'> {
+  /** One for each field. */
+  texts: string[]
+}
+type Replacement = Range & { text: string }
 
-const replacements = { secret: '[redacted secret]', email: '[redacted email]', phone: '[redacted phone]', custom: '[redacted]' }
-const MAX_RECURRING_SECRETS = 200
-const literal = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+/** Further redactions are applied without being listed. Further uncertain finds are ignored. */
+const listed = { redactions: 1000, uncertain: 100 }
 
-/** Joins overlapping spans. The result is in order. */
-function disjoint(spans: readonly Span[]): Span[] {
-  const joined: Span[] = []
-  for (const span of spans.toSorted((a, b) => a.start - b.start || b.end - a.end)) {
-    const last = joined.at(-1)
-    if (last && span.start < last.end) last.end = Math.max(last.end, span.end)
-    else joined.push({ ...span })
+/** Gives each person, account and address its own number, so that the text still makes sense. */
+function createStandIns(): (span: Span, original: string) => string {
+  const seen = new Map<string, Map<string, number>>()
+  return ({ kind, identity }, original) => {
+    if (kind === 'custom') return '[redacted]'
+    if (kind === 'uncertain') return '[redacted secret]'
+    if (['secret', 'email', 'phone', 'model'].includes(kind)) return `[redacted ${kind}]`
+    const series = kind === 'home' ? 'user' : kind
+    const numbers = seen.get(series) ?? new Map<string, number>()
+    const key = identity ?? original.toLowerCase()
+    const number = numbers.get(key) ?? numbers.size + 1
+    seen.set(series, numbers.set(key, number))
+    if (kind === 'home') return number === 1 ? '~' : `~user${number}`
+    return kind === 'user' ? `user${number === 1 ? '' : number}` : `[redacted ${kind} ${number}]`
   }
-  return joined
 }
 
-function recurrences(text: string, spans: readonly Span[]): Span[] {
-  const secrets = new Set(spans.filter(({ kind }) => kind === 'secret').map(({ start, end }) => text.slice(start, end)))
-  // A password that is a short word would blank out ordinary prose.
-  return [...secrets]
-    .filter((secret) => secret.length >= 6 && secret.length <= 500 && !/^[a-z]{1,10}$/i.test(secret))
-    .slice(0, MAX_RECURRING_SECRETS)
-    .flatMap((secret) => matchSpans(text, new RegExp(literal(secret), 'g'), 'secret'))
+function kindOf({ kind }: Span): Pick<Redaction, 'kind' | 'detail'> {
+  if (kind === 'email' || kind === 'phone' || kind === 'custom' || kind === 'secret') return { kind }
+  return kind === 'uncertain' ? { kind: 'secret' } : { kind: 'secret', detail: kind }
 }
 
-/** Rewrites each field's `text` in place, and lists the redactions. Error: `too-large`. */
-export async function redact(
-  fields: readonly Field[],
-  options: Pick<ShareSource, 'keep' | 'redact' | 'region'>,
-): Promise<Redaction[]> {
+function isJson(text: string): boolean {
+  try {
+    return /^\s*[[{"]/.test(text) && JSON.parse(text) !== undefined
+  } catch {
+    return false
+  }
+}
+
+/** Confines replacements to the strings and numbers of a JSON document, so that it stays valid. */
+function withinJson(json: string, replacements: readonly Replacement[]): Replacement[] {
+  const confined: Replacement[] = []
+  let next = 0
+  for (const { 0: token, index } of json.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g)) {
+    const quote = token[0] === '"' ? 1 : 0
+    const [start, end] = [index + quote, index + token.length - quote]
+    while ((replacements[next]?.end ?? Infinity) <= start) next++
+    for (let at = next, one = replacements[at]; one && one.start < end; one = replacements[++at]) {
+      if (!quote) {
+        confined.push({ start, end, text: JSON.stringify(one.text) })
+        break
+      }
+      confined.push({ start: Math.max(start, one.start), end: Math.min(end, one.end), text: one.text })
+    }
+  }
+  return confined
+}
+
+function replaced(text: string, replacements: readonly Replacement[]): string {
+  let result = ''
+  let at = 0
+  for (const replacement of replacements) {
+    result += text.slice(at, Math.max(0, replacement.start)) + replacement.text
+    at = replacement.end
+  }
+  return result + text.slice(at)
+}
+
+/** Error: `bad-request` for an unknown region. */
+export async function redact(fields: readonly Field[], options: RedactOptions): Promise<Redacted> {
   let text = ''
   const placed = fields.map((field) => {
     text += (field.continues ? '\n' : '\0') + field.text
-    return { field, start: text.length - field.text.length, end: text.length }
+    return { start: text.length - field.text.length, end: text.length, json: isJson(field.text) }
   })
-  if (text.length > postLimits.text)
-    throw new VivimError('too-large', 'A share can hold 2 million characters, including text files.')
-  const fieldAt = (at: number): Field | undefined => placed.find(({ end }) => at < end)?.field
+  const ends = placed.map(({ end }) => end)
+  const fieldAt = (at: number): Field | undefined => fields[countUpTo(ends, at)]
   const isMention = ({ kind, start }: Span): boolean =>
     kind === 'email' && text[start - 1] === '@' && !!fieldAt(start)?.hasMentions
-  const detected = (await detect(text, options.region)).filter((span) => !isMention(span))
-  const custom = (options.redact ?? []).flatMap((phrase) =>
-    matchSpans(text, new RegExp(literal(phrase).replaceAll(/\s+/g, '\\s+'), 'gi'), 'custom'),
-  )
+  const documents = placed.filter(({ json }) => json)
+  const found = (await detect(text, documents, options)).filter((span) => !isMention(span))
+  const {
+    custom = [],
+    uncertain = [],
+    sure = [],
+  } = Object.groupBy(found, ({ kind }) => (kind === 'custom' || kind === 'uncertain' ? kind : 'sure'))
+  const certain = disjoint(sure)
+  const starts = certain.map(({ start }) => start)
+  const isCovered = ({ start, end }: Span): boolean => (certain[countUpTo(starts, start) - 1]?.end ?? 0) >= end
 
-  const redactions = new Map<string, Redaction>()
-  const applied: Span[] = []
-  for (const span of [...disjoint([...detected, ...recurrences(text, detected)]), ...custom]) {
-    const { kind } = span
+  const standIn = createStandIns()
+  const lists = { redactions: new Map<string, Redaction>(), uncertain: new Map<string, Redaction>() }
+  const applied: (Span & Replacement)[] = []
+  for (const span of [...certain, ...disjoint(custom), ...uncertain.filter((one) => !isCovered(one))]) {
     const original = text.slice(span.start, span.end)
-    const id = scopedId('redaction', kind, original).slice(0, 12)
-    const entry = redactions.get(id) ?? {
-      id,
-      kind,
-      text: original,
-      replacement: replacements[kind],
-      count: 0,
-      applied: !options.keep?.includes(id),
+    const replacement = standIn(span, original)
+    const list = span.kind === 'uncertain' ? 'uncertain' : 'redactions'
+    const key = `${span.kind} ${original}`
+    let entry = lists[list].get(key)
+    if (!entry && lists[list].size < listed[list]) {
+      const id = scopedId('redaction', span.kind, original).slice(0, 12)
+      const isApplied = list === 'uncertain' ? !!options.accept?.includes(id) : !options.keep?.includes(id)
+      entry = { id, ...kindOf(span), text: original, replacement, count: 0, applied: isApplied }
+      lists[list].set(key, entry)
     }
-    redactions.set(id, entry)
-    if (!fieldAt(span.start)?.isCopy) entry.count++
-    if (entry.applied) applied.push(span)
+    if (entry && !fieldAt(span.start)?.isCopy) entry.count++
+    if (entry ? entry.applied : list === 'redactions') applied.push({ ...span, text: replacement })
   }
 
   const spans = disjoint(applied)
   let next = 0
-  for (const { field, start, end } of placed) {
-    let at = start
-    let redacted = ''
-    for (let span = spans[next]; span && span.start < end; span = spans[++next]) {
-      if (span.end > start) redacted += text.slice(at, span.start) + replacements[span.kind]
-      at = Math.max(at, span.end)
-      if (span.end > end) break
-    }
-    field.text = redacted + text.slice(at, end)
-  }
-  return [...redactions.values()]
+  const texts = placed.map(({ start, end, json }) => {
+    while ((spans[next]?.end ?? Infinity) <= start) next++
+    const own: Replacement[] = []
+    for (let at = next, span = spans[at]; span && span.start < end; span = spans[++at])
+      own.push({ start: span.start - start, end: span.end - start, text: span.text })
+    const whole = text.slice(start, end)
+    return replaced(whole, json && own.length > 0 ? withinJson(whole, own) : own)
+  })
+  return { texts, redactions: [...lists.redactions.values()], uncertain: [...lists.uncertain.values()] }
 }

@@ -1,0 +1,106 @@
+/** Finds credentials by their place: in commands, calls, URLs, headers and well-known files. */
+import { spanOf, valueAt } from './labelled.ts'
+import { anyOf, matchSpans, type Span } from './spans.ts'
+import { isCode, isPasswordLike, isPlaceholder, isRandom } from './values.ts'
+
+/** A program and its other arguments. */
+const run = (programs: string): string => String.raw`\b${anyOf(programs)}(?= )[^\n\0|;]{0,300}?`
+/** Each is followed by a password. */
+const leads = new RegExp(
+  [
+    String.raw`${run(String.raw`mysql\w* mariadb[\w-]* 7za? (?:un)?rar`)} -p(?=\S)`,
+    String.raw`\bsshpass -p ?`,
+    `${run(String.raw`(?:docker|podman|az|oc|cf|registry)\slogin mongo(?:sh|dump|restore|export|import)? nxc crackmapexec evil-winrm`)} -p +`,
+    `${run('sqlcmd bcp (?:un)?zip mosquitto_[ps]ub ipmitool')} -P ?`,
+    `${run('(?:redis|valkey)-cli')} -a +`,
+    `${run(String.raw`ldap\w+ add-generic-password`)} -w +`,
+    `${run(String.raw`openssl\s(?:enc|aes[\w-]*)`)} -k +`,
+    `${run('ssh-keygen')} -[NP] +`,
+    String.raw`-pass(?:in|out|word)? pass:`,
+    String.raw`\bhtpasswd -\w{0,4}b\w{0,4} \S{1,200} \S{1,100} `,
+    String.raw`\b(?:net user|wpa_passphrase|add_user|change_password) (?:"[^"\n]{1,50}"|\S{1,50}) (?!/)`,
+    String.raw`\bmysqladmin [^\n]{0,100}?password `,
+    String.raw`\bConvertTo-SecureString (?:-String )?(?=["'])`,
+    String.raw`\becho (?:-n )?(?=\S{1,200} ?\| ?(?:sudo -S|[^\n]{0,100}--(?:password-stdin|with-token|stdin)))`,
+    String.raw`\b(?:IDENTIFIED|identified) (?:(?:WITH|with) \w{1,40} )?(?:BY|by) (?=["'A-Z]|\S*\d)(?:PASSWORD )?`,
+    String.raw`\bSET PASSWORD FOR \S{1,100} ?= ?(?:PASSWORD\()?`,
+    String.raw`(?:\bauth ?= ?|Auth|Credentials?|\.login|\.authenticate|\.basic)\((?:["'][^"'\n]{1,100}["']|\w{1,30}), ?(?=["'])`,
+    String.raw`\b(?:mysqli?(?:_connect)?|PDO|getConnection)\((?:(?:"[^"\n]{0,200}"|'[^'\n]{0,200}'|\$?\w{1,30}), ?){2}(?=["'])`,
+    String.raw`\b(?:jwt\.(?:sign|verify|encode|decode)\((?:\{[^}\n]{0,200}\}|\w{1,30})|createHmac\(["']\w{1,10}["']), ?(?=["'])`,
+  ].join('|'),
+  'g',
+)
+
+/** The group is the secret. */
+const places = [
+  new RegExp(
+    String.raw`${run('curl https? xh lftp wget')}\s(?:-[a-zA-Z]{0,4}[uUa] ?|--(?:proxy-)?user[ =]|--auth )\s{0,20}(?:"[^\s:"]{0,100}:([^"\n]{3,200})"|'[^\s:']{0,100}:([^'\n]{3,200})'|[^\s:"']{0,100}:(?!//)([^\s\0"'\`]{3,200}))`,
+    'dg',
+  ),
+  /\n[ \t]{0,20}(?:-u|--user) ["']?[\w.@-]{1,100}:(?![$\d]\S{0,5}\s)([^\s\0"'`]{4,200})/dg,
+  /\bsmbclient [^\n]{0,200}?-U ["']?[^\s%]{1,100}%([^\s\0"']{3,200})/dg,
+  /\becho ["']?\w{1,40}:([^\s"']{3,200})["']? ?\| ?(?:sudo )?(?:chpasswd|base64)/dg,
+  // .pgpass, Oracle and Go connection strings, cookie jars and password hashes.
+  /:(?:5432|6432|\*):[\w*-]{1,60}:[\w*.-]{1,60}:([^\s\0"]{3,200})/dg,
+  /\bsqlplus \w{1,40}\/([^\s@]{3,100})/dg,
+  /\w:([^\s:"']{3,100})@tcp\(/dg,
+  /\t(?:TRUE|FALSE)\t\d{1,12}\t\S{1,100}\t([^\s\0"]{12,4000})/dg,
+  /\$(?:2[aby]\$\d\d|[156y]|apr1|argon2id?)\$([\w./$=,+]{20,200})/dg,
+  /\b(?:Authorization["']?\]? ?[:=,] ?["'`]?(?:Basic|Token|Bot|ApiKey|Key|Bearer)|Basic(?= [\w+/]{10,200}=)) ([\w.~+/=|:-]{8,8000})/dgi,
+  /\/api\/webhooks\/\d{10,25}\/([\w-]{30,200})/dg,
+  /hooks\.(?:slack\.com\/\w{1,20}|zapier\.com\/hooks\/catch)\/([\w/]{14,200})/dg,
+  /\/\/([\da-f]{32})@/dg,
+  /\.(?:infura\.io\/v3|alchemy\.com\/v2)\/([\w-]{20,64})/dg,
+  // The keys of VIVIM's own share links.
+  /\/s\/[a-z2-7]{26}#([\w-]{43})/dg,
+]
+const bearer = /\bBearer ([\w.~+/=|-]{12,8000})/dgi
+/** A key without its last line is redacted to the end of its field. */
+const privateKey =
+  /-----BEGIN [A-Z ]{0,20}PRIVATE KEY(?: BLOCK)?-----(?:(?:(?!-----)[^\0]){0,20000}-----END [A-Z ]{1,40}-----|[\w+/=\\\s]*)|Private-Lines: \d+[\w+/=\s]{20,8000}(?=\nPrivate-MAC)/g
+
+const urlPassword = /:\/\/[^\s:/@"']{0,100}(?:@[\w.-]{1,60})?:(?!\d{1,5}[/"'?,])([^\s/"'`\0]{1,200})@(?=[\w[])/dg
+const urlParameter =
+  /[?&](?:sig|signature|X-(?:Amz|Goog)-(?:Signature|Security-Token)|code|password|pwd)=([\w%+/=.~-]{8,4000})/dgi
+
+/** Decoding changes where a URL's parts end, so the caller also passes the text before decoding. */
+export const findInUrls = (text: string): Span[] => [
+  ...matchSpans(text, urlPassword, 'secret', (found) => !isPlaceholder(found)),
+  ...matchSpans(text, urlParameter, 'secret', (found) => isPasswordLike(found) && !isPlaceholder(found)),
+]
+
+const cookieHeader =
+  /(?:\bcookies?["']? ?[:=] ?| (?:-b|--cookie) )["'`]?((?:[\w.-]{1,100}=[^\s;"'`\0]{0,4000}(?:; ?)?){1,100})/dgi
+const cookieValue = /(?<![\w.-])(?!(?:path|domain|expires|max-age|samesite)=)[\w.-]{1,100}=([^\s;]{8,})/dgi
+/** The `data` of a Kubernetes Secret, whatever its keys are called. */
+const secretData =
+  /\bkind: Secret\b(?:(?!\n---|\bkind:)[^\0]){0,600}?\n *(?:stringD|d)ata:((?:\r?\n +[\w.-]{1,100}: [^\n\0]{1,8000}){1,100})|\bdata:((?:\r?\n +[\w.-]{1,100}: \S{1,8000}){1,100})\r?\nkind: Secret\b/dg
+
+function within(text: string, outer: RegExp, inner: RegExp, accept: (found: string) => boolean): Span[] {
+  return matchSpans(text, outer, 'secret').flatMap(({ start, end }) =>
+    matchSpans(text.slice(start, end), inner, 'secret', accept).map((span) => ({
+      ...span,
+      start: start + span.start,
+      end: start + span.end,
+    })),
+  )
+}
+
+export function findCredentials(text: string): Span[] {
+  const passwords = matchSpans(text, leads, 'secret').flatMap(({ end }) => {
+    const value = valueAt(text, end)
+    const isValue = value && value.text.length >= 3 && !isPlaceholder(value.text) && (value.quoted || !value.text.startsWith('-'))
+    return isValue ? spanOf(value) : []
+  })
+  return [
+    ...passwords,
+    ...places.flatMap((pattern) =>
+      matchSpans(text, pattern, 'secret', (found) => !isPlaceholder(found) && !/^[A-Z]+(?:_[A-Z]+)+$/.test(found)),
+    ),
+    ...matchSpans(text, bearer, 'secret', (found) => isPasswordLike(found) && !isPlaceholder(found) && !isCode(found)),
+    ...matchSpans(text, privateKey, 'secret', (found) => /[\w+/]{16}/.test(found)),
+    ...findInUrls(text),
+    ...within(text, cookieHeader, cookieValue, (found) => (isPasswordLike(found) || isRandom(found)) && !isPlaceholder(found)),
+    ...within(text, secretData, /: ["']?([^\s"']{4,})/dg, (found) => !isPlaceholder(found) && !found.startsWith('{{')),
+  ]
+}

@@ -1,0 +1,73 @@
+/** Decodes escaped text into what a reader sees, and maps positions back. */
+import type { Span } from './spans.ts'
+
+export interface Decoded {
+  text: string
+  /** The same span in the encoded text. It never splits an escape. */
+  source(span: Span): Span
+}
+export interface Range {
+  start: number
+  end: number
+}
+
+/** The number of `sorted` values that are at most `value`. */
+export function countUpTo(sorted: readonly number[], value: number): number {
+  let [low, high] = [0, sorted.length]
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if ((sorted[middle] ?? 0) <= value) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
+/** `unescape` returns at most one UTF-16 unit, or the escape itself to leave it. */
+function decode(encoded: string, ranges: readonly Range[], pattern: RegExp, unescape: (found: string) => string): Decoded {
+  const pieces: string[] = []
+  /** From each decoded position on, the source is `shifts` characters further. */
+  const positions: number[] = []
+  const shifts: number[] = []
+  let [copied, shift] = [0, 0]
+  for (const { start, end } of ranges)
+    for (const { 0: found, index } of encoded.slice(start, end).matchAll(pattern)) {
+      const plain = unescape(found)
+      if (plain === found) continue
+      pieces.push(encoded.slice(copied, start + index), plain)
+      copied = start + index + found.length
+      shift += found.length - plain.length
+      positions.push(copied - shift)
+      shifts.push(shift)
+    }
+  const map = (at: number): number => at + (shifts[countUpTo(positions, at) - 1] ?? 0)
+  return {
+    text: pieces.join('') + encoded.slice(copied),
+    source: (span) => ({ ...span, start: map(span.start), end: map(span.end) }),
+  }
+}
+
+/** Decodes the strings of the JSON documents at `ranges`. Keys stay beside their values, as context. */
+export const decodeJson = (text: string, ranges: readonly Range[]): Decoded =>
+  decode(text, ranges, /\\(?:u.{4}|.)/g, (found) => JSON.parse(`"${found}"`))
+
+const escapes =
+  /'\\''|'"'"'|\\\r?\n|\\{1,8}(?:u[\da-fA-F]{4}|x[\da-fA-F]{2}|[nrt"'/_*.#!$@&+~`|()[\]<>-])|%(?:25)?[0-7][\da-fA-F]|&(?:#\d{2,3}|#x[\da-fA-F]{2}|quot|apos|amp|lt|gt);|[\u00ad\u200b-\u200d\u2060\ufeff\u00a0]|\u001b\[[\d;]{0,20}m/g
+const named: Record<string, string> = { n: '\n', r: '\r', t: '\t', quot: '"', apos: "'", amp: '&', lt: '<', gt: '>' }
+const hexCharacter = (digits: string): string => String.fromCharCode(Number.parseInt(digits, 16))
+
+function unescapeAny(found: string): string {
+  // A quote inside a shell string must not end the string.
+  if (found[0] === "'") return '’'
+  if (found[0] === '%') return hexCharacter(found.slice(-2))
+  if (found[0] === '&') {
+    const name = found.slice(1, -1)
+    return named[name] ?? (name[1] === 'x' ? hexCharacter(name.slice(2)) : String.fromCharCode(Number(name.slice(1))))
+  }
+  if (found[0] !== '\\') return found === '\u00a0' ? ' ' : ''
+  if (found.endsWith('\n')) return ''
+  const rest = found.slice(found.lastIndexOf('\\') + 1)
+  return rest.length > 1 ? hexCharacter(rest.slice(1)) : (named[rest] ?? rest)
+}
+
+/** Decodes string, shell, Markdown, URL and HTML escapes, joins continued lines, and drops invisible characters. */
+export const decodeEscapes = (text: string): Decoded => decode(text, [{ start: 0, end: text.length }], escapes, unescapeAny)

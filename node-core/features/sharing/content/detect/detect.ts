@@ -1,0 +1,71 @@
+/** Runs every rule on what a reader would see, and returns spans of the original text. */
+import { isSupportedCountry } from 'libphonenumber-js'
+import { VivimError } from '../../../../contract/errors.ts'
+import { findEmails, findMentions, findPhones } from './contacts.ts'
+import { findCredentials, findInUrls } from './credentials.ts'
+import { decodeEscapes, decodeJson, type Range } from './decode.ts'
+import { findLabelled } from './labelled.ts'
+import { findAuthors, findHomes, findNumbers } from './personal.ts'
+import { literal, matchSpans, occurrences, type Span } from './spans.ts'
+import { findPhrases, findRandomStrings, findVendorTokens, lintSecrets, unwrapped } from './tokens.ts'
+
+export interface DetectOptions {
+  /** Defaults to the system's country. */
+  region?: string | undefined
+  /** Found wherever they occur. */
+  redact?: readonly string[] | undefined
+  /** Like `redact`, but a short one only as a whole word. */
+  words?: readonly string[] | undefined
+}
+
+const phraseSource = (phrase: string): string => literal(phrase).replaceAll(/\s+/g, '\\s+')
+const wordSource = (word: string): string => (/^\w{1,3}$/.test(word) ? `(?<![a-z])${word}(?![a-z])` : phraseSource(word))
+
+/** A secret also counts where it recurs without its label. A password that is a short word would blank out prose. */
+function recurrences(text: string, spans: readonly Span[]): Span[] {
+  const secrets = spans
+    .flatMap(({ kind, start, end }) =>
+      kind === 'secret' && end - start >= 6 && end - start <= 500 ? text.slice(start, end) : [],
+    )
+    .filter((secret) => !/^[a-z]{1,10}$/i.test(secret))
+  return occurrences(text, new Set(secrets), 'secret')
+}
+
+/** `json` are the ranges of `source` that are JSON documents. Spans may overlap. Error: `bad-request` for an unknown region. */
+export async function detect(source: string, json: readonly Range[], options: DetectOptions): Promise<Span[]> {
+  const { region, redact = [], words = [] } = options
+  if (region && !isSupportedCountry(region)) throw new VivimError('bad-request', 'region: not a known country code.')
+  const country = region ?? new Intl.Locale(new Intl.DateTimeFormat().resolvedOptions().locale).region ?? 'US'
+  const written = decodeJson(source, json)
+  const read = decodeEscapes(written.text)
+  const { text } = read
+  const phrases = [...redact.map(phraseSource), ...words.map(wordSource)].map((pattern) => new RegExp(pattern, 'gi'))
+  const inBothForms = (form: string): Span[] => [
+    ...findMentions(form),
+    ...phrases.flatMap((pattern) => matchSpans(form, pattern, 'custom')),
+  ]
+
+  const labelled = [...findLabelled(text), ...findCredentials(text), ...findRandomStrings(text)]
+  const secrets = [...(await lintSecrets(text)), ...findVendorTokens(text), ...labelled]
+  let covered = 0
+  const whole = secrets
+    .sort((a, b) => a.start - b.start)
+    .map((span) => {
+      if (span.kind !== 'secret' || span.end - span.start < 16 || span.end <= covered) return span
+      const extended = unwrapped(text, span)
+      covered = extended.end
+      return extended
+    })
+  const spans = [
+    ...whole,
+    ...recurrences(text, secrets),
+    ...findPhrases(text),
+    ...findNumbers(text),
+    ...findAuthors(text),
+    ...findEmails(text),
+    ...findPhones(text, isSupportedCountry(country) ? country : undefined),
+    ...inBothForms(text),
+  ].map(read.source)
+  const undecoded = text === written.text ? [] : [...findInUrls(written.text), ...inBothForms(written.text)]
+  return [...spans, ...undecoded, ...findHomes(written.text)].map(written.source)
+}

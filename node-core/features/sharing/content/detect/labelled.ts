@@ -1,0 +1,241 @@
+/** Finds values that a name marks as secret, in configuration, code, prose, tables and SQL. */
+import { anyOf, before, matchAt, type Span } from './spans.ts'
+import { base64Text, isCode, isLocation, isPasswordLike, isPlaceholder, isRandom, isUuid } from './values.ts'
+
+/** What a value needs to count: a `password` may be a word, a `token` has digits or symbols, and a `key` looks random. */
+type Label = 'password' | 'token' | 'key' | 'pin'
+
+const passwordWords = anyOf(`
+  pass(?:word|wd|phrase|code|wort) kennwort mot.de.passe mdp contrase[ñn]a clave senha palavra.passe parola(?:.d.ordine)?
+  wachtwoord has[łl]o heslo l[öo]senord adgangskode passord salasana jelsz[óo] [şs]ifre(?:m|si)? lozinka geslo kata.sandi mật.khẩu
+  парол[ья] κωδικός(?:.πρόσβασης)? パスワード 暗証番号 密码 密碼 口令 비밀번호 암호 كلمة.(?:المرور|السر) رمز.عبور סיסמה पासवर्ड รหัสผ่าน`)
+const keyWords = anyOf('key schl[üu]ssel cl[ée]f? chave chiave ключ токен 密钥 令牌 キー トークン')
+const keyword = new RegExp(
+  `${passwordWords}|${keyWords}|pass|pwd?|psk|secret|token|credential|auth|salt|pepper|cookie|sess|sid|pin|pat|cv[vc]|seed|signature`,
+  'gi',
+)
+/** Words after the keyword that still name the secret itself, unlike `file`, `length` or `id`. */
+const neutralEnd = new RegExp(
+  `(?:_?\\d+|_${anyOf(`
+    base data value string str hex b64 base64 hash plain text raw prod production dev staging test live old new current
+    primary secondary confirm confirmation local admin root db ro rw v`)}){1,3}$`,
+)
+const labels: readonly [Label, RegExp][] = [
+  [
+    'password',
+    new RegExp(
+      `${passwordWords}$|._(?:pass|pwd?)$|^pwd?$|(?:require|store|key|ssh|db|root|bind)(?:pass|pwd?)$|psk$|^masterauth$`,
+      'i',
+    ),
+  ],
+  ['pin', /(?:^|_)(?:pin|pin_code|cv[vc])$/],
+  [
+    'token',
+    /(?:secret|credentials?|^pass|_pat|(?:api|access|secret|private|account|app|master|encryption|signing|license|auth|shared)_?key)$/,
+  ],
+  ['token', /(?<!(?:page|next|continuation|sync|cancel|cancellation|eos|bos|pad|mask)_?)token$/],
+  ['key', /(?:^|_)(?:auth|salt|pepper|cookie|session|sid|seed|secrets|keys)$|sess(?:ion)?id$/],
+  [
+    'key',
+    new RegExp(
+      `(?<!(?:pub|public|publishable|anon|site|host|cache|primary|foreign|partition|sort|row|idempotency|object|gpg)_?)${keyWords}$`,
+    ),
+  ],
+]
+
+function labelOf(name: string): Label | undefined {
+  // The shell's working directories.
+  if (name === 'OLDPWD' || name === 'NOPASSWD') return undefined
+  const words = name
+    .replaceAll(/([a-z])([A-Z])/g, '$1_$2')
+    .toLowerCase()
+    .replaceAll(/[ .-]+/g, '_')
+    .replace(neutralEnd, '')
+  return labels.find(([, pattern]) => pattern.test(words))?.[0]
+}
+
+const gap = '[ \\t]{0,40}'
+const closing = String.raw`["'\`*\]]{0,3}`
+/** How a name is joined to its value. After a `loose` joint, ordinary words are as likely as a value. */
+const joints: readonly { pattern: RegExp; form: 'assigned' | 'quoted' | 'loose' }[] = [
+  { form: 'quoted', pattern: new RegExp(String.raw`\??:?${gap}[&\w[\]<>|' ]{1,30}?${gap}=${gap}(?=["'])`, 'y') },
+  { form: 'assigned', pattern: new RegExp(String.raw`["']?,?\s{1,40}["']?(?:value|default)["']?${gap}[:=]${gap}`, 'yi') },
+  {
+    form: 'assigned',
+    pattern: /(?:"?(?: [^<>\n]{0,80})?>|<\/key>\s{0,40}<string>)(?:<!\[CDATA\[)?(?=[^<>\n]{1,500}(?:<\/|\]\]>))/y,
+  },
+  {
+    form: 'quoted',
+    pattern: new RegExp(String.raw`(?:["'],|\(|["']?[\])]?${gap}(?:\|\||\?\?|or|[!=]==?))${gap}(?=b?["'])`, 'y'),
+  },
+  {
+    form: 'assigned',
+    pattern: new RegExp(String.raw`${closing}${gap}(?:=>|:=|:-|\?=|<-|[:=：](?![:=]))(?:\*\*(?= ))?${gap}`, 'y'),
+  },
+  {
+    form: 'loose',
+    pattern: new RegExp(
+      String.raw`${closing}${gap}(?:[|:：][>|-]{0,2}(?:\*\*)?\s{0,40}(?:[>|]-?\s{1,40})?(?:\`{3}\w*\n)?|[-–—→] |[はが是为為은는]|[ \t])${gap}`,
+      'y',
+    ),
+  },
+  {
+    form: 'loose',
+    pattern: new RegExp(
+      String.raw`\**(?: [^\s,;:=]{1,30}){0,7}?(?: ${anyOf('is was to as be ist lautet est es é è är er jest je on это — là adalah هي')}(?: now| still| just)?:?| ?[:：])\s{1,2}`,
+      'y',
+    ),
+  },
+]
+const quotedValue =
+  /(?:[bNr@]|\*\*)?(?:"([^"\n\0]{1,2000})"|'([^'\n\0]{1,2000})'|`([^`\n\0]{1,2000})`|[“„«「] ?([^”“»」\n\0]{1,200}?) ?[”“»」])/dy
+const bareValue = /(?:\*\*(?!\*))?([^\s\0"'`\u3000-\u9fff\uac00-\ud7af\uff00-\uffef]{1,8000})/dy
+/** What follows an unquoted value: markup, the next parameter or punctuation. */
+const afterValue =
+  /<\/.*|\]\]>.*|[&;,][\w ]{2,30}=(?!=|$).*|;(?:User|Initial|Data|Integrated|Persist)$|(?:\*\*)?[.,;:)}|\\]{0,4}$/
+
+export interface Value {
+  text: string
+  start: number
+  quoted: boolean
+}
+
+/** The quoted string or the word at `at`. */
+export function valueAt(text: string, at: number): Value | undefined {
+  const quoted = matchAt(quotedValue, text, at)
+  const range = (quoted ?? matchAt(bareValue, text, at))?.indices?.find((found, group) => group > 0 && found)
+  if (!range) return undefined
+  const found = text.slice(...range)
+  return { text: quoted ? found : found.replace(afterValue, ''), start: range[0], quoted: !!quoted }
+}
+export const spanOf = ({ text, start }: Value): Span => ({ kind: 'secret', start, end: start + text.length })
+
+/** Names of variables, and the labels of forms. */
+const isName = (value: string): boolean =>
+  /^[\p{L}_ .:/-]+$/u.test(value) && (/^[A-Z]+(?:_[A-Z]+)+$/.test(value) || labelOf(value.replace(/[.:]+$/, '')) !== undefined)
+const isSentence = (value: string): boolean => /^\p{Lu}[\p{L}'’]*(?: [\p{L}\d'’,]+)+[.!:?]?$|^\s|\s$/u.test(value)
+
+/** `isLiteral`: the syntax leaves no doubt that a bare word is a value, and not a variable or prose. */
+function isSecret(label: Label, { text, quoted }: Value, isLiteral: boolean): boolean {
+  if (label === 'pin') return /^\d{3,8}$/.test(text) && text.length > 3
+  if (text.length < 4 || isPlaceholder(text) || isLocation(text) || (!quoted && isCode(text))) return false
+  if (label === 'key')
+    return (text.length >= 16 && !/\s/.test(text) && isRandom(text) && !isUuid(text)) || /^\S+:\S+$/.test(base64Text(text) ?? '')
+  if (isSentence(text)) return false
+  if (label === 'token' && !/\s/.test(text) && text.length >= 8 && isPasswordLike(text)) return true
+  if (label === 'password' && !/\s/.test(text) && isPasswordLike(text)) return true
+  if (!isLiteral || isName(text)) return false
+  return label === 'password' ? /^[!-~\p{sc=Latin}\p{sc=Cyrillic} ]+$/u.test(text) : text.length >= 10 && !/\s/.test(text)
+}
+
+const nameEnd = /[\w-]{0,40}/y
+const lineEnd = /[ \t]{0,20}(?:[\r\n\0"'`<]|#|$)/y
+
+function valueAfter(text: string, start: number, end: number, label: Label): Value | undefined {
+  const name = text.slice(start, end)
+  for (const { pattern, form } of joints) {
+    const joint = matchAt(pattern, text, end)?.[0]
+    const value = joint === undefined ? undefined : valueAt(text, end + joint.length)
+    if (!value || !joint || (form === 'quoted' && !value.quoted)) continue
+    const lead = before(text, start, 40)
+    const isFlag =
+      /^--?\w/.test(name) && /^[ =]$/.test(joint) && !value.text.startsWith('-') && /\d|[a-z]-[a-z]|^[a-z]{8,}$/.test(value.text)
+    const isSetting =
+      (joint === '=' && !/[a-z]/.test(name)) ||
+      (joint === '=' && /[;?&]$/.test(lead)) ||
+      (label === 'password' &&
+        /(?:^|[\n\0"`>]|[\w"]\.|<)[\s*+-]*$/.test(lead) &&
+        !/(?:this|self)\.$/.test(lead) &&
+        !!matchAt(lineEnd, text, value.start + value.text.length) &&
+        !/^[a-z]+[A-Z_]|^[A-Z][a-z]+[A-Z]|[.,;]$/.test(value.text))
+    const isDirective = /^(?:requirepass|masterauth)$/.test(name) || /\blogin \S+\s+$|\bENV $/.test(lead)
+    const isLiteral =
+      form === 'loose'
+        ? isFlag || isDirective || (value.quoted && label === 'password' && text[value.start - 1] !== '`')
+        : (value.quoted &&
+            !(joint.includes(',') && !/[A-Z]/.test(name)) &&
+            !(joint[0] === '(' && !/^(?:set|with)|^PASSWORD$/.test(name))) ||
+          (!value.quoted && (isSetting || isFlag || joint.endsWith('>') || /value/i.test(joint)))
+    // Prose about keys and tokens is full of versions and counts.
+    const isProse = form === 'loose' && !isLiteral && (label === 'token' || label === 'key')
+    if (isProse && !(isRandom(value.text) || (label === 'token' && /secret/i.test(name) && /\D\d/.test(value.text)))) continue
+    if (isSecret(label, value, isLiteral)) return value
+    if (form === 'assigned' && value.quoted) return undefined
+  }
+  return undefined
+}
+
+const MAX_ROWS = 10_000
+const cellsOf = (row: string, at: number, separator: string): Value[] =>
+  Array.from(row.matchAll(new RegExp(`(?:'[^']*'|"[^"]*"|[^${separator}])*(?:[${separator}]|$)`, 'g')), ({ 0: cell, index }) => {
+    const [, lead = '', text = ''] =
+      /^(\s*(?:\*\*(?!\*))?["'`]?)(.*)$/s.exec(cell.endsWith(separator) ? cell.slice(0, -1) : cell) ?? []
+    return { text: text.trimEnd().replace(/["'`]?(?:\*\*)?$/, ''), start: at + index + lead.length, quoted: /["'`]/.test(lead) }
+  })
+const secretCells = (columns: readonly (Label | undefined)[], cells: readonly Value[]): Span[] =>
+  cells.flatMap((cell, index) => {
+    const label = columns[index]
+    return label && isSecret(label, cell, label === 'password' && !/\s/.test(cell.text)) ? spanOf(cell) : []
+  })
+const columnLabels = (header: string, separator: string): (Label | undefined)[] =>
+  cellsOf(header, 0, separator).map(({ text }) => (text.length < 40 ? labelOf(text) : undefined))
+
+/** Secret columns of Markdown tables, database output and CSV. */
+function inTables(text: string): Span[] {
+  const spans: Span[] = []
+  let table: { separator: string; columns: (Label | undefined)[]; rows: number } | undefined
+  for (const { 0: line, index } of text.matchAll(/[^\n\0]+/g)) {
+    if (table && /^[\s|:+-]+$/.test(line)) continue
+    const cells = table && line.length < 2000 && table.rows++ < MAX_ROWS ? cellsOf(line, index, table.separator) : []
+    if (table && cells.length === table.columns.length) {
+      spans.push(...secretCells(table.columns, cells))
+      continue
+    }
+    table = undefined
+    if (line.length > 300 || line.search(keyword) < 0) continue
+    const separator = line.includes('|') ? '|' : /(?:^|")\w+(?:[,;\t][\w"][\w" ]*)+\r?$/.exec(line)?.[0].match(/[,;\t]/)?.[0]
+    const columns = separator && !/\|\||[=(]/.test(line) ? columnLabels(line, separator) : []
+    // In a table of settings, the names are in the first column and `valueAfter` reads the rows.
+    const isHeader = separator !== '|' || /^\r?\n[ |+:]*-{2}/.test(text.slice(index + line.length, index + line.length + 12))
+    if (separator && isHeader && columns.some(Boolean)) table = { separator, columns, rows: 0 }
+  }
+  return spans
+}
+
+const insertion = /\binsert\s{1,9}into\s{1,9}[\w."`]{1,100}\s{0,9}\(([^()]{1,1000})\)\s{0,40}values/gi
+const insertedRow = /[\s,]{0,40}\(((?:'[^'\n]{0,500}'|\([^()\n]{0,200}\)|[^'()]){1,1000})\)/dy
+
+function inInsertions(text: string): Span[] {
+  const spans: Span[] = []
+  for (const { 0: head, 1: names = '', index } of text.matchAll(insertion)) {
+    const columns = columnLabels(names, ',')
+    for (
+      let row = matchAt(insertedRow, text, index + head.length);
+      row;
+      row = matchAt(insertedRow, text, row.index + row[0].length)
+    )
+      spans.push(...secretCells(columns, cellsOf(row[1] ?? '', row.indices?.[1]?.[0] ?? 0, ',')))
+  }
+  return spans
+}
+
+export function findLabelled(text: string): Span[] {
+  const spans: Span[] = []
+  const known = new Map<string, Label | undefined>()
+  let done = 0
+  for (const { 0: word, index } of text.matchAll(keyword)) {
+    if (index < done) continue
+    let start = index
+    while (start > index - 60 && /[\w-]/.test(text[start - 1] ?? '')) start--
+    const end = index + word.length + (matchAt(nameEnd, text, index + word.length)?.[0].length ?? 0)
+    // "API key" and "secret key" are also written as two words.
+    const qualifier = /^key$/i.test(word) ? (/[a-z]+ $/i.exec(before(text, start, 12))?.[0] ?? '') : ''
+    const name = qualifier + text.slice(start, end)
+    if (!known.has(name)) known.set(name, labelOf(name))
+    const label = known.get(name)
+    const value = label && !(text[start - 1] === '/' && name === 'passwd') ? valueAfter(text, start, end, label) : undefined
+    if (value) spans.push(spanOf(value))
+    done = value ? value.start + value.text.length : end
+  }
+  return [...spans, ...inTables(text), ...inInsertions(text)]
+}

@@ -1,0 +1,139 @@
+/** Finds personal details: user and author names, bank and identity numbers, public addresses and private model names. */
+import { isIPv6 } from 'node:net'
+import { anyOf, before, matchSpans, occurrences, type Span } from './spans.ts'
+import { commonWords } from './tokens.ts'
+
+const slash = String.raw`(?:\\{0,4}/|\\{1,8}|%2[Ff]|%5[Cc])`
+const userName = String.raw`[\p{L}\d_](?:[\p{L}\d_.'@~-]{0,62}[\p{L}\d_])?`
+const windowsHome = String.raw`(?:(?:/mnt|/cygdrive)?/[a-zA-Z](?::|%3[Aa])?|[A-Za-z](?::|%3[Aa]))${slash}(?:[Uu]sers|USERS|Documents and Settings)`
+const unixHome = `(?:/var|/usr|/export|/System/Volumes/Data)?${slash}(?:home|Users)`
+/** After a word, `/home` is a folder of a project or site, unless the word is an escape, a flag or a side of a diff. */
+const pathStart = String.raw`(?<=^|[^\w.\\\])}-]|\\[nrt]|%[\dA-F]{2}|\s-[A-Za-z]|\s[ab]|\[[\d;]{0,20}m|[\s"]-|\.\.\.|wsl[$.]\S{1,40})`
+const home = new RegExp(
+  String.raw`${pathStart}(?:${windowsHome}${slash}(${userName}(?: ${userName}){1,2}(?=[\\/]))|(?:${windowsHome}|${unixHome})${slash}(${userName}))`,
+  'gu',
+)
+/** Claude Code and Cursor name a project's folder after its path. Linux mounts drives under the user's name. */
+const namedFolder = /(?:[/\\\s"'`](?:[A-Z]-)?-(?:Users|home)-|projects\/(?:Users|home)-|\/run\/media\/)([\p{L}\d_]{2,40})/dgu
+const sharedAccount = new RegExp(
+  `^${anyOf(String.raw`user username user_?name your[\w-]* you me name example foo shared public default all\sUsers runner runneradmin
+    node ubuntu vscode linuxbrew ec2-user vagrant jovyan app appuser git www \d+ \w+\.(?:html?|php|[jt]sx?|vue|css)`)}$`,
+  'i',
+)
+const isWordAt = (text: string, { start, end }: Span): boolean =>
+  !/[\p{L}\d]/u.test((text[start - 2] === '\\' ? '' : (text[start - 1] ?? '')) + (text[end] ?? ''))
+
+/** Takes text whose backslashes are not decoded, because `C:\Users\nina` holds no line break. */
+export function findHomes(text: string): Span[] {
+  if (!/home|users|settings|media/i.test(text)) return []
+  const spans = matchSpans(text, namedFolder, 'user', (name) => !sharedAccount.test(name))
+  const names = new Set(spans.map(({ start, end }) => text.slice(start, end)))
+  for (const { 0: path, 1: spaced, 2: plain, index } of text.matchAll(home)) {
+    const name = spaced ?? plain ?? ''
+    if (sharedAccount.test(name) || /(?:GET|POST|href=|to=|route\(|\.get\() ?["']?$/.test(before(text, index, 10))) continue
+    spans.push({ kind: 'home', start: index, end: index + path.length, identity: name.toLowerCase() })
+    names.add(name)
+  }
+  // The name recurs in prompts, listings and other paths. One that is also a word counts only in such places.
+  const repeats = occurrences(text, names, 'user').filter((span) => {
+    const name = text.slice(span.start, span.end)
+    const isWord =
+      /^[a-z]+$/i.test(name) &&
+      (name.length < 5 || commonWords.has(name.toLowerCase()) || /^(?:admin|developer|deploy|build|guest)/i.test(name))
+    const isPlace =
+      text[span.end] === '@' ||
+      /(?:(?:home|Users)[\\/-]+|USER(?:NAME)?=|~|[rwx-]{9}\S? +\d+ +(?:\S+ +)?|uid=\d+\()$/.test(before(text, span.start, 50))
+    return isWordAt(text, span) && (!isWord || isPlace)
+  })
+  return [...spans, ...repeats]
+}
+
+const fullName = String.raw`[\p{L}][\p{L}\p{M}\d'’._-]{0,40}(?: [\p{L}][\p{L}\p{M}'’.-]{0,40}){0,4}`
+const authors = [
+  String.raw`(?:\b(?:Author|Commit|Committer|Tagger|From|[A-Z][A-Za-z-]{2,20}-[Bb]y):[ \t]{1,9}|\b(?:author|committer) (?=[^\n<]{1,80}<\S{1,100}> \d)|--author[= ]["']|"author": "|\bauthors = \[")(${fullName}) <`,
+  String.raw`(?:\bgit config (?:--\w{1,10} )?user\.name |\bGIT_(?:AUTHOR|COMMITTER)_NAME=|\buser\.name=|--author=)["']?(${fullName})`,
+  String.raw`(?:\bGit user: |\nAuthor: {1,9})(${fullName})(?=[\r\n\0"]|$)`,
+  String.raw`\[user\](?:\s{1,20}\w{1,20} ?= ?\S{1,100}){0,3}?\s{1,20}name ?= ?"?(${fullName})`,
+  String.raw`\b[\da-f]{7,40} (?:\S{1,200} +)?\((${fullName}) {1,40}\d{4}-\d\d-\d\d `,
+].map((source) => new RegExp(source, 'dgu'))
+
+export function findAuthors(text: string): Span[] {
+  const isPerson = (name: string): boolean => !/^(?:Claude|Codex|Copilot|Cursor|GitHub|Your|Name)\b|bot$/i.test(name)
+  const spans = authors.flatMap((pattern) => matchSpans(text, pattern, 'name', isPerson))
+  const names = spans.map(({ start, end }) => text.slice(start, end)).filter((name) => name.includes(' '))
+  return [...spans, ...occurrences(text, new Set(names), 'name').filter((span) => isWordAt(text, span))]
+}
+
+const compact = (text: string): string => text.replaceAll(/[ -]/g, '').toUpperCase()
+
+function isIban(written: string): boolean {
+  const iban = compact(written)
+  let rest = 0
+  for (const character of iban.slice(4) + iban.slice(0, 4)) {
+    const value = Number.parseInt(character, 36)
+    rest = (rest * (value > 9 ? 100 : 10) + value) % 97
+  }
+  return iban.length >= 15 && rest === 1
+}
+
+function findIbans(text: string): Span[] {
+  return matchSpans(
+    text,
+    /\b(?:[A-Z]{2}\d\d(?:[ -]?[A-Z\d]{4}){2,7}(?:[ -]?[A-Z\d]{1,3})?|(?<=iban:? )[a-z]{2}\d\d(?: ?\d){11,30})\b/g,
+    'iban',
+  ).flatMap((span) => {
+    // The last group may be the next word, such as "BIC".
+    const found = text.slice(span.start, span.end)
+    const iban = [found, found.replace(/ \w+$/, '')].find(isIban)
+    return iban ? { ...span, end: span.start + iban.length, identity: compact(iban) } : []
+  })
+}
+
+function isCard(written: string): boolean {
+  const digits = compact(written)
+  if (!/^(?:(?:4\d|5[1-5]|2[2-7]|35|6[0245])\d{14}|3[47]\d{13}|3[068]\d{12})$/.test(digits)) return false
+  const sum = [...digits].reverse().reduce((total, digit, at) => total + Number(at % 2 ? '0246813579'[Number(digit)] : digit), 0)
+  return sum % 10 === 0
+}
+const card = /(?<![\w.-])(?:\d{14,16}|\d{4}([ -])(?:\d{4}\1\d{4}\1\d{4}|\d{6}\1\d{4,5}))(?![\w-]|\.\d)/g
+
+const idLabel = anyOf(String.raw`
+  ssn social.security national.(?:insurance|id(?:entity)?) nino ni(?=.n) nhs passport tax.(?:id|file) tfn itin ein sin(?=:|.n) driver.?s?.licen[cs]e
+  id.card steuer-?(?:id|nummer|identifikationsnummer) personalausweis\w* sozialversicherungsnummer reisepass\w* dni nie nif curp rut cpf
+  codice.fiscale bsn pesel personnummer fødselsnummer cpr ahv aadhaa?r pan(?=:|.n|.card) nric sécurité.sociale nir kimlik medicare`)
+const idNumber = new RegExp(
+  String.raw`(?:(?<![a-z])${idLabel}(?![a-z])|снилс|паспорт|инн|身份证号?码?|マイナンバー|주민등록번호)(?:[ _-]?(?:number|nummer|nr|no|num|card|id)\b\.?)?[\s"'*|:=#：はは是)]{0,8}(?:(?:is|ist|es|est|é|è|lautet|är):? )?([A-Z]{0,6} ?\d[A-Z\d]{0,17}(?:[ .-]\d[A-Z\d]{0,9}){0,6}(?:[ -][A-D]\b|-[A-Z]\b)?)`,
+  'dgi',
+)
+
+const ipv4 = /(?<![\w.])\d{1,3}\.\d{1,3}\.\d{1,3}\.\d{1,3}(?!\w|\.\d|-[a-z])/g
+const ipv6 = /(?<![\w:])[23][\da-f]{3}(?::[\da-f]{0,4}){2,7}(?![\w:])/gi
+/** Private, shared, loopback, link-local and multicast ranges, network addresses, and public resolvers. */
+const notPublic =
+  /^(?:0|10|127|169\.254|192\.168|172\.(?:1[6-9]|2\d|3[01])|100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])|22[4-9]|2[3-5]\d)\.|\.0$|^\d\.\d\.\d\.\d$|^208\.67\.22/
+const versionLead =
+  /(?:\b(?!ip4\/)[A-Z][A-Za-z]+\/|(?:version|release|build|firmware|kernel|chrome|edge|firefox|section|oid|\bv|rv)\W{0,4}(?:is |to )?|[=~<>]=|[a-z]-)$|[Vv]ersion\W{0,4}$/
+const isPublicIpv4 = (text: string, found: string, start: number): boolean => {
+  if (notPublic.test(found) || found.split('.').some((part) => Number(part) > 255 || /^0\d/.test(part))) return false
+  const lead = before(text, start, 20)
+  return !versionLead.test(lead) && !/\b(?:version|release|build|firmware|chrome|edge|section)\W{1,3}$/i.test(lead)
+}
+
+/** Fine-tuned and privately deployed models are named after their owner and project. */
+const privateModel =
+  /\bft:[\w.-]{1,60}:([\w:.-]{0,200}\w)|\b(?:ada|babbage|curie|davinci):ft-([\w:-]{1,200})|\btunedModels\/([\w-]{1,100})|\baccounts\/(?!fireworks)([\w-]{1,60}\/(?:models|deployedModels)\/[\w.-]{1,100})|\barn:aws:bedrock:[\w-]{1,30}:(\d{12}:[\w/.:-]{1,200})|\bprojects\/([\w-]{1,60})\/locations\/[\w-]{1,30}\/(?:endpoints|models|publishers)/dg
+
+export const findNumbers = (text: string): Span[] => [
+  ...matchSpans(
+    text,
+    idNumber,
+    'id',
+    (found) =>
+      found.replaceAll(/\D/g, '').length >= (/^[A-Z]{5}\d/.test(found) ? 4 : 6) && !/^ ?\d{4}-\d\d-\d\d$|^[0X -]+$/.test(found),
+  ).map((span) => ({ ...span, start: span.start + Number(text[span.start] === ' ') })),
+  ...findIbans(text),
+  ...matchSpans(text, card, 'card', isCard).map((span) => ({ ...span, identity: compact(text.slice(span.start, span.end)) })),
+  ...matchSpans(text, ipv4, 'ip', (found, start) => isPublicIpv4(text, found, start)),
+  ...matchSpans(text, ipv6, 'ip', (found) => isIPv6(found) && !/^2001:db8:|::$/i.test(found)),
+  ...matchSpans(text, privateModel, 'model'),
+]

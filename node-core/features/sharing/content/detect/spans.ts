@@ -1,0 +1,75 @@
+/** Ranges of text that a rule found. Every rule's patterns are anchored or bounded, to run in linear time. */
+import type { Redaction } from '../../../../contract/api/shares.ts'
+
+export interface Span {
+  kind: Redaction['kind'] | NonNullable<Redaction['detail']> | 'uncertain'
+  start: number
+  end: number
+  /** Equal for different spellings of one thing, which then get the same stand-in. */
+  identity?: string
+}
+
+/** The matches of `pattern` that `accept` allows. With the `d` flag, the first group that matched is the span. */
+export function matchSpans(
+  text: string,
+  pattern: RegExp,
+  kind: Span['kind'],
+  accept?: (found: string, start: number) => boolean,
+): Span[] {
+  const spans: Span[] = []
+  for (const match of text.matchAll(pattern)) {
+    const [start, end] = match.indices?.find((range, group) => group > 0 && range) ?? [match.index, match.index + match[0].length]
+    if (end > start && (!accept || accept(text.slice(start, end), start))) spans.push({ kind, start, end })
+  }
+  return spans
+}
+
+/** The match of a sticky pattern at `at`. */
+export function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
+  pattern.lastIndex = at
+  return pattern.exec(text)
+}
+
+export const before = (text: string, at: number, length: number): string => text.slice(Math.max(0, at - length), at)
+export const literal = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+/** A pattern's alternatives, written with white space between them. */
+export const anyOf = (list: string): string => `(?:${list.trim().split(/\s+/).join('|')})`
+
+/** Joins overlapping spans. The result is in order. */
+export function disjoint<One extends Span>(spans: readonly One[]): One[] {
+  const joined: One[] = []
+  for (const span of spans.toSorted((a, b) => a.start - b.start || b.end - a.end)) {
+    const last = joined.at(-1)
+    if (!last || span.start >= last.end) joined.push({ ...span })
+    else if (span.end > last.end) {
+      last.end = span.end
+      if (span.kind === 'secret') last.kind = 'secret'
+    }
+  }
+  return joined
+}
+
+const PREFIX = 3
+const prefixAt = (text: string, at: number): number =>
+  (text.charCodeAt(at) * 1681 + text.charCodeAt(at + 1) * 41 + text.charCodeAt(at + 2)) & 0xffff
+
+/** Every occurrence of `known`, in one pass however many there are. Strings under three characters are ignored. */
+export function occurrences(text: string, known: ReadonlySet<string>, kind: Span['kind']): Span[] {
+  if (known.size === 0) return []
+  const lengths = new Array<Set<number> | undefined>(0x10000).fill(undefined)
+  for (const one of known) {
+    const prefix = prefixAt(one, 0)
+    if (one.length >= PREFIX) lengths[prefix] = (lengths[prefix] ?? new Set()).add(one.length)
+  }
+  const spans: Span[] = []
+  for (let start = 0; start <= text.length - PREFIX; start++) {
+    const candidates = lengths[prefixAt(text, start)]
+    if (!candidates) continue
+    let longest = 0
+    for (const length of candidates) if (length > longest && known.has(text.slice(start, start + length))) longest = length
+    if (longest === 0) continue
+    spans.push({ kind, start, end: Math.min(text.length, start + longest) })
+    start += longest - 1
+  }
+  return spans
+}

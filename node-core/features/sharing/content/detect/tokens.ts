@@ -1,0 +1,174 @@
+/** Finds secrets by their own shape: vendors' tokens, random strings and recovery phrases. */
+
+import { wordlist } from '@scure/bip39/wordlists/english.js'
+import { lintSource } from '@secretlint/core'
+import { secretLintProfiler } from '@secretlint/profiler'
+import { rules } from '@secretlint/secretlint-rule-preset-recommend'
+import { findLabelled } from './labelled.ts'
+import { anyOf, before, matchAt, matchSpans, type Span } from './spans.ts'
+import { base64Text, isHex, isPlaceholder, isRandom, isUuid } from './values.ts'
+
+/**
+ * `filter-comments` would let a "secretlint-disable" comment in the text turn scanning off. The others report a whole URL or
+ * assignment, of which our rules redact only the secret.
+ */
+const unusedRules = /-(?:filter-comments|basicauth|database-connection-string|aws|privatekey)$/
+const config = { rules: rules.filter(({ meta }) => !unusedRules.test(meta.id)).map((rule) => ({ id: rule.meta.id, rule })) }
+/** secretlint compares each of its findings with the others, so it gets the text in windows. */
+const WINDOW = 20_000
+const OVERLAP = 1000
+const tokenRest = /[\w+/=-]{0,500}/y
+
+export async function lintSecrets(text: string): Promise<Span[]> {
+  // The profiler would keep the timing marks of every run.
+  secretLintProfiler.setEnabled(false)
+  const spans: Span[] = []
+  for (let at = 0; at < text.length; at += WINDOW) {
+    const content = text.slice(at, at + WINDOW + OVERLAP).replaceAll('\0', '\n')
+    const { messages } = await lintSource({
+      source: { content, filePath: 'share.txt', ext: '.txt', contentType: 'text' },
+      options: { config, noPhysicFilePath: true },
+    })
+    for (const { range } of messages) {
+      // Some rules report a range that ends inside the secret.
+      const [start, end] = [at + range[0], at + range[1] + (matchAt(tokenRest, text, at + range[1])?.[0].length ?? 0)]
+      if (!isPlaceholder(text.slice(start, end)) && !/[\s"]/.test(text.slice(start, end)))
+        spans.push({ kind: 'secret', start, end })
+    }
+  }
+  return spans
+}
+
+/** Prefixes that secretlint lacks, or accepts only at an exact length. `classify` covers unknown vendors. */
+const prefixes = anyOf(String.raw`
+  sk[-_] [sr]k_(?:live|test)_ gh[opusr]_ github_pat_ gl(?:pat|rt|dt|ptt|cbt|agent|oas|soat)- gl(?:sa|c)_ xox[a-z][-.] xapp- xai- pplx-
+  gsk_ vivim_ ya29\. 1//0 whsec_ pypi-Ag do[opr]_v1_ GOCSPX- AGE-SECRET-KEY-1 npm_ hf_ AIza r8_ nvapi- tvly- csk- fc- fw_ pcsk_ lsv2_
+  sbp_ sb_secret_ sntry[su]_ shp(?:at|ca|pa|ss)_ dapi dp\.(?:pt|st|sa|ct)\. pscale_ PMAK- pul- rubygems_ xkeysib- SG\. sq0(?:atp|csp)-
+  hv[sb]\. ATATT ATBB AKCp NRAK- HRKU- dckr_pat_ tskey- fo1_ fm2_ nfp_ rnd_ re_ ntn_ secret_ lin_api_ figd_ ops_ey phx_ napi_ key-
+  EAA[A-Z] ABSK sgp_ sha256~ nsec1 [xz]prv`)
+const prefixed = new RegExp(
+  String.raw`(?<![A-Za-z\d_])(?<![A-Za-z\d]-)${prefixes}[\w-]{4,4000}(?:[.+/][\w+/-]{8,4000}){0,3}={0,2}`,
+  'g',
+)
+const shapes = [
+  /\b(?:AKIA|ASIA)[A-Z0-9]{16}\b/g,
+  /(?<![\w-])eyJ[\w-]{8,}\.[\w-]{2,}\.[\w-]*/g,
+  // Telegram, Discord, Twilio, Mailchimp, Airtable, Terraform and Entra ID.
+  /(?<!\d)\d{8,12}:AA[\w-]{33}/g,
+  /\b(?:[MNO][\w-]{23,27}\.[\w-]{6}\.(?=[\w-]{0,26}\d)[\w-]{27,40}|SK[\da-f]{32}\b|[\da-f]{32}-us\d\d?\b|pat\w{14}\.[\da-f]{64}|\w{14}\.atlasv1\.[\w=-]{60,90})/g,
+  /(?<![\w~.-])[\w~.-]{3}\dQ~[\w~.-]{31,34}/g,
+]
+const isToken = (found: string): boolean =>
+  (!isPlaceholder(found) &&
+    found.length >= 18 &&
+    found
+      .split(/[_.-]/)
+      .some((part) => part.length >= 8 && (isRandom(part) || /\d\D+\d|[A-Z].*[a-z].*\d|[a-z][A-Z]{2}/.test(part)))) ||
+  isUuid(found.slice(-36))
+
+const longRun = /(?<![\w+/-])[\w+/-]{16,}={0,2}/g
+const keyNearby =
+  /(?:\b|_)(?:keys?|tokens?|secrets?|credentials?|passwords?)\b|apikey|schlüssel|clé|clave|chave|ключ|токен|密钥|キー|トークン/gi
+const publicNearby =
+  /\b(?:commit|sha\d*|md5|hash|digest|checksum|fingerprint|etag|integrity|nonce|revision|public|publishable|primary|cache|foreign|idempotency|ssh-\w+|ecdsa-[\w-]+|address|contract|request|trace|gpg|recv-keys)\b|(?:\b|_)(?:uu)?id\b|[a-z]Id\b|page_?token|base64,|did:key|h1:/i
+/** Identifiers and public keys that have the shape of a vendor's token. */
+const publicPrefix =
+  /^(?:sha\d+|pk|phc|msg|req|resp|rs|fc|call|(?:srv)?toolu|chatcmpl|run|thread|asst|file|org|proj|user|sess|cus|price|prod|pi|sub|evt|acct|cs|dpl|prj|index|chunk|main|sb_publishable)[_-]|^AAAA[BCE]/
+
+/** Whether the sentence around a token calls it a key, a hash or identifier, or neither. */
+function calledA(text: string, start: number, end: number): 'key' | 'public' | undefined {
+  const lead =
+    before(text, start, 100)
+      .replace(/:\**\s*(?:```\w*\s*)?$/, ': ')
+      .split(/[\n\0]|[.!?;] /)
+      .at(-1) ?? ''
+  const key = Array.from(lead.matchAll(keyNearby)).at(-1)
+  if (publicNearby.test(lead.slice(key ? Math.max(0, key.index - 14) : -40))) return 'public'
+  // In code, `findLabelled` decides what belongs to a name.
+  if (key) return /[={]|["'][,:] /.test(lead.slice(key.index)) ? undefined : 'key'
+  return /^["'`]? (?:is|as|was|for) (?:\w+ ){1,4}?(?<!public |primary |cache )(?:key|token|secret|password)\b/i.test(
+    text.slice(end, end + 60),
+  )
+    ? 'key'
+    : undefined
+}
+
+function classify(text: string, start: number, end: number): Span['kind'] | undefined {
+  const found = text.slice(start, end)
+  if (found.length > 20_000 || publicPrefix.test(found) || !isRandom(found) || isPlaceholder(found)) return undefined
+  const inside = base64Text(found)
+  if (inside)
+    return /PRIVATE KEY-|^[\w.@-]+:(?!\/\/)\S+$/.test(inside) || findLabelled(inside).length + findVendorTokens(inside).length > 0
+      ? 'secret'
+      : undefined
+  // Part of a URL, a path or a file name.
+  if (/[.:@]/.test(text[start - 1] ?? '') && found.includes('/')) return undefined
+  if (/^\.[a-z]{2}/.test(text.slice(end, end + 3)) || /^\/[a-z]+\/|[a-z]{3}\/[a-z]{3,}\//.test(found)) return undefined
+  const called = calledA(text, start, end)
+  if (called) return called === 'key' ? 'secret' : undefined
+  const [, prefix = '', body = ''] = /^((?:[a-z][a-z\d]{1,11}[_-]){1,3})([A-Za-z\d]{20,}|[\w-]{40,})$/.exec(found) ?? []
+  if (/(?:^|[_-])(?:sk|key|pat|tok|token|secret|api|live)[_-]/.test(prefix) || (body.length >= 32 && /[A-Z]/.test(body)))
+    return 'secret'
+  // Hexadecimal strings and UUIDs are nearly always hashes and identifiers.
+  return found.length >= 24 && found.length <= 200 && !isHex(body || found) && !isUuid(found.slice(-36)) ? 'uncertain' : undefined
+}
+
+export function findRandomStrings(text: string): Span[] {
+  // Certificates and public keys are lines of random characters.
+  const blocks = matchSpans(text, /-----BEGIN (?:CERTIFICATE|[A-Z ]{0,10}PUBLIC KEY)[A-Z ]{0,10}-----[\w+/=\s]*/g, 'uncertain')
+  let next = 0
+  return matchSpans(text, longRun, 'secret').flatMap(({ start, end }) => {
+    while ((blocks[next]?.end ?? Infinity) <= start) next++
+    const kind = (blocks[next]?.start ?? Infinity) <= start ? undefined : classify(text, start, end)
+    return kind ? { kind, start, end } : []
+  })
+}
+
+/** A line break, or the quotes between two joined strings, and then more of a token. */
+const continuation =
+  /(?:["'] ?[+.]?\s{0,40}\+? ?["']|\r?\n[ \t>#]{0,20})([\w+/-]{4,400}={0,2})(?=[\s\0"'`,;)]|\.(?!\w)|$)(?! ?[=:])/y
+
+/** Extends a secret over the lines that it was wrapped to. */
+export function unwrapped(text: string, span: Span): Span {
+  let { end } = span
+  for (let more = matchAt(continuation, text, end); more; more = matchAt(continuation, text, end)) {
+    const rest = more[1] ?? ''
+    const isRest =
+      rest.length < 16
+        ? /\d[A-Za-z]|[a-z][A-Z]{2}|[A-Z][a-z]?[A-Z][a-z]|[a-z][A-Z].?\d/.test(rest) || isRandom(rest)
+        : isRandom(rest)
+    if (!isRest || end - span.start > 8000) break
+    end += more[0].length
+  }
+  return { ...span, end }
+}
+
+export const findVendorTokens = (text: string): Span[] => [
+  ...matchSpans(text, prefixed, 'secret')
+    .map((span) => unwrapped(text, span))
+    .filter(({ start, end }) => isToken(text.slice(start, end))),
+  ...shapes.flatMap((pattern) => matchSpans(text, pattern, 'secret', (found) => !isPlaceholder(found))),
+]
+
+export const commonWords: ReadonlySet<string> = new Set(wordlist)
+const PHRASE_WORDS = 12
+const betweenWords = /^[\s\d.,:;)|"'`*-]{1,16}$/
+
+/** Wallets' seed phrases and VIVIM's recovery phrase. Their word list lacks "the", "a" and "of", so prose does not match. */
+export function findPhrases(text: string): Span[] {
+  const spans: Span[] = []
+  let [start, end, words] = [0, 0, 0]
+  const close = (): void => {
+    if (words >= PHRASE_WORDS && new Set(text.slice(start, end).match(/[a-z]+/gi)).size > 1)
+      spans.push({ kind: 'secret', start, end })
+    words = 0
+  }
+  for (const { 0: word, index } of text.matchAll(/\b[a-z]{3,8}\b/gi)) {
+    if (!commonWords.has(word.toLowerCase())) continue
+    if (index - end > 16 || !betweenWords.test(text.slice(end, index))) close()
+    if (words++ === 0) start = index
+    end = index + word.length
+  }
+  close()
+  return spans
+}

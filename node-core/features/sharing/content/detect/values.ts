@@ -1,0 +1,67 @@
+/** Tells secret values from placeholders, code and words. */
+import { anyOf } from './spans.ts'
+
+const placeholderPart =
+  /x{4}|\*{3}|•{3}|\.{3}|…|example|placeholder|redacted|change[_ -]?(?:me|this)|replace[_ -]?(?:me|this|with)|\$\{|\{\{|\$\(|<%|#\{|^your|(?:^|[\W_])(?:your|dummy|fake|sample|insert|enter|paste)[_ -]|[_ -]here$/i
+const reference =
+  /^(?:<.*>|\[.*\]|\{[\w.:[\]'" ]*\}?|\([a-z ]*\)|\$(?:[A-Z_][A-Z_\d]*|[a-z_]+(?:[A-Z][a-z]+)*|\d|env:\w+)(?:->\w+)*|%\w+%|%\(?\w*\)?[sdv]|[:@!][a-z_]+|__\w+__|(?:op|vault|arn):.*|(.)\1*)$/
+const notValue = new RegExp(
+  `^(?:my|the|a|new|old|some|test)?[_ -]?${anyOf(`
+    pass(?:word|wd|phrase)?s? pwd? secrets? tokens? (?:api|secret|access)?[_-]?keys? value null nil none undefined true false yes no
+    on off todo tbd n/a empty unset string str text bytes int integer number bool boolean any unknown never object optional
+    required secretstr securestring varchar char hidden masked invalid incorrect wrong missing expired correct changed
+    unchanged same default disabled enabled include omit same-origin bearer basic await async function lambda self this`)}[.!]?$`,
+  'i',
+)
+
+export const isPlaceholder = (value: string): boolean =>
+  placeholderPart.test(value) || reference.test(value) || notValue.test(value)
+export const isUuid = (value: string): boolean => /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i.test(value)
+export const isHex = (value: string): boolean => /^(?:0x)?[\da-f]+$/i.test(value)
+export const isLocation = (value: string): boolean =>
+  /^(?:[a-z]{2,10}:\/\/|~?\.{0,2}\/[a-z._][\w.-]*(?:\/[\w.-]*)*$|[A-Z]:\\)|^[\w./-]+\.(?:pem|key|json|txt|ya?ml|env|crt|pub|[jt]sx?|py|md)$/.test(
+    value,
+  ) && !/^\/.*[A-Z].*\d/.test(value)
+
+/** Shannon entropy, in bits per character. */
+function entropy(value: string): number {
+  const counts = new Map<string, number>()
+  for (const character of value) counts.set(character, (counts.get(character) ?? 0) + 1)
+  let bits = 0
+  for (const count of counts.values()) bits -= (count / value.length) * Math.log2(count / value.length)
+  return bits
+}
+
+/** Whether a value looks generated: varied, and not mostly made of pronounceable words as identifiers and paths are. */
+export function isRandom(whole: string): boolean {
+  const value = whole.slice(0, 200)
+  if (value.length < 10 || !/[a-z]/i.test(value)) return false
+  if (isHex(value) || isUuid(value)) return /\d/.test(value) && entropy(value) > 2.2
+  let inWords = 0
+  for (const [word] of value.matchAll(/[A-Z]?[a-z]{3,}[_/.-]?|(?<![A-Za-z\d])[A-Z]{3,}(?:[_-]|$)/g))
+    if (/[aeiouy]/i.test(word) && !/[^aeiouy_/.-]{5}|[qjz][^aeiou_/.-]|^[^aeiouy]{4}/i.test(word)) inWords += word.length
+  const separators = value.length - value.replaceAll(/[_/.-]/g, '').length
+  return inWords < value.length * 0.6 && separators < value.length * 0.2 && entropy(value) > 2.8
+}
+
+/** Whether a word in prose could be a password: it mixes letters with digits or symbols, or is a long number. */
+export const isPasswordLike = (value: string): boolean =>
+  value.length >= 6 &&
+  !/^(?:(?:sha|md|aes|rsa|utf|base|pbkdf|argon|[her]s|ed|oauth|ipv|u?int)-?\d+[\w-]{0,8}|\d+-?[a-z]+|v?\d+(?:[.:-]\d+)+\w*)$/i.test(
+    value,
+  ) &&
+  (/^\d+$/.test(value) || (/\p{L}/u.test(value) && /[\d!@#$%^&*+]/.test(value)) || isRandom(value))
+
+/** Whether an unquoted value is an expression: a call, an index, a member or a type. */
+export const isCode = (value: string): boolean =>
+  /^[&*!(]?[A-Za-z_$][\w$]*(?:(?:\??\.|::|->)[A-Za-z_$][\w$]*)*(?:[([<](?:[\w.,:=[\]()<>*&$-]*|["'].*)|!)?$/.test(value) &&
+  /[.([<>:]|^[&*]|^[A-Z][A-Za-z]*\d+[A-Za-z]*(?:Key|Array|String|Hash|Token|Secret)$/.test(value) &&
+  !/^[A-Z][a-z]+\.\w*\d{2}/.test(value) &&
+  !value.split(/\W/).some((part) => part.length > 15 && /\d/.test(part) && isRandom(part))
+
+/** The text in a base64 value, unless it is binary. */
+export function base64Text(value: string): string | undefined {
+  if (!/^[\w+/-]{8,}={0,2}$/.test(value)) return undefined
+  const text = Buffer.from(value, 'base64').toString('latin1')
+  return /^[\s -~]+$/.test(text) ? text : undefined
+}

@@ -1,0 +1,53 @@
+/** Runs redaction in a thread, which starts on demand and ends when it has been idle. */
+import { once } from 'node:events'
+import { Worker } from 'node:worker_threads'
+import { type ErrorCode, VivimError } from '../../../contract/errors.ts'
+import { postLimits } from '../../../contract/post.ts'
+import { createLock } from '../../../util/lock.ts'
+import type { Field, Redacted, RedactOptions } from './redact.ts'
+
+export interface Job {
+  fields: Field[]
+  options: RedactOptions
+}
+export type Answer = Redacted | { code: ErrorCode; detail: string | undefined }
+
+/** A post this short takes less time than starting the thread, and should not wait behind a long one. */
+const INLINE_CHARACTERS = 2000
+const MAX_WAITING = 32
+const IDLE_MS = 30_000
+const entry = new URL(import.meta.url.endsWith('.ts') ? './redact-thread.ts' : './redact-thread.js', import.meta.url)
+
+const exclusive = createLock()
+let waiting = 0
+let idle: { worker: Worker; timer: NodeJS.Timeout } | undefined
+
+async function inThread(job: Job): Promise<Answer> {
+  clearTimeout(idle?.timer)
+  const worker = idle?.worker ?? new Worker(entry, { name: 'redact', execArgv: [] })
+  idle = undefined
+  worker.ref()
+  worker.postMessage(job)
+  // This rejects if the thread crashes, and the next job starts a new one.
+  const [answer] = await once(worker, 'message')
+  worker.unref()
+  const end = (): void => {
+    idle = undefined
+    void worker.terminate()
+  }
+  idle = { worker, timer: setTimeout(end, IDLE_MS).unref() }
+  return answer
+}
+
+/** Errors: `too-large`, `too-many-requests`, `bad-request`. */
+export async function redactFields(given: readonly Field[], options: RedactOptions): Promise<Redacted> {
+  const fields = given.map((field) => ({ ...field }))
+  const size = fields.reduce((sum, { text, isCopy }) => sum + (isCopy ? 0 : text.length), 0)
+  if (size > postLimits.text) throw new VivimError('too-large', 'A share can hold 2 million characters, including text files.')
+  if (size <= INLINE_CHARACTERS) return (await import('./redact.ts')).redact(fields, options)
+  if (waiting >= MAX_WAITING) throw new VivimError('too-many-requests')
+  waiting++
+  const answer = await exclusive(() => inThread({ fields, options })).finally(() => waiting--)
+  if ('code' in answer) throw new VivimError(answer.code, answer.detail)
+  return answer
+}

@@ -1,0 +1,79 @@
+/** Redacts 2 million characters of several kinds, against the two libraries that release 0.1.0 ran on plain text. */
+import { monitorEventLoopDelay } from 'node:perf_hooks'
+import { lintSource } from '@secretlint/core'
+import { rules } from '@secretlint/secretlint-rule-preset-recommend'
+import { findPhoneNumbersInText } from 'libphonenumber-js'
+import { redact } from '../../node-core/features/sharing/content/redact.ts'
+import { redactFields } from '../../node-core/features/sharing/content/redactor.ts'
+import { median, printFigures, rounded } from './kit/figures.ts'
+import { readOptions } from './kit/options.ts'
+
+const TARGET = 2
+/** The time for the whole text, in times that for a quarter of it. Linear is 4. */
+const GROWTH = 6
+const { size, rounds } = readOptions({ size: 2_000_000, seed: 1, rounds: 3 })
+const options = { region: 'US' }
+const kinds: Record<string, (n: number) => string> = {
+  plain: (n) => `The schedule for bed ${n % 90} now runs at dawn, and the key point is that wet days are skipped.\n`,
+  code: (n) => `const token${n} = await client.get("/api/items/${n}", { password: settings.password, retries: 3 })\n`,
+  emails: (n) => `person${n}@host${n % 50}.org, `,
+  ips: (n) => `81.${n % 250}.${(n >> 8) % 250}.${(n % 7) + 1} `,
+  phones: (n) => `+44 20 7946 ${1000 + (n % 9000)}, `,
+  paths: (n) => `/home/mirela/shop/src/file${n}.ts\n`,
+}
+
+function textOf(line: (n: number) => string, length: number): string {
+  let text = ''
+  for (let n = 0; text.length < length; n++) text += line(n)
+  return text.slice(0, length)
+}
+async function cpuTime(work: () => Promise<unknown>): Promise<number> {
+  const started = process.cpuUsage()
+  await work()
+  const { user, system } = process.cpuUsage(started)
+  return (user + system) / 1000
+}
+async function libraries(content: string): Promise<void> {
+  const config = { rules: rules.map((rule) => ({ id: rule.meta.id, rule })) }
+  await lintSource({
+    source: { content, filePath: 'a.txt', ext: '.txt', contentType: 'text' },
+    options: { config, noPhysicFilePath: true },
+  })
+  for (let at = 0; at < content.length; at += 10_000) findPhoneNumbersInText(content.slice(at, at + 10_000), 'US')
+}
+
+const texts = Object.entries(kinds).map(([kind, line]) => [kind, textOf(line, size)] as const)
+const plain = texts[0]?.[1] ?? ''
+const samples = new Map<string, number[]>()
+const record = async (name: string, work: () => Promise<unknown>) =>
+  samples.set(name, [...(samples.get(name) ?? []), await cpuTime(work)])
+for (let round = 0; round <= rounds; round++) {
+  await record('baseline', () => libraries(plain))
+  for (const [kind, text] of texts) {
+    await record(kind, () => redact([{ text }], options))
+    await record(`${kind} quarter`, () => redact([{ text: text.slice(0, size / 4) }], options))
+  }
+}
+const timeOf = (name: string): number => median(samples.get(name)?.slice(1) ?? [])
+const results = texts.map(([kind]) => ({
+  kind,
+  ms: rounded(timeOf(kind)),
+  growth: rounded(timeOf(kind) / timeOf(`${kind} quarter`)),
+}))
+
+const delay = monitorEventLoopDelay()
+delay.enable()
+for (const [, text] of texts) await redactFields([{ text: text.slice(0, 2_000_000) }], options)
+delay.disable()
+
+const [ours, limit] = [Math.max(...results.map(({ ms }) => ms)), timeOf('baseline')]
+printFigures({
+  name: 'redact',
+  size,
+  unit: 'CPU ms for the slowest kind of text',
+  ours,
+  limit,
+  target: `≤ ${TARGET}× secretlint and libphonenumber on plain text, and ≤ ${GROWTH}× a quarter of the text`,
+  ok: ours <= TARGET * limit && results.every(({ growth }) => growth <= GROWTH),
+  details: { results, longestMainThreadPauseMs: rounded(delay.max / 1e6) },
+})

@@ -1,0 +1,103 @@
+/**
+ * Expands and scores the model-written templates beside this file, one per line. `⏎` is a line break. `⟦…⟧` marks what must be
+ * removed. `⟨name⟩` is a value that is generated at run time, so that no file holds anything that looks like a real secret.
+ */
+import { readFileSync } from 'node:fs'
+import { entropyToMnemonic } from '@scure/bip39'
+import { wordlist } from '@scure/bip39/wordlists/english.js'
+import { redact } from '../../../node-core/features/sharing/content/redact.ts'
+
+const [lower, digits] = ['abcdefghijklmnopqrstuvwxyz', '0123456789']
+const upper = lower.toUpperCase()
+const alphabets = {
+  a: lower + upper + digits,
+  u: `${lower}${upper}${digits}_-`,
+  b: `${lower}${upper}${digits}+/`,
+  h: `${digits}abcdef`,
+  l: lower + digits,
+  U: upper + digits,
+  d: digits,
+}
+
+function generator(seed) {
+  let state = seed
+  const below = (limit) => {
+    state = (Math.imul(state, 1664525) + 1013904223) >>> 0
+    return Math.floor((state / 2 ** 32) * limit)
+  }
+  const chars = (alphabet, length) => Array.from({ length }, () => alphabet[below(alphabet.length)]).join('')
+  const word = () => chars(['otter', 'maple', 'cobalt', 'tundra', 'saffron', 'pebble', 'walrus', 'quartz'], 1)
+  const phrase = (bytes) =>
+    entropyToMnemonic(
+      Uint8Array.from({ length: bytes }, () => below(256)),
+      wordlist,
+    )
+  const password = () =>
+    [
+      `${word().replace(/./, (first) => first.toUpperCase())}${chars(digits, 4)}${chars('!#*', 1)}`,
+      `${word()}-${word()}-${chars(digits, 2)}`,
+      `${chars(alphabets.a, 9)}${chars(digits, 1)}${chars('!^+', 1)}${chars(lower, 3)}`,
+      `${word()}${chars(digits, 3)}`,
+    ][below(4)]
+  function card(start, length) {
+    const body = start + chars(digits, length - start.length - 1)
+    const sum = [...body].reverse().reduce((total, digit, at) => total + Number(at % 2 ? digit : '0246813579'[digit]), 0)
+    return body + ((10 - (sum % 10)) % 10)
+  }
+  function iban(country, account) {
+    const number = BigInt([...`${account}${country}00`].map((character) => Number.parseInt(character, 36)).join(''))
+    return country + String(98n - (number % 97n)).padStart(2, '0') + account
+  }
+  const grouped = (text, separator) => text.match(/.{1,4}/g).join(separator)
+  const named = {
+    pw: password,
+    word: () => word() + word(),
+    words: () => [word(), word(), word(), word()].join(' '),
+    uuid: () => [8, 4, 4, 4, 12].map((length) => chars(alphabets.h, length)).join('-'),
+    basic: () => btoa(`deploy:${password()}`),
+    encoded: () => btoa(password()),
+    pem: () => btoa(`-----BEGIN RSA PRIVATE KEY-----\n${chars(alphabets.b, 200)}\n-----END RSA PRIVATE KEY-----`),
+    env: () => btoa(`DB_PASSWORD=${password()}\n`),
+    seed: () => phrase(16),
+    phrase: () => phrase(32),
+    list: () =>
+      phrase(16)
+        .split(' ')
+        .map((one, index) => `${index + 1}. ${one}`)
+        .join('\n'),
+    visa: () => card('4', 16),
+    master: () => grouped(card('53', 16), ' '),
+    dashed: () => grouped(card('4', 16), '-'),
+    amex: () => card('37', 15),
+    de: () => iban('DE', chars(digits, 18)),
+    gb: () => grouped(iban('GB', `NWBK${chars(digits, 14)}`), ' '),
+    fr: () => grouped(iban('FR', chars(digits, 23)), ' '),
+    ip: () => `${chars([45, 81, 138, 185], 1)}.${10 + below(240)}.${below(255)}.${1 + below(250)}`,
+  }
+  return (name) => named[name]?.() ?? chars(alphabets[name[0]], Number(name.slice(1)))
+}
+
+/** Each template is tried as a message and as a file that an agent writes. It passes if both do, and the lines around it stay. */
+export async function score(file, seed) {
+  const generate = generator(seed)
+  const templates = readFileSync(new URL(file, import.meta.url), 'utf8')
+    .trim()
+    .split('\n')
+  const failed = []
+  for (const template of templates) {
+    const marked = `First line\n${template.replaceAll('⏎', '\n').replace(/⟨(\w+)⟩/g, (_, name) => generate(name))}\n\nLast line`
+    const text = marked.replace(/[⟦⟧]/g, '')
+    const pieces = [...marked.matchAll(/⟦(.*?)⟧/gs)].flatMap(([, secret]) =>
+      secret.length < 16 ? secret : secret.match(/.{8}/gs),
+    )
+    const [plain] = (await redact([{ text }], { region: 'US' })).texts
+    const [input] = (await redact([{ text: JSON.stringify({ content: text }, null, 2) }], { region: 'US' })).texts
+    const isRight = (result) =>
+      pieces.length === 0
+        ? result === text
+        : /^First line\n.*\nLast line$/s.test(result) && !pieces.some((piece) => result.includes(piece))
+    const wrong = [plain, JSON.parse(input).content].find((result) => !isRight(result))
+    if (wrong !== undefined) failed.push(`${template} → ${JSON.stringify(wrong.slice(11, -11))}`)
+  }
+  return { total: templates.length, failed }
+}
