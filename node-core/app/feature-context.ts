@@ -1,4 +1,5 @@
 /** Builds the context that every feature receives. */
+import { isDiskFull, releaseReserve } from '../adapters/storage-sqlite/reserve.ts'
 import type { Did } from '../contract/ids.ts'
 import type { FeatureContext } from '../features/feature.ts'
 import { meteredBlobs } from '../features/hosting/metered-blobs.ts'
@@ -7,6 +8,10 @@ import type { Blobs } from '../ports/blobs.ts'
 import type { SharedState } from './shared-state.ts'
 import type { OpenedStore } from './store.ts'
 import { grouped } from './workers/execute.ts'
+
+async function makeRoom(directory: string): Promise<void> {
+  if (isDiskFull(directory)) await releaseReserve(directory)
+}
 
 export function createFeatureContext(
   store: OpenedStore,
@@ -22,7 +27,7 @@ export function createFeatureContext(
     writer: { append: (...call) => writer.append(...call), execute: grouped((statements) => writer.execute(statements)) },
     scheduler: store.scheduler,
     instance,
-    blobs: meteredBlobs(blobs, store),
+    blobs: meteredBlobs(blobs, { ...store, beforeProtective: () => makeRoom(config.dataDirectory) }),
     pubsub,
     presence,
     accounts: () => store.keyring.accounts,

@@ -137,12 +137,13 @@ export const features = featureList<Core>()
     hosted: ['shares', 'posts', 'consents'],
     async create(
       context,
-      { delivery, people, notifications, circles, invites, p2p: { transfer }, library, notes, timeline: { posts } },
+      { delivery, hosting, people, notifications, circles, invites, p2p: { transfer }, library, notes, timeline: { posts } },
     ) {
       const { createSharing } = await import('../features/sharing/sharing.ts')
       const reads = { ...library.handlers, ...notes.handlers }
       return createSharing(context, {
         delivery,
+        hosting,
         people,
         notifications,
         circles,

@@ -10,6 +10,7 @@ import type { Did } from '../contract/ids.ts'
 import { capabilities } from '../contract/method.ts'
 import { signFor } from '../crypto/signing.ts'
 import { createDispatch, type Dispatch } from '../dispatch.ts'
+import { withProtectiveMethods } from '../features/allowance.ts'
 import type { FeatureContext, FeatureHooks } from '../features/feature.ts'
 import { sweepStaged } from '../features/imports/staged.ts'
 import { openNodeKey } from '../features/sessions/node-key.ts'
@@ -111,7 +112,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       hooks,
       dispatch: () => dispatch,
     }
-    const { services, handlers } = await features.create(context, core)
+    const { services, ...created } = await features.create(context, core)
+    const handlers = withProtectiveMethods(created.handlers)
     const { devices, delivery, hosting, tokens } = services
     const { sessions, tls } = devices
     const cluster = services.cluster.member

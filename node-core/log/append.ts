@@ -23,7 +23,10 @@ import { reSign } from './redate.ts'
 import { hasCapability, indexAuthorityEvent, isAuthority, updateCutoffs } from './stored-authority.ts'
 
 /** An event to append, with unencoded parts. */
-export type Change = { [T in EventType]: { type: T; parts: PartOf<T>[]; prepared?: unknown } }[EventType]
+export type Change = { [T in EventType]: { type: T; parts: PartOf<T>[]; prepared?: unknown } }[EventType] & {
+  /** The fraction of the quota that the account may fill with this change. Infinity marks a protective one. */
+  allowance?: number
+}
 /** An event to append whose chunks were already encoded and encrypted. */
 export interface PreparedChange {
   type: EventType
@@ -86,6 +89,9 @@ interface PendingAppend {
 const MAX_GROUP_CHANGES = 64
 /** Events and chunks per digest index update, which takes a few milliseconds. */
 const INDEX_BATCH = 512
+
+/** The changes of one append have the same allowance. */
+export const allowanceOf = ([first]: readonly object[]): number => (first && 'allowance' in first ? Number(first.allowance) : 1)
 
 /** Opens the log over a store. */
 export function createLog(parts: LogDeps): Log {
@@ -178,7 +184,8 @@ export function createLog(parts: LogDeps): Log {
     )
     const bytes = ready.flat().reduce((sum, chunk) => sum + chunk.sealed.length, 0)
     // An account at its quota must still be able to delete.
-    if (!changes.every(({ type }) => /[.-](deleted|erased|undone)$/.test(type))) await assertWithinQuota(tx, account, bytes)
+    if (!changes.every(({ type }) => /[.-](deleted|erased|undone)$/.test(type)))
+      await assertWithinQuota(tx, account, bytes, allowanceOf(changes))
     const current = await upToDateProjections(tx, account, parts.projections)
     const out: Appended[] = []
     let authority = false

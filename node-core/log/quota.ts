@@ -6,8 +6,8 @@ import type { Transaction } from '../ports/storage.ts'
 export const selectUsed =
   'SELECT quota, files + (SELECT coalesce(sum(used), 0) FROM device d WHERE d.account = a.id) AS used FROM account a WHERE id = ?'
 
-/** Throws `quota-exceeded` if `bytes` more would exceed the account's quota. */
-export async function assertWithinQuota(tx: Transaction, account: number, bytes: number): Promise<void> {
+/** Throws `quota-exceeded` if `bytes` more would exceed the fraction `allowance` of the account's quota. */
+export async function assertWithinQuota(tx: Transaction, account: number, bytes: number, allowance = 1): Promise<void> {
   const row = await tx.get<{ quota: number; used: number }>(selectUsed, [account])
-  if (row && row.quota !== 0 && row.used + bytes > row.quota) throw new VivimError('quota-exceeded')
+  if (row && row.quota !== 0 && row.used + bytes > row.quota * allowance) throw new VivimError('quota-exceeded')
 }

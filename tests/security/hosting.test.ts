@@ -151,8 +151,12 @@ describe('suspension', () => {
     const page = async () =>
       (await fetch(`${node.url}/actor/${user.did}`, { headers: { accept: 'application/activity+json' } })).status
     expect(await page()).toBe(200)
+    const share = await user.call('shares.create', { comment: 'Hello', policy: { link: true } })
+    const linked = async () => (await fetch(`${node.url}/s/${share.id}/package`)).status
+    expect(await linked()).toBe(200)
 
     await node.call('hosting.edit', { did: user.did, suspended: true })
+    expect(await linked()).toBe(404)
     await expect(user.call('account.get', {})).rejects.toMatchObject(failure('session-expired'))
     await expect(script.call('account.get', {})).rejects.toMatchObject(failure('account-suspended'))
     await expect(signInWithPhrase(node.url, user.phrase)).rejects.toMatchObject(failure('account-suspended'))

@@ -3,12 +3,14 @@ import { spawnSync } from 'node:child_process'
 import { appendFile, cp, mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { didOf } from '../../node-core/crypto/ed25519.ts'
 import { signIn } from '../kit/plain-http.ts'
 import { newMachine } from '../kit/product.ts'
 import { leaveOut } from '../kit/requires.ts'
+import { newKey } from '../kit/strangers.ts'
 import { writeExport } from '../kit/written-exports.ts'
 
-it('reads, exports, backs up and deletes on a full disk, running or stopped', async (test) => {
+it('reads, exports, backs up, revokes, blocks and deletes on a full disk, running or stopped', async (test) => {
   await using machine = await newMachine()
   const disk = join(machine.folder, 'disk')
   const backups = join(machine.folder, 'backups')
@@ -26,7 +28,13 @@ it('reads, exports, backs up and deletes on a full disk, running or stopped', as
   const http = await signIn(node.link)
   const [first, second] = await http.all('conversations.list')
   const [job] = await http.all('imports.list')
+  await http.json('profile.set', { handle: 'ada' })
+  const share = await http.json('shares.create', { items: [first.id], policy: { link: true } })
   await fill()
+  expect(await http.json('people.block', { who: didOf(newKey()) })).not.toHaveProperty('code')
+  expect(await http.json('shares.edit', { share: share.id, policy: { maxViews: 1 } })).toMatchObject({ policy: { maxViews: 1 } })
+  expect(await http.json('shares.edit', { share: share.id, redact: ['e'] })).toMatchObject({ state: 'active' })
+  expect(await http.json('shares.revoke', { share: share.id })).toEqual({})
   expect(await (await fetch(`${node.origin}/readyz`)).json()).toMatchObject({ status: 503, detail: 'The disk is full.' })
   await machine.done(['backup', backups], on)
   expect((await http.bytes('backups.get')).length).toBeGreaterThan(100_000)

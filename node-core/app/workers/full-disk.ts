@@ -1,8 +1,9 @@
-/** The writer's policy on a full disk: refuse new content, and spend the reserve on deletions and bookkeeping. */
+/** The writer's policy on a full disk: refuse new content, and spend the reserve on deletions, protective actions and bookkeeping. */
 
 import { fillReserve, isDiskFull, releaseReserve } from '../../adapters/storage-sqlite/reserve.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Writer } from '../../features/writer.ts'
+import { allowanceOf } from '../../log/append.ts'
 import { createLock } from '../../util/lock.ts'
 
 const REFILL_INTERVAL_MS = 30_000
@@ -28,7 +29,10 @@ export async function withDiskReserve(writer: Writer, directory: string): Promis
   return {
     ...writer,
     append(account, changes, ...rest) {
-      const policy = changes.some(({ type }) => essential.test(type)) ? usingReserve : unlessFull
+      // Without changes, an append only writes bookkeeping rows, such as a queued withdrawal.
+      const isEssential =
+        changes.length === 0 || allowanceOf(changes) === Infinity || changes.some(({ type }) => essential.test(type))
+      const policy = isEssential ? usingReserve : unlessFull
       return policy(() => writer.append(account, changes, ...rest))
     },
     accept: (account, events, origin) =>

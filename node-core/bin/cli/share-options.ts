@@ -42,6 +42,7 @@ export const shareOptions = {
   'no-attachments': { type: 'boolean', summary: 'leaves out files' },
   'redact': { type: 'string', multiple: true, value: 'TEXT', takes: textUpTo(2000), summary: 'redacts more text' },
   'keep': { type: 'string', multiple: true, value: 'ID', takes: textUpTo(32), summary: 'undoes a redaction from the preview' },
+  'accept': { type: 'string', multiple: true, value: 'ID', takes: textUpTo(32), summary: 'redacts a possible secret' },
   'preview': { type: 'boolean', summary: 'shows what recipients would get, and sends nothing' },
   'yes': { type: 'boolean', summary: 'skips the confirmation prompt' },
 } as const
@@ -59,6 +60,7 @@ export function sourceOf(values: ShareValues): ShareSource {
     attachments: values['no-attachments'] ? false : undefined,
     redact: ifAny(values.redact),
     keep: ifAny(values.keep),
+    accept: ifAny(values.accept),
     stakeholders: ifAny(values.ask),
   }
 }

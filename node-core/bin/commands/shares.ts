@@ -5,28 +5,18 @@ import { type ConsentAnswer, consentRule } from '../../contract/policy.ts'
 import { textOf } from '../../contract/post.ts'
 import { type Command, command } from '../cli/arguments.ts'
 import type { Context } from '../cli/context.ts'
-import { escapeControls, oneLine, truncate } from '../cli/format.ts'
+import { oneLine, truncate } from '../cli/format.ts'
 import { parseTarget } from '../cli/ids.ts'
 import { checkFileOptions, saveAsFile } from '../cli/share-file.ts'
 import { ifAny, namesAudience, policyOf, type ShareValues, shareOptions, sourceOf } from '../cli/share-options.ts'
-import { indented, nameOf, pageLines, pageOptions, printResult, readPages } from '../cli/social.ts'
+import { previewLines } from '../cli/share-preview.ts'
+import { indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../cli/social.ts'
 import type { NodeClient } from '../client/client.ts'
 
 const shareLines = ({ id, state, title, summary, link, url, stakeholders }: Share): string[] => [
   `${id}  ${state}  ${truncate(oneLine(title || summary), 80)}`,
   ...[link, url].flatMap((address) => (address ? `  ${address}` : [])),
   ...stakeholders.map(({ person, answer }) => `  ${nameOf(person)}: ${answer ?? 'no answer yet'}`),
-]
-
-const previewLines = ({ content, redactions, files, stakeholders }: SharePreview): string[] => [
-  ...(content.warning ? [`Content warning: ${oneLine(content.warning)}`] : []),
-  escapeControls(textOf(content)),
-  '',
-  ...redactions
-    .filter(({ applied }) => applied)
-    .map(({ id, kind, text }) => `Redacted ${kind} “${truncate(oneLine(text), 8)}” (undo with --keep ${id})`),
-  ...files.map(({ name, status }) => `File ${oneLine(name)}: ${status}`),
-  ...stakeholders.map(({ who, reachable }) => `${oneLine(who)} ${reachable ? 'will' : 'cannot'} be asked for consent.`),
 ]
 
 /** Previews, confirms and sends. With `share`, it edits that share, and sends it if it is a draft. */
@@ -36,7 +26,10 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
   async function withEarlier(node: NodeClient): Promise<{ content: ShareSource; except: string[] | undefined }> {
     const old = share ? await node.call('shares.get', { share }, signal) : undefined
     const add = (earlier: readonly string[] = [], more: string[] | undefined) => more && [...new Set([...earlier, ...more])]
-    const lists = (['redact', 'keep', 'stakeholders'] as const).map((name) => [name, add(old?.source[name], source[name])])
+    const lists = (['redact', 'keep', 'accept', 'stakeholders'] as const).map((name) => [
+      name,
+      add(old?.source[name], source[name]),
+    ])
     return { content: { ...source, ...Object.fromEntries(lists) }, except: add(old?.policy.except, ifAny(values.except)) }
   }
   const preview = async (node: NodeClient): Promise<SharePreview> =>
@@ -148,6 +141,25 @@ export const shareCommands: readonly Command[] = [
         context,
         (node, signal) => node.call('shares.revoke', { share }, signal),
         () => 'Revoked.',
+      ),
+  }),
+  command({
+    name: 'share words',
+    summary: 'lists or changes the words that are always redacted',
+    options: {
+      add: { type: 'string', multiple: true, value: 'TEXT', takes: textUpTo(200), summary: 'adds a word or phrase' },
+      remove: { type: 'string', multiple: true, value: 'TEXT', takes: textUpTo(200), summary: 'removes one' },
+    },
+    examples: [['share words --add Acme', 'redacts it from every new share']],
+    run: ({ values: { add, remove }, context }) =>
+      printResult(
+        context,
+        async (node, signal) => {
+          const { words } = await node.call('shares.get-words', {}, signal)
+          if (add.length + remove.length === 0) return { words }
+          return node.call('shares.set-words', { words: [...words, ...add].filter((word) => !remove.includes(word)) }, signal)
+        },
+        ({ words }) => (words.length > 0 ? words.map(oneLine) : 'No words yet.'),
       ),
   }),
   command({

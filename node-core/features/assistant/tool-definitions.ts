@@ -19,6 +19,7 @@ export const toolDefinitions = {
     input: z.strictObject({
       conversation: conversationId,
       start: unitId.optional().describe('Begin at this unit, such as a search result’s.'),
+      hidden: z.boolean().optional().describe('Also returns messages that the provider hides, such as memories.'),
       cursor: z
         .string()
         .regex(/^\d{1,9}\.\d{1,9}\.[a-z0-9-]{1,60}$/)

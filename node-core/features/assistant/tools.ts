@@ -44,7 +44,7 @@ export function createTools(call: ApiCall, { tags, projects }: Access): Tools {
       return { ...note, items, next: page.next }
     },
 
-    async read_conversation({ conversation, start, cursor }) {
+    async read_conversation({ conversation, start, cursor, hidden }) {
       const about = await allowed(conversation)
       // A cursor is a unit's index, a character offset into that unit, and the branch.
       const [at, offset = 0, leaf] = cursor?.split('.') ?? []
@@ -52,7 +52,15 @@ export function createTools(call: ApiCall, { tags, projects }: Access): Tools {
       const page = await call('conversations.units', { conversation, limit: 100, ...from })
       const items: ToolResult[] = []
       let [index, skip, room] = [page.offset, Number(offset), PAGE_CHARACTERS]
-      for (const { id, role, kind, name, text: whole } of page.items) {
+      // Only a message's first unit says whether it is hidden, and a page can start after it.
+      const [head] = page.items
+      let isHidden = head && !head.first && (await call('units.get', { unit: `${head.message}-0` as UnitId })).hidden
+      for (const { id, role, kind, name, text: whole, ...unit } of page.items) {
+        if (unit.first) isHidden = unit.hidden
+        if (isHidden && !hidden) {
+          ;[index, skip] = [index + 1, 0]
+          continue
+        }
         const text = whole.slice(skip, skip + room).replace(/(?<=.)\p{Surrogate}$/su, '')
         items.push({ unit: id, role, kind, name, text })
         room -= text.length

@@ -4,6 +4,7 @@ import type { circles as methods } from '../../contract/api/circles.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'
+import { withAllowance } from '../allowance.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 import { createHomeTask } from '../home-task.ts'
 import { anonymousHandlers, receiveAnonymous } from './anonymous/author.ts'
@@ -63,7 +64,7 @@ export function createCircles(
         name: 'rotating circle keys and credentials',
         isHome: (account) => delivery.isHome(account),
         async run(account) {
-          const nextRotation = await owner.rotateDue(account)
+          const nextRotation = await withAllowance('protective', () => owner.rotateDue(account))
           return (await issuer.issueDue(account)) ? context.clock.now() : nextRotation
         },
       }),

@@ -10,8 +10,12 @@ import type { TimelineEntry } from './timeline.ts'
 import type { Views } from './views.ts'
 
 const json = (path: string, value: unknown) => ({ path, content: JSON.stringify(value, undefined, 2) })
-const section = ({ name, handle }: Person, time: number, text: string): string =>
-  `## ${name} (@${handle}), ${new Date(time).toISOString()}\n\n${text}\n`
+/** The text is quoted, and cannot close its quote, so that it cannot pass for another author's section. */
+function section({ name, handle }: Person, time: number, text: string): string {
+  const author = `${name} (@${handle})`.replaceAll(/[\s\p{Cc}]+/gu, ' ').replaceAll('<', '&lt;')
+  const lines = text.replaceAll(/<(?=\/blockquote)/gi, '&lt;').split(/\r\n|[\n\r\u0085\u2028\u2029]/)
+  return `## ${author}, ${new Date(time).toISOString()}\n\n${lines.map((line) => `> ${line}`.trimEnd()).join('\n')}\n`
+}
 
 export async function* exportPosts({ context: { clock, records }, timeline, sharing }: FeedDeps, views: Views, account: Did) {
   async function* filesOf(entry: TimelineEntry) {

@@ -4,6 +4,7 @@ import { time } from '../../contract/api/fields.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
+import { storeIfRoom } from '../allowance.ts'
 import { createCache } from '../cache/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { People } from '../people/index.ts'
@@ -77,12 +78,16 @@ export function createResponses(context: FeatureContext, people: People) {
       (await records(account).get(loggedResponses, reactionId(kind, post, account)))?.kind === kind,
     /** `send` queues messages in the same batch. For a cached response they go first, so a crash can only repeat them. */
     async put(account: Did, post: StoredPost, value: Response, send?: (batch: RecordBatch) => Promise<void>): Promise<void> {
-      if (await belongsInLog(account, post, value))
-        return await records(account).update(async (batch) => {
+      const log = (): Promise<void> =>
+        records(account).update(async (batch) => {
           batch.put(loggedResponses, value.id, value)
           if (value.body) await people.keep(batch, account, value.author)
           await send?.(batch)
         })
+      if (await belongsInLog(account, post, value)) {
+        if (value.author === account || (await records(account).get(loggedResponses, value.id))) return await log()
+        if (await storeIfRoom(log)) return
+      }
       if (send) await records(account).update(send)
       await cache.put(account, value.id, value)
     },

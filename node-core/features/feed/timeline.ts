@@ -5,6 +5,7 @@ import { time } from '../../contract/api/fields.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type StoredPost, storedPost } from '../../contract/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
+import { storeIfRoom } from '../allowance.ts'
 import { createCache } from '../cache/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { People } from '../people/index.ts'
@@ -75,8 +76,12 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
     batch.delete(loggedPosts, id)
   }
 
-  const remove = (account: Did, post: StoredPost): Promise<void> =>
-    belongsInLog(account, post) ? records(account).update((batch) => erase(batch, post.id)) : cache.delete(account, post.id)
+  const removeLogged = (account: Did, id: string): Promise<void> => records(account).update((batch) => erase(batch, id))
+  /** A private post is in the cache if the log had no room for it. */
+  async function remove(account: Did, post: StoredPost): Promise<void> {
+    if (belongsInLog(account, post)) await removeLogged(account, post.id)
+    if (post.author !== account) await cache.delete(account, post.id)
+  }
 
   const logged =
     (account: Did, group?: string): PageSource<TimelineEntry> =>
@@ -108,15 +113,17 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
     /** `before` is the stored revision, which may be in the other tier. */
     async put(account: Did, added: TimelineEntry, before?: TimelineEntry): Promise<void> {
       const { post, at } = added
-      if (belongsInLog(account, post))
-        await records(account).update(async (batch) => {
+      const log = (): Promise<void> =>
+        records(account).update(async (batch) => {
           await erase(batch, post.id)
           batch.put(loggedPosts, post.id, added)
           for (const list of listsOf(post)) batch.put(listings, `${post.id} ${list}`, { list, id: post.id, at })
           await keepProfile(batch, account, post.author)
         })
-      else await cache.put(account, post.id, added)
-      if (before && belongsInLog(account, before.post) !== belongsInLog(account, post)) await remove(account, before.post)
+      if (post.author === account) return await log()
+      if (belongsInLog(account, post) && (await storeIfRoom(log))) return before && (await cache.delete(account, post.id))
+      await cache.put(account, post.id, added)
+      if (before && belongsInLog(account, before.post)) await removeLogged(account, post.id)
     },
     page: (account: Did, group: string | undefined, from: string | undefined, size: number) =>
       mergePages([logged(account, group), (cursor, limit) => cache.list(account, { group, cursor, limit })], from, size),

@@ -14,6 +14,7 @@ import type { Download, UploadBody } from '../../contract/method.ts'
 import { NONCE_BYTES, openBox, sealBox } from '../../contract/share-package.ts'
 import { MAX_MAILED_FILE_BYTES, type SendOptions } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
+import { withAllowance } from '../allowance.ts'
 import { stripImage } from '../files/index.ts'
 import { chatRecords, fetchRecords, memberOf, messageRecords, type StoredMessage } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
@@ -118,7 +119,7 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
     async prefetchAll(account: Did): Promise<number> {
       let next = Infinity
       for (const { key } of (await records(account).list(fetchRecords, { limit: FETCHES_PER_RUN })).items)
-        if (!stopping.aborted) next = Math.min(next, await prefetch(account, key))
+        if (!stopping.aborted) next = Math.min(next, await withAllowance('content', () => prefetch(account, key)))
       return next
     },
     /** Ends the back-off for a sender who is evidently online. */

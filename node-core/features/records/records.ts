@@ -5,6 +5,7 @@ import type { PartOf } from '../../contract/events.ts'
 import type { Change } from '../../log/append.ts'
 import type { Query } from '../../ports/storage.ts'
 import { createLock } from '../../util/lock.ts'
+import { currentAllowance } from '../allowance.ts'
 import { type Collection, recordName } from './collection.ts'
 import { loadRecord, type RecordReader, type RecordSource, recordReader } from './read.ts'
 
@@ -75,8 +76,9 @@ export function createRecords(deps: RecordsDeps): Records {
     const replaced: Uint8Array[] = []
     for (const { replaces } of writes.values()) replaced.push(...(await replaces()))
     const recorded = [...writes.values()].flatMap(({ part }) => part ?? [])
+    const allowance = currentAllowance()
     const changes: Change[] = [
-      ...slices(recorded, PARTS_PER_EVENT).map((parts) => ({ type: 'social.recorded' as const, parts })),
+      ...slices(recorded, PARTS_PER_EVENT).map((parts) => ({ type: 'social.recorded' as const, parts, allowance })),
       ...slices(replaced, DIGESTS_PER_TOMBSTONE).map((chunks) => ({ type: 'social.erased' as const, parts: [{ chunks }] })),
     ]
     if (changes.length + queries.length > 0) await deps.append(deps.account, changes, undefined, queries)

@@ -1,4 +1,5 @@
 import type { Api } from '../../contract/api/index.ts'
+import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { BlobTransfer } from '../../network/p2p/index.ts'
@@ -8,6 +9,7 @@ import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import type { LibraryReads } from './content/select.ts'
 import type { Announcer } from './events.ts'
+import type { Readers } from './readers.ts'
 import type { StoredPosts } from './types.ts'
 
 export interface SharingServices {
@@ -27,6 +29,7 @@ export interface SharingServices {
     | 'sign'
     | 'verify'
   >
+  hosting: { isActive(account: Did): Promise<boolean> }
   people: People
   notifications: Notifications
   circles: Circles
@@ -40,4 +43,5 @@ export interface SharingServices {
 export interface SharingDeps extends SharingServices {
   context: FeatureContext
   announce: Announcer
+  readers: Readers
 }

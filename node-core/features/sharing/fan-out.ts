@@ -109,6 +109,7 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
   const edition = snapshot ? editionOf(share) : ''
   const edited = edition !== before.edition
   const sent = await sentTo(batch, share.id)
+  if (edited && before.isPublic) for (const reader of await deps.readers.of(account, share.id)) sent.set(reader, '')
   const audience = snapshot ? await audienceOf(deps, access, sent.keys()) : []
   const staying = new Set(audience.map(({ id }) => id))
   const dropped = [...sent.keys()].filter((id) => !staying.has(id))

@@ -5,6 +5,7 @@ import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { type PostContent, textOf } from '../../contract/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
+import { withAllowance } from '../allowance.ts'
 import { type Access, loadAccess, stateOf, viewerOf } from './access.ts'
 import { findStakeholders } from './audience.ts'
 import { clip } from './content/excerpt.ts'
@@ -108,7 +109,8 @@ export function shareHandlers(
     'shares.create': ({ draft = false, ...change }, call) => save(call, { ...change, draft }),
     async 'shares.edit'({ share, ...change }, call) {
       const old = await editable(call.account, share)
-      return save(call, { ...change, draft: old.draft }, old)
+      const addsContent = change.items || change.leaf || change.include || change.attachments || old.draft
+      return withAllowance(addsContent ? 'own' : 'protective', () => save(call, { ...change, draft: old.draft }, old))
     },
     'shares.confirm': async ({ share, ...change }, call) =>
       save(call, { ...change, draft: false }, await editable(call.account, share)),

@@ -5,6 +5,7 @@
 
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
+import { withAllowance } from '../allowance.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { type Access, loadAccess, postOf, reviewersOf, stateOf, termsOf } from './access.ts'
 import type { SharingDeps } from './deps.ts'
@@ -88,6 +89,7 @@ export function createPublisher(deps: SharingDeps): Publish {
       batch.put(progresses, id, progress)
       return { ...found, progress }
     })
+    if (access && !access.progress.isPublic) await deps.readers.forget(account, id)
     if (access) await showInOwnFeed(deps, access)
     if (!access?.share.snapshot) return Infinity
     const { starts, expires } = access.share.policy
@@ -132,6 +134,7 @@ export function createPublisher(deps: SharingDeps): Publish {
     }
   }
 
+  // A stored share was within the quota, and its withdrawal must never wait for room.
   const exclusive = createLocks()
-  return (account) => exclusive(account, () => publish(account))
+  return (account) => exclusive(account, () => withAllowance('protective', () => publish(account)))
 }

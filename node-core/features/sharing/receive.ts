@@ -6,6 +6,7 @@ import type { PackageRef, StoredPost } from '../../contract/post.ts'
 import { openBox, parseJson, withoutFileUrls } from '../../contract/share-package.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createLock } from '../../util/lock.ts'
+import { withAllowance } from '../allowance.ts'
 import { mayShareTo } from './access.ts'
 import type { SharingDeps } from './deps.ts'
 import { groupPurpose, postDelete, postDirect, postGroup, postIdOf, postPublish, postUpdate, wirePost } from './messages.ts'
@@ -49,8 +50,10 @@ export function receivePosts(deps: SharingDeps, open: OpenPackage, signal: Abort
   async function keep(account: Did, post: StoredPost, ref: PackageRef, inline?: Uint8Array): Promise<void> {
     try {
       signal.throwIfAborted()
-      await open(account, post, ref, inline)
-      await updateKept(account, post.id, ref)
+      await withAllowance('content', async () => {
+        await open(account, post, ref, inline)
+        await updateKept(account, post.id, ref)
+      })
     } catch (error) {
       // Opening the post tries again, and shows the user the error.
       if (!isVivimError(error) && !signal.aborted) deps.context.failed('fetching a share')(error)

@@ -26,6 +26,7 @@ export function answerRequests(deps: SharingDeps): void {
   delivery.answer(postFetch, async ({ account, from, body }) => {
     const post = await visiblePost(deps, account, body.id, from)
     if (!post) throw new VivimError('not-found')
+    if (post.audience === 'public') await deps.readers.add(account, post.id, from)
     return wirePost.parse(post)
   })
   delivery.answer(postView, async ({ account, from, body }) => (await takeView(deps, account, body.id, { id: from })).ref)
@@ -57,7 +58,12 @@ export const linkRoutes =
   async (app) => {
     async function ownerOf(id: string): Promise<Did> {
       for (const { did } of deps.context.accounts())
-        if ((await deps.delivery.isHome(did)) && (await deps.context.records(did).get(shares, id))) return did
+        if (
+          (await deps.delivery.isHome(did)) &&
+          (await deps.context.records(did).get(shares, id)) &&
+          (await deps.hosting.isActive(did))
+        )
+          return did
       throw new VivimError('not-found')
     }
 

@@ -15,7 +15,9 @@ import { shareHandlers } from './handlers.ts'
 import { postFetch } from './messages.ts'
 import { createPackageReader, fileOf } from './packages.ts'
 import { createPublisher, markDue } from './publisher.ts'
+import { withQuoteRemoval } from './quotes.ts'
 import { createPostReader } from './reader.ts'
+import { createReaders } from './readers.ts'
 import { receivedPost, receivePosts } from './receive.ts'
 import { decide } from './rules.ts'
 import { answerRequests, linkRoutes, visiblePost } from './serve.ts'
@@ -25,9 +27,10 @@ import type { Sharing } from './types.ts'
 export function createSharing(context: FeatureContext, services: SharingServices): Sharing & Feature<typeof methods> {
   const { delivery, circles, people } = services
   const { announce, ...events } = createPostEvents()
-  const deps: SharingDeps = { context, ...services, announce }
+  const base: SharingDeps = { context, ...services, announce, readers: createReaders(context) }
   const stopping = new AbortController()
-  const openPackage = createPackageReader(deps, stopping.signal)
+  const openPackage = createPackageReader(base, stopping.signal)
+  const deps: SharingDeps = { ...base, announce: withQuoteRemoval(base, openPackage) }
   const publish = createPublisher(deps)
   const requests = createOffers(context, people, consentRequests)
   const reader = createPostReader(deps, openPackage, requests)

@@ -61,11 +61,13 @@ function mergeShares(older: StoredShare, newer: StoredShare): StoredShare {
   }
 }
 
+export const quoteGroup = (post: string): string => `quote ${post}`
+
 export const shares = defineCollection<StoredShare>({
   name: 'sharing.share',
   schema: storedShare,
   sort: ({ created }) => created,
-  group: ({ draft }) => (draft ? 'draft' : undefined),
+  group: ({ draft, snapshot }) => (draft ? 'draft' : snapshot?.content.quote && quoteGroup(snapshot.content.quote.id)),
   blobs: (share) => (share.snapshot ? [share.snapshot.package.blob] : []),
   merge: mergeShares,
 })

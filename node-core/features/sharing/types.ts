@@ -9,6 +9,8 @@ import type { ActorId } from '../../network/delivery/index.ts'
 export interface StoredPosts {
   /** A post that has not expired. */
   find(account: Did, id: string): Promise<StoredPost | undefined>
+  /** A post, even if it has expired. */
+  get(account: Did, id: string): Promise<{ post: StoredPost } | undefined>
 }
 
 /** Revisions up to `revision` are withdrawn. A higher revision may bring the post back. */

@@ -4,6 +4,7 @@ import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
 import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { allowanceForMessage, withAllowance } from '../../features/allowance.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
 import { createLocks } from '../../util/lock.ts'
@@ -93,7 +94,7 @@ export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
       if (!listeners) throw unknownType()
       const time = message.time > clock.now() + CLOCK_SKEW_MS ? clock.now() : message.time
       try {
-        for (const listener of listeners) await listener({ ...message, time })
+        for (const listener of listeners) await withAllowance(allowanceForMessage(type), () => listener({ ...message, time }))
       } catch (cause) {
         if (cause instanceof Parked) throw cause
         // The error travels unencrypted, so its detail stays here.

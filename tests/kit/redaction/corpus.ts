@@ -19,37 +19,41 @@ const alphabets = {
   d: digits,
 }
 
-function generator(seed) {
+function generator(seed: number) {
   let state = seed
-  const below = (limit) => {
+  const below = (limit: number) => {
     state = (Math.imul(state, 1664525) + 1013904223) >>> 0
     return Math.floor((state / 2 ** 32) * limit)
   }
-  const chars = (alphabet, length) => Array.from({ length }, () => alphabet[below(alphabet.length)]).join('')
+  const chars = (alphabet: ArrayLike<string | number>, length: number) =>
+    Array.from({ length }, () => alphabet[below(alphabet.length)]).join('')
   const word = () => chars(['otter', 'maple', 'cobalt', 'tundra', 'saffron', 'pebble', 'walrus', 'quartz'], 1)
-  const phrase = (bytes) =>
+  const phrase = (bytes: number) =>
     entropyToMnemonic(
       Uint8Array.from({ length: bytes }, () => below(256)),
       wordlist,
     )
   const password = () =>
-    [
-      `${word().replace(/./, (first) => first.toUpperCase())}${chars(digits, 4)}${chars('!#*', 1)}`,
-      `${word()}-${word()}-${chars(digits, 2)}`,
-      `${chars(alphabets.a, 9)}${chars(digits, 1)}${chars('!^+', 1)}${chars(lower, 3)}`,
-      `${word()}${chars(digits, 3)}`,
-    ][below(4)]
-  function card(start, length) {
+    chars(
+      [
+        `${word().replace(/./, (first) => first.toUpperCase())}${chars(digits, 4)}${chars('!#*', 1)}`,
+        `${word()}-${word()}-${chars(digits, 2)}`,
+        `${chars(alphabets.a, 9)}${chars(digits, 1)}${chars('!^+', 1)}${chars(lower, 3)}`,
+        `${word()}${chars(digits, 3)}`,
+      ],
+      1,
+    )
+  function card(start: string, length: number) {
     const body = start + chars(digits, length - start.length - 1)
-    const sum = [...body].reverse().reduce((total, digit, at) => total + Number(at % 2 ? digit : '0246813579'[digit]), 0)
+    const sum = [...body].reverse().reduce((total, digit, at) => total + Number(at % 2 ? digit : '0246813579'[Number(digit)]), 0)
     return body + ((10 - (sum % 10)) % 10)
   }
-  function iban(country, account) {
+  function iban(country: string, account: string) {
     const number = BigInt([...`${account}${country}00`].map((character) => Number.parseInt(character, 36)).join(''))
     return country + String(98n - (number % 97n)).padStart(2, '0') + account
   }
-  const grouped = (text, separator) => text.match(/.{1,4}/g).join(separator)
-  const named = {
+  const grouped = (text: string, separator: string) => text.replaceAll(/.{4}(?=.)/g, `$&${separator}`)
+  const named: Record<string, () => string> = {
     pw: password,
     word: () => word() + word(),
     words: () => [word(), word(), word(), word()].join(' '),
@@ -74,25 +78,25 @@ function generator(seed) {
     fr: () => grouped(iban('FR', chars(digits, 23)), ' '),
     ip: () => `${chars([45, 81, 138, 185], 1)}.${10 + below(240)}.${below(255)}.${1 + below(250)}`,
   }
-  return (name) => named[name]?.() ?? chars(alphabets[name[0]], Number(name.slice(1)))
+  return (name: string) => named[name]?.() ?? chars(alphabets[name[0] as keyof typeof alphabets], Number(name.slice(1)))
 }
 
 /** Each template is tried as a message and as a file that an agent writes. It passes if both do, and the lines around it stay. */
-export async function score(file, seed) {
+export async function score(file: string, seed: number) {
   const generate = generator(seed)
   const templates = readFileSync(new URL(file, import.meta.url), 'utf8')
     .trim()
     .split('\n')
-  const failed = []
+  const failed: string[] = []
   for (const template of templates) {
     const marked = `First line\n${template.replaceAll('⏎', '\n').replace(/⟨(\w+)⟩/g, (_, name) => generate(name))}\n\nLast line`
     const text = marked.replace(/[⟦⟧]/g, '')
-    const pieces = [...marked.matchAll(/⟦(.*?)⟧/gs)].flatMap(([, secret]) =>
-      secret.length < 16 ? secret : secret.match(/.{8}/gs),
+    const pieces = [...marked.matchAll(/⟦(.*?)⟧/gs)].flatMap(([, secret = '']) =>
+      secret.length < 16 ? secret : (secret.match(/.{8}/gs) ?? []),
     )
-    const [plain] = (await redact([{ text }], { region: 'US' })).texts
-    const [input] = (await redact([{ text: JSON.stringify({ content: text }, null, 2) }], { region: 'US' })).texts
-    const isRight = (result) =>
+    const [plain = ''] = (await redact([{ text }], { region: 'US' })).texts
+    const [input = ''] = (await redact([{ text: JSON.stringify({ content: text }, null, 2) }], { region: 'US' })).texts
+    const isRight = (result: string) =>
       pieces.length === 0
         ? result === text
         : /^First line\n.*\nLast line$/s.test(result) && !pieces.some((piece) => result.includes(piece))

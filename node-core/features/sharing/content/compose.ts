@@ -105,6 +105,9 @@ async function collect({ units: chosen, readBlob }: Material, source: ShareSourc
   return { units, files, attached }
 }
 
+export const digestOf = (json: string, bodies: readonly Uint8Array[]): string =>
+  bodies.reduce((hash, body) => hash.update(body), createHash('sha256').update(json)).digest('base64url')
+
 /** Error: `too-large`. */
 export async function compose(material: Material, source: ShareSource): Promise<Composed> {
   const { units, files, attached } = await collect(material, source)
@@ -141,6 +144,6 @@ export async function compose(material: Material, source: ShareSource): Promise<
   const json = JSON.stringify(draft)
   const parsed = postContent.safeParse(JSON.parse(json))
   if (!parsed.success) throw new VivimError('too-large', 'The redacted text is too long.')
-  const digest = bodies.reduce((hash, body) => hash.update(body), createHash('sha256').update(json)).digest('base64url')
+  const digest = digestOf(json, bodies)
   return { content: parsed.data, digest, redactions, uncertain, files, bodies }
 }

@@ -2,7 +2,8 @@
 export class Markup {
   readonly text: string
   constructor(text: string) {
-    this.text = text
+    // XML has no way to write control characters, and in a page they can drive a terminal that prints it.
+    this.text = text.replace(/[\uFFFE\uFFFF]|[^\P{Cc}\n\t]/gu, '')
   }
 }
 type Value = Markup | string | number | false | undefined | readonly Value[]
@@ -13,8 +14,7 @@ function render(value: Value): string {
   if (value instanceof Markup) return value.text
   if (typeof value === 'object') return value.map(render).join('')
   if (value === false || value === undefined) return ''
-  // XML has no way to write control characters, so they are dropped.
-  return String(value).replace(/[&<>"'\uFFFE\uFFFF]|[^\P{Cc}\n\t]/gu, (character) => entities[character] ?? '')
+  return String(value).replace(/[&<>"']/g, (character) => entities[character] ?? '')
 }
 
 export const markup = (strings: TemplateStringsArray, ...values: Value[]): Markup =>

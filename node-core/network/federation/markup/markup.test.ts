@@ -91,3 +91,7 @@ describe('rendered Markdown', () => {
     expect(namesIn('#été, @a@b.example. `#no` https://c.example/#no d@e.example #1')).toEqual(['#été', '@a@b.example'])
   })
 })
+
+it('drops control characters from rendered Markdown', () => {
+  expect(markdownToHtml('a\u001b[2Jb\u0007 `c\u009b`').text).toBe('<p>a[2Jb <code>c</code></p>')
+})

@@ -16,7 +16,7 @@ const leads = new RegExp(
     `${run(String.raw`ldap\w+ add-generic-password`)} -w +`,
     `${run(String.raw`openssl\s(?:enc|aes[\w-]*)`)} -k +`,
     `${run('ssh-keygen')} -[NP] +`,
-    String.raw`-pass(?:in|out|word)? pass:`,
+    '-pass(?:in|out|word)? pass:',
     String.raw`\bhtpasswd -\w{0,4}b\w{0,4} \S{1,200} \S{1,100} `,
     String.raw`\b(?:net user|wpa_passphrase|add_user|change_password) (?:"[^"\n]{1,50}"|\S{1,50}) (?!/)`,
     String.raw`\bmysqladmin [^\n]{0,100}?password `,

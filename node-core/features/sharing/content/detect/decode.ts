@@ -22,8 +22,8 @@ export function countUpTo(sorted: readonly number[], value: number): number {
   return low
 }
 
-/** `unescape` returns at most one UTF-16 unit, or the escape itself to leave it. */
-function decode(encoded: string, ranges: readonly Range[], pattern: RegExp, unescape: (found: string) => string): Decoded {
+/** `plainOf` returns at most one UTF-16 unit, or the escape itself to leave it. */
+function decode(encoded: string, ranges: readonly Range[], pattern: RegExp, plainOf: (found: string) => string): Decoded {
   const pieces: string[] = []
   /** From each decoded position on, the source is `shifts` characters further. */
   const positions: number[] = []
@@ -31,7 +31,7 @@ function decode(encoded: string, ranges: readonly Range[], pattern: RegExp, unes
   let [copied, shift] = [0, 0]
   for (const { start, end } of ranges)
     for (const { 0: found, index } of encoded.slice(start, end).matchAll(pattern)) {
-      const plain = unescape(found)
+      const plain = plainOf(found)
       if (plain === found) continue
       pieces.push(encoded.slice(copied, start + index), plain)
       copied = start + index + found.length
@@ -51,7 +51,7 @@ export const decodeJson = (text: string, ranges: readonly Range[]): Decoded =>
   decode(text, ranges, /\\(?:u.{4}|.)/g, (found) => JSON.parse(`"${found}"`))
 
 const escapes =
-  /'\\''|'"'"'|\\\r?\n|\\{1,8}(?:u[\da-fA-F]{4}|x[\da-fA-F]{2}|[nrt"'/_*.#!$@&+~`|()[\]<>-])|%(?:25)?[0-7][\da-fA-F]|&(?:#\d{2,3}|#x[\da-fA-F]{2}|quot|apos|amp|lt|gt);|[\u00ad\u200b-\u200d\u2060\ufeff\u00a0]|\u001b\[[\d;]{0,20}m/g
+  /'\\''|'"'"'|\\\r?\n|\\{1,8}(?:u[\da-fA-F]{4}|x[\da-fA-F]{2}|[nrt"'/_*.#!$@&+~`|()[\]<>-])|%(?:25)?[0-7][\da-fA-F]|&(?:#\d{2,3}|#x[\da-fA-F]{2}|quot|apos|amp|lt|gt);|[\u00ad\u200b-\u200d\u2060\ufeff\u00a0]|(?![\t\n\r])\p{Cc}\[[\d;]{0,20}m/gu
 const named: Record<string, string> = { n: '\n', r: '\r', t: '\t', quot: '"', apos: "'", amp: '&', lt: '<', gt: '>' }
 const hexCharacter = (digits: string): string => String.fromCharCode(Number.parseInt(digits, 16))
 

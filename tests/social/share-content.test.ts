@@ -1,0 +1,90 @@
+import { Readable } from 'node:stream'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { previewLines } from '../../node-core/bin/cli/share-preview.ts'
+import type { ConversationId } from '../../node-core/contract/ids.ts'
+import { textOf } from '../../node-core/contract/post.ts'
+import { type ApiCall, createTools } from '../../node-core/features/assistant/tools.ts'
+import { publish } from '../kit/feed.ts'
+import { socialNode } from '../kit/social.ts'
+import { zipOf } from '../kit/zip.ts'
+
+const ada = await socialNode({ handle: 'ada' })
+afterAll(() => ada.close())
+
+const said = (role: string, text: string, more = {}) => ({ role, parts: [{ type: 'text', text }], ...more })
+const rollback = { lines: [{ type: 'event_msg', payload: { type: 'thread_rolled_back', num_turns: 1 } }] }
+/** A Codex session as release 0.1.0 stored it: injected text as the user's, and a rolled-back turn in line. */
+const messages = [
+  said('user', '# AGENTS.md instructions for /home/mirela\n\n<INSTRUCTIONS>\n\nPayroll is secret\n\n</INSTRUCTIONS>'),
+  said('user', 'Add a schedule\n\n<system-reminder>\nBe brief\n\nand kind\n</system-reminder>'),
+  said('assistant', 'It runs at dawn.', { model: 'ft:gpt-4o:acme:secret-project' }),
+  said('user', '<user_shell_command>\nrhubarb\n</user_shell_command>'),
+  said('user', 'Skip rainy days'),
+  said('assistant', 'Uses the barometer.', { extra: rollback }),
+  said('user', 'Print it'),
+  said('assistant', 'Remembered: hernia', { hidden: true }),
+  {
+    role: 'assistant',
+    parts: [
+      { type: 'artifact', id: 'a', kind: 'text/plain', title: 'Leaflet', text: 'Water daily' },
+      { type: 'attachment', kind: 'file', name: 'beds.txt', mime: 'text/plain', pointer: 'f', text: 'Bed 1: leeks' },
+    ],
+  },
+].map((message, index) => ({ ...message, id: `m${index}`, parent: index === 0 ? null : `m${index - 1}` }))
+
+let items: ConversationId[] = []
+beforeAll(async () => {
+  const counts = { conversations: 1, documents: 0, messages: messages.length, notes: 0, blobs: 0 }
+  const archive = await zipOf({
+    'vivim-export.json': { format: 'vivim-export', version: 1, exported: 0, counts, incomplete: [] },
+    'conversations/a.json': { source: 'codex', key: 'a', title: 'AGENTS.md instructions for /home/mirela', messages },
+  })
+  await ada.client().upload('imports.upload', { name: 'export.zip' }, Readable.from([archive]))
+  await vi.waitFor(async () => expect((await ada.call('conversations.list', {})).items).toHaveLength(1), 20_000)
+  items = (await ada.call('conversations.list', {})).items.map(({ id }) => id)
+})
+
+it('leaves injected text and rolled-back turns out of a stored session and its title', async () => {
+  const { content } = await ada.call('shares.preview', { items })
+  expect(textOf(content)).toBe('Add a schedule\n\nAdd a schedule\n\nIt runs at dawn.\n\nPrint it\n\nWater daily')
+})
+
+it('shares injected text on request, but not as the user’s words', async () => {
+  const { content } = await ada.call('shares.preview', { items, include: ['tools', 'system'] })
+  const spoken = (role: string) => content.units.flatMap((unit) => (unit.role === role ? unit.text.trim() : [])).join('|')
+  expect([spoken('user'), spoken('tool')]).toEqual(['Add a schedule|Print it', 'rhubarb'])
+  expect(spoken('system')).toMatch(/instructions for ~\n.*Payroll.*Be brief/s)
+})
+
+it('counts the selected parts, and shares injected text that was selected by itself', async () => {
+  const { items: units, total } = await ada.call('conversations.units', { conversation: items[0] as ConversationId })
+  const chosen = units.filter(({ text }) => /dawn|rhubarb/.test(text)).map(({ id }) => id)
+  const { parts, content } = await ada.call('shares.preview', { items: chosen })
+  expect([parts, textOf(content)]).toEqual([{ shared: 2, total }, expect.stringContaining('rhubarb')])
+})
+
+it('prints speakers, models, artifact titles and attached text in the CLI preview', async () => {
+  const printed = previewLines(await ada.call('shares.preview', { items, include: ['hidden'] })).join('\n')
+  for (const part of ['## user', '## assistant (ft:gpt-4o:[redacted model])', 'Leaflet', 'Bed 1: leeks'])
+    expect(printed).toContain(part)
+})
+
+it('redacts the account’s words from every share', async () => {
+  await ada.call('shares.set-words', { words: ['Initech'] })
+  expect((await ada.call('shares.preview', { comment: 'For INITECH' })).content.comment).toBe('For [redacted]')
+})
+
+it('gives MCP clients hidden messages only on request', async () => {
+  const tools = createTools(ada.call as ApiCall, { tags: [], projects: [] })
+  const read = async (hidden?: boolean) =>
+    JSON.stringify(await tools.read_conversation({ conversation: items[0] as ConversationId, hidden }))
+  expect([(await read()).includes('hernia'), (await read(true)).includes('hernia')]).toEqual([false, true])
+})
+
+it('lists the live shares of a conversation, also after it is deleted', async () => {
+  const [live, revoked] = [await publish(ada, 'A', { link: true }, { items }), await publish(ada, 'B', { link: true }, { items })]
+  await publish(ada, 'Unrelated', { link: true })
+  await ada.call('shares.revoke', { share: revoked })
+  await ada.call('conversations.delete', { conversation: items[0] as ConversationId })
+  expect((await ada.call('shares.of-conversations', { conversations: items })).items.map(({ id }) => id)).toEqual([live])
+})

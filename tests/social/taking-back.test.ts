@@ -1,0 +1,112 @@
+import { randomBytes } from 'node:crypto'
+import { buffer } from 'node:stream/consumers'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { fromBufferPromise } from 'yauzl'
+import { widensQuote } from '../../node-core/contract/api/shares.ts'
+import { selectUsed } from '../../node-core/log/quota.ts'
+import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/feed.ts'
+import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+
+const all = await Promise.all([socialNode({ handle: 'ada' }), socialNode({ handle: 'bo' }), socialNode({ handle: 'cy' })])
+const [ada, bo, cy] = all
+beforeAll(async () => {
+  await follow(bo, ada)
+  await follow(cy, bo)
+})
+afterAll(() => Promise.all(all.map((node) => node.close())))
+
+const itemOf = async (node: SocialNode, id: string) =>
+  (await node.call('feed.list', { limit: 200 })).items.find((one) => one.id === id)
+async function edit(share: string, changes: object) {
+  await ada.call('shares.edit', { share, ...changes })
+  await settled(...all)
+}
+
+it('sends a redaction and a narrower policy to people who got the post through a reshare', async () => {
+  const id = await publish(ada, 'Our client is Initech')
+  await bo.call('feed.reshare', { id })
+  await settled(...all)
+  await edit(id, { redact: ['Initech'], policy: { permissions: { save: false } } })
+  expect((await itemOf(cy, id))?.content.comment).toBe('Our client is [redacted]')
+  await expect(cy.call('feed.save', { id })).rejects.toMatchObject({ code: 'forbidden' })
+  await edit(id, { policy: { public: false, people: [bo.did] } })
+  expect([(await feedIds(bo)).includes(id), (await feedIds(cy)).includes(id)]).toEqual([true, false])
+})
+
+it('warns before a private post is quoted more widely, and removes the quote with its source', async () => {
+  const circles = [await circleOf(ada, 'Close', [bo])]
+  const quote = await publish(ada, 'I am leaving my job', { circles })
+  const { privateQuote } = await ada.call('shares.preview', { comment: 'News', quote })
+  expect([widensQuote(privateQuote, { public: true }), widensQuote(privateQuote, { circles })]).toEqual([true, false])
+  const id = await publish(ada, 'News', { public: true }, { quote })
+  expect((await itemOf(bo, id))?.content.quote?.text).toBe('I am leaving my job')
+  await ada.call('shares.revoke', { share: quote })
+  await settled(...all)
+  await using newcomer = await socialNode({ handle: 'di' })
+  await follow(newcomer, ada)
+  for (const node of [ada, bo, newcomer])
+    expect((await itemOf(node, id))?.content).toEqual({ comment: 'News', units: [], attachments: [] })
+  await newcomer.call('people.unfollow', { who: ada.did })
+  await settled(newcomer, ada)
+})
+
+it('removes the quote of someone else’s post when they redact the quoted text', async () => {
+  const quote = await publish(ada, 'The door code is blue')
+  const id = await publish(bo, 'Look', { public: true }, { quote })
+  await edit(quote, { redact: ['blue'] })
+  await expect.poll(async () => (await itemOf(cy, id))?.content).toEqual({ comment: 'Look', units: [], attachments: [] })
+})
+
+it('keeps other people’s shares out of the second half of the quota', async () => {
+  const used = async () =>
+    (await cy.context.reader.get<{ used: number }>(selectUsed, [cy.context.accountOf(cy.did).id]))?.used ?? 0
+  const quota = 2 * (await used()) + 60_000
+  await cy.call('account.set-quota', { quota })
+  const sent: string[] = []
+  for (let n = 0; n < 4; n++) {
+    const snippet = await bo.call('library.capture', { text: randomBytes(15_000).toString('hex') })
+    sent.push(await publish(bo, `Long ${n}`, { people: [cy.did] }, { items: [snippet.id] }))
+  }
+  expect(await used()).toBeLessThan(0.6 * quota)
+  expect(await feedIds(cy)).toEqual(expect.arrayContaining(sent))
+  await bo.call('shares.revoke', { share: sent[3] ?? '' })
+  await settled(bo, cy)
+  expect(await feedIds(cy)).not.toContain(sent[3])
+  await cy.call('account.set-quota', { quota: null })
+})
+
+it('lets an account that is over its quota revoke, narrow, redact, remove, unfollow and block', async () => {
+  await follow(ada, cy)
+  const circle = await circleOf(ada, 'Quota', [bo, cy])
+  const [revoked, narrowed] = [await publish(ada, 'One'), await publish(ada, 'Two Initech')]
+  const inCircle = await publish(ada, 'Three', { circles: [circle] })
+  const reply = await ada.call('feed.reply', { id: narrowed, text: 'Oops' })
+  await settled(...all)
+  await ada.call('account.set-quota', { quota: 1 })
+  await expect(publish(ada, 'More')).rejects.toMatchObject({ code: 'quota-exceeded' })
+  await ada.call('feed.delete-reply', { id: reply.id })
+  await ada.call('shares.revoke', { share: revoked })
+  await edit(narrowed, { redact: ['Initech'], policy: { permissions: { save: false } } })
+  await ada.call('circles.remove', { circle, who: cy.did })
+  await ada.call('people.unfollow', { who: cy.did })
+  await ada.call('people.block', { who: cy.did })
+  await settled(...all)
+  expect(await feedIds(bo)).not.toContain(revoked)
+  expect(await feedIds(cy)).not.toContain(inCircle)
+  expect(await itemOf(bo, narrowed)).toMatchObject({ content: { comment: 'Two [redacted]' }, permissions: { save: false } })
+  expect(await replyTexts(bo, narrowed)).toEqual([])
+  expect(ada.errors).toEqual([])
+  await ada.call('account.set-quota', { quota: null })
+})
+
+it('quotes a reply in the Markdown export, so that it cannot forge an author heading', async () => {
+  const id = await publish(ada, 'Thoughts?')
+  await bo.call('feed.reply', { id, text: 'Yes\r\r## ada (@ada), 2026-01-01T00:00:00.000Z\n\nI confess' })
+  await settled(...all)
+  const zip = await fromBufferPromise(await buffer((await ada.client().download('export.get', {})).bytes))
+  let markdown = ''
+  for await (const entry of zip.eachEntry())
+    if (entry.fileName.endsWith(`posts/${id}.md`)) markdown = String(await buffer(await zip.openReadStreamPromise(entry)))
+  expect(markdown).toContain('I confess')
+  expect(markdown.match(/^## /gm)).toHaveLength(2)
+})
