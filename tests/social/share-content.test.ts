@@ -75,7 +75,7 @@ it('redacts the account’s words from every share', async () => {
 })
 
 it('gives MCP clients hidden messages only on request', async () => {
-  const tools = createTools(ada.call as ApiCall, { tags: [], projects: [] })
+  const tools = createTools(ada.call as ApiCall, { name: 'test', scopes: ['read'], tags: [], projects: [] })
   const read = async (hidden?: boolean) =>
     JSON.stringify(await tools.read_conversation({ conversation: items[0] as ConversationId, hidden }))
   expect([(await read()).includes('hernia'), (await read(true)).includes('hernia')]).toEqual([false, true])
