@@ -70,7 +70,8 @@ it('shares part of an import with the circle only, redacted and encrypted, and g
   const [hit] = (await ada.call('search.find', { q: 'Lisbon', role: ['assistant'] })).items
   await ada.page.goto(`${ada.node.origin}/c/${hit?.conversation?.id}`)
   await ada.page.locator('article').filter({ hasText: 'Lisbon.' }).press('x')
-  await press(ada.page.getByRole('toolbar').last(), 'Share')
+  await press(ada.page.getByRole('toolbar').filter({ has: ada.page.locator('[aria-keyshortcuts^="Control+F"]') }), 'Share')
+  await ada.page.getByText(/^Sharing 1 of \d+ parts$/).waitFor()
   const dialog = await compose('Questions to ada@mail.example.org', 'Travellers')
   await dialog.getByRole('region').getByText('Questions to [redacted email]').waitFor()
   await accessible(ada.page)

@@ -10,6 +10,10 @@ const leads = new RegExp(
   [
     String.raw`${run(String.raw`mysql\w* mariadb[\w-]* 7za? (?:un)?rar`)} -p(?=\S)`,
     String.raw`\bsshpass -p ?`,
+    `${run(String.raw`\w?freerdp\d?`)} /p:`,
+    String.raw`\bAUTH (?=\S{0,100}\d)`,
+    String.raw`\b[Ww]i[Ff]i\.begin\((?:"[^"\n]{1,50}"|\w{1,30}), ?(?=")`,
+    String.raw`\b(?:[Cc]reds|[Cc]redentials|[Ll]ogin)(?: is| are|:) [\w.@-]{2,60} ?[/:] ?(?=[^\s/]{0,40}[\d!])`,
     `${run(String.raw`(?:docker|podman|az|oc|cf|registry)\slogin mongo(?:sh|dump|restore|export|import)? nxc crackmapexec evil-winrm`)} -p +`,
     `${run('sqlcmd bcp (?:un)?zip mosquitto_[ps]ub ipmitool')} -P ?`,
     `${run('(?:redis|valkey)-cli')} -a +`,

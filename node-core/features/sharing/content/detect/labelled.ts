@@ -59,7 +59,7 @@ const closing = String.raw`["'\`*\]]{0,3}`
 /** How a name is joined to its value. After a `loose` joint, ordinary words are as likely as a value. */
 const joints: readonly { pattern: RegExp; form: 'assigned' | 'quoted' | 'loose' }[] = [
   { form: 'quoted', pattern: new RegExp(String.raw`\??:?${gap}[&\w[\]<>|' ]{1,30}?${gap}=${gap}(?=["'])`, 'y') },
-  { form: 'assigned', pattern: new RegExp(String.raw`["']?,?\s{1,40}["']?(?:value|default)["']?${gap}[:=]${gap}`, 'yi') },
+  { form: 'assigned', pattern: new RegExp(String.raw`["']?(?:,| \{)?\s{1,40}["']?(?:value|default)["']?${gap}[:=]${gap}`, 'yi') },
   {
     form: 'assigned',
     pattern: /(?:"?(?: [^<>\n]{0,80})?>|<\/key>\s{0,40}<string>)(?:<!\[CDATA\[)?(?=[^<>\n]{1,500}(?:<\/|\]\]>))/y,
@@ -82,14 +82,16 @@ const joints: readonly { pattern: RegExp; form: 'assigned' | 'quoted' | 'loose' 
   {
     form: 'loose',
     pattern: new RegExp(
-      String.raw`\**(?: [^\s,;:=]{1,30}){0,7}?(?: ${anyOf('is was to as be ist lautet est es é è är er jest je on это — là adalah هي')}(?: now| still| just)?:?| ?[:：])\s{1,2}`,
+      String.raw`\**(?: [^\s,;:=]{1,30}){0,7}?(?: ${anyOf('is was to as be ist lautet est es é è är er jest je это — là adalah هي')}(?: now| still| just)?:?| ?[:：])\s{1,2}`,
       'y',
     ),
   },
 ]
 const quotedValue =
   /(?:[bNr@]|\*\*)?(?:"([^"\n\0]{1,2000})"|'([^'\n\0]{1,2000})'|`([^`\n\0]{1,2000})`|[“„«「] ?([^”“»」\n\0]{1,200}?) ?[”“»」])/dy
-const bareValue = /(?:\*\*(?!\*))?([^\s\0"'`\u3000-\u9fff\uac00-\ud7af\uff00-\uffef]{1,8000})/dy
+const bareValue = /(?:\*\*(?!\*))?([^\s\0"'`\u3000-\u9fff\uac00-\ud7af\uff00-\uffef]{1,200})/dy
+/** A value is judged by its start, which bounds the work for each name in a long line. This is the rest of it. */
+const valueRest = /[^\s\0"'`<&;,]*/y
 /** What follows an unquoted value: markup, the next parameter or punctuation. */
 const afterValue =
   /<\/.*|\]\]>.*|[&;,][\w ]{2,30}=(?!=|$).*|;(?:User|Initial|Data|Integrated|Persist)$|(?:\*\*)?[.,;:)}|\\]{0,4}$/
@@ -159,7 +161,10 @@ function valueAfter(text: string, start: number, end: number, label: Label): Val
     // Prose about keys and tokens is full of versions and counts.
     const isProse = form === 'loose' && !isLiteral && (label === 'token' || label === 'key')
     if (isProse && !(isRandom(value.text) || (label === 'token' && /secret/i.test(name) && /\D\d/.test(value.text)))) continue
-    if (isSecret(label, value, isLiteral)) return value
+    if (isSecret(label, value, isLiteral)) {
+      const rest = !value.quoted && value.text.length > 195 ? matchAt(valueRest, text, value.start + value.text.length)?.[0] : ''
+      return { ...value, text: value.text + (rest ?? '') }
+    }
     if (form === 'assigned' && value.quoted) return undefined
   }
   return undefined

@@ -30,7 +30,11 @@ export function findHomes(text: string): Span[] {
   const names = new Set(spans.map(({ start, end }) => text.slice(start, end)))
   for (const { 0: path, 1: spaced, 2: plain, index } of text.matchAll(home)) {
     const name = spaced ?? plain ?? ''
-    if (sharedAccount.test(name) || /(?:GET|POST|href=|to=|route\(|\.get\() ?["']?$/.test(before(text, index, 10))) continue
+    if (
+      sharedAccount.test(name) ||
+      /(?:GET|POST|href=|to=|(?:route|navigate|push|redirect)\(|\.get\() ?["']?$/.test(before(text, index, 12))
+    )
+      continue
     spans.push({ kind: 'home', start: index, end: index + path.length, identity: name.toLowerCase() })
     names.add(name)
   }
@@ -116,7 +120,7 @@ const versionLead =
 const isPublicIpv4 = (text: string, found: string, start: number): boolean => {
   if (notPublic.test(found) || found.split('.').some((part) => Number(part) > 255 || /^0\d/.test(part))) return false
   const lead = before(text, start, 20)
-  return !versionLead.test(lead) && !/\b(?:version|release|build|firmware|chrome|edge|section)\W{1,3}$/i.test(lead)
+  return !versionLead.test(lead) && !/\b(?:version|release|build|firmware|driver|chrome|edge|section)\W{1,3}$/i.test(lead)
 }
 
 /** Fine-tuned and privately deployed models are named after their owner and project. */

@@ -83,10 +83,11 @@ function calledA(text: string, start: number, end: number): 'key' | 'public' | u
       .split(/[\n\0]|[.!?;] /)
       .at(-1) ?? ''
   const key = Array.from(lead.matchAll(keyNearby)).at(-1)
+  if (/\bcookies?\b\W{1,5}\{/i.test(lead)) return 'key'
   if (publicNearby.test(lead.slice(key ? Math.max(0, key.index - 14) : -40))) return 'public'
   // In code, `findLabelled` decides what belongs to a name.
   if (key) return /[={]|["'][,:] /.test(lead.slice(key.index)) ? undefined : 'key'
-  return /^["'`]? (?:is|as|was|for) (?:\w+ ){1,4}?(?<!public |primary |cache )(?:key|token|secret|password)\b/i.test(
+  return /^["'`]? (?:is|as|was|for|an?|the) (?:\w+ ){1,4}?(?<!public |primary |cache )(?:key|token|secret|password)\b/i.test(
     text.slice(end, end + 60),
   )
     ? 'key'
@@ -143,12 +144,15 @@ export function unwrapped(text: string, span: Span): Span {
   return { ...span, end }
 }
 
-export const findVendorTokens = (text: string): Span[] => [
-  ...matchSpans(text, prefixed, 'secret')
-    .map((span) => unwrapped(text, span))
-    .filter(({ start, end }) => isToken(text.slice(start, end))),
-  ...shapes.flatMap((pattern) => matchSpans(text, pattern, 'secret', (found) => !isPlaceholder(found))),
-]
+export function findVendorTokens(text: string): Span[] {
+  const spans: Span[] = []
+  for (const match of matchSpans(text, prefixed, 'secret')) {
+    if (match.end <= (spans.at(-1)?.end ?? 0)) continue
+    const span = unwrapped(text, match)
+    if (isToken(text.slice(span.start, span.end))) spans.push(span)
+  }
+  return [...spans, ...shapes.flatMap((pattern) => matchSpans(text, pattern, 'secret', (found) => !isPlaceholder(found)))]
+}
 
 export const commonWords: ReadonlySet<string> = new Set(wordlist)
 const PHRASE_WORDS = 12
