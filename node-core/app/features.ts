@@ -215,6 +215,10 @@ export const features = featureList<Core>()
       return createAssistant(context, { tokens, apiOf: (account) => internalApi(dispatch(), account) })
     },
   })
+  .add('drafts', {
+    hosted: ['drafts'],
+    create: async (context) => (await import('../features/drafts/drafts.ts')).createDrafts(context),
+  })
   .add('live', {
     hosted: ['live'],
     create: async (context, { library, notifications, dispatch }) =>

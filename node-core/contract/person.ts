@@ -7,7 +7,12 @@ export const actorId = z
   .max(2048)
   .refine((id) => didPattern.test(id) || (/^https?:\/\/\S+$/.test(id) && URL.canParse(id)), 'a DID or an actor URL')
   .describe('The DID of a VIVIM account, or the actor URL of another Fediverse account.')
-export const who = z.string().trim().min(1).max(8192).describe('handle@host, a DID, an actor URL or an invite link.')
+export const who = z
+  .string()
+  .trim()
+  .min(1)
+  .max(8192)
+  .describe('A contact’s name or handle, handle@host, a DID, an actor URL or an invite link.')
 export const handle = z
   .string()
   .regex(/^\w(?:[\w.-]{0,28}\w)?$/, 'up to 30 letters, digits or underscores, with dots and hyphens only inside')

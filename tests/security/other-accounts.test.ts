@@ -34,7 +34,7 @@ type IdField = (typeof idFields)[number]
 /** Fields that name nothing private to an account. */
 const otherFields = new Set(
   `accountOnly suspended uses
-  stream subscription route input
+  stream subscription route input place pictures
   after alone alt anonymous answer approveFollowers archived at attachments authority bio capabilities caret challenge
   changes circles code cold comment conversations csv current days description did digest domain draft drafts drop enabled
   encryption every expires federate file files fingerprint folder forward from full given handle history host ice id

@@ -11,6 +11,7 @@ import { circles } from './circles.ts'
 import { conversations } from './conversations.ts'
 import { delivery, inviteLinks } from './delivery.ts'
 import { devices } from './devices.ts'
+import { drafts } from './drafts.ts'
 import { feed } from './feed.ts'
 import { hosting } from './hosting.ts'
 import { imports } from './imports.ts'
@@ -68,6 +69,7 @@ export const api = {
   ...presence,
   ...calls,
   ...feed,
+  ...drafts,
   ...activities,
   ...circles,
   ...chats,

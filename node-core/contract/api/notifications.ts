@@ -16,6 +16,7 @@ export const notification = z
     ]),
     from: person,
     subject: z.string().nullable().describe('The id of the post, circle, share or request concerned.'),
+    reply: z.string().optional().describe('For a reply, or a mention in one: its id.'),
     text: z.string().describe('A short plain-text excerpt, or the name of the subject. May be empty.'),
     time,
     read: z.boolean(),

@@ -6,7 +6,10 @@ import { actions, circleId, consentAnswer, consentRule, decision, permissions, p
 import { postContent, postId, postLimits } from '../post.ts'
 import { fileLanguages, MIN_FILE_PASSPHRASE } from '../share-file.ts'
 import { deliveryState } from './delivery.ts'
-import { conversationId, count, cursor, limitOf, messageId, nothing, pageOf, targetId, time, unitId } from './fields.ts'
+import { blobId, conversationId, count, cursor, limitOf, messageId, nothing, pageOf, targetId, time, unitId } from './fields.ts'
+
+export const MAX_PICTURES = 4
+export const MAX_PICTURE_BYTES = 7 * 1024 * 1024
 
 export const shareSource = z.object({
   items: z.array(targetId).max(2000).optional().describe('The conversations, messages or units to share.'),
@@ -21,6 +24,11 @@ export const shareSource = z.object({
     .array(z.strictObject({ unit: unitId, text: z.string().max(1500) }))
     .max(postLimits.attachments)
     .optional(),
+  pictures: z
+    .array(z.strictObject({ blob: blobId, alt: z.string().max(1500).optional() }))
+    .max(MAX_PICTURES)
+    .optional()
+    .describe('Pictures from `shares.add-picture`, with their descriptions.'),
   title: z.string().max(1000).optional().describe('Defaults to the conversation’s title. Empty: no title.'),
   comment: z.string().max(5000).optional(),
   warning: z.string().max(500).optional(),
@@ -37,7 +45,7 @@ export const shareSource = z.object({
 })
 export type ShareSource = z.output<typeof shareSource>
 
-const policyInput = z
+export const policyInput = z
   .strictObject({
     ...policy.shape,
     circles: z.array(circleId).max(20),
@@ -180,6 +188,17 @@ export const shares = defineMethods({
     }),
     output: z.object({ name: z.string().describe('A suggested file name.'), html: z.string() }),
     errors: ['not-found', 'conflict', 'too-large', 'profile-needed'],
+  },
+  'shares.add-picture': {
+    http: 'POST /api/v1/shares/pictures',
+    summary:
+      'Stores a PNG, JPEG, WebP or GIF image of up to 7 MiB, without its metadata. It is deleted after a day unless shared.',
+    kind: 'upload',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({}),
+    output: z.object({ blob: blobId }),
+    errors: ['too-large', 'unsupported-media-type'],
   },
   'shares.create': {
     http: 'POST /api/v1/shares',

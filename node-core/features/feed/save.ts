@@ -56,7 +56,9 @@ export async function savePost(deps: FeedDeps, account: Did, post: StoredPost): 
     created: Math.min(post.published, clock.now()),
     updated: clock.now(),
     tags: ['saved'],
-    messages: messagesOf(content, attachments, attribution(post, author, content)),
+    messages: messagesOf(content, attachments, attribution(post, author, content)).map((message) =>
+      message.role === 'user' && post.author !== account ? { ...message, author: author.name } : message,
+    ),
     extra: { savedFrom: { post: post.id, author: author.id, handle: author.handle, audience: post.audience } },
   }
   const { id, change } = await conversationEvent(account, deps.context.random(16), conversation, store)

@@ -96,7 +96,17 @@ export function createNotifications(context: FeatureContext, senders: Senders): 
         const until = await readUntil(account)
         const views = items.map(async (notice) => {
           const { kind, from, subject = null, text = '', time } = notice
-          return { id: idOf(notice), kind, from: await senders.person(account, from), subject, text, time, read: time <= until }
+          const reply = kind === 'reply' || kind === 'mention' ? notice.key : undefined
+          return {
+            id: idOf(notice),
+            kind,
+            from: await senders.person(account, from),
+            subject,
+            reply,
+            text,
+            time,
+            read: time <= until,
+          }
         })
         return { items: await Promise.all(views), next, unread: await unread(account) }
       },

@@ -1,5 +1,6 @@
 /** Other people's profiles: look-up, caching and background refresh. */
 
+import { MAX_NAME_LENGTH } from '../../contract/api/people.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
@@ -9,7 +10,7 @@ import { createCache } from '../cache/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import { publishRefresh } from '../notifications/index.ts'
 import type { RecordBatch } from '../records/index.ts'
-import { keptProfiles, ownProfile, SELF } from './collections.ts'
+import { followers, following, keptProfiles, ownProfile, SELF } from './collections.ts'
 import { profileMessage, profileRequest } from './messages.ts'
 import { cleanProfile, hostOf, personOf, publicProfile } from './rules.ts'
 import type { KnownProfile, RemoteProfile } from './types.ts'
@@ -111,7 +112,25 @@ export function createDirectory(context: FeatureContext, { delivery, fediverse }
     return found.profile
   }
 
+  /** Finds a contact by a handle without a host, or by display name. Errors: `not-found`, `bad-request` if several match. */
+  async function byName(account: Did, who: string): Promise<string | undefined> {
+    // Text with a dot and no leading @ is a domain. A contact must not capture it by choosing it as a name.
+    if (!/^(@[^@:/]+|[^@:/.]+)$/.test(who) || who.length > MAX_NAME_LENGTH + 1) return undefined
+    const wanted = who.replace(/^@/, '').toLowerCase()
+    const contacts = [...(await records(account).all(following)), ...(await records(account).all(followers))]
+    const found: string[] = []
+    for (const id of new Set(contacts.map(({ key }) => key))) {
+      const { profile: known } = await stored(account, id)
+      if (known?.handle.toLowerCase() === wanted || known?.name.toLowerCase() === wanted) found.push(id)
+    }
+    if (found.length > 1) throw new VivimError('bad-request', 'Several of your contacts have that name.')
+    if (!found[0]) throw new VivimError('not-found', 'None of your contacts has that name.')
+    return found[0]
+  }
+
   async function resolve(account: Did, who: string, refresh = false): Promise<string> {
+    const contact = await byName(account, who)
+    if (contact) return contact
     const { id, handle } = await delivery.resolve(account, who).catch(async (error: unknown) => {
       // A known address still works while its node is offline.
       const known = isVivimError(error, 'peer-unreachable') && (await byAddress(account, who))

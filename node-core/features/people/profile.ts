@@ -7,7 +7,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
-import { stripImage } from '../files/index.ts'
+import { readImage } from '../files/index.ts'
 import type { RecordReader } from '../records/index.ts'
 import { followers, following, ownProfile, SELF } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
@@ -81,15 +81,7 @@ export function createProfile(deps: PeopleDeps) {
       }),
     async 'profile.set-avatar'(_, { account, body }) {
       await requireProfile(records(account))
-      const pieces: Uint8Array[] = []
-      let size = 0
-      for await (const piece of body.bytes) {
-        size += piece.length
-        if (size > MAX_AVATAR_BYTES) throw new VivimError('too-large', 'A profile picture can be at most 512 KiB.')
-        pieces.push(piece)
-      }
-      const image = stripImage(Buffer.concat(pieces))
-      if (!image) throw new VivimError('unsupported-media-type', 'Use a PNG, JPEG or WebP image.')
+      const image = await readImage(body.bytes, MAX_AVATAR_BYTES, 'A profile picture can be at most 512 KiB.')
       const { id: blob } = await blobs.put(account, Readable.from([image.bytes]))
       return await save(account, (before) => ({ ...before, avatar: { blob, mediaType: image.mime } }))
     },

@@ -120,7 +120,8 @@ async function takeSnapshot(
 ): Promise<Snapshot> {
   if (old && Object.keys(definedFields(given)).length === 0) return old
   const { content, bodies, digest, source, selection } = await prepare(deps, call, given, old)
-  if (content.units.length === 0 && !content.comment) throw new VivimError('bad-request', 'There is nothing to share.')
+  if (content.units.length + content.attachments.length === 0 && !content.comment)
+    throw new VivimError('bad-request', 'There is nothing to share.')
   if (old?.digest === digest) return { ...old, source, selection }
   const profile = await deps.people.profileOf(call.account)
   const author = profile && { name: profile.name, handle: profile.handle }
@@ -223,6 +224,8 @@ export const revokeShare = (deps: SharingDeps, account: Did, id: string): Promis
     const share = await batch.get(shares, id)
     if (!share) throw new VivimError('not-found')
     if (share.draft) return batch.delete(shares, id)
-    batch.put(shares, id, { ...share, snapshot: undefined })
+    const { title, comment } = share.snapshot?.content ?? {}
+    const revokedTitle = share.revokedTitle ?? title ?? comment?.split('\n')[0]?.slice(0, 60).toWellFormed()
+    batch.put(shares, id, { ...share, snapshot: undefined, revokedTitle })
     markDue(deps, batch, id)
   })

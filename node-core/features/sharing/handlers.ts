@@ -1,11 +1,14 @@
 /** Handlers for the account's own shares. */
+import { Readable } from 'node:stream'
 import type { shares as methods, Share } from '../../contract/api/shares.ts'
+import { MAX_PICTURE_BYTES } from '../../contract/api/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { type PostContent, textOf } from '../../contract/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { withAllowance } from '../allowance.ts'
+import { readImage } from '../files/index.ts'
 import { type Access, loadAccess, stateOf, viewerOf } from './access.ts'
 import { findStakeholders } from './audience.ts'
 import { clip } from './content/excerpt.ts'
@@ -55,7 +58,7 @@ export function shareHandlers(
       ...{ id, created, policy, rule, views: facts.views },
       state: state === 'active' && facts.views >= (policy.maxViews ?? Infinity) ? 'expired' : state,
       delivery: await deliveryOf(deps, access),
-      title: snapshot?.content.title ?? null,
+      title: snapshot?.content.title ?? share.revokedTitle ?? null,
       summary: snapshot ? clip(textOf({ ...snapshot.content, title: undefined }), 200) : '',
       updated: snapshot && snapshot.time > (progress.published ?? Infinity) ? snapshot.time : null,
       circles: rosters.map((roster) => ({ id: roster.id, name: roster.name })),
@@ -114,6 +117,10 @@ export function shareHandlers(
     },
     'shares.confirm': async ({ share, ...change }, call) =>
       save(call, { ...change, draft: false }, await editable(call.account, share)),
+    async 'shares.add-picture'(_, { account, body }) {
+      const image = await readImage(body.bytes, MAX_PICTURE_BYTES, 'A picture can be at most 7 MiB.')
+      return { blob: (await deps.context.blobs.put(account, Readable.from([image.bytes]))).id }
+    },
     async 'shares.revoke'({ share }, { account }) {
       await revokeShare(deps, account, share)
       await publish(account)

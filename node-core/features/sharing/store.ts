@@ -33,6 +33,8 @@ const storedShare = z.object({
   draft: z.boolean(),
   /** Absent once revoked. */
   snapshot: snapshot.optional(),
+  /** What the author's own list calls a revoked share. */
+  revokedTitle: z.string().optional(),
   policy,
   linkKey: symmetricKey,
   /** Each circle's epoch number when it was added to the audience. */
@@ -54,6 +56,7 @@ function mergeShares(older: StoredShare, newer: StoredShare): StoredShare {
   return {
     ...winner,
     snapshot: older.snapshot && newer.snapshot && winner.snapshot,
+    revokedTitle: older.revokedTitle ?? newer.revokedTitle,
     policy: mergePolicies(older.policy, newer.policy),
     epochs,
     rule: mergeRules(older.rule, newer.rule),
@@ -68,7 +71,8 @@ export const shares = defineCollection<StoredShare>({
   schema: storedShare,
   sort: ({ created }) => created,
   group: ({ draft, snapshot }) => (draft ? 'draft' : snapshot?.content.quote && quoteGroup(snapshot.content.quote.id)),
-  blobs: (share) => (share.snapshot ? [share.snapshot.package.blob] : []),
+  blobs: (share) =>
+    share.snapshot ? [share.snapshot.package.blob, ...(share.snapshot.source.pictures ?? []).map(({ blob }) => blob)] : [],
   merge: mergeShares,
 })
 

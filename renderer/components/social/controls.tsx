@@ -1,10 +1,11 @@
 /** Forms, buttons and lists that the social screens share. */
 import { Dialog, DialogHeading } from '@ariakit/react'
+import { X } from 'lucide-react'
 import { type ComponentProps, type ReactNode, useState } from 'react'
 import { useText } from '../../app/language.tsx'
 import type { Client } from '../../client.ts'
 import { type Action, type Pages, useAction } from '../../queries/social.ts'
-import { Button, type ButtonProps } from '../button.tsx'
+import { Button, type ButtonProps, IconButton } from '../button.tsx'
 import { Confirm } from '../confirm.tsx'
 import dialog from '../dialog.module.css'
 import fields from '../fields.module.css'
@@ -60,20 +61,53 @@ export function Fold({ title, children }: { title: string; children: ReactNode }
   )
 }
 
-export const Modal = ({ title, close, children }: { title: string; close: () => void; children: ReactNode }) => (
-  // Key presses must not reach the shortcuts of the screen that opened the dialog.
-  <Dialog
-    open
-    onClose={close}
-    hideOnInteractOutside={false}
-    onKeyDown={(event) => event.key !== 'Escape' && event.stopPropagation()}
-    className={`${dialog.dialog} ${css.modal}`}
-    backdrop={<div className={dialog.backdrop} />}
-  >
-    <DialogHeading className={dialog.heading}>{title}</DialogHeading>
-    {children}
-  </Dialog>
-)
+interface ModalProps {
+  title: string
+  close: () => void
+  className?: string | undefined
+  children: ReactNode
+}
+
+/** Focus starts on the element with `data-autofocus`, if there is one. */
+export function Modal({ title, close, className = '', children }: ModalProps) {
+  const text = useText()
+  return (
+    // Key presses must not reach the shortcuts of the screen that opened the dialog.
+    <Dialog
+      open
+      onClose={close}
+      hideOnInteractOutside={false}
+      onKeyDown={(event) => event.key !== 'Escape' && event.stopPropagation()}
+      className={`${dialog.dialog} ${css.modal} ${className}`}
+      backdrop={<div className={dialog.backdrop} />}
+    >
+      <DialogHeading className={`${dialog.heading} ${css.modalTitle}`} aria-live="polite">
+        {title}
+      </DialogHeading>
+      {children}
+      <IconButton label={text('places.dismiss')} className={css.dismiss} onClick={close}>
+        <X size={18} aria-hidden />
+      </IconButton>
+    </Dialog>
+  )
+}
+
+/** Switches between the lists of a screen. */
+export function Tabs<Id extends string>(props: {
+  tabs: readonly (readonly [id: Id, name: string, count?: number | undefined])[]
+  chosen: Id
+  choose(id: Id): void
+}) {
+  return (
+    <div className={css.tabs}>
+      {props.tabs.map(([id, name, count]) => (
+        <button key={id} type="button" aria-pressed={id === props.chosen} onClick={() => props.choose(id)}>
+          {name} {count ? <span className={css.soft}>{count}</span> : null}
+        </button>
+      ))}
+    </div>
+  )
+}
 
 interface FormProps {
   submit: string

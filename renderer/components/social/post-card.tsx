@@ -1,129 +1,170 @@
 import { Bookmark, Globe, Heart, Lock, MessageCircle, Repeat2 } from 'lucide-react'
-import { useState } from 'react'
-import { Link } from 'wouter'
-import type { FeedItem } from '../../../node-core/contract/api/feed.ts'
-import { feed } from '../../../node-core/contract/api/feed.ts'
-import { useNow } from '../../app/clock.tsx'
+import { type MouseEvent, memo, type ReactNode } from 'react'
+import { Link, useLocation } from 'wouter'
+import { type FeedItem, feed } from '../../../node-core/contract/api/feed.ts'
+import { shares } from '../../../node-core/contract/api/shares.ts'
+import type { Person } from '../../../node-core/contract/person.ts'
 import { useText } from '../../app/language.tsx'
-import { usePages } from '../../queries/social.ts'
-import { Button } from '../button.tsx'
-import { Empty } from '../empty.tsx'
+import { type Action, useAction, useRead } from '../../queries/social.ts'
+import { errorText } from '../notice.tsx'
 import { TimeAgo } from '../time-ago.tsx'
-import { ActionButton, PagedList } from './controls.tsx'
-import { PersonRow } from './person.tsx'
-import { ReceivedPost } from './received-post.tsx'
+import { useToast } from '../toasts.tsx'
+import { Avatar, profilePath } from './person.tsx'
+import css from './post.module.css'
+import { PostExcerpt } from './post-excerpt.tsx'
 import { ShareButton } from './share-button.tsx'
-import css from './social.module.css'
+import { ShareState } from './share-state.tsx'
 
-export function PostCard({ post, whole, onTag }: { post: FeedItem; whole?: boolean; onTag?: (tag: string) => void }) {
-  const text = useText()
-  const { id, author, audience, permissions, liked, reshared, saved, own } = post
-  const AudienceIcon = audience === 'public' ? Globe : Lock
-  const counted = (label: string, count: number): string => (count > 0 ? `${label} ${count}` : label)
+/** The layout of a post or reply: the avatar beside a line of facts and the content. */
+export function Entry({ author, facts, children }: { author: Person; facts: ReactNode; children: ReactNode }) {
   return (
-    <article className={css.card}>
-      {post.resharedBy && <p className={css.soft}>{text('social.notice.reshare', { name: post.resharedBy.name })}</p>}
-      <PersonRow person={author}>
-        <span className={css.badge}>
-          <AudienceIcon size={12} aria-hidden />
-          <bdi>{post.circle?.name ?? text(`social.audience.${audience}`)}</bdi>
-        </span>
-        <span className={css.soft}>
-          <TimeAgo time={post.published} />
-          {post.updated && ` · ${text('social.edited')}`}
-        </span>
-      </PersonRow>
-      {post.quoteAuthor && (
-        <p className={css.soft}>
-          {text('social.quoting', { name: post.quoteAuthor.name })}
-          {!post.quoteVerified && ` · ${text('social.unverified')}`}
-        </p>
-      )}
-      <ReceivedPost key={post.updated} post={post} limit={whole ? undefined : 4} />
-      {onTag && post.tags.length > 0 && (
-        <div>
-          {post.tags.map((tag) => (
-            <Button key={tag} kind="quiet" dir="auto" onClick={() => onTag(tag)}>
-              #{tag}
-            </Button>
-          ))}
-        </div>
-      )}
-      <div className={css.row}>
-        {!whole && (
-          <Link href={`/post/${id}`} className={css.action}>
-            <MessageCircle size={16} aria-hidden />
-            {counted(text('social.action.comment'), post.replies)}
-          </Link>
-        )}
-        {permissions.react && (
-          <ActionButton
-            kind="quiet"
-            aria-pressed={liked}
-            label={counted(text('social.action.react'), post.likes)}
-            action={(call) => call(feed[liked ? 'feed.unlike' : 'feed.like'], { id })}
-          >
-            <Heart size={16} aria-hidden fill={liked ? 'currentColor' : 'none'} />
-          </ActionButton>
-        )}
-        {permissions.reshare && !own && (
-          <ActionButton
-            kind={reshared ? 'plain' : 'quiet'}
-            aria-pressed={reshared}
-            label={counted(text('social.action.reshare'), post.reshares)}
-            action={(call) => call(feed[reshared ? 'feed.unreshare' : 'feed.reshare'], { id })}
-          >
-            <Repeat2 size={16} aria-hidden />
-          </ActionButton>
-        )}
-        {permissions.quote && <ShareButton label={text('social.action.quote')} source={{ quote: id }} />}
-        {saved && (
-          <Link href={`/c/${saved}`} className={css.action}>
-            <Bookmark size={16} aria-hidden fill="currentColor" />
-            {text('social.saved')}
-          </Link>
-        )}
-        {!saved && permissions.save && !own && (
-          <ActionButton kind="quiet" label={text('social.action.save')} action={(call) => call(feed['feed.save'], { id })}>
-            <Bookmark size={16} aria-hidden />
-          </ActionButton>
-        )}
-        {own && (
-          <Link href={`/shares/${id}`} className={css.action}>
-            {text('social.manage')}
-          </Link>
-        )}
+    <>
+      <Link href={profilePath(author.id)} className={css.face} tabIndex={-1} aria-hidden>
+        <Avatar person={author} />
+      </Link>
+      <div className={css.byline}>
+        <Link href={profilePath(author.id)} className={css.author}>
+          <b dir="auto">{author.name}</b>
+          <span dir="ltr">@{author.handle}</span>
+        </Link>
+        {facts}
       </div>
-    </article>
+      <div className={css.body}>{children}</div>
+    </>
   )
 }
 
-export function Posts({ filter }: { filter: { person?: string; circle?: string } }) {
+interface Props {
+  post: FeedItem
+  /** The whole content, on the post's own page. Without it, the card shows an excerpt and opens that page. */
+  children?: ReactNode
+  onTag?: (tag: string) => void
+}
+
+export const PostCard = memo(function PostCard({ post, children, onTag }: Props) {
   const text = useText()
-  const [tag, setTag] = useState<string>()
-  // The offline cache can outlive a post.
-  const now = useNow(60_000)
-  const pages = usePages(feed['feed.list'], { ...filter, tag })
-  return (
+  const [, navigate] = useLocation()
+  const { id, author, audience } = post
+  const AudienceIcon = audience === 'public' ? Globe : Lock
+  function open({ target, currentTarget }: MouseEvent<HTMLElement>): void {
+    const isPlain = target instanceof Element && currentTarget.contains(target) && !target.closest('a, button')
+    if (isPlain && !children && getSelection()?.isCollapsed !== false) navigate(`/post/${id}`)
+  }
+  const facts = (
     <>
-      {tag && (
-        <div className={css.row}>
-          <bdi className={css.badge}>#{tag}</bdi>
-          <Button kind="quiet" onClick={() => setTag(undefined)}>
-            {text('app.clear')}
-          </Button>
-        </div>
-      )}
-      <PagedList
-        pages={pages}
-        empty={
-          <Empty title={text('social.feed.empty')} actions={<Link href="/people">{text('social.people.find')}</Link>}>
-            {text('social.feed.empty.text')}
-          </Empty>
-        }
-      >
-        {(post) => (post.expires ?? now) >= now && <PostCard key={post.id} post={post} onTag={setTag} />}
-      </PagedList>
+      <span className={css.audience}>
+        <AudienceIcon size={12} aria-hidden />
+        <bdi>{post.circle?.name ?? text(`social.audience.${audience}`)}</bdi>
+      </span>
+      <Link href={`/post/${id}`} className={css.time}>
+        <TimeAgo time={post.published} />
+        {post.updated && ` · ${text('social.edited')}`}
+      </Link>
     </>
+  )
+  return (
+    // biome-ignore lint/a11y/useKeyWithClickEvents: the time is a link to the same page.
+    <article className={css.post} data-whole={children ? true : undefined} data-post={id} onClick={open}>
+      {post.resharedBy && (
+        <p className={css.reason}>
+          <Repeat2 size={14} aria-hidden />
+          {text('social.notice.reshare', { name: post.resharedBy.name })}
+        </p>
+      )}
+      <Entry author={author} facts={facts}>
+        {post.quoteAuthor && (
+          <p className={css.note}>
+            {text('social.quoting', { name: post.quoteAuthor.name })}
+            {!post.quoteVerified && ` · ${text('social.unverified')}`}
+          </p>
+        )}
+        {children ?? <PostExcerpt post={post} />}
+        <Actions post={post} onTag={onTag} />
+      </Entry>
+    </article>
+  )
+})
+
+function Actions({ post, onTag }: { post: FeedItem; onTag: Props['onTag'] }) {
+  const text = useText()
+  const { id, permissions, liked, reshared, saved, own } = post
+  return (
+    <div className={css.actions}>
+      <Link href={`/post/${id}#reply`} className={css.action} title={text('social.action.comment')}>
+        <MessageCircle size={18} strokeWidth={1.75} aria-hidden />
+        <Counted label={text('social.action.comment')} count={post.replies} />
+      </Link>
+      {permissions.react && (
+        <Toggle
+          label={text('social.action.react')}
+          count={post.likes}
+          on={liked}
+          action={(call) => call(feed[liked ? 'feed.unlike' : 'feed.like'], { id })}
+        >
+          <Heart size={18} strokeWidth={1.75} aria-hidden fill={liked ? 'currentColor' : 'none'} />
+        </Toggle>
+      )}
+      {permissions.reshare && !own && (
+        <Toggle
+          label={text('social.action.reshare')}
+          count={post.reshares}
+          on={reshared}
+          action={(call) => call(feed[reshared ? 'feed.unreshare' : 'feed.reshare'], { id })}
+        >
+          <Repeat2 size={18} strokeWidth={reshared ? 2.5 : 1.75} aria-hidden />
+        </Toggle>
+      )}
+      {permissions.quote && <ShareButton kind="icon" label={text('social.action.quote')} source={{ quote: id }} />}
+      {saved && (
+        <Link href={`/c/${saved}`} className={css.action} data-on>
+          <Bookmark size={18} strokeWidth={1.75} aria-hidden fill="currentColor" />
+          {text('social.saved')}
+        </Link>
+      )}
+      {!saved && permissions.save && !own && (
+        <Toggle label={text('social.action.save')} action={(call) => call(feed['feed.save'], { id })}>
+          <Bookmark size={18} strokeWidth={1.75} aria-hidden />
+        </Toggle>
+      )}
+      <span className={css.end}>
+        {onTag &&
+          post.tags.slice(0, own ? 1 : 2).map((tag) => (
+            <button key={tag} type="button" className={css.tag} dir="auto" onClick={() => onTag(tag)}>
+              #{tag}
+            </button>
+          ))}
+        {own && <OwnState id={id} />}
+      </span>
+    </div>
+  )
+}
+
+const Counted = ({ label, count = 0 }: { label: string; count?: number | undefined }) => (
+  <>
+    <span className="visually-hidden">{label}</span> {count > 0 && count}
+  </>
+)
+
+function Toggle(props: { label: string; count?: number; on?: boolean; action: Action; children: ReactNode }) {
+  const text = useText()
+  const toast = useToast()
+  const { mutate, isPending } = useAction()
+  const run = () => isPending || mutate(props.action, { onError: (error) => toast({ words: errorText(error, text, 'post') }) })
+  return (
+    <button type="button" className={css.action} title={props.label} aria-pressed={props.on} aria-busy={isPending} onClick={run}>
+      {props.children}
+      <Counted label={props.label} count={props.count} />
+    </button>
+  )
+}
+
+/** One query serves every card, so only the newest shares show their state. */
+function OwnState({ id }: { id: string }) {
+  const text = useText()
+  const share = useRead(shares['shares.list'], { limit: 30 }).data?.items.find((one) => one.id === id)
+  return (
+    <Link href={`/shares/${id}`} className={css.action} title={text('social.manage')}>
+      {share ? <ShareState share={share} /> : text('social.manage')}
+    </Link>
   )
 }

@@ -20,7 +20,7 @@ async function toAvatar(file: File): Promise<Blob> {
   return canvas.convertToBlob({ type: 'image/webp', quality: 0.9 })
 }
 
-export function ProfileForm({ profile }: { profile?: Profile }) {
+export function ProfileForm({ profile, saved }: { profile?: Profile; saved?: () => void }) {
   const text = useText()
   const { upload } = useClient()
   return (
@@ -40,6 +40,7 @@ export function ProfileForm({ profile }: { profile?: Profile }) {
             signal: new AbortController().signal,
             onSent() {},
           })
+        saved?.()
       }}
     >
       <Field label={text('social.profile.name')} name="name" maxLength={MAX_NAME_LENGTH} defaultValue={profile?.name} />

@@ -1,24 +1,24 @@
-import { Share2 } from 'lucide-react'
+import { Quote, Share2, SquarePen } from 'lucide-react'
 import { lazy, Suspense, useState } from 'react'
 import type { Share, ShareSource } from '../../../node-core/contract/api/shares.ts'
 import { Button, type ButtonProps, IconButton } from '../button.tsx'
 
 const ShareDialog = lazy(() => import('./share-dialog.tsx'))
 
-/** Opens the share dialog for new content, or for an existing `share`. */
-export function ShareButton({
-  label,
-  source,
-  share,
-  kind = 'quiet',
-}: {
+interface Props {
   label: string
   source: ShareSource
   share?: Share
+  /** The audience to start with. */
+  circle?: string
   kind?: ButtonProps['kind'] | 'icon'
-}) {
+}
+
+/** Opens the share dialog for new content, or for an existing `share`. */
+export function ShareButton({ label, source, share, circle, kind = 'quiet' }: Props) {
   const [open, setOpen] = useState(false)
-  const icon = <Share2 size={kind === 'icon' ? 18 : 16} strokeWidth={1.75} aria-hidden />
+  const Icon = source.quote && !share ? Quote : source.items && !share ? Share2 : SquarePen
+  const icon = <Icon size={kind === 'icon' && !source.quote ? 18 : 16} strokeWidth={1.75} aria-hidden />
   return (
     <>
       {kind === 'icon' ? (
@@ -33,7 +33,7 @@ export function ShareButton({
       )}
       {open && (
         <Suspense>
-          <ShareDialog initial={source} share={share} close={() => setOpen(false)} />
+          <ShareDialog initial={source} share={share} circle={circle} close={() => setOpen(false)} />
         </Suspense>
       )}
     </>

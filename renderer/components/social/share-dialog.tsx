@@ -1,45 +1,72 @@
 /** Previews a share exactly as the node will send it, then creates or edits it. */
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
-import { useState } from 'react'
+import { useMemo, useState } from 'react'
+import { Link } from 'wouter'
 import { type PolicyInput, type Share, type ShareSource, shares } from '../../../node-core/contract/api/shares.ts'
 import { consentRule } from '../../../node-core/contract/policy.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language.tsx'
-import { type Action, useProfile } from '../../queries/social.ts'
+import { type Action, useProfile, useRead } from '../../queries/social.ts'
 import { Button } from '../button.tsx'
 import dialog from '../dialog.module.css'
-import { ErrorNotice } from '../notice.tsx'
+import { ErrorNotice, ErrorSubject } from '../notice.tsx'
 import { useThrottled } from '../use-throttled.ts'
 import { ActionButton, Field, Fold, Modal, Select, TextArea } from './controls.tsx'
 import { NeedsProfile } from './profile-form.tsx'
+import own from './share.module.css'
 import { ShareChecks } from './share-checks.tsx'
 import { ShareAsFile } from './share-file.tsx'
+import { placeOf, type ShareDraft, useShareDraft } from './share-draft.ts'
 import { ShareLink } from './share-link.tsx'
+import { Pictures } from './share-pictures.tsx'
 import { Audience, PeopleField, PolicyFields } from './share-policy.tsx'
 import { ContentOptions, Preview } from './share-preview.tsx'
+import { Outstanding, stateOf } from './share-state.tsx'
 import css from './social.module.css'
 import { NetworkOff } from './social-page.tsx'
 
-export default function ShareDialog({
-  initial,
-  share,
-  close,
-}: {
+interface Props {
   initial: ShareSource
   share: Share | undefined
+  circle?: string | undefined
   close: () => void
-}) {
+}
+
+export default function ShareDialog(props: Props) {
+  const [place] = useState(() => placeOf(props.initial, props.share, props.circle))
+  const { draft, isBegun, save } = useShareDraft(place)
+  const [sent, setSent] = useState<Share>()
+  if (sent) return <Sent sent={sent} close={props.close} />
+  return (
+    <ErrorSubject value="share">
+      {draft && <Editor {...props} draft={draft} isBegun={isBegun} save={save} onSent={setSent} />}
+    </ErrorSubject>
+  )
+}
+
+interface EditorProps extends Props {
+  draft: ShareDraft
+  isBegun: boolean
+  save(draft: ShareDraft | undefined): void
+  onSent(share: Share): void
+}
+
+function Editor({ initial, share, circle, close, draft, isBegun, save, onSent }: EditorProps) {
   const text = useText()
   const client = useClient()
   // An edit sends only its changes. Naming the conversation again would add the messages written since it was shared.
-  const [changes, setChanges] = useState<ShareSource>(share ? {} : { region: localRegion(), ...initial })
+  const [base] = useState<ShareSource>(share ? {} : { region: localRegion(), ...initial })
+  const changes = useMemo(() => ({ ...base, ...draft.changes }), [base, draft.changes])
   const source = { ...initial, ...changes }
-  const [policy, setPolicy] = useState<PolicyInput>(share && share.state !== 'draft' ? share.policy : {})
-  const [chosenRule, setRule] = useState(share?.rule)
-  const [sent, setSent] = useState<Share>()
-  const change = (more: ShareSource): void => setChanges((current) => ({ ...current, ...more }))
+  const isEdit = share !== undefined && share.state !== 'draft'
+  const policy: PolicyInput = draft.policy ?? (isEdit ? share.policy : circle ? { circles: [circle] } : {})
+  const setPolicy = (next: PolicyInput): void => save({ ...draft, policy: next })
+  const change = (more: ShareSource): void => save({ ...draft, changes: { ...draft.changes, ...more } })
   const previewed = useThrottled(changes, 400)
-  const enabled = Boolean(useProfile().data?.profile && (source.items?.length || (previewed.comment ?? initial.comment)?.trim()))
+  const hasItems = Boolean(source.items?.length)
+  const hasContent = ({ comment, pictures }: ShareSource): boolean => Boolean(hasItems || comment?.trim() || pictures?.length)
+  const hasProfile = Boolean(useProfile().data?.profile)
+  const enabled = hasContent({ ...initial, ...previewed })
   const preview = useQuery({
     queryKey: ['share-preview', share?.id, previewed],
     queryFn: ({ signal }) => client.call(shares['shares.preview'], { ...previewed, share: share?.id }, signal),
@@ -47,50 +74,56 @@ export default function ShareDialog({
     gcTime: 0,
     enabled,
   })
+  const shown = enabled ? preview.data : undefined
   // Wait for consent if everyone involved can give it. A quoted author has already allowed quoting.
-  const involved = preview.data?.stakeholders ?? []
+  const involved = shown?.stakeholders ?? []
   const canWait = involved.every(({ reachable }) => reachable) && involved.some(({ reason }) => reason !== 'quoted')
-  const rule = chosenRule ?? (canWait || source.stakeholders?.length ? 'unanimous' : 'author')
+  const rule = draft.rule ?? share?.rule ?? (canWait || source.stakeholders?.length ? 'unanimous' : 'author')
   const hasAudience = policy.public || policy.link || policy.circles?.length || policy.people?.length
-  const ready = hasAudience && enabled && preview.isSuccess && !preview.isPlaceholderData && previewed === changes
+  const isCurrent = enabled && preview.isSuccess && !preview.isPlaceholderData && previewed === changes
   const send: Action = async (call) => {
     const input = { ...changes, policy, rule, digest: preview.data?.digest }
     const saved = await (share
       ? call(shares['shares.edit'], { share: share.id, ...input })
       : call(shares['shares.create'], input))
-    setSent(saved.state === 'draft' ? await call(shares['shares.confirm'], { share: saved.id, digest: input.digest }) : saved)
+    onSent(saved.state === 'draft' ? await call(shares['shares.confirm'], { share: saved.id, digest: input.digest }) : saved)
+    save(undefined)
   }
-  if (sent)
-    return (
-      <Modal key="sent" title={text(`social.state.${sent.state}`)} close={close}>
-        <ShareLink share={sent} />
-        <p>{text('social.share.manage')}</p>
-        <div className={dialog.actions}>
-          <Button kind="primary" onClick={close}>
-            {text('app.done')}
-          </Button>
-        </div>
-      </Modal>
-    )
+  // A plain post is its own preview, unless something in it changes or needs attention.
+  const needsPreview = shown && (hasItems || source.quote || shown.redactions.length > 0 || involved.length > 0)
+  const hint = !hasAudience ? 'places.share.choose' : policy.public ? 'social.share.public' : 'social.share.private'
   return (
-    <Modal title={text('social.share')} close={close}>
-      <NeedsProfile>
-        <NetworkOff />
-        <TextArea
-          label={text('social.share.comment')}
-          maxLength={5000}
-          value={source.comment ?? ''}
-          onChange={({ target }) => change({ comment: target.value })}
-        />
-        {preview.error && <ErrorNotice error={preview.error} />}
-        {enabled && preview.data && <Preview preview={preview.data} source={source} change={change} />}
-        {enabled && preview.data && <ShareChecks preview={preview.data} source={source} change={change} policy={policy} />}
-        {involved.length > 0 && (
-          <p className={css.soft}>
-            {text('social.rule')}: {text(`social.rule.${rule}`)}
-          </p>
-        )}
-        <Audience policy={policy} change={setPolicy} />
+    <Modal
+      title={text(hasItems || share ? 'social.share' : 'social.feed.new')}
+      close={close}
+      className={hasItems ? own.wide : undefined}
+    >
+      <div className={own.columns}>
+        <div className={css.stack}>
+          <NeedsProfile>
+            <Audience policy={policy} change={setPolicy} />
+            {Boolean(policy.circles?.length || policy.people?.length) && <NetworkOff />}
+          </NeedsProfile>
+          <TextArea
+            label={text(hasItems ? 'social.share.comment' : 'places.share.text')}
+            rows={hasItems ? 3 : 4}
+            maxLength={5000}
+            data-autofocus={hasItems ? undefined : true}
+            value={source.comment ?? ''}
+            onChange={({ target }) => change({ comment: target.value })}
+          />
+          {!hasItems && <Pictures pictures={source.pictures} change={(pictures) => change({ pictures })} />}
+          {shown && <ShareChecks preview={shown} source={source} change={change} policy={policy} />}
+        </div>
+        <div className={own.side}>
+          {preview.error && <ErrorNotice error={preview.error} />}
+          {needsPreview && <Preview preview={shown} source={source} change={change} />}
+          {involved.length > 0 && (
+            <p className={css.soft}>
+              {text('social.rule')}: {text(`social.rule.${rule}`)}
+            </p>
+          )}
+        </div>
         <Fold title={text('social.share.options')}>
           <Field
             label={text('social.share.title')}
@@ -108,22 +141,54 @@ export default function ShareDialog({
           <Select
             label={text('social.rule')}
             value={rule}
-            onChange={({ target }) => setRule(consentRule.parse(target.value))}
+            onChange={({ target }) => save({ ...draft, rule: consentRule.parse(target.value) })}
             options={consentRule.options.map((one) => [one, text(`social.rule.${one}`)])}
           />
         </Fold>
-        <p className={css.soft}>{text(policy.public ? 'social.share.public' : 'social.share.private')}</p>
-      </NeedsProfile>
+      </div>
       <div className={`${dialog.actions} ${css.footer}`}>
-        <p className={css.soft}>{text('social.share.keep')}</p>
-        <Button onClick={close}>{text('app.cancel')}</Button>
-        {Boolean(source.items?.length) && <ShareAsFile source={{ ...source, stakeholders: undefined }} />}
+        <p className={css.soft} role="status">
+          {text(hint)}
+        </p>
+        {isBegun && (
+          <Button
+            kind="quiet"
+            onClick={() => {
+              save(undefined)
+              close()
+            }}
+          >
+            {text('places.share.discard')}
+          </Button>
+        )}
+        {hasItems && <ShareAsFile source={{ ...source, stakeholders: undefined }} />}
         <ActionButton
           kind="primary"
-          disabled={!ready}
-          label={text(share && share.state !== 'draft' ? 'social.save' : 'social.share')}
+          disabled={!hasProfile || !hasAudience || !isCurrent}
+          label={text(isEdit ? 'social.save' : 'social.share')}
           action={send}
         />
+      </div>
+    </Modal>
+  )
+}
+
+/** Follows the share's delivery while it is open. */
+function Sent({ sent, close }: { sent: Share; close: () => void }) {
+  const text = useText()
+  const share = useRead(shares['shares.get'], { share: sent.id }).data ?? sent
+  return (
+    <Modal title={stateOf(share, text)[0]} close={close}>
+      <Outstanding share={share} />
+      <ShareLink share={share} />
+      <p className={css.soft}>{text('social.share.keep')}</p>
+      <div className={dialog.actions}>
+        <Link href={`/shares/${share.id}`} className={css.action} onClick={close}>
+          {text('social.manage')}
+        </Link>
+        <Button kind="primary" data-autofocus onClick={close}>
+          {text('app.done')}
+        </Button>
       </div>
     </Modal>
   )

@@ -1,11 +1,18 @@
 /** The audience and policy fields of the share dialog. */
+
+import { Check, CircleDashed, Globe, Link2, type LucideIcon, Plus, UserRound } from 'lucide-react'
+import { useState } from 'react'
 import { circles } from '../../../node-core/contract/api/circles.ts'
 import { people } from '../../../node-core/contract/api/people.ts'
 import type { PolicyInput } from '../../../node-core/contract/api/shares.ts'
 import { actions, defaultPermissions } from '../../../node-core/contract/policy.ts'
 import { useText } from '../../app/language.tsx'
+import { useContacts } from '../../queries/contacts.ts'
 import { useRead } from '../../queries/social.ts'
-import { Checkbox, Field, Fold, Form } from './controls.tsx'
+import { Button } from '../button.tsx'
+import { Checkbox, Field } from './controls.tsx'
+import { PersonPicker } from './person-picker.tsx'
+import own from './share.module.css'
 import css from './social.module.css'
 
 interface PolicyProps {
@@ -16,43 +23,76 @@ interface PolicyProps {
 export const toggled = <T,>(list: readonly T[] | undefined, item: T): T[] =>
   list?.includes(item) ? list.filter((one) => one !== item) : [...(list ?? []), item]
 
+/** Contacts that are offered without searching. */
+const FIRST_CONTACTS = 4
+
+function Chip({ name, icon: Icon, checked, toggle }: { name: string; icon: LucideIcon; checked: boolean; toggle(): void }) {
+  return (
+    <label className={own.chip}>
+      <input type="checkbox" checked={checked} onChange={toggle} />
+      {checked ? <Check size={14} aria-hidden /> : <Icon size={14} aria-hidden />}
+      <bdi>{name}</bdi>
+    </label>
+  )
+}
+
+function PersonChip({ id, checked, toggle }: { id: string; checked: boolean; toggle(): void }) {
+  const { data } = useRead(people['people.get'], { person: id })
+  return <Chip name={data?.name ?? '…'} icon={UserRound} checked={checked} toggle={toggle} />
+}
+
 /** Nothing is selected at first, so nothing is published by accident. */
 export function Audience({ policy, change }: PolicyProps) {
   const text = useText()
+  const [searching, setSearching] = useState(false)
   const joined = useRead(circles['circles.list'], { limit: 200 }).data?.items.filter(
     ({ state, can }) => state === 'active' && can.includes('share'),
   )
+  const chosen = policy.people ?? []
+  const offered = useContacts()
+    .flatMap(({ id, vivim }) => (vivim ? id : []))
+    .slice(0, FIRST_CONTACTS)
+  const setPeople = (ids: string[]): void => change({ ...policy, public: false, people: ids })
   return (
     <fieldset className={css.group}>
       <legend>{text('social.share.audience')}</legend>
-      {joined?.map(({ id, name }) => (
-        <Checkbox
-          key={id}
-          label={name}
-          checked={policy.circles?.includes(id) ?? false}
-          onChange={() => change({ ...policy, public: false, circles: toggled(policy.circles, id) })}
+      <div className={own.chips}>
+        {joined?.map(({ id, name }) => (
+          <Chip
+            key={id}
+            name={name}
+            icon={CircleDashed}
+            checked={policy.circles?.includes(id) ?? false}
+            toggle={() => change({ ...policy, public: false, circles: toggled(policy.circles, id) })}
+          />
+        ))}
+        {[...new Set([...offered, ...chosen])].map((id) => (
+          <PersonChip key={id} id={id} checked={chosen.includes(id)} toggle={() => setPeople(toggled(chosen, id))} />
+        ))}
+        <Chip
+          name={text('social.share.link')}
+          icon={Link2}
+          checked={policy.link ?? false}
+          toggle={() => change({ ...policy, link: !policy.link })}
         />
-      ))}
-      <Checkbox
-        label={text('social.share.link')}
-        checked={policy.link ?? false}
-        onChange={({ target }) => change({ ...policy, link: target.checked })}
-      />
-      <Checkbox
-        label={text('social.audience.public')}
-        checked={policy.public ?? false}
-        onChange={({ target }) => change({ ...policy, public: target.checked, circles: [], people: [] })}
-      />
-      <PeopleField
-        label={text('social.share.people')}
-        value={policy.people}
-        change={(chosen) => change({ ...policy, public: false, people: chosen })}
-      />
+        <Chip
+          name={text('social.audience.public')}
+          icon={Globe}
+          checked={policy.public ?? false}
+          toggle={() => change({ ...policy, public: !policy.public, circles: [], people: [] })}
+        />
+        <Button kind="quiet" className={css.minor} aria-expanded={searching} onClick={() => setSearching(!searching)}>
+          <Plus size={14} aria-hidden />
+          {text('social.share.people')}
+        </Button>
+      </div>
+      {searching && (
+        <PersonPicker label={text('social.add')} exclude={chosen} pick={({ id }) => setPeople([...new Set([...chosen, id])])} />
+      )}
     </fieldset>
   )
 }
 
-/** Picks among the VIVIM accounts that the user follows, or adds one by address. */
 export function PeopleField({
   label,
   value = [],
@@ -63,29 +103,17 @@ export function PeopleField({
   change(ids: string[]): void
 }) {
   const text = useText()
-  const followed = useRead(people['people.list'], { limit: 200 }).data?.items.filter(({ vivim }) => vivim) ?? []
   return (
-    <Fold title={value.length > 0 ? `${label} (${value.length})` : label}>
-      <div>
-        {[...new Set([...followed.map(({ id }) => id), ...value])].map((id) => (
-          <PersonOption key={id} id={id} checked={value.includes(id)} toggle={() => change(toggled(value, id))} />
+    <fieldset className={css.group}>
+      <legend>{label}</legend>
+      <div className={own.chips}>
+        {value.map((id) => (
+          <PersonChip key={id} id={id} checked toggle={() => change(toggled(value, id))} />
         ))}
       </div>
-      <Form
-        submit={text('social.add')}
-        action={async (call, field) =>
-          change([...new Set([...value, (await call(people['people.lookup'], { who: field('who') })).id])])
-        }
-      >
-        <Field label={text('social.who')} name="who" required />
-      </Form>
-    </Fold>
+      <PersonPicker label={text('social.add')} exclude={value} pick={({ id }) => change([...new Set([...value, id])])} />
+    </fieldset>
   )
-}
-
-function PersonOption({ id, checked, toggle }: { id: string; checked: boolean; toggle(): void }) {
-  const { data } = useRead(people['people.get'], { person: id })
-  return <Checkbox label={data ? `${data.name} (@${data.handle})` : id} checked={checked} onChange={toggle} />
 }
 
 const toLocalInput = (time: number): string =>

@@ -1,8 +1,10 @@
-import type { ReactNode } from 'react'
+import { ArrowLeft } from 'lucide-react'
+import { type ReactNode, useLayoutEffect } from 'react'
 import { Link } from 'wouter'
 import { delivery } from '../../../node-core/contract/api/delivery.ts'
 import { useText } from '../../app/language.tsx'
-import { useRead } from '../../queries/social.ts'
+import { useProfile, useRead } from '../../queries/social.ts'
+import back from '../back-link.module.css'
 import { Notice } from '../notice.tsx'
 import { NeedsProfile } from './profile-form.tsx'
 import css from './social.module.css'
@@ -16,18 +18,45 @@ interface Props {
 }
 
 /** The frame of a social screen. */
-export function SocialPage({ title, back, actions, children }: Props) {
+export function SocialPage({ title, back: link, actions, children }: Props) {
+  const hasProfile = Boolean(useProfile().data?.profile)
   return (
     <div className={css.page}>
-      {back && <div className={css.row}>{back}</div>}
+      <StartAtTop />
+      {link && <div className={css.row}>{link}</div>}
       {title && (
         <header className={css.head}>
           <h1 dir="auto">{title}</h1>
-          {actions}
+          {hasProfile && actions}
         </header>
       )}
       <NeedsProfile>{children}</NeedsProfile>
     </div>
+  )
+}
+
+/** Comes first in the page, so that a list can then restore its own position. */
+function StartAtTop() {
+  useLayoutEffect(() => void document.getElementById('main')?.scrollTo(0, 0), [])
+  return null
+}
+
+/** Goes back in the history, which restores the position there. `to` is for a page that was opened directly. */
+export function Back({ to }: { to: string }) {
+  const text = useText()
+  return (
+    <Link
+      href={to}
+      className={back.back}
+      onClick={(event) => {
+        if (!window.navigation?.canGoBack) return
+        event.preventDefault()
+        history.back()
+      }}
+    >
+      <ArrowLeft size={16} strokeWidth={1.75} aria-hidden />
+      {text('places.back')}
+    </Link>
   )
 }
 

@@ -1,51 +1,115 @@
+import { useState } from 'react'
 import { useLocation } from 'wouter'
 import type { CircleDetail } from '../../../node-core/contract/api/circles.ts'
 import { assignableRole, circles } from '../../../node-core/contract/api/circles.ts'
-import { people } from '../../../node-core/contract/api/people.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { circleVisibility, outranks } from '../../../node-core/contract/policy.ts'
 import { useText } from '../../app/language.tsx'
-import { ErrorNotice } from '../../components/notice.tsx'
-import { ActionButton, Checkbox, Field, Fold, Form, Pending, Select, TextArea } from '../../components/social/controls.tsx'
-import { PersonRow } from '../../components/social/person.tsx'
-import { Posts } from '../../components/social/post-card.tsx'
+import { BackLink } from '../../components/back-link.tsx'
+import { Button } from '../../components/button.tsx'
+import { Empty } from '../../components/empty.tsx'
+import { ErrorNotice, ErrorSubject } from '../../components/notice.tsx'
+import { ActionButton, Checkbox, Field, Form, Pending, Select, Tabs, TextArea } from '../../components/social/controls.tsx'
+import { Avatar, Monogram, PersonRow } from '../../components/social/person.tsx'
+import { PersonPicker } from '../../components/social/person-picker.tsx'
+import { Posts } from '../../components/social/posts.tsx'
+import { ShareButton } from '../../components/social/share-button.tsx'
 import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
 import { useAction, useRead } from '../../queries/social.ts'
+import { AddFriendButton } from '../network/add-friend.tsx'
 import { AnonymousPosts } from './anonymous-posts.tsx'
+
+const MAX_FACES = 5
 
 export default function CircleScreen({ id: circle }: { id: string }) {
   const text = useText()
-  const [, navigate] = useLocation()
   const { data, error } = useRead(circles['circles.get'], { circle })
-  if (!data || isVivimError(error, 'not-found'))
-    return (
-      <SocialPage title={text('social.nav.circles')}>
-        <Pending error={error} />
-      </SocialPage>
-    )
-  const ending = data.role === 'owner' ? 'delete' : 'leave'
+  const isShown = data && !isVivimError(error, 'not-found')
   return (
-    <SocialPage title={data.name}>
-      {data.description && <p dir="auto">{data.description}</p>}
-      <div className={css.card}>
-        <Members circle={data} />
-        {data.can.includes('invite') && <InviteMember circle={data} />}
-        <Fold title={text('app.settings')}>
-          {data.can.includes('edit') && <CircleSettings circle={data} />}
-          <ActionButton
-            label={text(`social.circle.${ending}`)}
-            warning={text('social.final')}
-            action={async (call) => {
-              await call(circles[`circles.${ending}`], { circle })
-              navigate('/circles')
-            }}
-          />
-        </Fold>
+    <ErrorSubject value="circle">
+      <SocialPage back={<BackLink to="/circles" name={text('social.nav.circles')} />}>
+        {isShown ? <CirclePage circle={data} /> : <Pending error={error} />}
+      </SocialPage>
+    </ErrorSubject>
+  )
+}
+
+function CirclePage({ circle }: { circle: CircleDetail }) {
+  const text = useText()
+  const [, navigate] = useLocation()
+  const { id, name, description, members, memberCount, can } = circle
+  const [tab, setTab] = useState<'posts' | 'members' | 'settings'>(members.length > 1 ? 'posts' : 'members')
+  const ending = circle.role === 'owner' ? 'delete' : 'leave'
+  return (
+    <>
+      <header className={css.hero}>
+        <Monogram id={id} name={name} size="large" square />
+        <div>
+          <h1 dir="auto">{name}</h1>
+          <span className={css.soft}>
+            {text('places.circle.count', { count: memberCount })} · {text('places.circle.private')}
+          </span>
+        </div>
+      </header>
+      {description && <p dir="auto">{description}</p>}
+      <div className={css.row}>
+        {can.includes('share') && <ShareButton kind="primary" label={text('social.feed.new')} source={{}} circle={id} />}
+        {can.includes('invite') && <Button onClick={() => setTab('members')}>{text('social.circle.add')}</Button>}
+        <span className={css.faces}>
+          {members.slice(0, MAX_FACES).map(({ person }) => (
+            <Avatar key={person.id} person={person} size="small" />
+          ))}
+        </span>
       </div>
-      <AnonymousPosts circle={data} />
-      <Posts filter={{ circle }} />
-    </SocialPage>
+      <Tabs
+        chosen={tab}
+        choose={setTab}
+        tabs={[
+          ['posts', text('social.retention.posts')],
+          ['members', text('places.circle.members'), memberCount],
+          ['settings', text('app.settings')],
+        ]}
+      />
+      {tab === 'posts' && (
+        <>
+          <AnonymousPosts circle={circle} />
+          <Posts
+            filter={{ circle: id }}
+            empty={<Empty title={text('social.feed.empty')}>{text('places.circle.no-posts')}</Empty>}
+          />
+        </>
+      )}
+      {tab === 'members' && (
+        <>
+          {can.includes('invite') && (
+            <PersonPicker
+              label={text('social.invite')}
+              exclude={members.map(({ person }) => person.id)}
+              pick={({ id: who }, call) => call(circles['circles.invite'], { circle: id, who })}
+            />
+          )}
+          <Members circle={circle} />
+          {circle.role === 'owner' && <div><AddFriendButton kind="plain" circle={id} /></div>}
+        </>
+      )}
+      {tab === 'settings' && (
+        <>
+          {can.includes('edit') && <CircleSettings circle={circle} />}
+          <div>
+            <ActionButton
+              kind="danger"
+              label={text(`social.circle.${ending}`)}
+              warning={text('social.final')}
+              action={async (call) => {
+                await call(circles[`circles.${ending}`], { circle: id })
+                navigate('/circles')
+              }}
+            />
+          </div>
+        </>
+      )}
+    </>
   )
 }
 
@@ -58,7 +122,7 @@ function Members({ circle: { id: circle, members, role: ownRole, can } }: { circ
     <>
       {members.map(({ person, role, state }) => (
         <PersonRow key={person.id} person={person}>
-          {state === 'invited' && <span className={css.badge}>{text('social.pending')}</span>}
+          {state === 'invited' && <span className={css.badge}>{text('places.circle.invited')}</span>}
           {can.includes('assign') && outranks(ownRole, role) ? (
             <Select
               label=""
@@ -74,6 +138,7 @@ function Members({ circle: { id: circle, members, role: ownRole, can } }: { circ
           )}
           {can.includes('remove') && outranks(ownRole, role) && (
             <ActionButton
+              kind="quiet"
               label={text('social.remove')}
               warning={text('social.circle.remove')}
               action={(call) => call(circles['circles.remove'], { circle, who: person.id })}
@@ -83,30 +148,6 @@ function Members({ circle: { id: circle, members, role: ownRole, can } }: { circ
       ))}
       {error && <ErrorNotice error={error} />}
     </>
-  )
-}
-
-function InviteMember({ circle: { id: circle, members } }: { circle: CircleDetail }) {
-  const text = useText()
-  const followed = useRead(people['people.list'], { limit: 200 }).data?.items ?? []
-  const candidates = followed.filter(({ id, vivim }) => vivim && !members.some(({ person }) => person.id === id))
-  return (
-    <Fold title={text('social.circle.add')}>
-      <Form
-        submit={text('social.invite')}
-        action={(call, field) => call(circles['circles.invite'], { circle, who: field('who') })}
-      >
-        <Field label={text('social.who')} name="who" required autoCapitalize="none" />
-      </Form>
-      {candidates.map((person) => (
-        <PersonRow key={person.id} person={person}>
-          <ActionButton
-            label={text('social.invite')}
-            action={(call) => call(circles['circles.invite'], { circle, who: person.id })}
-          />
-        </PersonRow>
-      ))}
-    </Fold>
   )
 }
 

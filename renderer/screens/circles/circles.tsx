@@ -1,54 +1,87 @@
+import { Plus } from 'lucide-react'
+import { useState } from 'react'
 import { Link, useLocation } from 'wouter'
-import { circles } from '../../../node-core/contract/api/circles.ts'
+import { type Circle, circles } from '../../../node-core/contract/api/circles.ts'
 import { useText } from '../../app/language.tsx'
-import { ActionButton, Field, Form, PagedList } from '../../components/social/controls.tsx'
-import { PersonRow } from '../../components/social/person.tsx'
+import { Button } from '../../components/button.tsx'
+import { Empty } from '../../components/empty.tsx'
+import { ErrorSubject } from '../../components/notice.tsx'
+import { ActionButton, Field, Form, Modal, PagedList } from '../../components/social/controls.tsx'
+import { Monogram } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
-import { SocialPage } from '../../components/social/social-page.tsx'
+import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
 import { usePages } from '../../queries/social.ts'
 
 export default function CirclesScreen() {
   const text = useText()
   const [, navigate] = useLocation()
+  const [creating, setCreating] = useState(false)
   const pages = usePages(circles['circles.list'], {})
+  const create = (
+    <Button kind="primary" onClick={() => setCreating(true)}>
+      <Plus size={16} aria-hidden />
+      {text('places.circle.new')}
+    </Button>
+  )
   return (
-    <SocialPage title={text('social.nav.circles')}>
-      <p>{text('social.circle.lead')}</p>
-      <PagedList pages={pages}>
-        {({ id: circle, name, owner, state, role }) => (
-          <article key={circle} className={css.card}>
-            <h2 className={css.title} dir="auto">
-              {state === 'active' ? <Link href={`/circles/${circle}`}>{name}</Link> : name}
-            </h2>
-            <PersonRow person={owner}>
-              {state === 'invited' ? (
-                <ActionButton
-                  kind="primary"
-                  label={text('social.accept')}
-                  action={(call) => call(circles['circles.accept'], { circle })}
-                />
-              ) : (
-                <span className={css.badge}>
-                  {state === 'joining'
-                    ? text('social.pending')
-                    : text('social.circle.you', { role: text(`social.role.${role}`) })}
-                </span>
-              )}
-              {state !== 'active' && (
-                <ActionButton label={text('social.decline')} action={(call) => call(circles['circles.leave'], { circle })} />
-              )}
-            </PersonRow>
-          </article>
+    <ErrorSubject value="circle">
+      <SocialPage title={text('social.nav.circles')} actions={create}>
+        <NetworkOff />
+        <PagedList pages={pages} empty={<Empty title={text('places.circle.empty')}>{text('social.circle.lead')}</Empty>}>
+          {(circle) => <CircleCard key={circle.id} circle={circle} />}
+        </PagedList>
+        {creating && (
+          <Modal title={text('places.circle.new')} close={() => setCreating(false)}>
+            <p className={css.soft}>{text('social.circle.lead')}</p>
+            <Form
+              submit={text('social.circle.create')}
+              action={async (call, field) => {
+                const { id } = await call(circles['circles.create'], { name: field('name'), description: field('description') })
+                navigate(`/circles/${id}`)
+              }}
+            >
+              <Field label={text('social.circle.name')} name="name" required maxLength={200} data-autofocus />
+              <Field label={text('social.circle.description')} name="description" maxLength={1000} />
+            </Form>
+          </Modal>
         )}
-      </PagedList>
-      <Form
-        submit={text('social.circle.create')}
-        action={async (call, field) =>
-          navigate(`/circles/${(await call(circles['circles.create'], { name: field('name') })).id}`)
-        }
-      >
-        <Field label={text('social.circle.name')} name="name" required maxLength={200} />
-      </Form>
-    </SocialPage>
+      </SocialPage>
+    </ErrorSubject>
+  )
+}
+
+function CircleCard({ circle: { id: circle, name, description, owner, state, role, memberCount } }: { circle: Circle }) {
+  const text = useText()
+  return (
+    <article className={css.tile}>
+      <Monogram id={circle} name={name} square />
+      <div>
+        <h2 className={css.title}>
+          {state === 'active' ? (
+            <Link href={`/circles/${circle}`}>
+              <bdi>{name}</bdi>
+            </Link>
+          ) : (
+            <bdi>{name}</bdi>
+          )}
+        </h2>
+        {description && <span dir="auto">{description}</span>}
+        <p className={css.soft}>
+          {state === 'active'
+            ? `${text('places.circle.count', { count: memberCount })} · ${text('social.circle.you', { role: text(`social.role.${role}`) })}`
+            : text(state === 'invited' ? 'social.notice.circle-invite' : 'places.circle.joining', { name: owner.name })}
+        </p>
+      </div>
+      {state === 'invited' && (
+        <ActionButton
+          kind="primary"
+          label={text('social.accept')}
+          action={(call) => call(circles['circles.accept'], { circle })}
+        />
+      )}
+      {state !== 'active' && (
+        <ActionButton label={text('social.decline')} action={(call) => call(circles['circles.leave'], { circle })} />
+      )}
+    </article>
   )
 }

@@ -1,19 +1,36 @@
-import { useEffect } from 'react'
+import { Bell, CircleDashed, Heart, type LucideIcon, MessageCircle, Phone, Repeat2, Send, UserPlus } from 'lucide-react'
+import { type ReactNode, useEffect, useState } from 'react'
 import { Link } from 'wouter'
-import type { Notification } from '../../../node-core/contract/api/notifications.ts'
-import { notifications } from '../../../node-core/contract/api/notifications.ts'
-import { people } from '../../../node-core/contract/api/people.ts'
-import type { ConsentRequest } from '../../../node-core/contract/api/shares.ts'
+import { circles } from '../../../node-core/contract/api/circles.ts'
+import { type Notification, notifications } from '../../../node-core/contract/api/notifications.ts'
+import { people, type StrangerRequest } from '../../../node-core/contract/api/people.ts'
 import { shares } from '../../../node-core/contract/api/shares.ts'
-import type { ConsentAnswer } from '../../../node-core/contract/policy.ts'
+import type { Person } from '../../../node-core/contract/person.ts'
 import { useText } from '../../app/language.tsx'
-import { ActionButton, Fold, PagedList } from '../../components/social/controls.tsx'
-import { PersonRow } from '../../components/social/person.tsx'
-import { ReceivedPost } from '../../components/social/received-post.tsx'
-import css from '../../components/social/social.module.css'
+import { Button } from '../../components/button.tsx'
+import { Empty } from '../../components/empty.tsx'
+import { ActionButton, PagedList, Pending } from '../../components/social/controls.tsx'
+import { Avatar, profilePath } from '../../components/social/person.tsx'
 import { SocialPage } from '../../components/social/social-page.tsx'
+import { stripMarkdown } from '../../components/strip-markdown.ts'
 import { TimeAgo } from '../../components/time-ago.tsx'
-import { useAction, usePages } from '../../queries/social.ts'
+import { useAction, usePages, useRead } from '../../queries/social.ts'
+import { Consent } from './consent.tsx'
+import { groupedKinds, groupNotices, type NoticeGroup, pathOf } from './notice-groups.ts'
+import css from './notifications.module.css'
+
+/** By the first word of the kind. */
+const icons: Readonly<Record<string, LucideIcon>> = {
+  like: Heart,
+  reshare: Repeat2,
+  reply: MessageCircle,
+  mention: MessageCircle,
+  message: MessageCircle,
+  follow: UserPlus,
+  circle: CircleDashed,
+  share: Send,
+  call: Phone,
+}
 
 export default function NotificationsScreen() {
   const text = useText()
@@ -21,103 +38,116 @@ export default function NotificationsScreen() {
   const consents = usePages(shares['consents.list'], {})
   const notices = usePages(notifications['notifications.list'], {})
   const { mutate } = useAction()
-  // An open request has its own card, so its notification is left out.
-  const requestIds = new Set(requests.items?.map(({ id }) => id))
-  const others = notices.items?.filter(({ subject }) => !subject || !requestIds.has(subject))
+  // An open request has its own row, so its notification is left out.
+  const requestIds = new Set([...(requests.items ?? []), ...(consents.items ?? [])].map(({ id }) => id))
+  const others = notices.items?.filter(({ kind, subject }) => !(subject && kind.endsWith('request') && requestIds.has(subject)))
   const until = notices.items?.find(({ read }) => !read)?.time
+  const oldestUnread = notices.items?.findLast(({ read }) => !read)?.time ?? Number.POSITIVE_INFINITY
+  // Rows stay marked as new for this visit, although they are reported as read at once.
+  const [newSince, setNewSince] = useState(oldestUnread)
+  if (oldestUnread < newSince) setNewSince(oldestUnread)
   useEffect(() => {
     if (until !== undefined) mutate((call) => call(notifications['notifications.read'], { until }))
   }, [until, mutate])
   return (
     <SocialPage title={text('social.nav.notifications')}>
-      <PagedList pages={requests}>
-        {({ id, from, kind, text: summary }) => (
-          <article key={id} className={css.card}>
-            <PersonRow person={from}>
-              <ActionButton
-                kind="primary"
-                label={text('social.accept')}
-                action={(call) => call(people['requests.accept'], { id })}
-              />
-              <ActionButton label={text('social.decline')} action={(call) => call(people['requests.decline'], { id })} />
-            </PersonRow>
-            <p>
-              {text(
-                kind === 'follow'
-                  ? 'social.notice.follow-request'
-                  : kind === 'circle'
-                    ? 'social.notice.circle-invite'
-                    : 'social.notice.request',
-                { name: from.name },
-              )}
-            </p>
-            {summary && (
-              <p className={css.soft} dir="auto">
-                {summary}
-              </p>
-            )}
-          </article>
-        )}
-      </PagedList>
       <PagedList pages={consents}>{(request) => <Consent key={request.id + request.terms} request={request} />}</PagedList>
-      <PagedList pages={{ ...notices, items: others }} empty={requestIds.size === 0 && <p>{text('social.notice.none')}</p>}>
-        {(notice) => (
-          <article key={notice.id} className={css.card}>
-            <PersonRow person={notice.from}>
-              <span className={css.soft}>
-                <TimeAgo time={notice.time} />
-              </span>
-            </PersonRow>
-            <Link href={pathOf(notice)}>{text(`social.notice.${notice.kind}`, { name: notice.from.name })}</Link>
-            {notice.text && (
-              <p className={css.soft} dir="auto">
-                {notice.text}
-              </p>
-            )}
-          </article>
+      <div>
+        {requests.items?.map((request) => (
+          <Request key={request.id} request={request} />
+        ))}
+        {requests.more && <Button onClick={requests.more}>{text('social.more')}</Button>}
+        {others ? (
+          groupNotices(others).map((group) => <Group key={group[0].id} group={group} unread={group[0].time >= newSince} />)
+        ) : (
+          <Pending error={notices.error} />
         )}
-      </PagedList>
+      </div>
+      {others?.length === 0 && requestIds.size === 0 && (
+        <Empty title={text('places.notices.empty')}>{text('social.notice.none')}</Empty>
+      )}
+      {notices.more && <Button onClick={notices.more}>{text('social.more')}</Button>}
     </SocialPage>
   )
 }
 
-function pathOf({ kind, subject, from }: Notification): string {
-  if (kind.startsWith('circle')) return '/circles'
-  if (kind.endsWith('request')) return '/notifications'
-  if (kind === 'message') return `/messages/${subject}`
-  if (kind === 'report') return '/settings/moderation'
-  if (kind.startsWith('follow') || !subject) return `/people?${new URLSearchParams({ id: from.id })}`
-  return kind.startsWith('consent') ? `/shares/${subject}` : `/post/${subject}`
+interface RowProps {
+  about: { from: Person; kind: string; text: string; time: number }
+  words: string
+  path: string
+  unread: boolean
+  children?: ReactNode
 }
 
-function Consent({ request }: { request: ConsentRequest }) {
+function Row({ about: { from, kind, text: excerpt, time }, words, path, unread, children }: RowProps) {
   const text = useText()
-  const { id: share, author, audience, answer, terms, rule } = request
-  const button = (given: ConsentAnswer) => (
-    <ActionButton
-      label={text(`social.consent.${given}`)}
-      action={(call) => call(shares['consents.answer'], { share, terms, answer: given })}
-    />
-  )
-  const content = <ReceivedPost post={request} review />
+  const Icon = icons[kind.split('-')[0] ?? ''] ?? Bell
   return (
-    <article className={css.card}>
-      <PersonRow person={author}>{answer && <span className={css.badge}>{text(`social.answer.${answer}`)}</span>}</PersonRow>
-      <p>{text('social.notice.consent-request', { name: author.name })}</p>
-      <p className={css.soft}>
-        {text('social.share.audience')}:{' '}
-        {audience.public
-          ? text('social.audience.public')
-          : audience.link
-            ? text('social.share.link')
-            : `${text('social.nav.circles')} (${audience.circles}), ${text('social.nav.people')} (${audience.people})`}{' '}
-        · {text(`social.rule.${rule}`)}
-      </p>
-      {answer ? <Fold title={text('social.details')}>{content}</Fold> : content}
-      <div className={css.row}>
-        {button(answer === 'granted' ? 'withdrawn' : 'granted')}
-        {!answer && button('objected')}
+    <article className={css.notice} data-unread={unread || undefined}>
+      <span className={css.face}>
+        <Avatar person={from} />
+        <Icon size={11} strokeWidth={2.5} aria-hidden />
+      </span>
+      <div className={css.words}>
+        <p>
+          <Link href={path}>{words}</Link> <TimeAgo time={time} />
+          {unread && <span className="visually-hidden"> {text('chat.unread')}</span>}
+        </p>
+        {excerpt && (
+          <span className={css.excerpt} dir="auto">
+            {stripMarkdown({ text: excerpt, marks: [] }).text}
+          </span>
+        )}
       </div>
+      <div className={css.actions}>{children}</div>
     </article>
+  )
+}
+
+function Request({ request }: { request: StrangerRequest }) {
+  const text = useText()
+  const { id, from, kind } = request
+  const message = kind === 'follow' ? 'follow-request' : kind === 'circle' ? 'circle-invite' : 'request'
+  return (
+    <Row about={request} words={text(`social.notice.${message}`, { name: from.name })} path={profilePath(from.id)} unread>
+      <ActionButton kind="primary" label={text('social.accept')} action={(call) => call(people['requests.accept'], { id })} />
+      <ActionButton label={text('social.decline')} action={(call) => call(people['requests.decline'], { id })} />
+    </Row>
+  )
+}
+
+function Group({ group: [first, ...rest], unread }: { group: NoticeGroup; unread: boolean }) {
+  const text = useText()
+  const { kind, from, subject } = first
+  const grouped = groupedKinds.find((one) => one === kind && rest.length > 0)
+  const words = grouped
+    ? text(`places.notices.${grouped}`, { name: from.name, others: rest.length })
+    : text(`social.notice.${kind}`, { name: from.name })
+  return (
+    <Row about={first} words={words} path={grouped === 'follow' ? '/people?list=followers' : pathOf(first)} unread={unread}>
+      {kind === 'follow' &&
+        [first, ...rest].map((one) => <FollowBack key={one.id} notice={one} named={rest.length > 0} />).slice(0, 3)}
+      {kind === 'circle-invite' && subject && <Invitation circle={subject} />}
+    </Row>
+  )
+}
+
+function FollowBack({ notice: { from }, named }: { notice: Notification; named: boolean }) {
+  const text = useText()
+  const { data } = useRead(people['people.get'], { person: from.id })
+  if (data?.following !== 'none' || data.blocked) return null
+  const label = named ? text('places.people.follow', { name: from.name }) : text('places.people.follow-back')
+  return <ActionButton label={label} action={(call) => call(people['people.follow'], { who: from.id })} />
+}
+
+function Invitation({ circle }: { circle: string }) {
+  const text = useText()
+  const isOpen = useRead(circles['circles.list'], { limit: 200 }).data?.items.some(
+    ({ id, state }) => id === circle && state === 'invited',
+  )
+  return (
+    isOpen && (
+      <ActionButton kind="primary" label={text('social.accept')} action={(call) => call(circles['circles.accept'], { circle })} />
+    )
   )
 }

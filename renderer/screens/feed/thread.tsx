@@ -1,97 +1,163 @@
-import type { FeedItem, Reply } from '../../../node-core/contract/api/feed.ts'
-import { feed, MAX_REPLY_LENGTH } from '../../../node-core/contract/api/feed.ts'
+import { useEffect, useRef, useState } from 'react'
+import { useLocationProperty } from 'wouter/use-browser-location'
+import { type FeedItem, feed, MAX_REPLY_LENGTH, type Reply } from '../../../node-core/contract/api/feed.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
-import { useDraft } from '../../app/drafts-context.tsx'
 import { useText } from '../../app/language.tsx'
+import { Button } from '../../components/button.tsx'
 import { Markdown } from '../../components/content/markdown/markdown.tsx'
-import { ActionButton, Fold, Form, Pending, TextArea } from '../../components/social/controls.tsx'
-import { PersonRow } from '../../components/social/person.tsx'
-import { PostCard } from '../../components/social/post-card.tsx'
+import { Empty } from '../../components/empty.tsx'
+import fields from '../../components/fields.module.css'
+import { ErrorNotice, ErrorSubject } from '../../components/notice.tsx'
+import { ActionButton, Fold, Pending } from '../../components/social/controls.tsx'
+import own from '../../components/social/post.module.css'
+import { Entry, PostCard } from '../../components/social/post-card.tsx'
+import { ReceivedPost } from '../../components/social/received-post.tsx'
 import { ReportForm } from '../../components/social/report-form.tsx'
 import css from '../../components/social/social.module.css'
-import { SocialPage } from '../../components/social/social-page.tsx'
+import { Back, SocialPage } from '../../components/social/social-page.tsx'
 import { TimeAgo } from '../../components/time-ago.tsx'
-import { useRead } from '../../queries/social.ts'
+import { useSavedDraft } from '../../queries/drafts.ts'
+import { useAction, useRead } from '../../queries/social.ts'
 
+/** A long conversation starts folded, so that its replies are within reach. */
+const FIRST_UNITS = 12
+
+/** The fragment is `reply` to write one, or the id of the reply to show. */
 export default function ThreadScreen({ id }: { id: string }) {
   const text = useText()
   const { data, error } = useRead(feed['feed.thread'], { id })
   // A revoked post must disappear, although the query still holds it.
-  if (!data || isVivimError(error, 'not-found'))
-    return (
-      <SocialPage title={text('social.post')}>
-        <Pending error={error} />
-      </SocialPage>
-    )
-  const { post, replies } = data
-  const ids = new Set(replies.map((reply) => reply.id))
-  const byParent = Map.groupBy(replies, ({ parent }) => (parent && ids.has(parent) ? parent : null))
-  const under = (parent: string | null): Reply[] => byParent.get(parent)?.flatMap((reply) => [reply, ...under(reply.id)]) ?? []
+  const isGone = isVivimError(error, 'not-found', 'bad-request')
   return (
-    <SocialPage title={text('social.post')}>
-      <PostCard post={post} whole />
-      {under(null).map((reply) => (
-        <ReplyCard key={reply.id} reply={reply} post={post} />
-      ))}
-      {(post.permissions.comment || post.own) && <ReplyForm id={post.id} />}
-      {!post.own && <ReportForm who={post.author.id} posts={[post.id]} />}
+    <SocialPage back={<Back to="/feed" />}>
+      <h1 className="visually-hidden">{text('social.post')}</h1>
+      <ErrorSubject value="post">
+        {isGone ? (
+          <Empty title={text('places.post.gone')}>{text('places.error.post.not-found')}</Empty>
+        ) : data ? (
+          <Thread {...data} />
+        ) : (
+          <Pending error={error} />
+        )}
+      </ErrorSubject>
     </SocialPage>
   )
 }
 
-function ReplyCard({
-  reply: { id, author, parent, published, warning, own, verified, text: written },
-  post,
-}: {
-  reply: Reply
-  post: FeedItem
-}) {
+function Thread({ post, replies }: { post: FeedItem; replies: Reply[] }) {
   const text = useText()
-  const body = <Markdown text={written} id={id} />
+  const target = useLocationProperty(() => location.hash.slice(1))
+  const ids = new Set(replies.map((reply) => reply.id))
+  const byParent = Map.groupBy(replies, ({ parent }) => (parent && ids.has(parent) ? parent : null))
+  const under = (parent: string | null): Reply[] => byParent.get(parent)?.flatMap((reply) => [reply, ...under(reply.id)]) ?? []
   return (
-    <article className={parent ? `${css.card} ${css.nested}` : css.card}>
-      <PersonRow person={author}>
-        {!verified && <span className={css.badge}>{text('social.unverified')}</span>}
-        <span className={css.soft}>
-          <TimeAgo time={published} />
-        </span>
-        {(own || post.own) && (
-          <ActionButton
-            kind="quiet"
-            label={text('social.delete')}
-            warning={text('social.final')}
-            action={(call) => call(feed['feed.delete-reply'], { id })}
-          />
-        )}
-      </PersonRow>
-      {warning ? <Fold title={text('social.warning', { warning })}>{body}</Fold> : body}
-      {post.permissions.comment && (
-        <Fold title={text('social.action.comment')}>
-          <ReplyForm id={id} />
-        </Fold>
+    <>
+      <div>
+        <PostCard post={post}>
+          <ReceivedPost key={post.updated} post={post} limit={FIRST_UNITS} />
+        </PostCard>
+        {under(null).map((reply) => (
+          <ReplyCard key={reply.id} reply={reply} post={post} current={reply.id === target} />
+        ))}
+      </div>
+      {post.permissions.comment || post.own ? (
+        <ReplyForm id={post.id} focused={target === 'reply'} />
+      ) : (
+        <p className={css.soft}>{text('places.post.closed')}</p>
       )}
+      {!post.own && <ReportForm who={post.author.id} posts={[post.id]} />}
+    </>
+  )
+}
+
+function ReplyCard({ reply, post, current }: { reply: Reply; post: FeedItem; current: boolean }) {
+  const { id, author, parent, published, warning, verified } = reply
+  const text = useText()
+  const [replying, setReplying] = useState(false)
+  const card = useRef<HTMLElement>(null)
+  useEffect(() => {
+    if (current) card.current?.focus()
+  }, [current])
+  const body = <Markdown text={reply.text} id={id} />
+  const facts = (
+    <>
+      {!verified && <span className={css.badge}>{text('social.unverified')}</span>}
+      <TimeAgo time={published} />
+    </>
+  )
+  return (
+    <article
+      ref={card}
+      tabIndex={-1}
+      className={own.post}
+      data-nested={parent ? true : undefined}
+      data-current={current || undefined}
+    >
+      <Entry author={author} facts={facts}>
+        {warning ? <Fold title={text('social.warning', { warning })}>{body}</Fold> : body}
+        <div className={own.actions}>
+          {post.permissions.comment && (
+            <button type="button" className={own.action} aria-expanded={replying} onClick={() => setReplying(!replying)}>
+              {text('social.action.comment')}
+            </button>
+          )}
+          {(reply.own || post.own) && (
+            <ActionButton
+              kind="quiet"
+              className={css.minor}
+              label={text('social.delete')}
+              warning={text('social.final')}
+              action={(call) => call(feed['feed.delete-reply'], { id })}
+            />
+          )}
+        </div>
+        {replying && <ReplyForm id={id} focused sent={() => setReplying(false)} />}
+      </Entry>
     </article>
   )
 }
 
-function ReplyForm({ id }: { id: string }) {
+function ReplyForm({ id, focused, sent }: { id: string; focused: boolean; sent?: () => void }) {
   const text = useText()
-  const [draft, setDraft] = useDraft(`reply ${id}`)
+  const [draft = '', setDraft] = useSavedDraft(`reply ${id}`)
+  const { mutate, error, isPending } = useAction()
+  const field = useRef<HTMLTextAreaElement>(null)
+  useEffect(() => {
+    if (focused) field.current?.focus()
+  }, [focused])
   return (
-    <Form
-      submit={text('social.send')}
-      action={async (call) => {
-        await call(feed['feed.reply'], { id, text: draft })
-        setDraft('')
+    <form
+      className={css.composer}
+      onSubmit={(event) => {
+        event.preventDefault()
+        if (isPending || !draft.trim()) return
+        mutate(async (call) => {
+          await call(feed['feed.reply'], { id, text: draft })
+          setDraft('')
+          sent?.()
+        })
       }}
     >
-      <TextArea
-        label={text('social.reply')}
-        required
-        maxLength={MAX_REPLY_LENGTH}
-        value={draft}
-        onChange={({ target }) => setDraft(target.value)}
-      />
-    </Form>
+      <div className={css.inline}>
+        <textarea
+          ref={field}
+          className={`${fields.field} ${css.area}`}
+          aria-label={text('social.reply')}
+          placeholder={text('social.reply')}
+          dir="auto"
+          required
+          maxLength={MAX_REPLY_LENGTH}
+          value={draft}
+          onChange={({ target }) => setDraft(target.value)}
+          onKeyDown={(event) =>
+            event.key === 'Enter' && (event.ctrlKey || event.metaKey) && event.currentTarget.form?.requestSubmit()
+          }
+        />
+        <Button kind="primary" type="submit" aria-busy={isPending}>
+          {text('social.send')}
+        </Button>
+      </div>
+      {error && <ErrorNotice error={error} />}
+    </form>
   )
 }

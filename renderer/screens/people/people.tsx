@@ -1,143 +1,72 @@
-import { useState } from 'react'
 import { useLocation, useSearch } from 'wouter'
-import type { PersonDetails } from '../../../node-core/contract/api/people.ts'
 import { people } from '../../../node-core/contract/api/people.ts'
 import { useText } from '../../app/language.tsx'
-import { Button } from '../../components/button.tsx'
-import { CallButtons } from '../../components/realtime/call-buttons.tsx'
+import { Empty } from '../../components/empty.tsx'
+import { ErrorSubject } from '../../components/notice.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
-import { ActionButton, Field, Fold, Form, PagedList, Pending } from '../../components/social/controls.tsx'
+import { ActionButton, PagedList, Tabs } from '../../components/social/controls.tsx'
 import { MessageLink } from '../../components/social/message-link.tsx'
-import { PersonRow } from '../../components/social/person.tsx'
-import { Posts } from '../../components/social/post-card.tsx'
-import { ProfileForm } from '../../components/social/profile-form.tsx'
-import { ReportForm } from '../../components/social/report-form.tsx'
-import css from '../../components/social/social.module.css'
-import { SocialPage } from '../../components/social/social-page.tsx'
-import { usePages, useProfile, useRead } from '../../queries/social.ts'
+import { PersonRow, profilePath } from '../../components/social/person.tsx'
+import { PersonPicker } from '../../components/social/person-picker.tsx'
+import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
+import { usePages, useProfile } from '../../queries/social.ts'
+import { FollowButton } from './follow-button.tsx'
 import { AddFriendButton } from '../network/add-friend.tsx'
 import { HelpOffers } from '../network/help.tsx'
+import { ProfilePage } from './profile.tsx'
 
 const relations = ['following', 'followers', 'muted', 'blocked'] as const
 
 export default function PeopleScreen() {
-  const text = useText()
+  const [path] = useLocation()
   const id = new URLSearchParams(useSearch()).get('id')
-  return <SocialPage title={text('social.nav.people')}>{id ? <PersonPage key={id} id={id} /> : <Overview />}</SocialPage>
+  return (
+    <ErrorSubject value="person">
+      {id || path === '/profile' ? <ProfilePage key={id} id={id ?? undefined} /> : <Overview />}
+    </ErrorSubject>
+  )
 }
 
 function Overview() {
   const text = useText()
   const [, navigate] = useLocation()
-  const invite = new URLSearchParams(useSearch()).get('invite')
+  const query = new URLSearchParams(useSearch())
+  const invite = query.get('invite')
   const profile = useProfile().data?.profile
-  const [relation, setRelation] = useState<(typeof relations)[number]>('following')
+  const relation = relations.find((one) => one === query.get('list')) ?? 'following'
   const pages = usePages(people['people.list'], { relation })
+  const counts: Partial<Record<typeof relation, number>> = profile ?? {}
+  const isContact = relation === 'following' || relation === 'followers'
   return (
-    <>
-      <div>
-        <AddFriendButton key={invite} invite={invite ? `vivim://invite/${invite}` : undefined} />
-      </div>
+    <SocialPage title={text('social.nav.people')} actions={<AddFriendButton key={invite} invite={invite ? `vivim://invite/${invite}` : undefined} />}>
+      <NetworkOff />
       <HelpOffers />
-      {profile && (
-        <div className={css.card}>
-          <PersonRow person={profile} />
-          <div>
-            <Fold title={text('social.profile.edit')}>
-              <ProfileForm profile={profile} />
-              {profile.avatar && (
-                <ActionButton
-                  label={text('social.profile.picture.remove')}
-                  action={(call) => call(people['profile.remove-avatar'], {})}
-                />
-              )}
-            </Fold>
-          </div>
-        </div>
-      )}
-      <Form
-        submit={text('social.people.find')}
-        action={async (call, field) =>
-          navigate(`/people?${new URLSearchParams({ id: (await call(people['people.lookup'], { who: field('who') })).id })}`)
-        }
+      <PersonPicker anyone label={text('places.people.find')} pick={({ id }) => navigate(profilePath(id))} />
+      <Tabs
+        chosen={relation}
+        choose={(list) => navigate(`/people?list=${list}`, { replace: true })}
+        tabs={relations.map((one) => [one, text(`social.people.${one}`), counts[one]])}
+      />
+      <PagedList
+        pages={pages}
+        empty={<Empty title={text('places.people.empty')}>{text(`places.people.empty.${relation}`)}</Empty>}
       >
-        <Field label={text('social.who')} name="who" required autoCapitalize="none" />
-      </Form>
-      <div className={css.row}>
-        {relations.map((one) => (
-          <Button
-            key={one}
-            kind={one === relation ? 'plain' : 'quiet'}
-            aria-pressed={one === relation}
-            onClick={() => setRelation(one)}
-          >
-            {text(`social.people.${one}`)}
-          </Button>
-        ))}
-      </div>
-      <PagedList pages={pages} empty={<p className={css.soft}>{text('social.people.none')}</p>}>
         {(person) => (
           <PersonRow key={person.id} person={person}>
             <PresenceDot id={person.id} />
-            <FollowButton person={person} />
+            {relation === 'muted' ? (
+              <ActionButton
+                label={text('social.verb.unmute')}
+                action={(call) => call(people['people.unmute'], { who: person.id })}
+              />
+            ) : isContact && person.vivim && person.following === 'accepted' ? (
+              <MessageLink id={person.id} />
+            ) : (
+              <FollowButton person={person} />
+            )}
           </PersonRow>
         )}
       </PagedList>
-    </>
-  )
-}
-
-type Verb = 'follow' | 'unfollow' | 'mute' | 'unmute' | 'block' | 'unblock' | 'remove-follower'
-function VerbButton({ verb, who }: { verb: Verb; who: string }) {
-  const text = useText()
-  return (
-    <ActionButton
-      kind={verb === 'follow' ? 'primary' : 'plain'}
-      label={text(`social.verb.${verb}`)}
-      warning={verb === 'block' ? text('social.block.text') : undefined}
-      action={(call) => call(people[`people.${verb}`], { who })}
-    />
-  )
-}
-
-function FollowButton({ person: { id, blocked, following } }: { person: PersonDetails }) {
-  const text = useText()
-  return (
-    <>
-      {following === 'pending' && <span className={css.badge}>{text('social.pending')}</span>}
-      <VerbButton who={id} verb={blocked ? 'unblock' : following === 'none' ? 'follow' : 'unfollow'} />
-    </>
-  )
-}
-
-function PersonPage({ id }: { id: string }) {
-  const text = useText()
-  const { data: person, error } = useRead(people['people.get'], { person: id })
-  if (!person) return <Pending error={error} />
-  return (
-    <>
-      <div className={css.card}>
-        <PersonRow person={person}>{!person.self && <FollowButton person={person} />}</PersonRow>
-        <PresenceDot id={id} label />
-        {person.bio && <p dir="auto">{person.bio}</p>}
-        {!person.vivim && <p className={css.soft}>{text('social.people.fediverse')}</p>}
-        {!person.self && !person.blocked && (
-          <div className={css.row}>
-            {person.vivim && <MessageLink id={id} />}
-            <CallButtons id={id} />
-            <VerbButton who={id} verb={person.muted ? 'unmute' : 'mute'} />
-            <VerbButton who={id} verb="block" />
-            {person.follower === 'accepted' && <VerbButton who={id} verb="remove-follower" />}
-          </div>
-        )}
-        <div>
-          {!person.self && <ReportForm who={id} />}
-          <Fold title={text('social.details')}>
-            <code dir="ltr">{id}</code>
-          </Fold>
-        </div>
-      </div>
-      <Posts filter={{ person: id }} />
-    </>
+    </SocialPage>
   )
 }

@@ -5,12 +5,17 @@ import { shares } from '../../../node-core/contract/api/shares.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
 import { actions } from '../../../node-core/contract/policy.ts'
 import { useText } from '../../app/language.tsx'
+import { BackLink } from '../../components/back-link.tsx'
+import { Empty } from '../../components/empty.tsx'
+import { ErrorSubject } from '../../components/notice.tsx'
 import { Fact, Facts } from '../../components/parts.tsx'
-import { ActionButton, Field, Fold, Form, PagedList, Pending } from '../../components/social/controls.tsx'
+import { ActionButton, Fold, PagedList, Pending } from '../../components/social/controls.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
+import { PersonPicker } from '../../components/social/person-picker.tsx'
 import { ReceivedPost } from '../../components/social/received-post.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
 import { ShareLink } from '../../components/social/share-link.tsx'
+import { Outstanding, ShareState } from '../../components/social/share-state.tsx'
 import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
 import { TimeAgo } from '../../components/time-ago.tsx'
@@ -18,19 +23,45 @@ import { usePages, useRead } from '../../queries/social.ts'
 
 export default function SharesScreen({ id }: { id: string | undefined }) {
   const text = useText()
-  return <SocialPage title={text('social.nav.shares')}>{id ? <ShareDetails id={id} /> : <ShareList />}</SocialPage>
+  const title = text('social.nav.shares')
+  return (
+    <ErrorSubject value="share">
+      {id ? (
+        <SocialPage back={<BackLink to="/shares" name={title} />}>
+          <ShareDetails id={id} />
+        </SocialPage>
+      ) : (
+        <SocialPage title={title}>
+          <ShareList />
+        </SocialPage>
+      )}
+    </ErrorSubject>
+  )
 }
+
+const MAX_NAME = 80
+const nameOf = ({ title, summary }: Share): string =>
+  title || (summary.length > MAX_NAME ? `${summary.slice(0, MAX_NAME)}…` : summary)
 
 function ShareList() {
   const text = useText()
+  const empty = (
+    <Empty title={text('social.feed.empty')} actions={<Link href="/">{text('places.feed.share')}</Link>}>
+      {text('social.shares.none')}
+    </Empty>
+  )
   return (
-    <PagedList pages={usePages(shares['shares.list'], {})} empty={<p>{text('social.shares.none')}</p>}>
+    <PagedList pages={usePages(shares['shares.list'], {})} empty={empty}>
       {(share) => (
-        <article key={share.id} className={css.card}>
-          <Link href={`/shares/${share.id}`} dir="auto">
-            {share.title || share.summary || text('social.post')}
-          </Link>
-          <ShareFacts share={share} />
+        <article key={share.id} className={css.tile}>
+          <div>
+            <h2>
+              <Link href={`/shares/${share.id}`}>
+                <bdi>{nameOf(share) || text('social.post')}</bdi>
+              </Link>
+            </h2>
+            <ShareFacts share={share} />
+          </div>
         </article>
       )}
     </PagedList>
@@ -44,7 +75,9 @@ function ShareFacts({ share }: { share: Share }) {
   const included = [...share.circles, ...share.people.filter((person) => !excluded.includes(person))]
   return (
     <div className={css.row}>
-      <span className={css.badge}>{text(`social.state.${share.state}`)}</span>
+      <span className={css.badge}>
+        <ShareState share={share} />
+      </span>
       <bdi className={css.soft}>{[...open, ...included.map(({ name }) => name)].join(', ')}</bdi>
       {excluded.length > 0 && (
         <span className={css.soft}>
@@ -67,7 +100,9 @@ function ShareDetails({ id }: { id: string }) {
   const isDraft = share.state === 'draft'
   return (
     <>
+      <h1 dir="auto">{nameOf(share) || text('social.post')}</h1>
       <ShareFacts share={share} />
+      <Outstanding share={share} />
       {share.stakeholders.map(({ person, answer }) => (
         <PersonRow key={person.id} person={person}>
           <span className={css.badge}>{text(answer ? `social.answer.${answer}` : 'social.pending')}</span>
@@ -90,6 +125,11 @@ function ShareDetails({ id }: { id: string }) {
                 navigate('/shares')
               }}
             />
+            {share.state === 'active' && (
+              <Link href={`/post/${id}`} className={css.action}>
+                {text('places.share.open')}
+              </Link>
+            )}
           </div>
           <ShareLink share={share} />
           <div className={css.card}>
@@ -118,13 +158,18 @@ function ViewAs({ share }: { share: string }) {
   const [result, setResult] = useState<Output<(typeof shares)['shares.view-as']>>()
   return (
     <>
-      <Form
-        keep
-        submit={text('social.check')}
-        action={async (call, field) => setResult(await call(shares['shares.view-as'], { share, who: field('who') || undefined }))}
-      >
-        <Field label={text('social.who')} name="who" />
-      </Form>
+      <PersonPicker
+        anyone
+        label={text('social.check')}
+        pick={async ({ id: who }, call) => setResult(await call(shares['shares.view-as'], { share, who }))}
+      />
+      <div>
+        <ActionButton
+          kind="quiet"
+          label={text('places.share.visitor')}
+          action={async (call) => setResult(await call(shares['shares.view-as'], { share }))}
+        />
+      </div>
       {result && (
         <Facts>
           {actions.map((action) => (

@@ -69,7 +69,7 @@ const speaker = ({ message, role }: Unit): string => `${message} ${role}`
 async function collect({ units: chosen, readBlob }: Material, source: ShareSource) {
   const units: PostUnit[] = []
   const files: SharePreview['files'] = []
-  const attached: { attachment: PostAttachment; report: SharePreview['files'][number]; bytes: Uint8Array | undefined }[] = []
+  const attached: { attachment: PostAttachment; report: { text?: string | undefined }; bytes: Uint8Array | undefined }[] = []
   let message: string | undefined
   let total = 0
 
@@ -101,6 +101,12 @@ async function collect({ units: chosen, readBlob }: Material, source: ShareSourc
     if (!shared) continue
     units.push(speaker(unit) === message ? shared : { ...shared, first: true, model: unit.model })
     message = speaker(unit)
+  }
+  for (const [index, { blob, alt }] of (source.pictures ?? []).entries()) {
+    const file = prepareFile(await readBlob(blob), 'image/*', '')
+    if (file.status !== 'stripped') throw new VivimError('not-found', 'A picture is gone. Remove it and add it again.')
+    const name = `picture-${index + 1}.${file.mime.split('/')[1]}`
+    attached.push({ attachment: { kind: 'image', name, mime: file.mime, size: 0, alt }, report: {}, bytes: file.bytes })
   }
   return { units, files, attached }
 }

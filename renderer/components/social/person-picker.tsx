@@ -1,0 +1,97 @@
+import { Combobox, ComboboxItem, ComboboxPopover, useComboboxStore, useStoreState } from '@ariakit/react'
+import { useId } from 'react'
+import { type PersonDetails, people } from '../../../node-core/contract/api/people.ts'
+import { useText } from '../../app/language.tsx'
+import type { Client } from '../../client.ts'
+import { useContacts } from '../../queries/contacts.ts'
+import { useAction } from '../../queries/social.ts'
+import { Button } from '../button.tsx'
+import fields from '../fields.module.css'
+import menu from '../menu.module.css'
+import { ErrorNotice, ErrorSubject } from '../notice.tsx'
+import { Avatar, PersonNames } from './person.tsx'
+import css from './social.module.css'
+
+const MAX_SUGGESTIONS = 6
+
+interface Props {
+  /** The button's text. */
+  label: string
+  pick(person: PersonDetails, call: Client['call']): unknown
+  /** Ids that are not suggested. */
+  exclude?: readonly string[] | undefined
+  /** Also suggests Fediverse accounts, which cannot get private content. */
+  anyone?: boolean
+}
+
+/** A field for one person. It suggests contacts, and looks up any name, address or invite link that is typed. */
+export function PersonPicker({ label, pick, exclude = [], anyone }: Props) {
+  const text = useText()
+  const id = useId()
+  const store = useComboboxStore()
+  const typed = useStoreState(store, 'value').trim()
+  const wanted = typed.toLowerCase().replace(/^@/, '')
+  const suggestions = useContacts()
+    .filter(
+      (one) => (anyone || one.vivim) && !exclude.includes(one.id) && `${one.name} ${one.handle}`.toLowerCase().includes(wanted),
+    )
+    .slice(0, MAX_SUGGESTIONS)
+  const { mutate, error, isPending } = useAction()
+  const choose = (known?: PersonDetails): void =>
+    mutate(async (call) => {
+      store.hide()
+      await pick(known ?? (await call(people['people.lookup'], { who: typed })), call)
+      store.setValue('')
+    })
+  return (
+    <form
+      className={css.label}
+      onSubmit={(event) => {
+        event.preventDefault()
+        event.stopPropagation()
+        if (typed && !isPending) choose()
+      }}
+    >
+      <label htmlFor={id} className="visually-hidden">
+        {text('places.who')}
+      </label>
+      <div className={css.inline}>
+        <Combobox
+          id={id}
+          store={store}
+          className={fields.field}
+          dir="auto"
+          autoCapitalize="none"
+          placeholder={text('places.who')}
+          required
+        />
+        <Button type="submit" aria-busy={isPending}>
+          {label}
+        </Button>
+      </div>
+      <ComboboxPopover
+        store={store}
+        className={menu.menu}
+        gutter={4}
+        sameWidth
+        unmountOnHide
+        hidden={suggestions.length === 0 || undefined}
+        aria-label={text('social.nav.people')}
+      >
+        {suggestions.map((person) => (
+          <ComboboxItem
+            key={person.id}
+            className={`${menu.item} ${css.suggestion}`}
+            focusOnHover
+            setValueOnClick={false}
+            onClick={() => choose(person)}
+          >
+            <Avatar person={person} size="small" />
+            <PersonNames person={person} />
+          </ComboboxItem>
+        ))}
+      </ComboboxPopover>
+      <ErrorSubject value="person">{error && <ErrorNotice error={error} />}</ErrorSubject>
+    </form>
+  )
+}

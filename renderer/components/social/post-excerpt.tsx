@@ -1,0 +1,95 @@
+import { EyeOff, Sparkles } from 'lucide-react'
+import { Link } from 'wouter'
+import type { FeedItem } from '../../../node-core/contract/api/feed.ts'
+import { shares } from '../../../node-core/contract/api/shares.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language.tsx'
+import { Markdown } from '../content/markdown/markdown.tsx'
+import { stripMarkdown } from '../strip-markdown.ts'
+import css from './post.module.css'
+import { useImage } from './use-image.ts'
+
+/** The most characters of a comment that a card shows whole: above a conversation, and alone. */
+const commentLimits = { above: 180, alone: 400 }
+const MAX_PICTURES = 4
+
+/** Without Markdown's syntax and the dollar signs around formulas. */
+const plain = (markdown: string): string => stripMarkdown({ text: markdown.slice(0, 400), marks: [] }).text.replaceAll(/\$(?! )([^$\n]*[^$\s])\$(?!\d)/g, '$1')
+
+/** The short form of a post: its comment, and the title, model and first answer of its conversation. */
+export function PostExcerpt({ post: { id, content, limited, updated } }: { post: FeedItem }) {
+  const text = useText()
+  const { title, comment, warning, model, units, attachments, quote } = content
+  const path = `/post/${id}`
+  if (warning || limited)
+    return (
+      <Link href={path} className={css.covered} dir="auto">
+        <EyeOff size={16} aria-hidden />
+        {warning ? text('social.warning', { warning }) : text('places.limited')}
+      </Link>
+    )
+  const prose = units.filter((unit) => unit.kind === 'prose' && unit.text.trim())
+  const excerpt = (prose.find(({ role }) => role === 'assistant') ?? prose[0] ?? units[0])?.text ?? ''
+  const hasConversation = units.length > 0 || title
+  const isShort =
+    comment && comment.length <= commentLimits[hasConversation ? 'above' : 'alone'] && comment.split('\n').length <= 5
+  const pictures = hasConversation
+    ? []
+    : [...attachments.entries()].filter(([, { kind }]) => kind === 'image').slice(0, MAX_PICTURES)
+  const others = hasConversation ? 0 : attachments.length - pictures.length
+  return (
+    <>
+      {isShort ? (
+        <Markdown text={comment} id={id} />
+      ) : (
+        comment && (
+          <>
+            <p className={css.comment} dir="auto">
+              {plain(comment)}
+            </p>
+            {!hasConversation && <Link href={path}>{text('social.open')}</Link>}
+          </>
+        )
+      )}
+      {quote && (
+        <blockquote className={css.attached}>
+          <span className={css.excerpt} dir="auto">
+            {quote.text}
+          </span>
+        </blockquote>
+      )}
+      {hasConversation && (
+        <Link href={path} className={css.attached}>
+          <span className={css.titles}>
+            <span className={css.title} dir="auto">
+              {title || text('library.untitled')}
+            </span>
+            {model && (
+              <span className={css.model}>
+                <Sparkles size={12} aria-hidden />
+                <bdi>{model}</bdi>
+              </span>
+            )}
+          </span>
+          <span className={css.excerpt} dir="auto">
+            {plain(excerpt)}
+          </span>
+        </Link>
+      )}
+      {pictures.length > 0 && (
+        <div className={css.pictures}>
+          {pictures.map(([index, { alt, name }]) => (
+            <Picture key={index} post={id} version={updated} index={index} alt={alt || name} />
+          ))}
+        </div>
+      )}
+      {others > 0 && <Link href={path}>{text('places.files', { count: others })}</Link>}
+    </>
+  )
+}
+
+function Picture({ post, version, index, alt }: { post: string; version: number | undefined; index: number; alt: string }) {
+  const { download } = useClient()
+  const image = useImage([post, version, index], async () => (await download(shares['posts.file'], { post, index })).blob())
+  return image ? <img src={image} alt={alt} /> : <span dir="auto">{alt}</span>
+}

@@ -1,0 +1,144 @@
+/** An endless list of posts. Pages far from the viewport are only a height, so memory stays level. */
+import { ArrowUp } from 'lucide-react'
+import { type ReactNode, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react'
+import { useNow } from '../../app/clock.tsx'
+import { entryKey } from '../../app/entry-state.ts'
+import { useText } from '../../app/language.tsx'
+import { recentMap } from '../../app/recent-map.ts'
+import { type FeedFilter, type FeedPage, useFeedPage } from '../../queries/feed.ts'
+import { Button } from '../button.tsx'
+import { Loading } from '../loading.tsx'
+import { ErrorNotice } from '../notice.tsx'
+import css from './post.module.css'
+import { PostCard } from './post-card.tsx'
+import social from './social.module.css'
+
+interface Visit {
+  readonly id: number
+  readonly tag: string | undefined
+  readonly pages: readonly [FeedPage, ...FeedPage[]]
+}
+
+/** By history entry, so that Back returns to the same place. */
+const visits = recentMap<{ visit: Visit; top: number }>(20)
+let lastVisit = 0
+const newVisit = (tag?: string): Visit => ({ id: ++lastVisit, tag, pages: [{ cursor: undefined }] })
+const scroller = (): HTMLElement | null => document.getElementById('main')
+
+export function Posts({ filter: given, empty }: { filter: FeedFilter; empty: ReactNode }) {
+  const text = useText()
+  const name = JSON.stringify(given)
+  const [before] = useState(() => visits.get(`${entryKey()} ${name}`))
+  const [visit, setVisit] = useState(() => before?.visit ?? newVisit())
+  const { tag, pages } = visit
+  const filter = { ...given, tag }
+  const list = useRef<HTMLDivElement>(null)
+  const restart = useCallback((next?: string) => {
+    setVisit(newVisit(next))
+    scroller()?.scrollTo(0, 0)
+  }, [])
+
+  useLayoutEffect(() => {
+    if (before) scroller()?.scrollTo(0, before.top)
+  }, [before])
+  useLayoutEffect(() => {
+    const main = scroller()
+    const remember = () => visits.set(`${entryKey()} ${name}`, { visit, top: main?.scrollTop ?? 0 })
+    main?.addEventListener('scroll', remember, { passive: true })
+    remember()
+    return () => main?.removeEventListener('scroll', remember)
+  }, [visit, name])
+
+  const { data: head } = useFeedPage(filter, visit.id, pages[0])
+  const fresh = head?.fresh.length ?? 0
+  // There is no reading position to protect in an empty list, or when the user has just posted.
+  const showAtOnce = fresh > 0 && (head?.items.length === 0 || head?.fresh.some(({ own }) => own))
+  useEffect(() => {
+    if (showAtOnce) restart(tag)
+  }, [showAtOnce, restart, tag])
+  const extend = useCallback((last: FeedPage) => {
+    setVisit((now) => (last.next && now.pages.at(-1) === last ? { ...now, pages: [...now.pages, { cursor: last.next }] } : now))
+  }, [])
+
+  return (
+    <div ref={list} tabIndex={-1} className={css.list}>
+      <div className={css.news} role="status">
+        {fresh > 0 && !showAtOnce && (
+          <Button
+            kind="primary"
+            onClick={() => {
+              list.current?.focus({ preventScroll: true })
+              restart(tag)
+            }}
+          >
+            <ArrowUp size={16} aria-hidden />
+            {text('places.feed.fresh', { count: fresh })}
+          </Button>
+        )}
+      </div>
+      {tag && (
+        <div className={social.row}>
+          <bdi className={social.badge}>#{tag}</bdi>
+          <Button kind="quiet" onClick={() => restart()}>
+            {text('app.clear')}
+          </Button>
+        </div>
+      )}
+      {head?.items.length === 0 && !pages[0].next
+        ? empty
+        : pages.map((page) => (
+            <Page
+              key={`${visit.id} ${page.cursor}`}
+              filter={filter}
+              visit={visit.id}
+              page={page}
+              extend={extend}
+              onTag={restart}
+            />
+          ))}
+    </div>
+  )
+}
+
+interface PageProps {
+  filter: FeedFilter
+  visit: number
+  page: FeedPage
+  extend(last: FeedPage): void
+  onTag(tag: string): void
+}
+
+function Page(props: PageProps) {
+  const { page } = props
+  const box = useRef<HTMLDivElement>(null)
+  const [near, setNear] = useState(!page.cursor)
+  useEffect(() => {
+    const element = box.current
+    if (!element) return
+    const sight = new IntersectionObserver((entries) => setNear(entries.some((one) => one.isIntersecting)), {
+      root: scroller(),
+      rootMargin: '150% 0px',
+    })
+    const size = new ResizeObserver(() => {
+      if (element.querySelector('article')) page.height = element.offsetHeight
+    })
+    sight.observe(element)
+    size.observe(element)
+    return () => {
+      sight.disconnect()
+      size.disconnect()
+    }
+  }, [page])
+  return <div ref={box}>{near ? <PagePosts {...props} /> : <div style={{ blockSize: page.height ?? 1 }} />}</div>
+}
+
+function PagePosts({ filter, visit, page, extend, onTag }: PageProps) {
+  // The offline cache can outlive a post.
+  const now = useNow(60_000)
+  const { data, error, refetch } = useFeedPage(filter, visit, page)
+  useEffect(() => {
+    if (data) extend(page)
+  }, [data, extend, page])
+  if (data) return data.items.map((post) => (post.expires ?? now) >= now && <PostCard key={post.id} post={post} onTag={onTag} />)
+  return <div style={{ minBlockSize: page.height }}>{error ? <ErrorNotice error={error} again={refetch} /> : <Loading />}</div>
+}

@@ -1,0 +1,29 @@
+import { useMemo } from 'react'
+import { z } from 'zod'
+import { policyInput, type Share, type ShareSource, shareSource } from '../../../node-core/contract/api/shares.ts'
+import { consentRule } from '../../../node-core/contract/policy.ts'
+import { useSavedDraft } from '../../queries/drafts.ts'
+
+const shareDraft = z.object({ changes: shareSource, policy: policyInput.optional(), rule: consentRule.optional() })
+export type ShareDraft = z.output<typeof shareDraft>
+
+/** The place of a dialog's draft. Each selection has its own, so choices made for one never apply to another. */
+export function placeOf({ items = [], quote, leaf }: ShareSource, share: Share | undefined, circle: string | undefined): string {
+  if (share) return `edit ${share.id} ${share.updated}`
+  const selection = [...items.join()].reduce((sum, character) => (Math.imul(sum, 31) + character.charCodeAt(0)) >>> 0, 0)
+  return ['share', circle, quote, leaf, items[0], selection].filter(Boolean).join(' ')
+}
+
+/** What the user has entered in the share dialog. Undefined while it loads. Writing undefined discards it. */
+export function useShareDraft(place: string) {
+  const [text, write] = useSavedDraft(place)
+  const draft = useMemo((): ShareDraft | undefined => {
+    if (text === undefined) return undefined
+    try {
+      return shareDraft.parse(JSON.parse(text))
+    } catch {
+      return { changes: {} }
+    }
+  }, [text])
+  return { draft, isBegun: Boolean(text), save: (next: ShareDraft | undefined) => write(next ? JSON.stringify(next) : '') }
+}

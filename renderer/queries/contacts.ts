@@ -1,0 +1,9 @@
+import { type PersonDetails, people } from '../../node-core/contract/api/people.ts'
+import { useRead } from './social.ts'
+
+/** The first 200 people whom the user follows, then the first 200 followers. */
+export function useContacts(): PersonDetails[] {
+  const following = useRead(people['people.list'], { relation: 'following', limit: 200 }).data?.items ?? []
+  const followers = useRead(people['people.list'], { relation: 'followers', limit: 200 }).data?.items ?? []
+  return [...new Map([...following, ...followers].map((person) => [person.id, person])).values()]
+}

@@ -1,0 +1,54 @@
+/** Pages of the feed that keep their posts, so that a reload changes counts and removes posts but never moves the rest. */
+import { useQuery } from '@tanstack/react-query'
+import { type FeedItem, feed } from '../../node-core/contract/api/feed.ts'
+import type { Cursor } from '../../node-core/contract/ids.ts'
+import { useClient } from '../app/client-context.tsx'
+import { keyOf } from './topics.ts'
+
+export interface FeedFilter {
+  person?: string
+  circle?: string
+  tag?: string | undefined
+}
+
+/** What is remembered of a page while its posts are not in memory. Set by its first load. */
+export interface FeedPage {
+  readonly cursor: Cursor | undefined
+  ids?: readonly string[]
+  next?: Cursor | null
+  /** In pixels. */
+  height?: number
+}
+
+const PAGE_SIZE = 12
+/** How many requests may look for a page's posts, which newer ones have pushed back. */
+const MAX_REQUESTS = 10
+
+/** `visit` separates one reading of the feed from the next. `fresh` are posts that arrived after the first load. */
+export function useFeedPage(filter: FeedFilter, visit: number, page: FeedPage) {
+  const { call } = useClient()
+  return useQuery({
+    queryKey: [...keyOf(feed['feed.list']), filter, visit, page.cursor],
+    gcTime: 20_000,
+    async queryFn({ signal }): Promise<{ items: FeedItem[]; fresh: FeedItem[] }> {
+      const read = (cursor: Cursor | undefined) => call(feed['feed.list'], { ...filter, cursor, limit: PAGE_SIZE }, signal)
+      let { items, next } = await read(page.cursor)
+      if (!page.ids?.length) Object.assign(page, { ids: items.map(({ id }) => id), next })
+      const ids = page.ids ?? []
+      const isKnown = ({ id }: FeedItem): boolean => ids.includes(id)
+      const isComplete = (): boolean =>
+        ids.length === 0 || items.some(({ id }) => id === ids.at(-1)) || (items.some(isKnown) && !items.slice(-1).some(isKnown))
+      for (let requests = 1; next && requests < MAX_REQUESTS && !isComplete(); requests++) {
+        const more = await read(next)
+        items = [...items, ...more.items]
+        next = more.next
+      }
+      // Posts after the last known one belong to the following page, if there is one.
+      const end = page.next && items.some(isKnown) ? items.findLastIndex(isKnown) : items.length
+      return {
+        items: ids.flatMap((id) => items.find((item) => item.id === id) ?? []),
+        fresh: items.slice(0, end).filter((item) => !isKnown(item)),
+      }
+    },
+  })
+}

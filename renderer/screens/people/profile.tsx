@@ -1,0 +1,147 @@
+import { Ellipsis } from 'lucide-react'
+import { useState } from 'react'
+import { Link } from 'wouter'
+import { type PersonDetails, type Profile, people } from '../../../node-core/contract/api/people.ts'
+import { useText } from '../../app/language.tsx'
+import { Button, IconButton } from '../../components/button.tsx'
+import { Empty } from '../../components/empty.tsx'
+import { CallButtons } from '../../components/realtime/call-buttons.tsx'
+import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
+import { ActionButton, Fold, Modal, Pending } from '../../components/social/controls.tsx'
+import { MessageLink } from '../../components/social/message-link.tsx'
+import { Avatar } from '../../components/social/person.tsx'
+import { Posts } from '../../components/social/posts.tsx'
+import { ProfileForm } from '../../components/social/profile-form.tsx'
+import { ReportForm } from '../../components/social/report-form.tsx'
+import { ShareButton } from '../../components/social/share-button.tsx'
+import css from '../../components/social/social.module.css'
+import { Back, SocialPage } from '../../components/social/social-page.tsx'
+import { useProfile, useRead } from '../../queries/social.ts'
+import { FollowButton } from './follow-button.tsx'
+
+/** Without an id, the user's own profile. */
+export function ProfilePage({ id }: { id: string | undefined }) {
+  const text = useText()
+  const own = useProfile().data?.profile
+  if (!own) return <SocialPage title={text('places.profile')}>{null}</SocialPage>
+  return (
+    <SocialPage back={id && <Back to="/people" />}>
+      <Person id={id ?? own.id} own={own} />
+    </SocialPage>
+  )
+}
+
+function Person({ id, own }: { id: string; own: Profile }) {
+  const text = useText()
+  const { data: person, error } = useRead(people['people.get'], { person: id })
+  if (!person) return <Pending error={error} />
+  const { self, name, handle, bio } = person
+  return (
+    <>
+      <header className={css.hero}>
+        <Avatar person={person} size="large" />
+        <div>
+          <h1 dir="auto">{name}</h1>
+          <div className={css.row}>
+            <span className={css.soft} dir="ltr">
+              @{handle}
+            </span>
+            {person.follower === 'accepted' && <span className={css.badge}>{text('places.people.follows-you')}</span>}
+            {!self && <PresenceDot id={id} label />}
+          </div>
+        </div>
+      </header>
+      {bio && <p dir="auto">{bio}</p>}
+      {!person.vivim && <p className={css.soft}>{text('social.people.fediverse')}</p>}
+      {self ? <OwnActions profile={own} /> : <Actions person={person} />}
+      <Posts
+        filter={{ person: id }}
+        empty={
+          <Empty title={text('social.feed.empty')}>
+            {self
+              ? text('social.shares.none')
+              : text(person.following === 'none' ? 'places.people.no-posts.follow' : 'places.people.no-posts', { name })}
+          </Empty>
+        }
+      />
+    </>
+  )
+}
+
+function OwnActions({ profile }: { profile: Profile }) {
+  const text = useText()
+  const [editing, setEditing] = useState(false)
+  return (
+    <>
+      <div className={css.counts}>
+        {(['following', 'followers'] as const).map((list) => (
+          <Link key={list} href={`/people?list=${list}`}>
+            {text(`social.people.${list}`)} <b>{profile[list]}</b>
+          </Link>
+        ))}
+      </div>
+      <div className={css.row}>
+        <ShareButton kind="primary" label={text('social.feed.new')} source={{}} />
+        <Button onClick={() => setEditing(true)}>{text('social.profile.edit')}</Button>
+        <Link href="/shares" className={css.action}>
+          {text('social.nav.shares')}
+        </Link>
+      </div>
+      {editing && (
+        <Modal title={text('social.profile.edit')} close={() => setEditing(false)}>
+          <ProfileForm profile={profile} saved={() => setEditing(false)} />
+          {profile.avatar && (
+            <div>
+              <ActionButton
+                label={text('social.profile.picture.remove')}
+                action={(call) => call(people['profile.remove-avatar'], {})}
+              />
+            </div>
+          )}
+        </Modal>
+      )}
+    </>
+  )
+}
+
+function Actions({ person }: { person: PersonDetails }) {
+  const text = useText()
+  const [more, setMore] = useState(false)
+  const { id: who, blocked } = person
+  const button = (verb: 'mute' | 'unmute' | 'block' | 'remove-follower') => (
+    <ActionButton
+      label={text(`social.verb.${verb}`)}
+      warning={verb === 'block' ? text('social.block.text') : undefined}
+      action={(call) => call(people[`people.${verb}`], { who })}
+    />
+  )
+  return (
+    <>
+      <div className={css.row}>
+        <FollowButton person={person} />
+        {!blocked && person.vivim && <MessageLink id={who} />}
+        {!blocked && <CallButtons id={who} />}
+        <IconButton label={text('social.share.options')} aria-expanded={more} onClick={() => setMore(!more)}>
+          <Ellipsis size={18} aria-hidden />
+        </IconButton>
+      </div>
+      {more && (
+        <div className={css.card}>
+          {!blocked && (
+            <div className={css.row}>
+              {button(person.muted ? 'unmute' : 'mute')}
+              {button('block')}
+              {person.follower === 'accepted' && button('remove-follower')}
+            </div>
+          )}
+          <div>
+            <ReportForm who={who} />
+            <Fold title={text('social.details')}>
+              <code dir="ltr">{who}</code>
+            </Fold>
+          </div>
+        </div>
+      )}
+    </>
+  )
+}
