@@ -24,7 +24,7 @@ export interface TrayMenuDeps {
 /** Maximum title length in characters. */
 const longest = 48
 
-export function trayMenu(say: Words, { line, recent }: TrayState, { paused, syncs, lockable }: TrayMenuDeps): TrayItem[] {
+export function trayMenu(say: Words, { line, recent, unread }: TrayState, { paused, syncs, lockable }: TrayMenuDeps): TrayItem[] {
   const between: TrayItem = {}
   const stuck = line === 'failed' || line === 'given-up'
   const open = line !== 'locked' && !stuck && line !== 'stopped'
@@ -33,6 +33,9 @@ export function trayMenu(say: Words, { line, recent }: TrayState, { paused, sync
     ...(stuck ? [{ id: 'again', label: say('tray.again'), action: { do: 'again' } as const }] : []),
     between,
     { id: 'show', label: say('tray.show'), action: { do: 'show' } },
+    ...(unread > 0
+      ? [{ id: 'unread', label: say('tray.unread', { count: unread }), action: { do: 'show', path: '/notifications' } as const }]
+      : []),
     ...(open ? [{ id: 'search', label: say('tray.search'), action: { do: 'search' } as const }] : []),
     ...(recent.length > 0 ? [between, { id: 'recent', label: say('tray.recent') }] : []),
     ...recent.map(({ id, title }) => ({

@@ -39,12 +39,13 @@ export interface TrayState {
   readonly picture: TrayIcon
   readonly line: TrayLine
   readonly recent: NodeView['recent']
+  readonly unread: number
 }
 
 export function trayState({ node, locked, paused, view, titles }: TrayFacts): TrayState {
   const recent = locked || !titles || node.state !== 'ready' ? [] : (view?.recent ?? [])
   const line = lineOf(node, locked, paused, view)
-  return { line, picture: pictureOf(line), recent }
+  return { line, picture: pictureOf(line), recent, unread: locked ? 0 : (view?.unread ?? 0) }
 }
 
 function lineOf(node: NodeState, locked: boolean, paused: boolean, view: NodeView | undefined): TrayLine {

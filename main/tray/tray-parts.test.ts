@@ -190,3 +190,8 @@ describe('what is known of the node', () => {
     expect(watch.view).toBeUndefined()
   })
 })
+
+it('shows the unread count, except while locked', () => {
+  const view = { ...calm, unread: 3 }
+  expect([false, true].map((locked) => trayState({ ...facts, view, locked }).unread)).toEqual([3, 0])
+})

@@ -83,7 +83,7 @@ export function createTray(parts: TrayDeps): AppTray {
       lockable: locks.state.is !== 'closed' && node.state.state === 'ready',
     })
     const picture = `${state.picture}-${variant}`
-    const line = `VIVIM · ${say(`tray.line.${state.line}`)}`
+    const line = `VIVIM${state.unread > 0 ? ` (${state.unread})` : ''} · ${say(`tray.line.${state.line}`)}`
     // Do not replace an unchanged menu, since it may be open.
     const next = JSON.stringify([picture, line, items])
     if (next === shown) return
@@ -92,6 +92,7 @@ export function createTray(parts: TrayDeps): AppTray {
     if (tray) tray.setImage(image)
     else tray = create(image)
     tray.setToolTip(line)
+    if (process.platform === 'darwin') tray.setTitle(state.unread > 0 ? String(state.unread) : '')
     tray.setContextMenu(Menu.buildFromTemplate(items.map(entry)))
   }
   function create(image: Electron.NativeImage): Tray {

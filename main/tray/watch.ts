@@ -9,6 +9,8 @@ export interface NodeView {
   readonly network: boolean
   /** The state of the tunnel or, without one, of the peer. Absent if both are off. */
   readonly connection?: 'tunnel' | 'tunnel-down' | 'peers'
+  /** Unread notifications. Absent if there are none. */
+  readonly unread?: number
   readonly importing: boolean
   /** Whether a problem needs the user's attention. */
   readonly trouble: boolean
@@ -45,6 +47,7 @@ const statusShape = z.object({
   warnings: z.array(z.object({ code: z.string() })),
 })
 const stateShape = z.object({ state: z.string() })
+const unreadShape = z.object({ unread: z.number() })
 const recentShape = z.object({
   items: z.array(z.object({ id: z.string().regex(entityPattern), title: z.string().nullable() })),
 })
@@ -84,7 +87,9 @@ export function createWatch({ node, send, later, titles, onChange }: WatchDeps):
       const { items } = titles() ? recentShape.parse(await json(send, address, path, signal)) : { items: [] }
       const stateAt = async (at: string) => stateShape.parse(await json(send, address, at, signal)).state
       const connection = connectionOf(await stateAt('/api/v1/tunnel'), await stateAt('/api/v1/network'))
-      if (!signal.aborted) become({ ...viewOf(status, items), ...(connection && { connection }) })
+      const notices = await json(send, address, '/api/v1/notifications?limit=1', signal)
+      const unread = unreadShape.safeParse(notices).data?.unread
+      if (!signal.aborted) become({ ...viewOf(status, items), ...(connection && { connection }), ...(unread && { unread }) })
     } catch {
       // The node is stopped or busy. Keep the last status.
     } finally {
@@ -98,7 +103,7 @@ export function createWatch({ node, send, later, titles, onChange }: WatchDeps):
     while (!signal.aborted) {
       try {
         const { origin, token } = await node.address(signal)
-        const answer = await send(`${origin}/api/v1/events/stream`, { headers: { authorization: `Bearer ${token}` }, signal })
+        const answer = await send(`${origin}/api/v1/live/stream`, { headers: { authorization: `Bearer ${token}` }, signal })
         let soon = false
         for await (const _ of answer.body ?? []) {
           if (soon) continue

@@ -1,16 +1,17 @@
-/** `npm run demo`: two throwaway nodes on loopback. Their keys stay in memory, and their files are deleted on exit. */
+/** `npm run demo`: four throwaway nodes on loopback, with a week of content. Their keys stay in memory, and their files are deleted on exit. */
 import { readFileSync } from 'node:fs'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { registerHooks } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { systemClock } from '../../node-core/adapters/clock.ts'
 import { MemoryKeychain } from '../../node-core/adapters/keychain-memory/keychain.ts'
 import { createNode } from '../../node-core/app/node.ts'
 import { findVersion } from '../../node-core/bin/cli/installed.ts'
 import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
 import { readConfig } from '../../node-core/config.ts'
-import { seedDemo } from './seed.ts'
+import { seedDemo, WEEK_HOURS } from './seed.ts'
 
 const say = (text: string): void => void process.stdout.write(`${text}\n`)
 
@@ -52,15 +53,20 @@ async function main(): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-demo-'))
   cleanup.defer(() => rm(folder, { recursive: true, force: true }))
 
-  say('Starting two nodes with sample accounts…')
+  say('Starting four nodes with sample accounts…')
+  const hoursAgo = (hours: number): void => void Object.assign(systemClock, { now: () => Date.now() - hours * 3_600_000 })
+  hoursAgo(WEEK_HOURS)
   const alice = await startNode(join(folder, 'alice'), cleanup)
   const bob = await startNode(join(folder, 'bob'), cleanup)
-  await seedDemo(alice.client, bob.client, await writeSample(folder))
+  const emi = await startNode(join(folder, 'emi'), cleanup)
+  const samir = await startNode(join(folder, 'samir'), cleanup)
+  const nodes = { alice: alice.client, bob: bob.client, emi: emi.client, samir: samir.client }
+  await seedDemo({ nodes, sample: await writeSample(folder), hoursAgo })
 
   const printLinks = (): void => say(`\n  Alice: ${alice.link()}\n  Bob:   ${bob.link()}\n`)
   printLinks()
   say(`From another terminal: npm run vivim -- feed --data "${bob.data}"`)
-  say('Each link works once. Enter prints new ones. Ctrl-C stops both nodes and deletes their data.')
+  say('Each link works once. Enter prints new ones. Ctrl-C stops the nodes and deletes their data.')
   const input = createInterface({ input: process.stdin }).on('line', printLinks)
   await stopped
   input.close()

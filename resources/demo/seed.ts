@@ -1,8 +1,26 @@
-/** Fills the demo's two accounts through the API, as their users would. The accounts and their posts are fictional. */
+/** Fills the demo's accounts through the API, as their users would in a week. The accounts and their posts are fictional. */
+import { createReadStream } from 'node:fs'
+import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import type { InputOf, NodeClient } from '../../node-core/bin/client/client.ts'
 
 const PATIENCE_MS = 60_000
+export const WEEK_HOURS = 7 * 24
+
+const profiles = {
+  alice: { name: 'Alice', bio: 'A sample account. Learning Python and planning trips.' },
+  bob: { name: 'Bob', bio: 'A sample account. Mental arithmetic and too much tea.' },
+  emi: { name: 'Emi', bio: 'A sample account. Cooks for three, mostly in a hurry.' },
+  samir: { name: 'Samir', bio: 'A sample account. Has a cat and very patient neighbours.' },
+}
+
+interface Demo {
+  readonly nodes: Readonly<Record<keyof typeof profiles, NodeClient>>
+  /** The folder of the sample export. */
+  readonly sample: string
+  /** Sets the nodes' clock. It only moves forward. */
+  hoursAgo(hours: number): void
+}
 
 async function until(what: string, condition: () => Promise<boolean>): Promise<void> {
   const deadline = performance.now() + PATIENCE_MS
@@ -12,78 +30,113 @@ async function until(what: string, condition: () => Promise<boolean>): Promise<v
   }
 }
 
-export async function seedDemo(alice: NodeClient, bob: NodeClient, sample: string): Promise<void> {
+export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void> {
+  const { alice, bob, emi, samir } = nodes
+  const everyone = Object.values(nodes)
   const delivered = () =>
     until('delivery', async () => {
-      for (const node of [alice, bob, alice, bob]) if ((await node.call('delivery.status', {})).pending > 0) return false
+      for (const node of [...everyone, ...everyone]) if ((await node.call('delivery.status', {})).pending > 0) return false
       return true
     })
+  async function at(hours: number): Promise<void> {
+    await delivered()
+    hoursAgo(hours)
+  }
+  const idOf = async (node: NodeClient): Promise<string> => (await node.call('profile.get', {})).profile?.id ?? ''
+  const addressOf = async (node: NodeClient): Promise<string> => (await node.call('profile.get', {})).profile?.handle ?? ''
+  const follow = async (node: NodeClient, other: NodeClient) => node.call('people.follow', { who: await addressOf(other) })
 
-  async function share(author: NodeClient, topic: string, input: InputOf<'shares.create'>): Promise<string> {
+  /** Shares the conversation whose title has `topic`, if given, and waits until `readers` have the post. */
+  async function share(author: NodeClient, topic: string | undefined, readers: NodeClient[], input: InputOf<'shares.create'>) {
     const { items } = await author.call('conversations.list', {})
-    const chosen = items.filter(({ title }) => title?.includes(topic)).map(({ id }) => id)
+    const chosen = items.filter(({ title }) => topic && title?.includes(topic)).map(({ id }) => id)
     const { id } = await author.call('shares.create', { items: chosen, ...input })
-    for (const node of [alice, bob])
+    for (const node of [author, ...readers])
       await until('a post', async () => (await node.call('feed.list', {})).items.some((post) => post.id === id))
     return id
   }
+  async function circleOf(owner: NodeClient, members: NodeClient[], name: string, description: string): Promise<string> {
+    const { id: circle } = await owner.call('circles.create', { name, description })
+    for (const member of members) await owner.call('circles.invite', { circle, who: await addressOf(member) })
+    await delivered()
+    return circle
+  }
 
   await Promise.all(
-    [alice, bob].map(async (node) => {
+    Object.entries(nodes).map(async ([handle, node]) => {
       // A throwaway account needs no reminder to write down its phrase.
       await node.call('account.confirm-phrase', await node.call('account.phrase', {}))
       const { id } = await node.call('imports.open', { paths: [sample] })
       for await (const { event } of node.events('imports.events', { import: id })) if (event === 'done') break
+      await node.call('profile.set', { handle, ...profiles[handle as keyof typeof profiles] })
     }),
   )
-  const { handle: aliceAddress } = await alice.call('profile.set', {
-    handle: 'alice',
-    name: 'Alice',
-    bio: 'A sample account. Learning Python and planning trips.',
-  })
-  const { handle: bobAddress } = await bob.call('profile.set', {
-    handle: 'bob',
-    name: 'Bob',
-    bio: 'A sample account. Mental arithmetic and too much tea.',
-  })
-  await alice.call('people.follow', { who: bobAddress })
-  await bob.call('people.follow', { who: aliceAddress })
+  for (const friend of [bob, emi]) await Promise.all([follow(alice, friend), follow(friend, alice)])
+  await Promise.all([follow(bob, emi), follow(emi, bob), follow(samir, bob), follow(bob, samir)])
   await delivered()
+  const lisbon = await circleOf(alice, [bob, emi], 'Lisbon trip', 'Three days in March. Plans, bookings and second thoughts.')
+  for (const member of [bob, emi]) await member.call('circles.accept', { circle: lisbon })
 
-  const { id: circle } = await alice.call('circles.create', { name: 'Lisbon trip', description: 'Plans for March.' })
-  await alice.call('circles.invite', { circle, who: bobAddress })
-  await delivered()
-  await bob.call('circles.accept', { circle })
-  await delivered()
-
-  await share(bob, 'timer for tea', {
+  await at(150)
+  await share(bob, 'timer for tea', [alice], {
     comment: 'You said your green tea is always bitter. Two minutes, not five!',
-    policy: { people: [aliceAddress] },
+    policy: { people: [await idOf(alice)] },
   })
-  const savings = await share(bob, 'savings double', {
+  await at(122)
+  const letter = await share(samir, 'رسالة', [bob], {
+    comment: 'My neighbours fed the cat for five days. I needed help saying thank you properly.',
+    policy: { public: true },
+  })
+  await bob.call('feed.like', { id: letter })
+  await at(98)
+  const lunch = await share(emi, 'お弁当', [alice, bob], {
+    comment: 'Salmon, spinach and an omelette in fifteen minutes. It took me twenty. #cooking',
+    policy: { public: true },
+  })
+  await alice.call('feed.like', { id: lunch })
+  await alice.call('feed.reply', { id: lunch, text: 'Does the omelette survive until noon?' })
+  await at(75)
+  const picture = createReadStream(join(import.meta.dirname, '../sample/alfama.webp'))
+  const { blob } = await emi.upload('shares.add-picture', {}, { bytes: picture, size: undefined, mediaType: 'image/webp' })
+  await share(emi, undefined, [alice], {
+    comment: 'This is the view I want on the first evening.',
+    pictures: [{ blob, alt: 'Red roofs of the Alfama above the river' }],
+    policy: { public: true },
+  })
+  await at(52)
+  const trip = await share(alice, 'Lisbon', [bob, emi], {
+    comment: 'A first draft for our three days. Is that too much walking? #travel',
+    policy: { circles: [lisbon] },
+  })
+  await at(49)
+  const text = 'Eight kilometres on Saturday is a lot. Could the tile museum wait until Sunday?'
+  const question = await bob.call('feed.reply', { id: trip, text })
+  await emi.call('feed.like', { id: trip })
+  await at(47)
+  await alice.call('feed.reply', { id: question.id, text: 'Yes, as long as we still catch the ferry before sunset.' })
+  await at(30)
+  await alice.call('notifications.read', {})
+  await follow(samir, alice)
+  await circleOf(emi, [alice], 'Weeknight dinners', 'What worked, and what the children refused.')
+  await at(26)
+  const savings = await share(bob, 'savings double', [alice, emi], {
     comment: 'I have used the rule of 72 for years without knowing where the 72 comes from. #maths',
     policy: { public: true },
   })
-  const trip = await share(alice, 'Lisbon', {
-    comment: 'A first draft for our three days. Is that too much walking? #travel',
-    policy: { circles: [circle] },
-  })
-  const loop = await share(alice, 'loop skip', {
+  for (const reader of [alice, emi]) await reader.call('feed.like', { id: savings })
+  await at(5)
+  const loop = await share(alice, 'loop skip', [bob, emi, samir], {
     comment: 'This bug cost me an hour. The three-step explanation finally made it click. #python',
     policy: { public: true },
   })
-
-  await alice.call('feed.like', { id: savings })
-  await bob.call('feed.like', { id: loop })
+  await at(3)
+  for (const reader of [samir, emi, bob]) await reader.call('feed.like', { id: loop })
   await bob.call('feed.reply', {
     id: loop,
     text: 'Dictionaries at least raise a `RuntimeError` when you try this. Lists just carry on.',
   })
-  const question = await bob.call('feed.reply', {
-    id: trip,
-    text: 'Eight kilometres on Saturday is a lot. Could the tile museum wait until Sunday?',
-  })
-  await delivered()
-  await alice.call('feed.reply', { id: question.id, text: 'Yes, as long as we still catch the ferry before sunset.' })
-  await delivered()
+  await at(1)
+  const chat = await bob.call('chats.create', { name: 'Flights', members: [await idOf(alice), await idOf(emi)] })
+  await bob.call('chats.send', { chat: chat.id, text: 'The Friday morning flight still has seats. Shall I book three?' })
+  await at(0)
 }

@@ -10,6 +10,7 @@ import { launchChromium } from '../kit/chromium.ts'
 import { hardExport } from '../screens/conversations.ts'
 import { signIn } from '../screens/sign-in.ts'
 import { generatedExport } from './kit/exports.ts'
+import { measureFeed, writePosts } from './kit/feed-page.ts'
 import { mebibytes, median, printFigures, rounded, say } from './kit/figures.ts'
 import { importInto } from './kit/importing.ts'
 import { readOptions } from './kit/options.ts'
@@ -17,7 +18,7 @@ import { findTalk, keystrokes, loads, openings, scrolling, usedMemory } from './
 import { serve } from './kit/served.ts'
 import { quiet, storedNode } from './kit/stored.ts'
 
-const targets = { usable: 1000, keystroke: 100, opening: 300, task: 16 }
+const targets = { usable: 1000, keystroke: 100, opening: 300, task: 16, feed: 1.5 }
 /** Turns of the long conversation: some 5,000 units. */
 const turns = 1670
 /** An hour at a calm pace: one round of searching, reading and going back in twenty seconds. */
@@ -49,6 +50,11 @@ try {
     const scrolled = await scrolling(context, node.origin, talk.id)
     say('An hour’s use …')
     const memory = await usedMemory(context, node.origin, talk.id, hour)
+    const posts = Math.ceil(size / 10)
+    say(`The feed with ${posts} posts …`)
+    await writePosts(node, posts)
+    await quiet(node)
+    const feed = await measureFeed(context, node.origin, rounds, posts / 4)
 
     const usable = median(load.map((one) => one.usable))
     const keystroke = atRank(typed, 0.95)
@@ -60,6 +66,8 @@ try {
       opening <= targets.opening,
       task <= targets.task,
       memory.level,
+      feed.ratio <= targets.feed,
+      feed.level,
     ]
     printFigures({
       name: 'ui',
@@ -69,7 +77,8 @@ try {
       limit: null,
       target:
         `usable in ≤ ${targets.usable} ms; keystroke to results p95 ≤ ${targets.keystroke} ms; 5,000 units open in ≤ ` +
-        `${targets.opening} ms; the longest task of a frame while scrolling p95 ≤ ${targets.task} ms; memory level`,
+        `${targets.opening} ms; the longest task of a frame while scrolling p95 ≤ ${targets.task} ms; memory level; ` +
+        `the feed usable within ${targets.feed}× the library’s time, and its memory level`,
       ok: ok.every(Boolean),
       details: {
         firstContentfulPaintMs: load.map((one) => rounded(one.painted)),
@@ -80,6 +89,13 @@ try {
         scrolling: { frames: scrolled.frames, taskP95Ms: rounded(task), longestMs: rounded(Math.max(...scrolled.tasks)) },
         memoryMiB: memory.samples.map(mebibytes),
         elements: memory.elements,
+        feed: {
+          posts,
+          libraryMs: rounded(feed.libraryMs),
+          feedMs: rounded(feed.feedMs),
+          memoryMiB: feed.heap.map(mebibytes),
+          elements: feed.elements,
+        },
       },
     })
   } finally {

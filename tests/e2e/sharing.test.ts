@@ -31,7 +31,7 @@ const delivered = () => expect.poll(async () => (await ada.call('delivery.status
 const feedOf = async (user: SocialUser) => (await user.call('feed.list', {})).items.map(({ text }) => text)
 async function compose(comment: string, audience: string) {
   const dialog = ada.page.getByRole('dialog')
-  await dialog.getByRole('textbox', { name: 'Comment' }).fill(comment)
+  await dialog.getByRole('textbox', { name: /Comment|Your post/ }).fill(comment)
   await dialog.getByRole('checkbox', { name: audience }).check()
   return dialog
 }
@@ -41,6 +41,7 @@ it('creates a profile, follows, and joins a circle', async () => {
   await ada.page.getByLabel('Display name').fill('Ada')
   await ada.page.getByLabel('Username').fill('ada')
   await press(ada.page, 'Create profile')
+  await press(ada.page, 'New circle')
   await ada.page.getByLabel('Circle name').fill('Travellers')
   await press(ada.page, 'Create circle')
   await bo.call('profile.set', { handle: 'bo', name: 'Bo' })
@@ -48,14 +49,13 @@ it('creates a profile, follows, and joins a circle', async () => {
   await cy.call('people.follow', { who: ada.address })
 
   await bo.go('People')
-  await bo.page.getByRole('textbox', { name: 'Address' }).fill(ada.address)
+  await bo.page.getByRole('combobox', { name: 'Address' }).fill(ada.address)
   await accessible(bo.page)
   await press(bo.page, 'Find people')
   await press(bo.page, 'Follow')
   await expect.poll(async () => (await bo.call('people.list', {})).items).toMatchObject([{ following: 'accepted' }])
 
-  await ada.page.getByText('Add members').click()
-  await ada.page.getByRole('textbox', { name: 'Address' }).fill(bo.address)
+  await ada.page.getByRole('combobox', { name: 'Address' }).fill(bo.address)
   await press(ada.page, 'Invite')
   await bo.go('Circles')
   await press(bo.page, 'Accept')
@@ -76,6 +76,7 @@ it('shares part of an import with the circle only, redacted and encrypted, and g
   await dialog.getByRole('region').getByText('Questions to [redacted email]').waitFor()
   await accessible(ada.page)
   await press(dialog, 'Share')
+  await dialog.getByRole('heading', { name: 'Delivered' }).waitFor()
   await press(dialog, 'Done')
 
   await bo.go('Feed')
@@ -83,12 +84,12 @@ it('shares part of an import with the circle only, redacted and encrypted, and g
   expect(await feedOf(bo)).toEqual([`${hit?.conversation?.title}\n\nQuestions to [redacted email]\n\nLisbon.`])
   await accessible(bo.page)
   await bo.go('Reply')
-  await bo.page.getByRole('textbox', { name: 'Your reply' }).fill('Take the tram')
+  await bo.page.locator('textarea:focus').fill('Take the tram')
   await press(bo.page, 'Send')
   await ada.go('Notifications')
   await ada.go('Bo replied')
   await ada.page.getByRole('heading', { name: 'Post' }).waitFor()
-  await ada.page.getByText('Take the tram').waitFor()
+  await ada.page.locator('article:focus').getByText('Take the tram').waitFor()
 
   await delivered()
   expect(await feedOf(cy)).toEqual([])
@@ -112,7 +113,9 @@ it('holds a share until consent is given, and removes it when consent is withdra
   expect(await feedOf(bo)).toHaveLength(1)
 
   await bo.go('Feed')
+  await bo.page.getByRole('article').waitFor()
   await press(cy.page, 'Give consent')
+  await press(bo.page, '1 new post')
   await bo.page.getByText('Planned with').waitFor()
   await press(cy.page, 'Withdraw consent')
   await bo.page.getByText('Planned with').waitFor({ state: 'detached' })
@@ -134,7 +137,7 @@ it('shows a link share to a visitor without an account, until it is revoked', as
   await ada.go('Packing list')
   await press(ada.page, 'Revoke')
   await press(ada.page.getByRole('alertdialog'), 'Revoke')
-  await ada.page.getByText('Revoked', { exact: true }).waitFor()
+  await ada.page.getByRole('article').filter({ hasText: 'Packing list' }).getByText('Revoked').waitFor()
   await visitor.reload()
   await visitor.getByText('This link has expired').waitFor()
 })

@@ -62,7 +62,7 @@ function CirclePage({ circle }: { circle: CircleDetail }) {
           ))}
         </span>
       </div>
-      <Tabs
+      <Tabs<typeof tab>
         chosen={tab}
         choose={setTab}
         tabs={[

@@ -43,13 +43,14 @@ export async function loads(
   context: BrowserContext,
   origin: string,
   rounds: number,
+  usableWith = row,
 ): Promise<{ painted: number; usable: number }[]> {
   const out: { painted: number; usable: number }[] = []
   for (let round = 0; round < rounds; round++) {
     const page = await context.newPage()
     const cdp = await context.newCDPSession(page)
     await cdp.send('Network.setCacheDisabled', { cacheDisabled: true })
-    await watchFor(page, row)
+    await watchFor(page, usableWith)
     await page.goto(origin)
     const usable = await seen(page)
     const painted = await page.evaluate(() => performance.getEntriesByName('first-contentful-paint')[0]?.startTime ?? Number.NaN)
