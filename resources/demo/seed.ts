@@ -97,7 +97,7 @@ export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void>
   await alice.call('feed.reply', { id: lunch, text: 'Does the omelette survive until noon?' })
   await at(75)
   const picture = createReadStream(join(import.meta.dirname, '../sample/alfama.webp'))
-  const { blob } = await emi.upload('shares.add-picture', {}, { bytes: picture, size: undefined, mediaType: 'image/webp' })
+  const { blob } = await emi.upload('shares.add-picture', {}, picture)
   await share(emi, undefined, [alice], {
     comment: 'This is the view I want on the first evening.',
     pictures: [{ blob, alt: 'Red roofs of the Alfama above the river' }],
