@@ -100,7 +100,7 @@ export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void>
   const { blob } = await emi.upload('shares.add-picture', {}, picture)
   await share(emi, undefined, [alice], {
     comment: 'This is the view I want on the first evening.',
-    pictures: [{ blob, alt: 'Red roofs of the Alfama above the river' }],
+    pictures: [{ blob, alt: 'A yellow tram below red roofs at sunset' }],
     policy: { public: true },
   })
   await at(52)

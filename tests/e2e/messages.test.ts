@@ -37,8 +37,8 @@ async function say(user: SocialUser, text: string): Promise<void> {
 
 it('starts a chat from a profile, which arrives as a request', async () => {
   await ada.go('People')
-  await ada.page.getByRole('textbox', { name: 'Address' }).fill(bo.address)
-  await press(ada.page, 'Find people')
+  await ada.page.getByRole('combobox', { name: 'Address' }).fill(bo.address)
+  await press(ada.page, 'Find')
   await ada.page.getByRole('link', { name: 'Message', exact: true }).click()
   await say(ada, 'Hello <b>Bo</b>, marmalade?')
   await bo.page.getByRole('link', { name: 'Messages 1 unread' }).click()

@@ -51,7 +51,7 @@ it('creates a profile, follows, and joins a circle', async () => {
   await bo.go('People')
   await bo.page.getByRole('combobox', { name: 'Address' }).fill(ada.address)
   await accessible(bo.page)
-  await press(bo.page, 'Find people')
+  await press(bo.page, 'Find')
   await press(bo.page, 'Follow')
   await expect.poll(async () => (await bo.call('people.list', {})).items).toMatchObject([{ following: 'accepted' }])
 
@@ -140,4 +140,60 @@ it('shows a link share to a visitor without an account, until it is revoked', as
   await ada.page.getByRole('article').filter({ hasText: 'Packing list' }).getByText('Revoked').waitFor()
   await visitor.reload()
   await visitor.getByText('This link has expired').waitFor()
+})
+
+it('keeps a draft across Escape and a reload, and posts a picture with its description to a contact found by name', async () => {
+  await ada.go('Feed')
+  await press(ada.page, 'New post')
+  const dialog = ada.page.getByRole('dialog')
+  await dialog.locator('input[type=file]').setInputFiles('resources/sample/alfama.webp')
+  await dialog.getByLabel('Image description').fill('A tram')
+  await press(dialog, 'Someone else')
+  const field = dialog.getByRole('combobox', { name: 'Name' })
+  await field.fill('@nobody')
+  await field.press('Enter')
+  await dialog.getByText('We couldn’t find that person').waitFor()
+  await field.fill('@bo')
+  await field.press('Enter')
+  await dialog.getByRole('checkbox', { name: 'Bo', checked: true }).waitFor()
+  const saved = ada.page.waitForResponse((response) => response.request().postData()?.includes('The view') ?? false)
+  await dialog.getByRole('textbox', { name: 'Your post' }).fill('The view')
+  await ada.page.keyboard.press('Escape')
+  await saved
+  await expect.poll(async () => (await ada.call('drafts.get', { place: 'share' })).text).toContain('The view')
+  await ada.page.reload()
+  await press(ada.page, 'New post')
+  await press(dialog, 'Share')
+  await press(dialog, 'Done')
+  await bo.page.reload()
+  await bo.page.getByRole('article').filter({ hasText: 'The view' }).getByRole('img', { name: 'A tram' }).waitFor()
+  await expect.poll(async () => (await ada.call('drafts.get', { place: 'share' })).text).toBe('')
+})
+
+it('returns to the same place in a long feed, and says why a revoked post is gone', async () => {
+  const ids: string[] = []
+  for (let n = 0; n < 30; n++)
+    ids.push((await cy.call('shares.create', { comment: `Number ${n}.`, policy: { public: true } })).id)
+  await expect.poll(async () => (await cy.call('feed.list', { limit: 50 })).items.length).toBe(30)
+  await cy.go('Feed')
+  const card = cy.page.getByRole('article').filter({ hasText: 'Number 3.' })
+  await expect
+    .poll(() =>
+      cy.page
+        .getByRole('article')
+        .last()
+        .scrollIntoViewIfNeeded()
+        .then(() => card.count()),
+    )
+    .toBe(1)
+  await card.scrollIntoViewIfNeeded()
+  const top = (await card.boundingBox())?.y
+  await card.getByText('Number 3.').click()
+  await cy.page.getByRole('textbox', { name: 'Your reply' }).waitFor()
+  await cy.call('shares.revoke', { share: ids[3] ?? '' })
+  await cy.page.getByText('Its author revoked it').waitFor()
+  await cy.go('Back')
+  // The next post takes the place of the revoked one.
+  const next = cy.page.getByRole('article').filter({ hasText: 'Number 2.' })
+  await expect.poll(async () => Math.abs(((await next.boundingBox())?.y ?? 0) - (top ?? 0))).toBeLessThan(150)
 })

@@ -53,7 +53,7 @@ export function PersonPicker({ label, pick, exclude = [], anyone }: Props) {
       }}
     >
       <label htmlFor={id} className="visually-hidden">
-        {text('places.who')}
+        {text('social.who')}
       </label>
       <div className={css.inline}>
         <Combobox
@@ -62,7 +62,7 @@ export function PersonPicker({ label, pick, exclude = [], anyone }: Props) {
           className={fields.field}
           dir="auto"
           autoCapitalize="none"
-          placeholder={text('places.who')}
+          placeholder={text('social.who')}
           required
         />
         <Button type="submit" aria-busy={isPending}>

@@ -14,7 +14,8 @@ const commentLimits = { above: 180, alone: 400 }
 const MAX_PICTURES = 4
 
 /** Without Markdown's syntax and the dollar signs around formulas. */
-const plain = (markdown: string): string => stripMarkdown({ text: markdown.slice(0, 400), marks: [] }).text.replaceAll(/\$(?! )([^$\n]*[^$\s])\$(?!\d)/g, '$1')
+const plain = (markdown: string): string =>
+  stripMarkdown({ text: markdown.slice(0, 400), marks: [] }).text.replaceAll(/\$(?! )([^$\n]*[^$\s])\$(?!\d)/g, '$1')
 
 /** The short form of a post: its comment, and the title, model and first answer of its conversation. */
 export function PostExcerpt({ post: { id, content, limited, updated } }: { post: FeedItem }) {

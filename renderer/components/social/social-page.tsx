@@ -60,9 +60,11 @@ export function Back({ to }: { to: string }) {
   )
 }
 
-export function NetworkOff() {
+/** Shown while nothing can be sent. `children` replace the link to the settings with a way to connect in place. */
+export function NetworkOff({ children }: { children?: ReactNode }) {
   const text = useText()
   if (useRead(delivery['delivery.status'], {}).data?.enabled !== false) return null
+  if (children) return <div className={css.card}>{children}</div>
   return (
     <Notice kind="warning">
       <p>

@@ -90,7 +90,11 @@ function CirclePage({ circle }: { circle: CircleDetail }) {
             />
           )}
           <Members circle={circle} />
-          {circle.role === 'owner' && <div><AddFriendButton kind="plain" circle={id} /></div>}
+          {circle.role === 'owner' && (
+            <div>
+              <AddFriendButton kind="plain" circle={id} />
+            </div>
+          )}
         </>
       )}
       {tab === 'settings' && (

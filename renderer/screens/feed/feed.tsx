@@ -6,6 +6,7 @@ import { ShareButton } from '../../components/social/share-button.tsx'
 import css from '../../components/social/social.module.css'
 import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
 import { AddFriendButton } from '../network/add-friend.tsx'
+import { ConnectOverInternet } from '../network/connect.tsx'
 import { HelpOffers } from '../network/help.tsx'
 
 export default function FeedScreen() {
@@ -30,7 +31,9 @@ export default function FeedScreen() {
       title={text('social.nav.feed')}
       actions={<ShareButton kind="primary" label={text('social.feed.new')} source={{}} />}
     >
-      <NetworkOff />
+      <NetworkOff>
+        <ConnectOverInternet advanced={false} />
+      </NetworkOff>
       <HelpOffers />
       <Posts filter={{}} empty={empty} />
     </SocialPage>

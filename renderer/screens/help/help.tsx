@@ -10,7 +10,22 @@ import { DataFolder } from '../settings/data-folder.tsx'
 import css from './help.module.css'
 import { Shortcuts } from './shortcuts.tsx'
 
-const topics = ['in', 'search', 'keys', 'sealed', 'where', 'browser', 'move', 'commands', 'wrong'] as const
+const topics = [
+  'in',
+  'friends',
+  'sharing',
+  'circles',
+  'messages',
+  'calls',
+  'search',
+  'keys',
+  'sealed',
+  'where',
+  'browser',
+  'move',
+  'commands',
+  'wrong',
+] as const
 type Topic = (typeof topics)[number]
 
 /** The help screen. */
@@ -23,6 +38,11 @@ export default function Help() {
   useEffect(() => document.getElementById(location.hash.slice(1))?.scrollIntoView(), [])
   const answers: Readonly<Record<Topic, ReactNode>> = {
     in: <ImportHelp />,
+    friends: <Steps topic="friends" to="/people" name={text('social.nav.people')} />,
+    sharing: <Steps topic="sharing" to="/shares" name={text('social.nav.shares')} />,
+    circles: <Steps topic="circles" to="/circles" name={text('social.nav.circles')} />,
+    messages: <Steps topic="messages" to="/messages" name={text('chat.title')} />,
+    calls: <Steps topic="calls" to="/settings/presence" name={text('realtime.settings')} />,
     search: <SearchHelp />,
     keys: <Shortcuts />,
     sealed: (
@@ -72,6 +92,26 @@ export default function Help() {
         ))}
       </Page>
     </Sections>
+  )
+}
+
+/** How to do something, what to know about it, and a link to its screen. */
+function Steps({
+  topic,
+  to,
+  name,
+}: {
+  topic: 'friends' | 'sharing' | 'circles' | 'messages' | 'calls'
+  to: string
+  name: string
+}) {
+  const text = useText()
+  return (
+    <>
+      <p>{text(`help.${topic}.text`)}</p>
+      <HelpText>{text(`help.${topic}.more`)}</HelpText>
+      <Link href={to}>{name}</Link>
+    </>
   )
 }
 

@@ -10,9 +10,10 @@ import { PersonRow, profilePath } from '../../components/social/person.tsx'
 import { PersonPicker } from '../../components/social/person-picker.tsx'
 import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
 import { usePages, useProfile } from '../../queries/social.ts'
-import { FollowButton } from './follow-button.tsx'
 import { AddFriendButton } from '../network/add-friend.tsx'
+import { ConnectOverInternet } from '../network/connect.tsx'
 import { HelpOffers } from '../network/help.tsx'
+import { FollowButton } from './follow-button.tsx'
 import { ProfilePage } from './profile.tsx'
 
 const relations = ['following', 'followers', 'muted', 'blocked'] as const
@@ -38,8 +39,13 @@ function Overview() {
   const counts: Partial<Record<typeof relation, number>> = profile ?? {}
   const isContact = relation === 'following' || relation === 'followers'
   return (
-    <SocialPage title={text('social.nav.people')} actions={<AddFriendButton key={invite} invite={invite ? `vivim://invite/${invite}` : undefined} />}>
-      <NetworkOff />
+    <SocialPage
+      title={text('social.nav.people')}
+      actions={<AddFriendButton key={invite} invite={invite ? `vivim://invite/${invite}` : undefined} />}
+    >
+      <NetworkOff>
+        <ConnectOverInternet advanced={false} />
+      </NetworkOff>
       <HelpOffers />
       <PersonPicker anyone label={text('places.people.find')} pick={({ id }) => navigate(profilePath(id))} />
       <Tabs
