@@ -37,6 +37,8 @@ export interface ExistingMessage {
   parent: string | null
   /** Milliseconds since 1970. */
   time?: number
+  /** The role and the start of the text. Set only by {@link Intake.thread}, and not for a message stored as a blob. */
+  opening?: string
 }
 
 export interface Intake {

@@ -37,3 +37,7 @@ export function countConversation(conversation: Conversation): ConversationCount
   }
   return counts
 }
+
+/** A message's role and the start of its text, which identify it if it has no id. */
+export const openingOf = ({ role, parts }: Pick<Message, 'role' | 'parts'>): string =>
+  `${role}:${parts.find((part) => part.type === 'text')?.text.slice(0, 500) ?? ''}`

@@ -8,6 +8,7 @@ import type { Intake } from '../../ports/intake.ts'
 import { findingOf } from './findings.ts'
 import type { ExportFile, ExportSource, Format, FormatContext } from './formats/format.ts'
 import { put } from './formats/message-builders.ts'
+import { matchPositionalIds } from './positional-ids.ts'
 import { validateSource } from './reading/check.ts'
 import { decodeSource } from './reading/encoding.ts'
 import { readRoutes, routeFiles } from './routing.ts'
@@ -93,6 +94,7 @@ export async function runImport(
       else if (item.type === 'personal') await intake.personal(item.personal)
       else {
         const { conversation } = item
+        if (format?.source !== 'vivim' && !isDocument(conversation)) await matchPositionalIds(conversation, intake.thread)
         if (format?.titleFromPrompt && !conversation.title)
           put(
             conversation,

@@ -10,13 +10,15 @@ const command = /^\s*\/[\w:-]+(?:\s+|$)/
 
 /**
  * The user's first own words. A `stored` title wins, since it may come from an index file that this import lacks, unless it
- * is injected text or the summary of another Claude Code session.
+ * is injected text, a later prompt or the summary of another Claude Code session.
  */
 export function fallbackTitle({ messages, extra }: Conversation, stored: string | undefined): string | undefined {
   const shown = messages.filter(({ hidden }) => !hidden)
   const title = firstWords(shown)
   if (!stored || stored === title) return title
-  return objects(extra?.['titles']).some((line) => line['summary'] === stored) || isInjected(stored, shown)
+  return objects(extra?.['titles']).some((line) => line['summary'] === stored) ||
+    isInjected(stored, shown) ||
+    isPrompt(stored, shown)
     ? (title ?? stored)
     : stored
 }
@@ -38,6 +40,12 @@ function firstWords(messages: readonly Message[]): string | undefined {
   }
   return firstCommand
 }
+
+const isPrompt = (title: string, messages: readonly Message[]): boolean =>
+  messages.some(
+    ({ role, parts }) =>
+      role === 'user' && parts.some((part) => part.type === 'text' && titleFromText(part.text.replace(command, '')) === title),
+  )
 
 /** Whether the title is a tag, or the start of a line that a program wrote before the first answer. */
 function isInjected(title: string, messages: readonly Message[]): boolean {

@@ -77,6 +77,7 @@ describe('Codex', () => {
     await storeAsIs({
       source: 'codex',
       key: 't',
+      title: 'two',
       updated: Date.parse(at(14)),
       messages: stored.map((text, n) => ({
         id: `line-${n + 2}`,
@@ -89,7 +90,7 @@ describe('Codex', () => {
     const [thread] = await read({ 'a.jsonl': first, 'b.jsonl': second })
     expect(shownTurns(thread)).toEqual(turns('one', 'two', 'three'))
     expect(thread?.messages.find(({ id }) => id === 'line-2')?.parts).toEqual([{ type: 'text', text: 'two' }])
-    expect(await listed()).toMatchObject([{ messages: 6, branches: 0 }])
+    expect(await listed()).toMatchObject([{ title: 'one', messages: 6, branches: 0 }])
   })
 
   it('branches where a later file rewinds, and stores a copied file once', async () => {
@@ -177,6 +178,24 @@ describe('Claude Code', () => {
     expect(session?.title).toBe('Fix it')
     expect(JSON.stringify(session)).toMatch(/new_notice.*ide_selection/)
   })
+})
+
+it('keeps messages whose positions shift when others are deleted in the program', async () => {
+  const chat = (...texts: string[]) => ({
+    'a.conversation.json': {
+      name: 'Chat',
+      createdAt: 1_737_000_000_000,
+      messages: texts.map((text) => ({
+        currentlySelected: 0,
+        versions: [{ type: 'singleStep', role: 'user', content: [{ type: 'text', text }] }],
+      })),
+    },
+  })
+  await read(chat('one', 'two', 'three'))
+  const [later] = await read(chat('one', 'three', 'four'))
+  expect(later?.messages.map(({ id }) => id)).toEqual(['0.0', '2.0', expect.stringMatching(/^2\.0~/)])
+  await read(chat('one', 'three', 'four'))
+  expect(await listed()).toMatchObject([{ messages: 4, branches: 1 }])
 })
 
 it('converts the time zone of a Cursor timestamp', async () => {

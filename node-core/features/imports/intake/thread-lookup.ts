@@ -16,6 +16,8 @@ import {
   states,
   visibleContributions,
 } from '../../library/index.ts'
+import { put } from '../formats/message-builders.ts'
+import { openingOf } from '../rules.ts'
 
 interface ThreadLookupDeps {
   account: AccountRef
@@ -48,7 +50,7 @@ export function createThreadLookup(parts: ThreadLookupDeps): Intake['holding'] {
 export async function findThread(parts: ThreadLookupDeps, source: Source, key: string): Promise<ExistingThread | undefined> {
   const { account, reader, keys } = parts
   const row = await findRow(reader, account.id, conversationHash(keys, conversationIdFor(account.did, source, key)))
-  return row && (await loadStoredThread(parts, row.id))
+  return row && (await loadStoredThread(parts, row.id, new Map()))
 }
 
 /** Maps message keys to the row ids of the threads containing them. */
@@ -67,14 +69,24 @@ async function indexOf({ account, reader, keys }: ThreadLookupDeps, source: Sour
   return index
 }
 
-async function loadStoredThread({ account, reader, keys }: ThreadLookupDeps, local: number): Promise<ExistingThread | undefined> {
+/** Reads each message's opening only if given a map for them. */
+async function loadStoredThread(
+  { account, reader, keys }: ThreadLookupDeps,
+  local: number,
+  openings?: Map<string, string>,
+): Promise<ExistingThread | undefined> {
   const row = await rowAt(reader, account.id, local)
   const state = row?.state === states.shown ? await loadState(reader, account.id, keys, row) : undefined
   if (!state) return undefined
   const names = new Map<string, string>()
   for (const { value } of await visibleContributions(reader, account.id, keys, local))
-    for (const { id } of value()?.messages ?? []) names.set(messageKeyFor(id), id)
-  return { key: state.key, messages: messagesOf(state, names) }
+    for (const message of value()?.messages ?? []) {
+      names.set(messageKeyFor(message.id), message.id)
+      if ('parts' in message) openings?.set(message.id, openingOf(message))
+    }
+  const messages = messagesOf(state, names)
+  for (const message of messages) put(message, 'opening', openings?.get(message.id))
+  return { key: state.key, messages }
 }
 
 /** `names` maps message keys to provider ids. */

@@ -52,6 +52,8 @@ export async function openSource(
     const files = await openAll(inputs, opening)
     throwIfCancelled(signal)
     const name = nameOf(inputs)
+    const [link] = opening.budget.skipped
+    if (link && files.length === 0) throw importError('import-unsafe-name', link.ref, importReason('link'))
     if (files.every((file) => file.size === 0)) throw importError('import-empty', name, importReason('empty'))
     assertUniquePaths(files)
     return { files, name, skipped: opening.budget.skipped, [Symbol.asyncDispose]: close }
