@@ -36,6 +36,24 @@ const kinds = (units: (Unit | undefined)[], ...rest: [MessageId[]?, boolean?]) =
   return units.map((_, index) => rows.at(index).kind)
 }
 
+it('folds several tool calls in a row, but neither a single call nor the text around them', () => {
+  const session = (...list: Unit['kind'][]) =>
+    talk(...list.map((kind) => ({ folded: kind === 'tool-result' }))).map((unit, at) => ({ ...unit, kind: list[at] ?? 'prose' }))
+  const units = session(
+    'prose',
+    'tool-call',
+    'tool-result',
+    'reasoning',
+    'tool-call',
+    'tool-result',
+    'prose',
+    'tool-call',
+    'tool-result',
+  )
+  expect(kinds(units)).toEqual(['unit', 'fold', 'none', 'none', 'none', 'none', 'unit', 'unit', 'fold'])
+  expect(kinds(units, [messageId(4)]).slice(0, 7)).toEqual(Array(7).fill('unit'))
+})
+
 describe('rows', () => {
   const units = talk(
     { role: 'user', units: 2 },
