@@ -15,7 +15,7 @@ import { spellingScenes } from './spelling-scenes.ts'
 import { troubleScenes } from './trouble-scenes.ts'
 import { updateScenes } from './update-scenes.ts'
 
-const sections = ['status', 'storage', 'backup', 'keys', 'sessions', 'privacy', 'appearance', 'language', 'advanced']
+const sections = ['status', 'storage', 'backup', 'keys', 'network', 'sessions', 'privacy', 'appearance', 'language', 'advanced']
 const fresh = { welcomed: false }
 const next = { name: 'Continue' }
 

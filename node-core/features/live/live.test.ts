@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest'
+import { testScheduler } from '../../../tests/kit/clock.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Capability } from '../../contract/method.ts'
+import { createAsyncQueue } from '../../util/async-queue.ts'
+import { createLive } from './live.ts'
+
+it('lets no other account, and no session with more rights than its reader, use a stream', async () => {
+  const stop = new AbortController()
+  const callOf = (account: string, ...capabilities: Capability[]) =>
+    ({ caller: 'session', account: account as Did, capabilities, signal: stop.signal }) as const
+  const silence = () => createAsyncQueue<never>(1, 'end').read(stop.signal)
+  const { handlers } = createLive(
+    { random: (length) => new Uint8Array(length), scheduler: testScheduler().scheduler },
+    {
+      changes: silence,
+      async *hints() {
+        yield { event: 'changed', data: { unread: 0, topics: [] } }
+        yield* silence()
+      },
+      methods: () => ({}),
+      callAs: async () => ({}),
+    },
+  )
+  await (await handlers['live.stream']({}, callOf('ada', 'read')))[Symbol.asyncIterator]().next()
+  const input = { stream: 'a'.repeat(26), subscription: 'one', route: 'GET /api/v1/nothing', input: {} }
+  const codeFor = (call: ReturnType<typeof callOf>) => handlers['live.subscribe'](input, call).catch(({ code }) => code)
+  expect(await codeFor(callOf('bo', 'read'))).toBe('conflict')
+  expect(await codeFor(callOf('ada', 'read', 'admin'))).toBe('conflict')
+  // The reader itself gets as far as the check of the route.
+  expect(await codeFor(callOf('ada', 'read'))).toBe('bad-request')
+  stop.abort()
+})
