@@ -165,6 +165,7 @@ it('keeps a draft across Escape and a reload, and posts a picture with its descr
   await press(ada.page, 'New post')
   await press(dialog, 'Share')
   await press(dialog, 'Done')
+  await expect.poll(() => feedOf(bo)).toContain('The view')
   await bo.page.reload()
   await bo.page.getByRole('article').filter({ hasText: 'The view' }).getByRole('img', { name: 'A tram' }).waitFor()
   await expect.poll(async () => (await ada.call('drafts.get', { place: 'share' })).text).toBe('')

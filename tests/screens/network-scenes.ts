@@ -1,7 +1,7 @@
 /** The desktop app's switch that lets the person's network reach the node: where pairing needs it, and in the settings. */
 import type { Page } from 'playwright-core'
 import { bridgeTo } from '../kit/app-bridge.ts'
-import { at, type Scene } from './scene.ts'
+import { at, type Scene, withoutWatching } from './scene.ts'
 
 /** What a node says that is open to a network. */
 const open = {
@@ -24,6 +24,7 @@ const scene = (name: string, what: { pairing: boolean; open: boolean }, language
     if (page.url() === 'about:blank') {
       const { token } = await stage.http()
       await bridgeTo(page, token, {})
+      await withoutWatching(page)
       if (what.open) await answerAsOpen(page, token)
     }
     await at(page, stage, '/settings/devices')

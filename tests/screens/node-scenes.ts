@@ -4,7 +4,7 @@ import type { OtherNode } from '../../node-core/contract/api/nodes.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { answerAddNode } from '../kit/add-node-answers.ts'
 import type { Stage } from './nodes.ts'
-import { at, type Scene } from './scene.ts'
+import { at, type Scene, withoutWatching } from './scene.ts'
 
 const instance = 'did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK' as Did
 const node = (id: string, url: string, more: Partial<OtherNode>): OtherNode => ({
@@ -28,6 +28,7 @@ const every = (): OtherNode[] => [
 ]
 
 const listed = async (page: Page, stage: Stage): Promise<void> => {
+  await withoutWatching(page)
   await page.route('**/api/v1/nodes', (route) => route.fulfill({ json: { items: every() } }))
   await at(page, stage, '/settings/devices')
   await page.getByText('https://vivim.example.org', { exact: true }).waitFor()

@@ -81,3 +81,5 @@ export const away = (name: string, path: string, shown: (page: Page) => Locator)
   },
   after: (page) => page.context().setOffline(false),
 })
+/** Stops the node from sending newer results, which would replace those that a scene has made up. */
+export const withoutWatching = (page: Page) => page.route('**/subscriptions', (route) => route.abort())

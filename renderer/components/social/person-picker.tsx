@@ -64,6 +64,13 @@ export function PersonPicker({ label, pick, exclude = [], anyone }: Props) {
           autoCapitalize="none"
           placeholder={text('social.who')}
           required
+          onKeyDown={(event) => {
+            // An open list takes Enter for itself, even if nothing in it is chosen.
+            const { open, activeId } = store.getState()
+            if (event.key !== 'Enter' || event.nativeEvent.isComposing || (open && activeId)) return
+            event.preventDefault()
+            event.currentTarget.form?.requestSubmit()
+          }}
         />
         <Button type="submit" aria-busy={isPending}>
           {label}
